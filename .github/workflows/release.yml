@@ -1,4 +1,4 @@
-# Publishes a tagged version. No token is stored: each place trusts this workflow (CONTRIBUTING.md, "Releases").
+# Publishes a tagged version. No token is stored: each place trusts this workflow (docs/releasing.md).
 name: release
 on:
   push:
