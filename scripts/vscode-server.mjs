@@ -76,11 +76,11 @@ function leaveOutUnused(vscode) {
 function provideRipgrep(folder, vscode) {
   const wanted = path.join(vscode, 'node_modules/@vscode/ripgrep');
   if (!fs.existsSync(wanted)) return;
-  const name = `@vscode/ripgrep-linux-${os.arch()}`;
-  npmInstall(folder, '--save-exact', `${name}@${RIPGREP_VERSION}`);
+  // `npm install` would remove the packages that were unpacked beside it.
+  const ripgrep = unpack(folder, `@vscode/ripgrep-linux-${os.arch()}`, RIPGREP_VERSION);
   const bin = path.join(wanted, 'bin');
   fs.mkdirSync(bin, { recursive: true });
-  fs.copyFileSync(path.join(folder, 'node_modules', name, 'bin/rg'), path.join(bin, 'rg'));
+  fs.copyFileSync(path.join(ripgrep, 'bin/rg'), path.join(bin, 'rg'));
   fs.chmodSync(path.join(bin, 'rg'), 0o755);
 }
 
