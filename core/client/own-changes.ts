@@ -73,8 +73,9 @@ function compare(
 ): 'changed' | 'contested' | 'behind' {
   const hadNewest = had(branch, chain, newest.sha256);
   const isOurs = newest.entry !== undefined;
-  // An older text is a change if somebody went back to it, and not to a branch that has never had the newest one.
-  if (isOld) return hadNewest || (isOurs && !had(all, chain, newest.sha256)) ? 'changed' : 'behind';
+  // An older text is a change if somebody went back to it, and did not leave their work on a branch or in the stash.
+  const isAside = [...(pastOf(chain, all)?.hashes ?? [])].some((hash) => !had(branch, chain, hash));
+  if (isOld) return hadNewest || (isOurs && !isAside) ? 'changed' : 'behind';
   if (branch === undefined || hadNewest || isOurs) return 'changed';
   // A colleague has shared it from a branch, or another project of the same name has an equal heading.
   return had(branch, chain, sha256) && isLater(newest, branch.only) ? 'changed' : 'contested';
