@@ -234,15 +234,19 @@ export function readGuidelines(text: string, settings: readonly Part[], origin: 
   });
   const clean = lines.join('\n');
   const plain = sectionTree(clean);
-  const root = plain.sections.length === 0 ? sectionTree(withHeadings(clean)) : plain;
+  const headed = plain.sections.length === 0 ? withHeadings(clean) : clean;
+  const root = headed === clean ? plain : sectionTree(headed);
   const [first] = root.sections;
   // The only heading of the highest level is the file's title, and the text below it an introduction.
   const titled = root.sections.length === 1 && first !== undefined && first.sections.length > 0 ? first : undefined;
   for (const { title, text: own } of titled === undefined ? [root] : [root, titled]) {
     const said = own.trim();
+    if (origin.isRule || root.sections.length === 0) {
+      take(said, title);
+      continue;
+    }
     const { list, texts, introduction } = listApart(said, title);
-    const isList = texts.length === 0 || (origin.isGuide && asList(texts) !== undefined);
-    const isRule = origin.isRule || root.sections.length === 0 || isList;
+    const isRule = texts.length === 0 || (origin.isGuide && asList(texts) !== undefined);
     take(isRule ? said : list, title);
     const rest = [introduction, ...texts.map(({ whole }) => whole)].join('\n\n').trim();
     if (!isRule) left.push({ what: 'the text above its first section', text: rest });
