@@ -73,7 +73,8 @@ describe("an operator's day", function () {
     };
     assert.deepEqual(
       people.map(({ name, role }) => `${name} ${role}`),
-      ['ada reader', 'bob writer'],
+      // The last one runs the hub.
+      ['ada reader', 'bob writer', 'tester writer'],
     );
   });
 
