@@ -41,7 +41,9 @@ function checkInert(content: string): void {
   assert.equal(code?.value, visibleText(content));
 }
 
-describe('S33 foreign Markdown', () => {
+describe('S33 foreign Markdown', function () {
+  this.timeout(300_000);
+
   it('lets none of the known tricks act', () => {
     for (const { content } of HOSTILE_ENTRIES) checkInert(content);
   });

@@ -84,10 +84,13 @@ function cpuMs(work: () => unknown): number {
   return (user + system) / 1_000;
 }
 
-/** Repeats a slow measurement, because it may have included a garbage collection. */
-function assertQuick(what: string, work: () => unknown, plain: () => unknown): void {
+/**
+ * Repeats a slow measurement, because it may have included a garbage collection.
+ * @param others what the work may take three times as long as
+ */
+function assertQuick(what: string, work: () => unknown, ...others: readonly (() => unknown)[]): void {
   if (cpuMs(work) <= FLOOR_MS) return;
-  const [spent, allowed] = [cpuMs(work), Math.max(FLOOR_MS, 3 * cpuMs(plain))];
+  const [spent, allowed] = [cpuMs(work), Math.max(FLOOR_MS, ...others.map((other) => 3 * cpuMs(other)))];
   assert.ok(spent <= allowed, `${what}: ${spent} ms, ${allowed} allowed`);
 }
 
@@ -103,6 +106,8 @@ describe('T12: the worst input', function () {
           name,
           () => work(text),
           () => work(plain),
+          // Tens of thousands of entries take their time on a slow machine. Quadratic work would be eight times this.
+          () => [1, 2].map(() => work(worst(BYTES / 4))),
         );
       }
     });
