@@ -143,9 +143,11 @@ const ofStatus = remembered(readStatus);
 const standingOfStatus = (status: string): Standing | undefined => ofStatus(status.slice(0, MOST_READ));
 
 const STRUCK = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;
+const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
 
 function readStatus(status: string): Standing | undefined {
-  const written = status.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ');
+  const drawn = status.replaceAll(BADGE, (_, words: string) => words.replaceAll('%20', ' '));
+  const written = drawn.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ');
   const left = written.replaceAll(STRUCK, ' ');
   if (left !== written && !/[\p{L}\p{N}]/u.test(left)) return ofClause(plain(written)) === 'past' ? 'holds' : 'past';
   const ticked = /\[x\]/i.test(left)
@@ -161,7 +163,8 @@ function readStatus(status: string): Standing | undefined {
   const found = inOrder.map(({ standing }) => standing);
   if (isDated) return found.at(-1);
   const [sign] = EMOJI.flatMap(([pattern, standing]) => (pattern.test(written) ? [standing] : []));
-  return (['past', 'holds', 'proposed'] as const).find((each) => found.includes(each)) ?? sign;
+  const isStruck = [...written.matchAll(STRUCK)].some(([, a, b]) => ofWords(a ?? b ?? '') === 'holds');
+  return (['past', 'holds', 'proposed'] as const).find((each) => found.includes(each)) ?? (isStruck ? 'past' : sign);
 }
 
 const NAMES = 'status|state|stand|statut|[ée]tat|estado|situa[cç][aã]o|stato|staat|stan|ステータス|状態|状态|狀態';
