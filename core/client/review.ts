@@ -5,7 +5,6 @@ import { noteIn } from '../context/notes';
 import { parseContext } from '../context/parse';
 import { ENTRY_TYPES } from '../entry';
 import { onFault } from '../errors';
-import { DAY_MS } from '../quantity';
 import { candidatesFor } from '../machine/received/find-entries';
 import { about, subjectOf } from '../review/change';
 import { codeIn, goneOf, IS_TEXT } from '../review/evidence';
@@ -44,11 +43,10 @@ export async function reviewProject(
   const { entries, replacedBy } = await knownAndReplaced(paths, { ...wanted, types: ENTRY_TYPES, archived: false });
   const own = entries.filter(({ source }) => source === 'local');
   const committed = new Map<string, readonly CommittedLine[]>();
-  const readLines = async (of: readonly KnownEntry[]): Promise<void> => {
-    for (const file of new Set(of.map((entry) => entry.file))) {
-      if (!committed.has(file)) committed.set(file, (await ifGit(committedLines(file))) ?? []);
-    }
-  };
+  for (const { file, date = '', content } of own) {
+    const hasTime = /-\d{6}$/.test(date) && noteIn(content, 'confirmed') === undefined;
+    if (!hasTime && !committed.has(file)) committed.set(file, (await ifGit(committedLines(file))) ?? []);
+  }
   const since = ({ date, file, line, content }: KnownEntry): number | undefined => {
     const lines = committed.get(file) ?? [];
     const confirmed = noteIn(content, 'confirmed');
@@ -56,16 +54,10 @@ export async function reviewProject(
     const times = [writtenAt(date, lines[line - 1]), confirmed === undefined ? [] : writtenAt(confirmed, note)].flat();
     return times.length === 0 ? undefined : Math.max(...times);
   };
-  await readLines(own.filter(({ date }) => date === undefined));
   const [first] = own.flatMap((entry) => since(entry) ?? []).sort((a, b) => a - b);
   const day = first === undefined ? undefined : localDate(new Date(first)).slice(0, 10);
   const history =
     day === undefined ? undefined : await ifGit(fileHistory(paths.root, [`--since=${day}T00:00:00`, 'HEAD']));
-  const isSameDay = (entry: KnownEntry): boolean => {
-    const end = since(entry) ?? 0;
-    return history ? history.all.some(({ at }) => at <= end && at > end - DAY_MS) : false;
-  };
-  await readLines(own.filter(isSameDay));
   const folder = findHubFolder(paths, wanted.env);
   const { changed } = changes ?? (folder && (await ownChanges(folder, wanted.project, now))) ?? { changed: [] };
   const unsent = new Set(changed.map(({ id }) => id));

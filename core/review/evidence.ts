@@ -22,31 +22,35 @@ export class FileHistory {
   readonly #gone = new Map<string, GoneFile[]>();
 
   /** @param gone newest first */
-  constructor(
-    now: readonly string[],
-    readonly all: readonly GoneFile[],
-  ) {
+  constructor(now: readonly string[], gone: readonly GoneFile[]) {
     for (const path of now) push(this.#now, nameOf(path), path);
-    for (const file of all) push(this.#gone, nameOf(file.path), file);
+    for (const file of gone) push(this.#gone, nameOf(file.path), file);
   }
 
   has = (path: string): boolean => (this.#now.get(nameOf(path)) ?? []).some((each) => endsWith(each, path));
 
   /** The last file with this path, if there is none now, unless several could be meant. */
   gone(path: string): GoneFile | undefined {
-    const found = (this.#gone.get(nameOf(path)) ?? []).filter((each) => endsWith(each.path, path));
-    return new Set(found.map((each) => each.path)).size === 1 ? found[0] : undefined;
+    const found = (this.#gone.get(nameOf(path)) ?? []).filter((each) => isMeant(each.path, path));
+    return new Set(found.map((each) => each.path)).size === 1 ? found[0] && this.#lastOf(found[0]) : undefined;
+  }
+
+  /** A renamed file may be renamed again, or deleted. @param seen renames on two branches can form a circle */
+  #lastOf(file: GoneFile, seen: readonly GoneFile[] = []): GoneFile {
+    const { path, to = '' } = file;
+    const next = this.#gone.get(nameOf(to))?.find((each) => each.path === to && !seen.includes(each));
+    return next === undefined || this.has(to) ? file : this.#lastOf({ ...next, path }, [...seen, next]);
   }
 }
 
+/** Test data is named like the files of users, of which a text speaks much more often: only its whole path counts. */
+const isMeant = (file: string, path: string): boolean =>
+  /(?:^|\/)_*(?:test-?data|fixtures?|examples?|samples?)_*\//i.test(file) ? file === path : endsWith(file, path);
+
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 const endsWith = (path: string, end: string): boolean => path === end || path.endsWith(`/${end}`);
-
-function push<V>(groups: Map<string, V[]>, key: string, value: V): void {
-  const group = groups.get(key);
-  if (group === undefined) groups.set(key, [value]);
-  else group.push(value);
-}
+const push = <V>(groups: Map<string, V[]>, key: string, value: V) =>
+  groups.get(key)?.push(value) ?? groups.set(key, [value]);
 
 const PATH = /(?<![\w/.@~$-])(?:\.\/)?((?:[\w@.-]+\/)*[\w@-][\w@.-]*\.[A-Za-z]\w{0,5})(?![\w/-]|\.\w|\()/g;
 /** The text says itself that the file goes, or went. */
@@ -60,10 +64,10 @@ export const IS_TEXT = /\.(?:md|mdx|txt|rst|adoc|org)$/i;
 const STORY =
   /^\*\*(?:context|status|background|problem|issue|source|copied from|consolidated from|date|replaces|questions|history|links?|related|references?|see also|not confirmed)(?:\*\*[ \t]*:|:[ \t]*\*\*)[\s\S]*?(?=^\*\*[^*\n]+(?:\*\*:|:\*\*)|$(?![\s\S]))/gim;
 
-/** What the pattern finds in the text, except in sentences that send it away themselves. */
+/** What the pattern finds, except in sentences that send it away themselves. A name such as `merge.ts` does not. */
 function named(content: string, pattern: RegExp): readonly string[] {
   const sentences = content.replaceAll(STORY, '').split(/\n|(?<=[.;!?])\s/);
-  const holding = sentences.filter((sentence) => !LEAVES.test(sentence));
+  const holding = sentences.filter((sentence) => !LEAVES.test(sentence.replaceAll(PATH, '')));
   return holding.flatMap((sentence) => Array.from(sentence.matchAll(pattern), ([, name = '']) => name));
 }
 

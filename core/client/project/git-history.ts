@@ -64,7 +64,9 @@ export const fileHistory = (cwd: string, commits: readonly string[]): Promise<Fi
 
 /** @param words ask git for a log or, as `diffSince`, for a difference */
 export async function filesGone(cwd: string, words: readonly string[]): Promise<FileHistory> {
-  const log = await ask(cwd, [...words, '--diff-filter=DR', '-M', '--name-status', '--']);
+  const logOf = (renames: string) => ask(cwd, [...words, '--diff-filter=DR', renames, '--name-status', '--']);
+  // Only exact renames can be found without the old contents, which a partial clone lacks.
+  const log = await logOf('-M').catch(() => logOf('-M100%'));
   const gone: GoneFile[] = [];
   let [day, at] = ['', Date.now()];
   // A commit begins with its day and time; then come kind, path and, for a renamed file, the new path.
@@ -78,8 +80,11 @@ export async function filesGone(cwd: string, words: readonly string[]): Promise<
   const list = ['ls-files', '-z', '--full-name', '--exclude-standard'];
   const deleted = new Set((await ask(cwd, [...list, '--deleted', ':/'])).split('\0'));
   const known = (await ask(cwd, [...list, '--cached', '--others', ':/'])).split('\0');
+  // A file that is ignored now has only left git. The answer is an error when there is none.
+  const asked = gone.map((file) => `:/${file.path}\0`).join('');
+  const ignored = await ask(cwd, ['check-ignore', '--no-index', '--stdin', '-z'], asked).catch(() => '');
   const now = known.filter((file) => !deleted.has(file));
-  return new FileHistory(now, gone);
+  return new FileHistory([...now, ...partsOf(ignored, '\0').map((file) => file.slice(':/'.length))], gone);
 }
 
 export interface CommittedLine {
