@@ -71,7 +71,7 @@ export function entryLines(entries: readonly KnownEntry[], withType: boolean): s
     const { id, name = id, type, date = '', title, state, origin = '', flag, content, replaced_for: by } = entry;
     const standing = standingOf(entry);
     const doubt = doubtIn(content) === undefined ? undefined : 'not confirmed';
-    const replaced = by && `replaced by ${by.map(({ project }) => project).join(', ')}`;
+    const replaced = by && `replaced by ${[...new Set(by.map(({ project }) => project))].join(', ')}`;
     const facts = [standing === 'holds' ? undefined : standing, doubt, flag?.kind, replaced];
     const words = facts.filter((word) => word !== undefined);
     const columns = [

@@ -93,7 +93,7 @@ async function takeAnswers(source: string, flags: JsonFlag, context: CommandCont
   const { io } = context;
   const lines = (await readSource(source, io)).split(/\r?\n/).filter((line) => line.trim() !== '');
   const own = await ownOf(context);
-  const ids: string[] = [];
+  const answers: [KnownEntry, string][] = [];
   for (const [at, line] of lines.entries()) {
     const [id = '', ...questions] = line.split('\t').map((part) => part.trim());
     const text = questions.filter((question) => question !== '').join(' ');
@@ -101,8 +101,10 @@ async function takeAnswers(source: string, flags: JsonFlag, context: CommandCont
       const what = 'has no question. Write the id, a tab, and the questions with tabs between them.';
       throw new HubError('bad_data', `${source}, line ${at + 1}, ${what}`);
     }
-    ids.push((await change(await find(own, id, context), { questions: text }, context)).id);
+    answers.push([await find(own, id, context), text]);
   }
+  const ids: string[] = [];
+  for (const [entry, questions] of answers) ids.push((await change(entry, { questions }, context)).id);
   answer(flags, io, 'answered', { ids }, `Wrote questions into ${plural(ids.length, 'entry', 'entries')}.\n`);
 }
 

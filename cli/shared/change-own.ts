@@ -21,8 +21,10 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { ShareOutcome } from '../../core/client/share';
 import { readVersions } from '../../core/client/versions';
 import { HubError, onFault } from '../../core/errors';
+import { oneLine } from '../../core/foreign-text';
 import type { ProgramIo } from '../../core/program';
 import { retired } from '../../core/review/verdicts';
+import { standingOf } from '../../core/standing';
 import { withHub } from './bundles';
 
 export const today = (): string => localDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
@@ -97,6 +99,14 @@ async function shareChange({ paths, project }: OwnPlace, before: KnownEntry, id:
   return (await withHub()).shareAdded(paths.root, entry, io, await isCurrent(paths, before, io.env));
 }
 
+/** A confirmation takes back a retirement. Other words that make an entry past would contradict it. */
+function fitting(notes: Notes, { id, type, title, content }: KnownEntry): Notes {
+  if (notes.status?.includes(`(${id})`) === true) throw new HubError('bad_data', 'An entry cannot replace itself.');
+  if (notes.confirmed === undefined || standingOf({ type, content }) !== 'past') return notes;
+  if (content.includes('**Status**: Retired on ')) return { ...notes, status: type === 'decision' ? 'Accepted' : '' };
+  throw new HubError('bad_data', `"${oneLine(title)}" says that it is past. If it holds, change its status first.`);
+}
+
 /** What cannot be shared is written all the same. @throws HubError `usage` for an entry of another project */
 export async function changeOwn(
   place: OwnPlace,
@@ -113,7 +123,8 @@ export async function changeOwn(
   const corrected = correction && (await correctText(place, before, correction, io.signal));
   const named = corrected?.id ?? id;
   const moved = state && (await setLocalTaskState(paths, named, state, by));
-  const noted = await setLocalNotes(paths, { id: named, type }, notes, by);
+  const fitted = corrected || moved ? notes : fitting(notes, before);
+  const noted = await setLocalNotes(paths, { id: named, type }, fitted, by);
   const changed = [corrected, moved, noted].some((each) => each?.changed === true);
   const tell = async (): Promise<ShareOutcome | undefined> => {
     if (changed) return shareChange(place, before, named, io);

@@ -65,10 +65,12 @@ function reasons<E extends Reviewed>(entry: E, facts: Facts<E>): readonly (reado
   const { type, content, flag } = entry;
   const since = facts.since(entry);
   const isOld = since !== undefined && facts.now.getTime() - since > OLD_TASK_DAYS * DAY_MS;
+  const confirmed = noteIn(content, 'confirmed') ?? '';
   return [
     ...(flag === undefined ? [] : [[0, `Flagged: ${flagText(flag)}.`] as const]),
     ...facts
       .replacedBy(entry)
+      .filter(({ origin, day }) => origin === undefined || day > confirmed)
       .map(({ origin, title, day }): readonly [number, string] =>
         origin === undefined
           ? [0, `"${oneLine(title)}" replaces it since ${day}.`]

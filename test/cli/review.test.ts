@@ -7,6 +7,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { startAgent } from '../support/agent-client';
+import { clone, git } from '../support/git';
 import { startHub, type HubProcess } from '../support/hub-process';
 import { hasGit, removeTempDirs } from '../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../support/projects';
@@ -313,7 +314,7 @@ describe('ctx review', function () {
     succeeded(await shop.ctx(['add', 'decision', 'Amounts are integers', ...DECISION_FIELDS, '--share']));
     const owned = await answer(shop, 'list', 'decision', '--local');
     const first = owned.find(({ title }) => title === 'Amounts are integers')?.id ?? '';
-    succeeded(await shop.ctx(['review', 'confirm', first]));
+    succeeded(await shop.ctx(['review', '--questions', '--answers', '-'], `${first}\tCents or euros?\n`));
     succeeded(await web.ctx(['connection', 'sync']));
     const [foreign] = (await answer(web, 'list', 'decision', '--hub')).filter(
       ({ title }) => title === 'Amounts are integers',
@@ -332,5 +333,72 @@ describe('ctx review', function () {
       assert.match(stdout, /\[replaced by web\] Amounts are integers/);
       assert.match(succeeded(await project.ctx(['show', id])).stdout, /^note: +web has replaced this for itself on/m);
     }
+    succeeded(await shop.ctx(['review', 'confirm', first]));
+    assert.ok(!titlesOf(await answer(shop, 'review')).includes('Amounts are integers'), 'its owner has answered');
+  });
+
+  it('a confirmation takes a retirement back, and is refused for an entry that is past in other words', async () => {
+    const project = await newProject('alone');
+    succeeded(await project.ctx(['add', 'decision', 'Use UTC', ...DECISION_FIELDS, '--id', 'utc']));
+    succeeded(await project.ctx(['add', 'convention', 'Use tabs', '--id', 'tabs']));
+    for (const id of ['utc', 'tabs']) succeeded(await project.ctx(['review', 'retire', id, 'A slip']));
+    succeeded(await project.ctx(['review', 'confirm', 'utc', 'tabs']));
+    assert.deepEqual(
+      (await answer(project, 'list')).map(({ standing }) => standing),
+      ['holds', 'holds'],
+    );
+    assert.match((await project.ctx(['review', 'retire', 'utc', '--by', 'utc'])).stderr, /cannot replace itself/);
+    succeeded(await project.ctx(['add', 'decision', 'Use TAI', ...DECISION_FIELDS, '--replaces', 'utc']));
+    const before = project.read('DECISIONS.md');
+    const { code, stderr } = await project.ctx(['review', 'confirm', 'utc']);
+    assert.deepEqual([code, project.read('DECISIONS.md')], [65, before]);
+    assert.match(stderr, /"Use UTC" says that it is past/);
+  });
+
+  it('a file of questions with a wrong line changes nothing', async () => {
+    const [entry] = await answer(shop, 'review', '--questions');
+    const { code } = await shop.ctx(['review', '--questions', '--answers', '-'], `${entry?.id}\tWhy?\nnone\tHow?\n`);
+    assert.equal(code, 65);
+    assert.equal((await answer(shop, 'review', '--questions'))[0]?.id, entry?.id);
+  });
+
+  it('follows a file to its end, and is quiet about test data and files that git now ignores', async () => {
+    const named = ['src/twice.ts', 'src/moved.ts', 'settings.xml', 'src/fixtures/order.json', 'src/local.json'];
+    const move = (from: string, to: string): void => void git(shop, 'mv', `src/${from}.ts`, `src/${to}.ts`);
+    commit('2026-08-01', () => {
+      for (const file of named) write(file.includes('/') ? file : `src/testdata/${file}`, `${file}\n`.repeat(9));
+      fs.appendFileSync(shop.file('CONVENTIONS.md'), named.map((file) => `- Look: \`${file}\`\n`).join(''));
+    });
+    commit('2026-08-02', () => ['twice', 'moved'].forEach((name) => move(name, `${name}-2`)));
+    commit('2026-08-03', () => {
+      move('twice-2', 'twice-3');
+      git(shop, 'rm', '-q', 'src/moved-2.ts', 'src/testdata/settings.xml', 'src/fixtures/order.json');
+      git(shop, 'rm', '-q', '--cached', 'src/local.json');
+      write('src/.gitignore', 'local.json\n');
+    });
+    const found = (await answer(shop, 'review')).filter(({ title }) => title.startsWith('Look: '));
+    assert.deepEqual(
+      found.flatMap(({ why }) => why),
+      [
+        'The code it names is gone since 2026-08-03: src/moved.ts.',
+        'The code it names is gone since 2026-08-03: src/fixtures/order.json.',
+        'The code it names has moved: src/twice.ts, now src/twice-3.ts.',
+      ],
+    );
+  });
+
+  it('knows what is gone in a clone without the contents of old files', async () => {
+    commit('2026-09-01', () => {
+      write('src/queue.ts', 'export const queue = [];\n');
+      fs.appendFileSync(shop.file('DECISIONS.md'), '\n## [2026-09-01] Jobs wait in `src/queue.ts`\n\nIn order.\n');
+    });
+    commit('2026-09-03', () => {
+      fs.rmSync(path.join(shop.dir, 'src/queue.ts'));
+      write('src/jobs.ts', 'export function run() {}\n');
+    });
+    git(shop, 'config', 'uploadpack.allowFilter', 'true');
+    const partial = clone(shop, { words: ['--filter=blob:none'] });
+    assert.match(git(partial, 'rev-list', '--objects', '--missing=print', 'HEAD'), /^\?/m);
+    assert.ok(titlesOf(await answer(partial, 'review')).includes('Jobs wait in `src/queue.ts`'));
   });
 });
