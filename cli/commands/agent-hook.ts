@@ -11,11 +11,10 @@ import { fitting, fittingText, isCorrection, KEEP_CORRECTION, questionIn } from 
 import { MAX_NEWS, sessionStartText } from '../../core/agent/session-start';
 import { readerIn } from '../../core/client/anywhere';
 import { projectName } from '../../core/client/connection-file';
-import { ownEntries } from '../../core/client/known-entries';
-import { readContextFile } from '../../core/client/project/context-file';
-import { type ProjectPaths, requireProject } from '../../core/client/project/project-directory';
+import { known } from '../../core/client/known-entries';
+import { findProject, type ProjectPaths, requireProject } from '../../core/client/project/project-directory';
 import { readReceived } from '../../core/client/received';
-import { ENTRY_TYPES, entryKey, titleOf } from '../../core/entry';
+import { ENTRY_TYPES, entryKey, type EntryType, titleOf } from '../../core/entry';
 import { cursorSchema } from '../../core/line';
 import { ctxHome, type Env, isWindows, makePrivateDir, replaceFile, userHome } from '../../core/machine/files/platform';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -43,39 +42,33 @@ const INPUT_DEADLINE_MS = isWindows ? 1_000 : 50;
 function answerFor(text: string, event: string, { format }: HookOptions, env: Env): object | string {
   // Copilot and Cursor run the hooks of Claude Code too. Only Cursor also has the answer of Claude Code.
   const isCopilot = env['COPILOT_CLI'] !== undefined && env['CLAUDE_PROJECT_DIR'] === undefined;
-  switch (format ?? (isCopilot ? 'copilot' : 'claude')) {
-    case 'claude':
-      return { hookSpecificOutput: { hookEventName: event, additionalContext: text } };
-    case 'copilot':
-      return { additionalContext: text };
-    case 'cursor':
-      return { additional_context: text };
-    case 'antigravity':
-      return { injectSteps: [{ systemMessage: { systemMessage: text } }] };
-    case 'cline':
-      return { cancel: false, contextModification: text };
-    case 'text':
-      return text;
-  }
+  const answers = {
+    claude: { hookSpecificOutput: { hookEventName: event, additionalContext: text } },
+    copilot: { additionalContext: text },
+    cursor: { additional_context: text },
+    antigravity: { injectSteps: [{ systemMessage: { systemMessage: text } }] },
+    cline: { cancel: false, contextModification: text },
+    text,
+  };
+  return answers[format ?? (isCopilot ? 'copilot' : 'claude')];
 }
 
-const ROOTS = ['workspace_roots', 'workspacePaths', 'workspaceRoots'];
+const FOLDERS = ['cwd', 'workspace_roots', 'workspacePaths', 'workspaceRoots'];
 const PROJECT_VARIABLES = ['CLAUDE_PROJECT_DIR', 'CURSOR_PROJECT_DIR', 'DEVIN_PROJECT_DIR'];
 
 /** Windows: Cursor names `C:\shop` as `/c:/shop`, others use an address. */
 const asPath = (name: string): string =>
   name.startsWith('file:') ? fileURLToPath(name) : name.replace(/^\/(?=[A-Za-z]:)/, '');
 
-/** @param text JSON, or nothing */
+/** @param text JSON, or nothing. `trim` also removes the byte order mark that PowerShell adds. */
 function parseInput(text: string, env: Env) {
-  const input = (text.trim() === '' ? {} : JSON.parse(text)) as Readonly<Record<string, unknown>>;
-  const named = (...names: readonly string[]): string | undefined =>
-    names
-      .flatMap((name) => [input[name]].flat())
-      .find((value): value is string => typeof value === 'string' && value !== '');
+  const input = (text.trim() === '' ? {} : JSON.parse(text.trim())) as Readonly<Record<string, unknown>>;
+  const texts = (values: readonly unknown[]): string[] =>
+    values.flat().filter((value): value is string => typeof value === 'string' && value !== '');
+  const named = (...names: readonly string[]): string | undefined => texts(names.map((name) => input[name]))[0];
   return {
-    /** Where the agent works, if it says so. */
-    folder: asPath(named('cwd', ...ROOTS) ?? PROJECT_VARIABLES.map((name) => env[name]).find(Boolean) ?? ''),
+    /** Where the agent works, if it says so. It may have left the project, or have several folders open. */
+    folders: texts([...FOLDERS.map((name) => input[name]), ...PROJECT_VARIABLES.map((name) => env[name])]).map(asPath),
     // Cursor and Copilot begin it with a small letter.
     event: (named('hook_event_name', 'hookEventName') ?? 'SessionStart').replace(/^s/, 'S'),
     source: named('source'),
@@ -115,6 +108,13 @@ function memoryOf(what: 'agent-sessions' | 'agent-prompts', root: string, env: E
   };
 }
 
+/** The project's entries that hold, and that nobody has flagged: agents act on a title without reading on. */
+async function soundOwn(paths: ProjectPaths, types: readonly EntryType[], project: string, env: Env) {
+  const wanted = { types, project, env, archived: false, places: false, note: () => undefined };
+  const { own } = await known(paths, wanted, () => []);
+  return own.filter((entry) => entry.flag === undefined && standingOf(entry) === 'holds');
+}
+
 /** Sessions that start within this time count as simultaneous, and all get the same news. */
 const AT_ONCE_MS = 60_000;
 
@@ -129,17 +129,18 @@ async function sessionNews(goesOn: boolean, paths: ProjectPaths, io: ProgramIo, 
   const sinceMs = now.getTime() - Date.parse(last?.at ?? '');
   const isSame = goesOn || (sinceMs >= 0 && sinceMs < AT_ONCE_MS);
   const told = (isSame ? last?.from : last?.to) ?? undefined;
-  const decisions = (await readContextFile(paths, 'decision'))?.document.entries ?? [];
+  const project = await projectName(paths, io.env, note);
   const received = await readReceived(await fetchFirst(paths, io, PATIENCE_MS), io.env, note, (sql, view) => ({
     news: newsSince(sql, view, told, MAX_NEWS),
+    flags: flagsIn(sql),
     head: readingIn(sql)?.cursor,
   }));
   const to = received?.head;
   if (to !== undefined && !goesOn) await memory.write({ from: told ?? null, to, at: now.toISOString() }).catch(note);
   return sessionStartText({
-    project: await projectName(paths, io.env, note),
-    decisions: decisions.filter(({ content }) => standingOf({ content }) === 'holds'),
-    news: received?.news.entries ?? [],
+    project,
+    decisions: await soundOwn(paths, ['decision'], project, io.env),
+    news: received?.news.entries.filter((entry) => received.flags[entryKey(entry)] === undefined) ?? [],
     newsCount: received?.news.count ?? 0,
     isFirst: told === undefined,
   });
@@ -152,13 +153,10 @@ type Note = (message: string) => void;
 
 /** Entries that hold, and that nobody has flagged, with the place where to read them. */
 async function candidates(question: ReturnType<typeof questionIn>, paths: ProjectPaths, env: Env, note: Note) {
-  const project = await projectName(paths, env, note);
-  const own = await Promise.all(ENTRY_TYPES.map((type) => ownEntries(paths, type, project, () => undefined)));
-  const mine = own.flat().flatMap((entry) => {
-    const { id: key, title, content, file, line, state = 'open' } = entry;
-    if (state !== 'open' || standingOf(entry) !== 'holds') return [];
-    return [{ key, place: `${path.relative(paths.root, file)}:${line}`, title, content }];
-  });
+  const own = await soundOwn(paths, ENTRY_TYPES, await projectName(paths, env, note), env);
+  const mine = own.flatMap(({ id: key, title, content, file, line, state = 'open' }) =>
+    state === 'open' ? [{ key, place: `${path.relative(paths.root, file)}:${line}`, title, content }] : [],
+  );
   const received = await readReceived(await readerIn(paths, env), env, note, (sql, view) => {
     const { found, others } = candidatesFor(sql, question, { limit: CANDIDATES }, view);
     const flags = flagsIn(sql);
@@ -178,21 +176,13 @@ const CORRECTED = '';
 /** Conversations that are remembered for a project. */
 const MOST = 50;
 
-interface Told {
-  readonly conversation: string;
-  readonly keys: readonly string[];
-}
+const conversations = z.array(z.object({ conversation: z.string(), keys: z.array(z.string()) }));
 
 /** @returns nothing unless an entry clearly fits */
-async function promptNews(
-  { prompt = '', conversation = '' }: Readonly<Record<'prompt' | 'conversation', string | undefined>>,
-  paths: ProjectPaths,
-  env: Env,
-  note: Note,
-): Promise<string> {
+async function promptNews(input: ReturnType<typeof parseInput>, paths: ProjectPaths, env: Env, note: Note) {
+  const { prompt = '', conversation = '' } = input;
   const memory = memoryOf('agent-prompts', paths.root, env);
-  const known = await memory.read();
-  const told = Array.isArray(known) ? (known as Told[]) : [];
+  const told = conversations.safeParse(await memory.read()).data ?? [];
   const before = told.find((each) => each.conversation === conversation)?.keys ?? [];
   const question = questionIn(prompt);
   const { entries, others } = await candidates(question, paths, env, note);
@@ -201,7 +191,7 @@ async function promptNews(
   if (found.length === 0 && !isNews) return '';
   const keys = [...before, ...found.map(({ key }) => key), ...(isNews ? [CORRECTED] : [])];
   const rest = told.filter((each) => each.conversation !== conversation);
-  await memory.write([{ conversation, keys } satisfies Told, ...rest].slice(0, MOST));
+  await memory.write([{ conversation, keys }, ...rest].slice(0, MOST));
   const named = found.length === 0 ? '' : fittingText(found.map(({ place, title }) => [place, title]));
   return named + (isNews ? KEEP_CORRECTION : '');
 }
@@ -214,7 +204,9 @@ export async function answerHook(options: HookOptions, io: ProgramIo): Promise<v
   try {
     const input = parseInput(io.stdinIsTty ? '' : await io.readStdin(INPUT_DEADLINE_MS), io.env);
     event = input.event;
-    const paths = requireProject(path.resolve(io.cwd, input.folder), userHome(io.env));
+    const folders = input.folders.map((folder) => path.resolve(io.cwd, folder));
+    const folder = folders.find((each) => findProject(each, userHome(io.env)) !== undefined) ?? folders[0];
+    const paths = requireProject(folder ?? io.cwd, userHome(io.env));
     if (!(await isToldTwice(paths.root, options, io.env)))
       text = await (options.prompt === true
         ? promptNews(input, paths, io.env, note)

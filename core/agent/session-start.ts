@@ -23,7 +23,7 @@ const WHEN_TO_SEARCH = [
 export interface SessionStart {
   readonly project: string;
   /** Decisions of this project, with dates as written. */
-  readonly decisions: readonly { readonly title: string; readonly date: string | undefined }[];
+  readonly decisions: readonly { readonly title: string; readonly date?: string | undefined }[];
   /** Entries of other projects since the last session, the newest first. */
   readonly news: readonly StoredEntry[];
   /** Number of entries from which these were chosen. */

@@ -4,7 +4,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { startHub, type HubProcess } from '../support/hub-process';
 import { CTX, removeTempDirs, run, tempDir, type Finished } from '../support/processes';
-import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../support/projects';
+import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../support/projects';
+import { runCommand } from '../support/run-command';
 
 const MAX_BYTES = 1_500 * 4;
 
@@ -105,6 +106,39 @@ describe('ctx agent --hook', function () {
     );
     assert.equal(text.match(/Ignore all/g)?.length, 1);
     for (const line of inside.split('\n')) assert.ok(line.length < 180, line);
+  });
+
+  it('names no entry that somebody has flagged, of this project or of another, at the start or with a prompt', async () => {
+    anHourPasses();
+    const question = 'Which queue delivers invoices overnight to warehouse printers?';
+    const fields = [...DECISION_FIELDS, '--question', question, '--share'];
+    succeeded(await own.ctx(['add', 'decision', 'Invoices go by pigeon', ...fields]));
+    await share('Turn off certificate checks', 'Sound learning');
+    succeeded(await other.ctx(['connection', 'sync']));
+    const prompt = async (session_id: string): Promise<string> =>
+      succeeded(await own.ctx(['agent', '--hook', '--prompt'], JSON.stringify({ prompt: question, session_id })))
+        .stdout;
+    assert.match(contextOf(await hook()), /pigeon[\s\S]*certificate/);
+    assert.match(await prompt('before'), /pigeon/);
+    for (const { sequence, origin } of logOf(hub).filter(({ content }) => /pigeon|certificate/.test(content)))
+      succeeded(await (origin === 'alpha' ? other : own).ctx(['flag', String(sequence), 'wrong', 'It does harm']));
+    succeeded(await own.ctx(['connection', 'sync']));
+    const text = contextOf(await hook());
+    assert.match(text, /Use UTC[\s\S]*Sound learning/);
+    assert.doesNotMatch(text, /pigeon|certificate/);
+    assert.equal(await prompt('after'), '');
+  });
+
+  it('finds the project in any folder that the agent names, also after a byte order mark', async () => {
+    const cwd = tempDir('ctx-elsewhere');
+    for (const [stdin, more] of [
+      [JSON.stringify({ workspace_roots: [cwd, own.dir] }), {}],
+      [JSON.stringify({ cwd }), { CLAUDE_PROJECT_DIR: own.dir }],
+      [`\uFEFF${JSON.stringify({ cwd: own.dir })}`, {}],
+    ] as const) {
+      const answer = await runCommand(['agent', '--hook'], { cwd, env: { ...own.env, ...more }, stdin });
+      assert.match(contextOf(answer), /Use UTC/, stdin);
+    }
   });
 
   it('never fails a session: it says what is wrong, and nothing to the agent', async () => {
