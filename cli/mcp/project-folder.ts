@@ -2,7 +2,9 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { McpServer } from '@modelcontextprotocol/server';
+import { projectToRead } from '../../core/client/anywhere';
 import { findProject } from '../../core/client/project/project-directory';
+import { HubError, onFault } from '../../core/errors';
 import { userHome } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/program';
 
@@ -51,6 +53,9 @@ export function agentsFolder(
     const named = env['CLAUDE_PROJECT_DIR'];
     if (named !== undefined && isProject(named)) return named;
     const roots = (await askRoots()).flatMap(folderOfUri);
-    return [...roots, ...foldersIn(env['WORKSPACE_FOLDER_PATHS'])].find(isProject) ?? cwd;
+    const folder = [...roots, ...foldersIn(env['WORKSPACE_FOLDER_PATHS'])].find(isProject) ?? cwd;
+    // On a machine that has joined a hub, agents also read outside of projects.
+    if (await projectToRead(folder, env).catch(onFault(() => undefined, 'config'))) return folder;
+    throw new HubError('config', `${cwd} is in no project. Give the path of yours in the argument "folder".`);
   };
 }

@@ -211,7 +211,8 @@ describe('ctx mcp', function () {
 
   it('tells an agent outside a project what to do', async () => {
     const agent = await agentOf({ ...billing, dir: hub.dataDir });
-    assert.match(await agent.refusal('search_team_knowledge', { query: 'anything' }), /ctx init/);
+    assert.match(await agent.refusal('search_team_knowledge', { query: 'anything' }), /argument "folder"/);
+    assert.match(await agent.refusal('search_team_knowledge', { query: 'anything', folder: hub.dataDir }), /ctx init/);
   });
 
   it('speaks the bare protocol, one message a line, and ends with its client, also with one that is killed', async () => {
