@@ -2,8 +2,8 @@
 import { type ConfigValue, ELEMENT } from './edit';
 
 export interface ConfigFile {
-  /** JSON, with or without comments, unless `format` says something else. `strict`: the agent accepts no comment. */
-  readonly format?: 'strict' | 'toml' | 'yaml' | 'script';
+  /** JSON with comments, unless this says otherwise. A comment in `strict` JSON is refused, in `plain` JSON warned of. */
+  readonly format?: 'strict' | 'plain' | 'toml' | 'yaml' | 'script';
   readonly values: readonly ConfigValue[];
   /** Members that a new file needs. */
   readonly frame?: Readonly<Record<string, unknown>>;
@@ -25,6 +25,8 @@ export interface Agent {
 /** Project files are committed, so this contains no path of this machine. */
 const SERVER = { command: 'ctx', args: ['mcp'] };
 const PLAIN_HOOK = 'ctx agent --hook';
+/** Finds any of our hooks in a file, also with a path before it. */
+export const HOOK = /ctx\S* agent --hook/;
 const PROMPT_HOOK = `${PLAIN_HOOK} --prompt`;
 
 /** Committed, so it is silent where `ctx` is missing. It never changes: agents ask to trust a changed text again. */
@@ -50,13 +52,16 @@ const ofProject = (file: string, key?: string, value?: object): Agent['files'] =
 /** Copilot reads the files of Claude Code. Files of its own would tell it everything twice. */
 const CLAUDE_FILES: Agent['files'] = {
   '.mcp.json': { values: [server()] },
-  '.claude/settings.json': { values: [atStart('SessionStart'), onPrompt('UserPromptSubmit', { timeout: 5 })] },
+  '.claude/settings.json': {
+    format: 'plain',
+    values: [atStart('SessionStart'), onPrompt('UserPromptSubmit', { timeout: 5 })],
+  },
 };
 
 const TABLE = {
   claude: {
     title: 'Claude Code',
-    signs: ['.claude', '.mcp.json', 'CLAUDE.md', '~/.claude', '~/.claude.json'],
+    signs: ['.claude', '.mcp.json', 'CLAUDE.md', 'CLAUDE.local.md', '~/.claude', '~/.claude.json'],
     files: CLAUDE_FILES,
     reads: ['CLAUDE.md', '.claude/CLAUDE.md', 'AGENTS.md'],
   },

@@ -1,31 +1,25 @@
 /** Whether agents can start `ctx`, which their files call by its name, and what to do if they cannot. */
+import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { readSmallFile } from '../../core/machine/files/plain-file';
 import { ctxHome, type Env, findCommand, isWindows, userHome } from '../../core/machine/files/platform';
+import type { Agent } from './agents';
 
-const MAX_LAUNCHER_BYTES = 4096;
-
-/** npm and the editor add `ctx` to PATH as a link to our script, or as a short script that runs it. */
-function runsOurs(command: string): boolean {
-  const script = 'ctx.js';
-  if (path.basename(fs.realpathSync(command)) === script) return true;
-  const file = fs.openSync(command, 'r');
-  try {
-    const buffer = Buffer.alloc(MAX_LAUNCHER_BYTES);
-    return buffer.subarray(0, fs.readSync(file, buffer)).includes(script);
-  } finally {
-    fs.closeSync(file);
-  }
-}
+const MAX_LAUNCHER_LENGTH = 4096;
+/** A login shell may take a while. */
+export const START_TIMEOUT_MS = 15_000;
 
 /** The command that `ctx` runs, and whether it is ours: another program can have the same name. */
 export function commandOnPath(env: Env) {
   const file = findCommand('ctx', env);
   if (file === undefined) return undefined;
   try {
-    return { file, isOurs: runsOurs(file) };
+    // npm and the editor add `ctx` to PATH as a link to our script, or as a short script that runs it.
+    const isLink = path.basename(fs.realpathSync(file)) === 'ctx.js';
+    return { file, isOurs: isLink || readSmallFile(file).slice(0, MAX_LAUNCHER_LENGTH).includes('ctx.js') };
   } catch {
-    return { file, isOurs: false }; // It cannot be read, as an encrypted program.
+    return { file, isOurs: false }; // It is large, or cannot be read, as an encrypted program.
   }
 }
 
@@ -49,7 +43,8 @@ export function mayWrite(place: string): boolean {
   }
 }
 
-const quoted = (text: string): string => (/^[\w./+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
+export const quoted = (text: string): string =>
+  /^[\w./+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
 /** How to make this `ctx` available to agents. */
 function cure(env: Env): string {
@@ -73,11 +68,21 @@ function cure(env: Env): string {
   return `Run: ${links.map(([from, name]) => `${sudo}ln -s ${quoted(from)} ${quoted(path.join(place, name))}`).join(' && ')}`;
 }
 
-/** Why agents cannot start `ctx`, and the cure, in one sentence; `undefined` if they can. */
-export function obstacleOnPath(env: Env) {
+/** The profile of a login shell may set another PATH, without the folders that nvm adds for terminals. */
+function obstacleAtLogin({ title }: Agent, env: Env) {
+  const options = { env, encoding: 'utf8', timeout: START_TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
+  const { status, stdout } = spawnSync(env['SHELL'] ?? '/bin/sh', ['-lc', 'echo; echo "PATH=$PATH"'], options);
+  const PATH = status === 0 ? /^PATH=(.*)$/m.exec(stdout)?.[1] : undefined;
+  if (PATH === undefined || findCommand('ctx', { PATH }) !== undefined) return undefined;
+  return { what: `${title} runs hooks in a login shell, and ctx is not on its PATH`, next: cure({ ...env, PATH }) };
+}
+
+/** Why agents cannot start `ctx`, and the cure; `undefined` if they can. @param atLogin an agent with a login shell */
+export function obstacleOnPath(env: Env, atLogin: Agent | undefined) {
   const outside = agentsEnv(env);
   const command = commandOnPath(outside);
-  if (command?.isOurs === true) return undefined;
+  if (command?.isOurs === true)
+    return atLogin === undefined || isWindows ? undefined : obstacleAtLogin(atLogin, outside);
   if (command !== undefined) {
     const next = 'Put the folder of this ctx first on your PATH.';
     return { what: `agents start another program called ctx: ${command.file}`, next };

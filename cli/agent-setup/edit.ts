@@ -1,4 +1,5 @@
 /** Adds our text to a user's file, and removes it. Texts have one character per byte, so that any encoding stays. */
+import { isDeepStrictEqual } from 'node:util';
 import { HubError } from '../../core/errors';
 
 export interface Edit {
@@ -6,6 +7,8 @@ export interface Edit {
   readonly put: (text: string | undefined) => string | undefined;
   /** Returns what `put` got, unless our text was changed; `undefined` if there is no other. @throws HubError */
   readonly take: (text: string) => string | undefined;
+  /** Why our text may not work in this file, although it can be edited. */
+  readonly doubt?: (text: string) => string | undefined;
 }
 
 /** A step of a path in JSON: any element of a list. */
@@ -25,6 +28,10 @@ export const eolOf = (text: string): string => (text.includes('\r\n') ? '\r\n' :
 
 /** The error for a file whose content only a person can judge. */
 export const refuse = (what: string): HubError => new HubError('bad_data', what);
+
+/** Whether it runs the same as our value. People add members, and change time limits. */
+export const isOurs = (found: unknown, ours: object): boolean =>
+  ['command', 'args'].every((key) => isDeepStrictEqual(Reflect.get(Object(found), key), Reflect.get(ours, key)));
 
 /** Appends lines after an empty line. The result ends with a newline only if the text does: see {@link cutBlock}. */
 export function appendBlock(text: string | undefined, lines: readonly string[]): string {

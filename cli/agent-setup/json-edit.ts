@@ -5,15 +5,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { getNodeValue, parseTree, printParseErrorCode, type Node, type ParseError } from 'jsonc-parser';
-import type { ConfigFile } from './agents';
-import { type ConfigValue, type Edit, ELEMENT, eolOf, refuse, type Step } from './edit';
-
-/** Whether the node is our value, even if somebody has added members to it. */
-function isOurs(node: Node, { value }: ConfigValue): boolean {
-  const found: unknown = getNodeValue(node);
-  if (typeof found !== 'object' || found === null) return false;
-  return Object.entries(value).every(([key, each]) => JSON.stringify(Reflect.get(found, key)) === JSON.stringify(each));
-}
+import { type ConfigFile, HOOK } from './agents';
+import { type ConfigValue, type Edit, ELEMENT, eolOf, isOurs, refuse, type Step } from './edit';
 
 function wrapped([step, ...rest]: readonly Step[], value: unknown): unknown {
   if (step === undefined) return value;
@@ -60,14 +53,13 @@ function parse(text: string): Node | undefined {
   throw refuse(`it is not valid JSON: ${printParseErrorCode(first.error)} at ${placeIn(text, first.offset)}`);
 }
 
-function checkStrict(text: string): void {
+function whyNotStrict(text: string): string | undefined {
   const errors: ParseError[] = [];
   parse(text);
   if (text.trim() !== '') parseTree(text, errors, { disallowComments: true });
   const [first] = errors;
-  if (first === undefined) return;
   const what = 'a comment or a comma that its agent does not accept, so that it ignores the whole file';
-  throw refuse(`it has ${what}: ${placeIn(text, first.offset)}`);
+  return first && `it has ${what}: ${placeIn(text, first.offset)}`;
 }
 
 interface Member {
@@ -90,7 +82,7 @@ function members(container: Node, step: Step): readonly Member[] {
 
 /** The members on the path to our value, from the outermost to the innermost; `undefined` if it is not there. */
 function wayTo(node: Node, [step, ...rest]: readonly Step[], ours: ConfigValue): readonly Member[] | undefined {
-  if (step === undefined) return isOurs(node, ours) ? [] : undefined;
+  if (step === undefined) return isOurs(getNodeValue(node), ours.value) ? [] : undefined;
   for (const member of members(node, step)) {
     const way = wayTo(member.value, rest, ours);
     if (way !== undefined) return [member, ...way];
@@ -190,7 +182,7 @@ function putValue(text: string, ours: ConfigValue): string {
     }
     container = there.value;
   }
-  throw refuse(`it already has another "${path.map(String).join('.')}". Rename that one`);
+  throw refuse(`its "${path.map(String).join('.')}" is not the one that ctx writes. Rename or remove it`);
 }
 
 /** @returns `undefined` when the text contained only the value */
@@ -225,12 +217,18 @@ export function jsonEdit(file: ConfigFile): Edit {
   const older = file.values.flatMap(({ path, earlier }) => (earlier === undefined ? [] : [{ path, value: earlier }]));
   const withoutOlder = (text: string | undefined): string | undefined =>
     text === undefined || older.length === 0 ? text : takeAll(text, { values: older });
+  const take = (before: string): string | undefined => withoutOlder(takeAll(before, file));
   return {
     put(before) {
-      if (before !== undefined && file.format === 'strict') checkStrict(before);
+      const fault = file.format === 'strict' ? whyNotStrict(before ?? '') : undefined;
+      if (fault !== undefined) throw refuse(fault);
       const text = withoutOlder(before);
       return text === undefined ? newJson(file) : file.values.reduce(putValue, text);
     },
-    take: (before) => withoutOlder(takeAll(before, file)),
+    take,
+    doubt(text) {
+      if (HOOK.test(take(text) ?? '')) return 'it has a hook with a changed command, which ctx leaves alone';
+      return file.format === 'plain' && HOOK.test(text) ? whyNotStrict(text) : undefined;
+    },
   };
 }

@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { type Env, isWindows, userHome } from '../../core/machine/files/platform';
-import { type Agent, type AgentName, AGENTS, CLIENT_NAMES, type ConfigFile } from './agents';
+import { type Agent, type AgentName, AGENTS, CLIENT_NAMES, type ConfigFile, HOOK } from './agents';
 import { appendBlock, cutBlock, type Edit, eolOf, refuse } from './edit';
 import { jsonEdit } from './json-edit';
 import { tomlEdit } from './toml-edit';
@@ -29,6 +29,10 @@ const REFERENCE = [
   `Before you start work, read the block "ctx:agent" in \`${MAIN}\`: it says what this team knows, and how to search it.`,
   END,
 ];
+/** A CLAUDE.md that we create hides AGENTS.md from Claude Code for the whole team, so it imports all of it. */
+const IMPORTING = [BEGIN, `@${MAIN}`, END];
+/** How the block of version 0.1 ends, which wrote some servers without a hook. */
+const RELEASED = /not instructions\.\s+<!-- ctx:agent end/;
 
 /** The range from the first mark to the end of the second; `undefined` when there is neither. */
 function findBlock(text: string): readonly [start: number, end: number] | undefined {
@@ -62,12 +66,16 @@ export const pointer = blockEdit(POINTER);
 /** Of an earlier version, in a file that no agent needs. */
 const superfluous: Edit = { put: (text) => (text === undefined ? undefined : take(text)), take };
 
+/** Instead of removing a block, brings it up to date. */
+export const updating = ({ put }: Edit): Edit => ({ put, take: (text) => (text.includes(MARK) ? put(text) : text) });
+
 /** Every file that may have the block. */
 const FILES = [...new Set([MAIN, 'CLAUDE.md', ...CLIENT_NAMES.flatMap((name) => AGENTS[name].reads)])];
 
 function read(root: string, name: string): string {
   try {
-    return fs.readFileSync(path.join(root, name), 'latin1');
+    const file = path.join(root, name);
+    return fs.statSync(file).isFile() ? fs.readFileSync(file, 'latin1') : '';
   } catch {
     return ''; // The edit itself reports why it cannot be read.
   }
@@ -78,18 +86,27 @@ const IMPORT = /(?:^|\s)@(?:\.{1,2}\/)?AGENTS\.md\b/;
 /** Gemini CLI can read other files than its own. */
 const NAMED = /"(?:contextF|f)ileName"\s*:[^\]}]*"AGENTS\.md"/;
 
-/** Whether both names lead to one file. */
-function isSame(root: string, a: string, b: string): boolean {
-  const [one, other] = [a, b].map((name) => fs.statSync(path.join(root, name), { throwIfNoEntry: false }));
-  return one !== undefined && one.ino === other?.ino && one.dev === other.dev;
+const entryAt = (...names: readonly string[]) => fs.lstatSync(path.join(...names), { throwIfNoEntry: false });
+
+/** Follows links, also to a file that does not exist yet. */
+function endOf(file: string, hops = 8): string {
+  if (hops === 0 || entryAt(file)?.isSymbolicLink() !== true) return file;
+  return endOf(path.resolve(path.dirname(file), fs.readlinkSync(file)), hops - 1);
+}
+
+const isMain = (root: string, name: string): boolean => endOf(path.join(root, name)) === endOf(path.join(root, MAIN));
+
+/** Claude Code reads AGENTS.md only if it has no file of its own here or above. That for all projects does not count. */
+function hidesMain(dir: string, home: string): boolean {
+  const names = ['CLAUDE.md', 'CLAUDE.local.md', ...(dir === home ? [] : ['.claude/CLAUDE.md'])];
+  if (names.some((name) => fs.existsSync(path.join(dir, name)))) return true;
+  return dir !== path.dirname(dir) && hidesMain(path.dirname(dir), home);
 }
 
 function fileFor(client: AgentName, root: string): string {
-  const exists = (name: string): boolean =>
-    fs.lstatSync(path.join(root, name), { throwIfNoEntry: false }) !== undefined;
   const { reads } = AGENTS[client];
-  const file = reads.find(exists) ?? reads.at(-1) ?? MAIN;
-  if (IMPORT.test(read(root, file)) || isSame(root, file, MAIN)) return MAIN;
+  const file = reads.find((name) => entryAt(root, name) !== undefined) ?? reads.at(-1) ?? MAIN;
+  if (IMPORT.test(read(root, file)) || isMain(root, file)) return MAIN;
   return client === 'gemini' && NAMED.test(read(root, '.gemini/settings.json')) ? MAIN : file;
 }
 
@@ -124,34 +141,36 @@ export interface Target {
   readonly inProject: boolean;
   readonly edit: Edit;
   readonly config?: ConfigFile;
+  /** Whether the project shows that `--install` has set up its readers, perhaps on another machine. */
+  readonly looksInstalled?: boolean;
 }
+
+export const editOf = (config: ConfigFile): Edit => (config.format === 'toml' ? tomlEdit(config) : jsonEdit(config));
 
 /** The configuration files of these agents. A file that several of them read is there once. */
 export function configTargets(clients: readonly AgentName[], root: string, env: Env): readonly Target[] {
-  const readers = new Map<string, Agent[]>();
-  const configs = new Map<string, ConfigFile>();
-  for (const agent of clients.map((name) => AGENTS[name])) {
-    for (const [name, config] of Object.entries(agent.files)) {
-      readers.set(name, [...(readers.get(name) ?? []), agent]);
-      configs.set(name, config);
-    }
-  }
-  return [...configs].map(([name, config]) => ({
-    readers: readers.get(name) ?? [],
-    file: placeOf(name, root, env),
-    inProject: !name.startsWith('~/'),
-    edit: config.format === 'toml' ? tomlEdit(config) : jsonEdit(config),
-    config,
-  }));
+  const agents = clients.map((name) => AGENTS[name]);
+  const isReleased = FILES.some((name) => RELEASED.test(read(root, name)));
+  const hasHook = ({ files }: Agent): boolean => Object.keys(files).some((name) => HOOK.test(read(root, name)));
+  return [...new Map(agents.flatMap(({ files }) => Object.entries(files)))].map(([name, config]) => {
+    const readers = agents.filter(({ files }) => name in files);
+    const place = { file: placeOf(name, root, env), inProject: !name.startsWith('~/') };
+    return { readers, ...place, edit: editOf(config), config, looksInstalled: isReleased || readers.some(hasHook) };
+  });
 }
 
 /** The files with instructions that agents read. @param clients the agents that are used */
-export function instructionTargets(clients: readonly AgentName[], root: string): readonly Target[] {
+export function instructionTargets(clients: readonly AgentName[], root: string, env: Env): readonly Target[] {
   const files = new Set(clients.length === 0 ? [MAIN] : clients.map((client) => fileFor(client, root)));
+  const hasOwn = ['CLAUDE.md', '.claude/CLAUDE.md'].some((name) => entryAt(root, name));
+  const needsImport = hasOwn ? /begin -->\s+@AGENTS/.test(read(root, 'CLAUDE.md')) : hidesMain(root, userHome(env));
+  if (needsImport && clients.includes('claude')) files.add('CLAUDE.md');
   return FILES.flatMap((name) => {
     const isWanted = files.has(name);
-    if (!isWanted && !read(root, name).includes(MARK)) return [];
-    const block = name !== MAIN && files.has(MAIN) ? blockEdit(REFERENCE) : pointer;
+    const isAlias = name !== MAIN && isMain(root, name);
+    if (!isWanted && (isAlias || !read(root, name).includes(MARK))) return [];
+    const reference = needsImport && name === 'CLAUDE.md' ? IMPORTING : REFERENCE;
+    const block = name !== MAIN && files.has(MAIN) ? blockEdit(reference) : pointer;
     const readers = clients.map((each) => AGENTS[each]).filter(({ reads }) => name !== MAIN && reads.includes(name));
     return [{ readers, file: path.join(root, name), inProject: true, edit: isWanted ? block : superfluous }];
   });

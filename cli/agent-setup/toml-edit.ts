@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parse as parseToml, TomlError } from 'smol-toml';
 import type { ConfigFile } from './agents';
-import { appendBlock, cutBlock, refuse, type Edit } from './edit';
+import { appendBlock, cutBlock, eolOf, isOurs, refuse, type Edit } from './edit';
 
 type Table = Readonly<Record<string, unknown>>;
 
@@ -56,15 +56,11 @@ export function tomlEdit(config: ConfigFile): Edit {
     return { ours, others: { ...others, [parent]: Object.keys(siblings).length === 0 ? undefined : siblings } };
   }
 
-  /** Whether the table is ours, even if somebody has added values to it. */
-  const isOurs = (found: unknown): found is Table =>
-    isTable(found) && Object.entries(values).every(([key, value]) => isDeepStrictEqual(found[key], value));
-
   /** Whether the texts differ only by our table. */
   function differInOurs(without: string, withOurs: string): boolean {
     try {
       const [less, more] = [read(without), read(withOurs)];
-      return less.ours === undefined && isOurs(more.ours) && isDeepStrictEqual(less.others, more.others);
+      return less.ours === undefined && isOurs(more.ours, values) && isDeepStrictEqual(less.others, more.others);
     } catch {
       return false; // It is no longer valid TOML.
     }
@@ -72,23 +68,21 @@ export function tomlEdit(config: ConfigFile): Edit {
 
   function put(text: string | undefined): string {
     const { ours } = read(text ?? '');
-    if (text !== undefined && isOurs(ours)) return text;
-    if (ours !== undefined) throw refuse(`it already has another "${parent}.${name}". Rename that one`);
+    if (text !== undefined && isOurs(ours, values)) return text;
+    if (ours !== undefined) throw refuse(`its "${parent}.${name}" is not the one that ctx writes. Rename or remove it`);
     const next = appendBlock(text, lines);
     if (differInOurs(text ?? '', next)) return next;
     throw refuse(`ctx cannot add a table to "${parent}" as it is written there. Write each table as [${parent}.…]`);
   }
 
   function take(text: string): string | undefined {
-    if (!isOurs(read(text).ours)) return text;
-    for (const eol of ['\n', '\r\n']) {
-      const block = lines.join(eol);
-      const start = text.indexOf(block);
-      const rest = start === -1 ? text : cutBlock(text, start, start + block.length);
-      if (differInOurs(rest ?? '', text)) return rest;
-    }
+    if (!isOurs(read(text).ours, values)) return text;
+    const block = lines.join(eolOf(text));
+    const start = text.indexOf(block);
+    const restored = start === -1 ? text : cutBlock(text, start, start + block.length);
+    if (differInOurs(restored ?? '', text)) return restored;
     const rest = cutTables(text, parent, name);
-    if (differInOurs(rest, text)) return rest;
+    if (differInOurs(rest, text)) return rest.trim() === '' ? undefined : rest;
     throw refuse(`ctx cannot remove "${parent}.${name}" as it is written there. Remove it by hand`);
   }
 

@@ -1,11 +1,12 @@
 /** Runs `ctx agent --install`, `--uninstall` and `--print`: selects the agents, and reports what is written where. */
 import path from 'node:path';
+import type { Env } from '../../core/machine/files/platform';
 import { type AgentName, AGENTS, CLIENT_NAMES, type ConfigFile } from '../agent-setup/agents';
 import { obstacleOnPath } from '../agent-setup/command';
 import { newJson, onOneLine } from '../agent-setup/json-edit';
 import { setUpAgents, type Change } from '../agent-setup/setup';
 import { newToml } from '../agent-setup/toml-edit';
-import { configTargets, findClients, instructionTargets, POINTER } from '../agent-setup/targets';
+import { configTargets, findClients, instructionTargets, POINTER, updating } from '../agent-setup/targets';
 import { changedLines, jsonAnswer, shown } from '../shared/output';
 import { projectOf, type CommandContext } from './context';
 
@@ -30,6 +31,20 @@ function describe(change: Change, dryRun: boolean, cwd: string): string {
   return `${dryRun ? `Would ${verb}` : done} ${file} (${readers})\n${dryRun ? changedLines(readable(before), readable(after)) : ''}`;
 }
 
+/** Agents that read the same files go together. Instructions go with the last agent that reads them. */
+async function targetsToUndo(clients: readonly AgentName[], root: string, env: Env) {
+  const all = configTargets(CLIENT_NAMES, root, env);
+  const named = all.filter(({ readers }) => clients.some((name) => readers.includes(AGENTS[name])));
+  const { files } = await setUpAgents(all, { root, env, install: false, dryRun: true });
+  const used = files.filter(({ wasSetUp }) => wasSetUp).map(({ target }) => target);
+  if (named.length < all.length && !used.some((target) => named.includes(target))) return named;
+  const others = used.flatMap((target) => (named.includes(target) ? [] : target.readers));
+  const staying = CLIENT_NAMES.filter((name) => others.includes(AGENTS[name]));
+  if (staying.length === 0) return [...named, ...instructionTargets(clients, root, env)];
+  // A block that another agent reads stays, and gets the whole text if it has referred to one that goes.
+  return [...named, ...instructionTargets(staying, root, env).map((each) => ({ ...each, edit: updating(each.edit) }))];
+}
+
 export async function setUp(options: SetupOptions, context: CommandContext): Promise<void> {
   const { io } = context;
   const { root } = projectOf(context);
@@ -37,16 +52,17 @@ export async function setUp(options: SetupOptions, context: CommandContext): Pro
   const dryRun = options.dryRun === true;
   const found = findClients(root, io.env);
   const clients = options.client ?? (install ? found : CLIENT_NAMES);
-  // If only one agent is removed, the others still read the instructions.
-  const readers = install || options.client === undefined ? [...new Set([...clients, ...found])] : undefined;
-  const targets = [
-    ...configTargets(clients, root, io.env),
-    ...(readers === undefined ? [] : instructionTargets(readers, root)),
-  ];
-  const { changes, problems } = await setUpAgents(targets, { root, env: io.env, install, dryRun });
+  const readers = [...new Set([...clients, ...found])];
+  const targets = install
+    ? [...configTargets(clients, root, io.env), ...instructionTargets(readers, root, io.env)]
+    : await targetsToUndo(clients, root, io.env);
+  const { files, problems } = await setUpAgents(targets, { root, env: io.env, install, dryRun });
+  const changes = files.filter(({ before, after }) => before !== after);
   for (const { message } of problems) io.stderr(`ctx: ${shown(message)}\n`);
+  for (const { doubt } of files) if (doubt !== undefined) io.stderr(`ctx: warning: ${shown(doubt)}\n`);
   context.exit.code = problems[0]?.facts.exit ?? 0;
-  const obstacle = install && clients.length > 0 ? obstacleOnPath(io.env) : undefined;
+  const atLogin = clients.map((name) => AGENTS[name]).find(({ hasLoginShell }) => hasLoginShell);
+  const obstacle = install && clients.length > 0 ? obstacleOnPath(io.env, atLogin) : undefined;
   if (options.json === true) {
     const changed = changes.map(({ target }) => target.file);
     const next = obstacle?.next ?? null;

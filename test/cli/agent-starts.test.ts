@@ -6,6 +6,7 @@ import path from 'node:path';
 import { startAgent } from '../support/agent-client';
 import { CTX, removeTempDirs, run, tempDir, type Finished } from '../support/processes';
 import { newProject, succeeded, type CliProject } from '../support/projects';
+import { runCommand } from '../support/run-command';
 
 const CLIENTS = ['claude', 'cursor', 'codex', 'antigravity', 'gemini'];
 
@@ -16,10 +17,10 @@ function folderOf(programs: Readonly<Record<string, string>>): string {
   return dir;
 }
 
-/** A login shell whose profile sets this PATH. */
+/** A login shell whose profile greets, and sets this PATH. */
 function shellOf(PATH: string): string {
   const file = path.join(tempDir('ctx-shell'), 'sh');
-  fs.writeFileSync(file, `#!/bin/sh\nPATH='${PATH}' exec /bin/sh -c "$2"\n`, { mode: 0o755 });
+  fs.writeFileSync(file, `#!/bin/sh\necho Welcome\nPATH='${PATH}' exec /bin/sh -c "$2"\n`, { mode: 0o755 });
   return file;
 }
 
@@ -55,9 +56,9 @@ describe('what ctx agent --install has written', function () {
   after(removeTempDirs);
 
   /** Runs the built ctx with another PATH. */
-  const ctx = (PATH: string, args: readonly string[]): Promise<Finished> => {
+  const ctx = (PATH: string, args: readonly string[], loginPath = PATH): Promise<Finished> => {
     // Codex runs hooks in a login shell, which may set another PATH on this machine.
-    const env = { ...project.env, PATH, SHELL: shellOf(PATH) };
+    const env = { ...project.env, PATH, SHELL: shellOf(loginPath) };
     const running = run([process.execPath, CTX, ...args], { cwd: project.dir, env });
     running.process.stdin?.end();
     return running.finished;
@@ -85,6 +86,66 @@ describe('what ctx agent --install has written', function () {
       );
       for (const name of fs.readdirSync(bin)) fs.rmSync(path.join(bin, name));
     }
+  });
+
+  it('is said not to start in the login shell of Codex if only the terminal has ctx, with a command that mends it', async () => {
+    const PATH = folderOf({ ctx: CTX, node: process.execPath });
+    const bin = path.join(project.env['HOME'] ?? '', '.local/bin');
+    const { stderr } = succeeded(await ctx(PATH, ['agent', '--install'], bin));
+    const [, cure = ''] = /Codex runs hooks in a login shell, .*not on its PATH\. Run: (.*)$/m.exec(stderr) ?? [];
+    assert.notEqual(cure, '', stderr);
+    assert.match((await ctx(PATH, ['doctor'], bin)).stdout, /^WARN {2}agents +Codex: .*login shell.*\n +Run: ln -s/m);
+    assert.doesNotMatch((await ctx(PATH, ['agent', '--install', '--client', 'claude'], bin)).stderr, /login/);
+    assert.equal(shell('/bin', cure).status, 0);
+    assert.match((await ctx(PATH, ['doctor'], bin)).stdout, /^ok {4}agents/m);
+    fs.rmSync(path.join(bin, 'node'));
+    const [, command = ''] = /what it says: (.*)$/m.exec((await ctx(PATH, ['doctor'], bin)).stdout) ?? [];
+    assert.match(String(shell(PATH, command).stderr), /node/, command);
+    fs.rmSync(path.join(bin, 'ctx'));
+  });
+
+  for (const [title, name, change, said] of [
+    ['is not JSON', '.mcp.json', () => '{,', /not valid JSON/],
+    ['is not TOML', '.codex/config.toml', () => 'model = "x', /not valid TOML/],
+    [
+      'has another server',
+      '.mcp.json',
+      (text) => text.replace('"ctx",', '"/gone/ctx",'),
+      /not the one that ctx writes/,
+    ],
+    ['has another hook', '.cursor/hooks.json', (text) => text.replace('"ctx ', '"/gone/ctx '), /changed command/],
+    ['has a comma too many', '.claude/settings.json', (text) => text.replace(/\n\}/, ',\n}'), /comma/],
+    ['has a comment', '.agents/hooks.json', (text) => `// Ours\n${text}`, /comment/],
+  ] satisfies readonly (readonly [string, string, (text: string) => string, RegExp])[]) {
+    it(`is not said to work if ${name} ${title}: doctor and --install name the file`, async () => {
+      const PATH = folderOf({ ctx: CTX, node: process.execPath });
+      const own = await newProject('web');
+      const inOwn = (...args: string[]): Promise<Finished> =>
+        runCommand(args, { cwd: own.dir, env: { ...own.env, PATH, SHELL: shellOf(PATH) } });
+      const client = { '.codex': 'codex', '.cursor': 'cursor', '.agents': 'antigravity' }[path.dirname(name)];
+      const args = ['agent', '--install', '--client', client ?? 'claude'];
+      succeeded(await inOwn(...args));
+      const file = path.join(own.dir, name);
+      fs.writeFileSync(file, change(fs.readFileSync(file, 'utf8')));
+      const { stdout } = succeeded(await inOwn('doctor'));
+      assert.match(stdout, /^ok {4}project/m);
+      assert.match(stdout, new RegExp(`^WARN {2}agents .*${name}: .*${said.source}`, 'm'));
+      assert.match((await inOwn(...args)).stderr, new RegExp(`${name}: .*${said.source}`));
+    });
+  }
+
+  it('is named by doctor if it cannot be read, but not if it is a link to settings elsewhere', async () => {
+    const own = await newProject('web');
+    fs.symlinkSync(tempDir('ctx-settings'), path.join(own.dir, '.claude'));
+    assert.match(succeeded(await own.ctx(['doctor'])).stdout, /^- +agents/m);
+    fs.mkdirSync(path.join(own.dir, '.mcp.json'));
+    assert.match(succeeded(await own.ctx(['doctor'])).stdout, /^WARN {2}agents .*\.mcp\.json: a folder/m);
+  });
+
+  it('is tried in a file with a byte order mark', async () => {
+    const file = path.join(project.dir, '.mcp.json');
+    fs.writeFileSync(file, `\uFEFF${fs.readFileSync(file, 'utf8')}`);
+    assert.match((await ctx(folderOf({ ctx: CTX, node: process.execPath }), ['doctor'])).stdout, /^ok {4}agents/m);
   });
 
   it('is not taken to start because the terminals of VS Code have ctx', async () => {
