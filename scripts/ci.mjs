@@ -8,7 +8,7 @@ import { check, close, counted, runSuites } from './suites.mjs';
 process.chdir(root);
 checkNode();
 /** Tests that need these programs are listed as not run if they are missing. */
-const unmet = installMissing({ jq: 'jq', pg_ctlcluster: 'postgresql' });
+const unmet = installMissing({ jq: 'jq', pg_ctlcluster: 'postgresql', 'firefox-esr': 'firefox-esr' });
 if (unmet !== undefined) console.log(unmet);
 
 // It also installs and builds what most others use.
