@@ -45,18 +45,29 @@ const onPrompt = (event: string, more: object): ConfigValue => ({
   value: { type: 'command', command: quiet(PROMPT_HOOK), ...more },
 });
 
+/** In the format of Cursor and of GitHub. */
+const flatHooks = (format: string, more: object = {}): ConfigFile => ({
+  frame: { version: 1 },
+  values: [
+    {
+      path: ['hooks', 'sessionStart', ELEMENT],
+      value: { ...more, command: quiet(`${PLAIN_HOOK} --format ${format}`) },
+    },
+  ],
+});
+
 const ofProject = (file: string, key?: string, value?: object): Agent['files'] => ({
   [file]: { values: [server(key, value)] },
 });
 
-/** Copilot reads the files of Claude Code. Files of its own would tell it everything twice. */
-const CLAUDE_FILES: Agent['files'] = {
-  '.mcp.json': { values: [server()] },
+/** Copilot and Devin read the files of Claude Code. Files of their own would tell them everything twice. */
+const CLAUDE_HOOKS: Agent['files'] = {
   '.claude/settings.json': {
     format: 'plain',
     values: [atStart('SessionStart'), onPrompt('UserPromptSubmit', { timeout: 5 })],
   },
 };
+const CLAUDE_FILES = { ...ofProject('.mcp.json'), ...CLAUDE_HOOKS };
 
 const TABLE = {
   claude: {
@@ -73,15 +84,7 @@ const TABLE = {
   cursor: {
     title: 'Cursor',
     signs: ['.cursor', '.cursorrules', '~/.cursor'],
-    files: {
-      '.cursor/mcp.json': { values: [server()] },
-      '.cursor/hooks.json': {
-        frame: { version: 1 },
-        values: [
-          { path: ['hooks', 'sessionStart', ELEMENT], value: { command: quiet(`${PLAIN_HOOK} --format cursor`) } },
-        ],
-      },
-    },
+    files: { ...ofProject('.cursor/mcp.json'), '.cursor/hooks.json': flatHooks('cursor') },
   },
   codex: {
     title: 'Codex',
@@ -143,18 +146,19 @@ const TABLE = {
   },
   'copilot-cloud': {
     title: 'GitHub Copilot cloud agent',
-    files: ofProject('the repository’s settings on GitHub, Copilot, MCP servers', undefined, {
-      type: 'local',
-      ...SERVER,
-      tools: ['*'],
-    }),
-    note: 'Install ctx in .github/workflows/copilot-setup-steps.yml.',
+    files: {
+      'the repository’s settings on GitHub, Copilot, MCP servers': {
+        values: [server('mcpServers', { type: 'local', ...SERVER, tools: ['*'] })],
+      },
+      '.github/hooks/ctx.json': flatHooks('copilot', { type: 'command' }),
+    },
+    note: 'Install ctx in .github/workflows/copilot-setup-steps.yml. Copilot on your machine runs this hook, too.',
   },
   junie: { title: 'Junie', files: ofProject('.junie/mcp/mcp.json'), reads: ['.junie/AGENTS.md', 'AGENTS.md'] },
   jetbrains: { title: 'JetBrains AI Assistant', files: ofProject('.ai/mcp/mcp.json') },
   opencode: { title: 'OpenCode', files: ofProject('opencode.json', 'mcp', { type: 'local', command: ['ctx', 'mcp'] }) },
   windsurf: { title: 'Windsurf', files: ofProject('~/.codeium/windsurf/mcp_config.json') },
-  devin: { title: 'Devin Desktop', files: ofProject('~/.config/devin/mcp_config.json') },
+  devin: { title: 'Devin Desktop', files: { ...ofProject('~/.config/devin/mcp_config.json'), ...CLAUDE_HOOKS } },
   cline: {
     title: 'Cline',
     files: {

@@ -558,6 +558,7 @@ describe('ctx agent --install', function () {
       const parts = stdout.split(/^## (.*)\n\n/m).slice(1);
       const texts = parts.flatMap((file, at) => (at % 2 === 0 ? [[file, parts[at + 1] ?? ''] as const] : []));
       assert.ok(texts.length >= 2, name);
+      if (['copilot-cloud', 'devin', 'cline', 'kiro', 'droid'].includes(name)) assert.match(stdout, /ctx agent --hook/);
       for (const [file, text] of texts) {
         if (file.endsWith('.toml')) assert.deepEqual(Object.keys(parseToml(text)), ['mcp_servers']);
         else if (file.endsWith('.yaml')) assert.equal((parseYaml(text) as Goose).extensions.ctx.cmd, 'ctx');
