@@ -141,7 +141,7 @@ addEventListener('keydown', (event) => {
     return;
   const { target, key } = event;
   const inField = target instanceof HTMLInputElement;
-  const isOnLink = target instanceof HTMLAnchorElement || target instanceof HTMLButtonElement;
+  const isOnLink = target instanceof Element && target.matches('a, button, summary');
   let done = true;
   if (inField && key === 'ArrowDown') step(1);
   else if (inField && key === 'ArrowUp') step(-1);

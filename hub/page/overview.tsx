@@ -5,7 +5,7 @@ import { ENTRY_TYPES, typeFacts } from '../../core/entry-types';
 import type { Overview as Found, OverviewRow } from '../../core/page';
 import { DAY_MS } from '../../core/quantity';
 import { Close, Dialog } from './dialogs';
-import { Brief, type BriefProps, dayOf, entriesIn, Link, monthOf, number, plural, sumOf, wholeDay } from './parts';
+import { Brief, type BriefProps, entriesIn, Link, monthOf, number, plural, shortDate, sumOf, wholeDay } from './parts';
 import * as state from './state';
 
 const LINES = 3;
@@ -129,7 +129,7 @@ export function Overview(): JSX.Element {
           <Rows
             entries={decided}
             factsOf={({ origin, written_at, note = '' }) => (
-              <bdi>{[origin, dayOf(written_at.slice(0, 10)), note].filter((each) => each !== '').join(' · ')}</bdi>
+              <bdi>{[origin, shortDate(written_at), note].filter((each) => each !== '').join(' · ')}</bdi>
             )}
           />
         </section>

@@ -76,6 +76,9 @@ export const Brief = <E extends EntryLink>({ entries, factsOf }: BriefProps<E>):
   </ul>
 );
 
+/** A day without a time would be taken for UTC, and so for the day before in America. */
+const dateOf = (text: string): Date => new Date(text.includes('T') ? text : `${text}T00:00`);
+
 const format = (options: Intl.DateTimeFormatOptions): ((at: Date) => string) => {
   const made = new Intl.DateTimeFormat('en-GB', options);
   return (at) => made.format(at);
@@ -92,19 +95,15 @@ const LONG_MS = 182 * DAY_MS;
 
 export const timeOf = (at: string | number): string => clock(new Date(at));
 
-/** `15:33` for today, then `16 Dec`, then `Mar 2025`. */
+/** `15:33` or `today`, then `16 Dec`, then `Mar 2025`. */
 export function shortDate(text: string): string {
-  const at = new Date(text);
-  if (at.toDateString() === new Date().toDateString()) return clock(at);
+  const at = dateOf(text);
+  if (at.toDateString() === new Date().toDateString()) return text.includes('T') ? clock(at) : 'today';
   return Date.now() - at.getTime() < LONG_MS ? shortDay(at) : monthAndYear(at);
 }
 
-/** For a day without a time. */
-export const dayOf = (day: string): string =>
-  day === new Date().toISOString().slice(0, 10) ? 'today' : shortDate(day);
-
-export const monthOf = (text: string): string => month(new Date(text));
-export const wholeDay = (text: string): string => dayAndYear(new Date(text));
+export const monthOf = (text: string): string => month(dateOf(text));
+export const wholeDay = (text: string): string => dayAndYear(dateOf(text));
 export const longDate = (text: string): string => `${wholeDay(text)}, ${timeOf(text)}`;
 
 export function dayName(text: string): string {

@@ -5,7 +5,7 @@ import { invitationLink } from '../../core/invitation';
 import type { HubOverview, PersonRow } from '../../core/page';
 import { DAY_MS, HOUR_MS } from '../../core/quantity';
 import { messageOf, Question } from './dialogs';
-import { dayOf, entriesIn, Icon, longDate, number, plural } from './parts';
+import { entriesIn, Icon, longDate, number, plural, shortDate } from './parts';
 import * as state from './state';
 
 function Line({ name, text }: { readonly name: string; readonly text: string }): JSX.Element {
@@ -128,7 +128,7 @@ function Row({ person: { name, projects, role, last_seen, invited } }: { readonl
         {role ?? 'writer'}
         {invited === undefined ? '' : `, invited${by}, open for ${openFor(invited.expires_at)}`}
       </td>
-      <td class="last">{last_seen === undefined ? '' : dayOf(last_seen)}</td>
+      <td class="last">{last_seen === undefined ? '' : shortDate(last_seen)}</td>
       <td class="action">
         {role === undefined ? null : (
           <button type="button" onClick={() => (state.dialog.value = <Remove name={name} />)}>

@@ -3,7 +3,7 @@ import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { typeFacts } from '../../core/entry-types';
 import type { ProjectRow } from '../../core/page';
-import { dayOf, entriesIn, Link, number, plural, sumOf } from './parts';
+import { entriesIn, Link, number, plural, shortDate, sumOf } from './parts';
 import { projects } from './state';
 
 /** A project without new entries for this long is called quiet. */
@@ -55,7 +55,7 @@ const Row = ({ row: { project, weeks, total, types, people, last_at } }: { reado
     </td>
     <td class="people">{people.join(', ')}</td>
     <td class="last">
-      <time dateTime={last_at}>{dayOf(last_at)}</time>
+      <time dateTime={last_at}>{shortDate(last_at)}</time>
     </td>
   </tr>
 );

@@ -112,6 +112,8 @@ export async function load(path: string): Promise<void> {
 /** Cancels a query when the next one starts. */
 let asking = new AbortController();
 const RETRY_MS = 400;
+/** The query of the list, while all its rows may stay. */
+let listed: string | undefined;
 
 async function loadList(): Promise<void> {
   asking.abort();
@@ -122,7 +124,11 @@ async function loadList(): Promise<void> {
   const { first, incomplete } = found;
   if (first !== undefined) keep(pathOf(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(SEEN, String(first.last));
-  keep(ENTRIES, found);
+  // Somebody who has scrolled down keeps their place when an entry arrives.
+  const before = listed === query ? (list.peek()?.rows ?? []) : [];
+  const end = before.findIndex(({ sequence }) => sequence === found.rows.at(-1)?.sequence);
+  keep(ENTRIES, { ...found, rows: [...found.rows, ...(end === -1 ? [] : before.slice(end + 1))] });
+  listed = query;
   if (incomplete) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
 }
 
@@ -222,19 +228,19 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
   if (kind === 'hello') {
     socket?.send(JSON.stringify({ kind: 'listen', request: 1, cursor: head }));
     waitMs = 1_000;
-    if (offlineSince.peek() !== undefined) refresh();
     offlineSince.value = undefined;
-  } else if (kind === 'entries' && entries.length > 0) {
-    // What was taken back or hidden has to go at once.
-    if (entries.some(({ mark }) => mark !== undefined)) {
-      answers.value = new Map([...answers.value].filter(([path]) => !path.startsWith(pathOf(''))));
-      if (chosen.peek() > 0) void load(pathOf(chosen.peek()));
-    }
-    refreshing ??= setTimeout(() => {
-      refreshing = undefined;
-      refresh();
-    }, CALM_MS);
+  } else if (kind !== 'entries' || entries.length === 0) return;
+  // What was taken back or hidden has to go at once. That may also have happened before the page listened.
+  if (kind === 'hello' || entries.some(({ mark }) => mark !== undefined)) {
+    const open = kind === 'hello' ? pathOf(entry.peek()?.sequence ?? 0) : undefined;
+    answers.value = new Map([...answers.value].filter(([path]) => path === open || !path.startsWith(pathOf(''))));
+    if (chosen.peek() > 0) void load(pathOf(chosen.peek()));
+    listed = undefined;
   }
+  refreshing ??= setTimeout(() => {
+    refreshing = undefined;
+    refresh();
+  }, CALM_MS);
 }
 
 function connect(): void {

@@ -26,6 +26,7 @@ describe("the page of several hubs' operator", function () {
     const { stderr } = await ctx(['hub', 'open', '--no-browser', '--data-dir', dataDir], place);
     const page = await browser?.newPage();
     assert.ok(page !== undefined);
+    await page.clock.install();
     await page.goto(`http://ctx-hub.localhost:${port}/join#${/[0-9A-Z]{5}-[0-9A-Z]{5}/.exec(stderr)?.[0] ?? ''}`);
     await page.getByRole('link', { name: 'Hub' }).click();
     return page;
@@ -36,15 +37,24 @@ describe("the page of several hubs' operator", function () {
     const [own, third] = cluster.nodes.filter((node) => node !== leader);
     assert.ok(own !== undefined && third !== undefined);
     const page = await openScreen(own.hub);
-    const heading = page.getByRole('heading', { level: 1 });
-    await until('the page names the leader', async () => (await heading.innerText()).includes(leader.address));
-    assert.match(await heading.innerText(), /^3 nodes in step at #\d+, \S+ leads$/);
+    /** The page asks by itself every 15 seconds; its clock is put forward so that the test need not wait for that. */
+    const says = (name: string | RegExp): Promise<unknown> =>
+      until(
+        `the page says ${String(name)}`,
+        async () => {
+          await page.clock.fastForward(15_000);
+          const shown = page.getByRole('heading', { name }).waitFor({ timeout: 1_000 });
+          return shown.then(() => true).catch(() => false);
+        },
+        60_000,
+      );
+    await says(new RegExp(`^3 nodes in step at #\\d+, ${leader.address} leads$`));
     await leader.hub.kill9();
     const next = await whoLeads([own, third]);
-    await page.getByRole('heading', { name: `2 of 3 nodes, ${next.address} leads` }).waitFor({ timeout: 60_000 });
+    await says(`2 of 3 nodes, ${next.address} leads`);
     await page.getByText(`${leader.address} is away. One more, and sharing stops.`).waitFor();
     await third.hub.kill9();
-    await page.getByRole('heading', { name: 'Nothing can be shared: no leader' }).waitFor({ timeout: 60_000 });
+    await says('Nothing can be shared: no leader');
   });
 
   it('says in which database the entries are', async function () {

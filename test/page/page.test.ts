@@ -6,10 +6,10 @@ import os from 'node:os';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { AxeResults } from 'axe-core';
-import type { Browser, BrowserContext, Locator, Page } from 'playwright-core';
+import type { Browser, BrowserContext, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import { v7 as uuid } from 'uuid';
 import { openSession } from '../../core/client/hub-session';
 import { MAX_BATCH_ENTRIES } from '../../core/limits';
-import { splitTrust } from '../../core/token';
 import { changeAccess } from '../support/access';
 import { CHROME, launchChrome } from '../support/chrome';
 import { HOSTILE_ENTRIES } from '../support/hostile-entries';
@@ -67,8 +67,8 @@ describe("the hub's page", function () {
     return code;
   }
 
-  async function visitor(): Promise<BrowserContext> {
-    const context = await browser.newContext({ viewport: { width: 1280, height: 800 } });
+  async function visitor(more: BrowserContextOptions = {}): Promise<BrowserContext> {
+    const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...more });
     contexts.push(context);
     context.on('page', (page) => {
       page.on('console', (message) => {
@@ -115,6 +115,12 @@ describe("the hub's page", function () {
       history.pushState(null, '', wanted);
       dispatchEvent(new PopStateEvent('popstate'));
     }, url);
+
+  /** The browser hides a dialog at once, but tells the page later. Until then the page takes no keys. */
+  async function closeDialog(page: Page): Promise<void> {
+    await page.keyboard.press('Escape');
+    await page.locator('dialog').waitFor({ state: 'detached' });
+  }
 
   before(async function () {
     if (CHROME === undefined) return this.skip();
@@ -219,7 +225,7 @@ describe("the hub's page", function () {
       upgradeStatus(hub.address, { headers: { cookie, origin, host } });
     assert.deepEqual(await Promise.all([upgrade(home), upgrade(foreign)]), [101, 403]);
     await changeAccess(hub, 'revoke', clientId);
-    await page.getByRole('heading', { name: 'Sign in to' }).waitFor({ timeout: 5_000 });
+    await page.getByRole('heading', { name: 'Sign in to' }).waitFor();
     assert.doesNotMatch(await page.content(), /billing|timestamps/);
     assert.equal(await status({ 'sec-fetch-site': 'same-origin' }), 401);
   });
@@ -240,15 +246,9 @@ describe("the hub's page", function () {
     assert.equal(await again.locator('#search').inputValue(), 'how do we store timestamps');
     assert.equal(await again.locator('article a[target]').getAttribute('href'), 'https://reports.example.org/12');
     await page.goto(home);
-    await page.locator('.live').waitFor();
-    await until('the page listens', async () => {
-      const metrics = await fetch(`http://127.0.0.1:${hub.port}/metrics`, {
-        headers: { authorization: `Bearer ${splitTrust(hub.adminToken).token}` },
-      });
-      return /listeners [12]$/m.test(await metrics.text());
-    });
+    await page.locator('.row').first().waitFor();
     await share('billing', [shared('fresh', { content: 'Ship on Fridays' })]);
-    await page.getByRole('link', { name: /Ship on Fridays/ }).waitFor({ timeout: 5_000 });
+    await page.getByRole('link', { name: /Ship on Fridays/ }).waitFor();
   });
 
   it('ctx open relays the page of a hub on another machine, whose key no browser can check', async function () {
@@ -354,8 +354,7 @@ describe("the hub's page", function () {
     const press = async (...keys: readonly string[]): Promise<void> => {
       for (const key of keys) await page.keyboard.press(key);
     };
-    const shown = (title: string): Promise<void> =>
-      page.locator('article h1', { hasText: title }).waitFor({ timeout: 3_000 });
+    const shown = (title: string): Promise<void> => page.locator('article h1', { hasText: title }).waitFor();
     await press('/');
     await page.keyboard.type('invoices even');
     await shown('Round half to even');
@@ -373,10 +372,10 @@ describe("the hub's page", function () {
     await page.getByRole('heading', { name: 'Projects' }).waitFor();
     await press('?');
     await page.getByRole('dialog').waitFor();
-    await press('Escape');
-    await page.getByRole('dialog').waitFor({ state: 'hidden' });
+    await closeDialog(page);
     await press('g', 'e');
-    await page.locator('.row').first().waitFor();
+    await page.getByText('Details').press('Enter');
+    await page.locator('.digest').waitFor();
   });
 
   /** Opens the page as the operator on the hub's machine. */
@@ -416,7 +415,7 @@ describe("the hub's page", function () {
     await open(page, '/hub');
     const invited = await answer(page, 'Invite…', (dialog) => dialog.getByLabel('Name').fill('lena'));
     const line = (await invited.locator('.line code').last().innerText()).replace('ctx join ', '');
-    await page.keyboard.press('Escape');
+    await closeDialog(page);
     await page.getByRole('row', { name: /lena.*invited, open for 7 days/ }).waitFor();
     const place = { cwd: path.dirname(hub.dataDir), env: userEnv(path.dirname(hub.dataDir)) };
     const joined = await ctx(['join', line], place);
@@ -513,7 +512,8 @@ describe("the hub's page", function () {
     const { page } = await signedIn('shop');
     await open(page, '/?project=archive');
     const groups = page.getByRole('region', { name: 'Entries' }).locator('section');
-    await until('the list is there', async () => (await groups.count()) === 2);
+    await page.locator('.side .facets a[aria-current]', { hasText: 'archive' }).waitFor();
+    await until('the list has only this project', async () => (await page.locator('.row').count()) === 2);
     assert.deepEqual(await groups.locator('h2').allInnerTexts(), ['Yesterday', '5 Mar 2025']);
     assert.match(await groups.last().innerText(), /of last year/);
     const digest = page.locator('.digest');
@@ -597,6 +597,45 @@ describe("the hub's page", function () {
     assert.equal(await page.getByRole('link', { name: /Rotate the signing key/ }).count(), 0);
   });
 
+  it('names the days of a week as they are, also west of Greenwich', async () => {
+    const { token } = await registerClient(hub, 'shop');
+    const page = await (await visitor({ timezoneId: 'America/Los_Angeles' })).newPage();
+    await page.goto(`${home}/?from=2026-01-26&to=2026-02-01#${await codeFor(token)}`);
+    assert.equal(await page.getByText(/^Written from/).innerText(), 'Written from 26 Jan 2026 to 1 Feb 2026');
+  });
+
+  it('has what was shared or taken back while it did not listen, and keeps its place in a long list', async () => {
+    await share('moon', [shared('slip', { content: 'A slip of the pen', timestamp: new Date().toISOString() })]);
+    const { page } = await signedIn('shop');
+    const hide = (hidden: boolean): Promise<unknown> =>
+      page.evaluate((value) => {
+        Object.defineProperty(document, 'hidden', { value, configurable: true });
+        return document.dispatchEvent(new Event('visibilitychange'));
+      }, hidden);
+    await page.getByRole('link', { name: /A slip of the pen/ }).click();
+    await page.waitForURL(/\/e\/\d+/);
+    await hide(true);
+    const session = await openSession({
+      address: hub.address,
+      token: (await registerClient(hub, 'moon', 'moon@desk')).token,
+    });
+    await session.ask({ kind: 'mark', mark: 'redacted', reason: '', of: { origin: 'moon', id: 'slip' } }, 'marked');
+    await hide(false);
+    await page.getByText('There is no entry').waitFor();
+    const arrives = async (content: string): Promise<void> => {
+      await session.publish([shared(uuid(), { content, timestamp: new Date().toISOString() })]);
+      await page.getByRole('link', { name: content }).waitFor();
+    };
+    await arrives('The first of two');
+    const rows = page.locator('.row');
+    const first = await rows.count();
+    await rows.last().scrollIntoViewIfNeeded();
+    await rows.nth(first + 10).waitFor();
+    await arrives('The second of two');
+    await session.close();
+    assert.ok((await rows.count()) > first + 10);
+  });
+
   it('is accessible, and fits on small screens, in light and dark', async function () {
     this.timeout(180_000);
     const page = await operator();
@@ -605,11 +644,24 @@ describe("the hub's page", function () {
       JSON.parse((await fetched(page, '/v1/entries?q=timestamps')).text) as { rows: { sequence: number }[] }
     ).rows[0];
     await page.evaluate(AXE);
-    const screens = ['/', '/?q=store+timestamps', `/e/${entry?.sequence}`, '/overview', '/projects', '/hub'];
-    for (const [url, button] of [...screens.map((url) => [url]), ['/hub', 'Invite…'], [screens[2], 'Redact…']]) {
-      await open(page, url ?? '');
-      await page.waitForLoadState('networkidle');
-      if (button !== undefined) await page.getByRole('button', { name: button }).click();
+    // Each with something that is there only when the hub has answered.
+    const screens: readonly (readonly [url: string, last: string, button?: string])[] = [
+      ['/', '.row:not(.hit)'],
+      ['/?q=store+timestamps', '.hit'],
+      [`/e/${entry?.sequence}`, 'article table'],
+      ['/overview', '.year'],
+      ['/projects', '.weeks'],
+      ['/hub', '.charts'],
+      ['/hub', '.charts', 'Invite…'],
+      [`/e/${entry?.sequence}`, 'article table', 'Redact…'],
+    ];
+    for (const [url, last, button] of screens) {
+      await open(page, url);
+      await page.locator(last).first().waitFor();
+      if (button !== undefined) {
+        await page.getByRole('button', { name: button }).click();
+        await page.getByRole('dialog').waitFor();
+      }
       for (const width of [1440, 768, 375]) {
         await page.setViewportSize({ width, height: 800 });
         for (const colorScheme of width === 768 ? (['light'] as const) : (['light', 'dark'] as const)) {
@@ -624,7 +676,7 @@ describe("the hub's page", function () {
         );
         if (tooWide) problems.push(`${url} ${width}: scrolls sideways`);
       }
-      await page.keyboard.press('Escape');
+      if (button !== undefined) await closeDialog(page);
     }
     assert.deepEqual(problems, []);
   });
