@@ -293,7 +293,7 @@ function Whole({ entry }: { readonly entry: WholeEntry }): JSX.Element {
         <div class="fields">
           {fields.map(({ name, text }, at) => (
             <section key={at} class={name === '' ? 'unnamed' : undefined}>
-              {name === '' ? null : <h2>{name}</h2>}
+              {name === '' ? <h2 class="unseen">Text</h2> : <h2>{name}</h2>}
               <Text text={text} />
             </section>
           ))}

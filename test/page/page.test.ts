@@ -22,6 +22,8 @@ const AXE = fs.readFileSync(createRequire(path.resolve('package.json')).resolve(
 
 const DECISION = `Store timestamps in UTC
 
+## A heading before the first field
+
 **Status**: Accepted
 
 **Context**: Two services disagreed by an hour. See [the report](https://reports.example.org/12).
@@ -588,6 +590,12 @@ describe("the hub's page", function () {
       /ULIDs[\s\S]*outdated, says ada@laptop: use UUIDs[\s\S]*signing key[\s\S]*Open since/,
     );
     assert.doesNotMatch(await look.innerText(), /other key/);
+    const [line, top] = await page.evaluate(() => {
+      const level = [...document.querySelectorAll('.year .level')].at(-1) ?? document.body;
+      const edge = getComputedStyle(level).borderTopStyle === 'none' ? 'bottom' : 'top';
+      return [level.getBoundingClientRect()[edge], document.querySelector('.year ol')?.getBoundingClientRect().top];
+    });
+    assert.equal(line, top, 'the highest line is where a bar of that many entries ends');
     await page
       .getByRole('link', { name: /^Week of .*: \d+ entr/ })
       .last()
