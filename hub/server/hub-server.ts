@@ -115,31 +115,39 @@ export class HubServer {
     const { gate, peers, context } = this.parts;
     const { url = '/' } = request;
     if (!gate.passesGuard(request)) return refuseUpgrade(stream, 403);
-    const admitted = (): void => this.connections.admitted(request.socket);
-    if (peers !== undefined && isPeerPath(url)) return peers.upgrade(request, stream, head, admitted);
+    if (peers !== undefined && isPeerPath(url)) {
+      return peers.upgrade(request, stream, head, () => this.connections.admitted(request.socket));
+    }
     // A token in the URL is ignored.
     if (url !== '/' && url !== '') return refuseUpgrade(stream, url.startsWith('/?') ? 401 : 404);
     this.identify(request)
-      .then((identity) => {
-        if ('status' in identity) return refuseUpgrade(stream, identity.status, identity.message);
-        admitted();
-        const from = senderOf(gate.guard, request);
-        this.ws.handleUpgrade(request, stream, head, (ws) => this.open(ws, stream, identity, from));
-      })
+      .then((identity) => this.admit(identity, request, stream, head))
       .catch((error: unknown) => context.crash(error));
   }
 
-  private async identify(
-    request: IncomingMessage,
-  ): Promise<SessionIdentity | { readonly status: RefusalStatus; readonly message?: string }> {
-    const { gate, sessions, limits } = this.parts;
+  private async identify(request: IncomingMessage): Promise<SessionIdentity | RefusalStatus> {
+    const { gate } = this.parts;
     const identity = await gate.identify(request);
-    if (identity === 503) return { status: 503 };
-    if (identity === undefined || identity.kind === 'control') return { status: await gate.failed(request) };
+    if (identity === 503) return 503;
+    if (identity === undefined || identity.kind === 'control') return gate.failed(request);
     const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((each) => each.trim());
-    if (!offered.includes(SUBPROTOCOL)) return { status: 426 };
-    if (this.stopping || sessions.size >= limits.maxSessions) return { status: 503, message: this.whyBusy() };
-    return sessions.isFull(identity, limits.maxSessionsPerToken) ? { status: 429 } : identity;
+    return offered.includes(SUBPROTOCOL) ? identity : 426;
+  }
+
+  /** Checks the limits and counts the session in one step, or connections that have waited together would all pass. */
+  private admit(
+    identity: SessionIdentity | RefusalStatus,
+    request: IncomingMessage,
+    stream: Duplex,
+    head: Buffer,
+  ): void {
+    const { gate, sessions, limits } = this.parts;
+    if (typeof identity === 'number') return refuseUpgrade(stream, identity);
+    if (this.stopping || sessions.size >= limits.maxSessions) return refuseUpgrade(stream, 503, this.whyBusy());
+    if (sessions.isFull(identity, limits.maxSessionsPerToken)) return refuseUpgrade(stream, 429);
+    this.connections.admitted(request.socket);
+    const from = senderOf(gate.guard, request);
+    this.ws.handleUpgrade(request, stream, head, (ws) => this.open(ws, stream, identity, from));
   }
 
   /** For somebody who has shown a valid token. */

@@ -1,0 +1,57 @@
+/** The port of a hub, with stand-ins for the hub behind it. */
+import assert from 'node:assert/strict';
+import { BlockList } from 'node:net';
+import pino from 'pino';
+import { DEFAULT_LIMITS, type ServerLimits } from '../../../../hub/config/limits';
+import type { SessionIdentity } from '../../../../hub/server/authenticator';
+import { HubServer } from '../../../../hub/server/hub-server';
+import { SessionTable } from '../../../../hub/server/session-table';
+import { TEST_KEY } from '../../../support/certificates';
+import { upgradeStatus } from '../../../support/raw-session';
+
+const IDENTITY: SessionIdentity = {
+  ...{ kind: 'client', id: 'a'.repeat(16), project: 'alpha', client: 'ada@laptop', person: 'ada', role: 'writer' },
+  digest: 'b'.repeat(64),
+};
+const CONNECTIONS = 5;
+
+/** The tokens of all connections become known at once, as when a node has read the clients of another one. */
+async function statusesWith(limits: Partial<ServerLimits>): Promise<readonly number[]> {
+  const waiting: ((identity: SessionIdentity) => void)[] = [];
+  const identify = (): Promise<SessionIdentity> =>
+    new Promise((resolve) => {
+      if (waiting.push(resolve) === CONNECTIONS) for (const each of waiting) each(IDENTITY);
+    });
+  const nothing = (): undefined => undefined;
+  const server = new HubServer({
+    gate: { guard: { proxies: new BlockList() }, passesGuard: () => true, identify },
+    limits: { ...DEFAULT_LIMITS, ...limits },
+    sessions: new SessionTable(nothing, nothing),
+    context: {
+      auth: { access: nothing, role: () => 'writer', isCurrent: () => true },
+      engine: { tokensUntrustedBecause: nothing, otherAddresses: () => [] },
+      lastSeen: { note: nothing },
+      hello: () => ({ kind: 'hello' }),
+      crash: assert.ifError,
+    },
+    log: pino({ enabled: false }),
+    troubles: { list: () => [] },
+    ownCertificate: TEST_KEY,
+  } as unknown as ConstructorParameters<typeof HubServer>[0]);
+  const address = `127.0.0.1:${await server.listen('127.0.0.1', 0)}`;
+  try {
+    return (await Promise.all(Array.from({ length: CONNECTIONS }, () => upgradeStatus(address, {})))).sort();
+  } finally {
+    await server.close('The test is over.');
+  }
+}
+
+describe('connections whose tokens become known at the same moment', () => {
+  it('get no more sessions than the hub has', async () => {
+    assert.deepEqual(await statusesWith({ maxSessions: 2 }), [101, 101, 503, 503, 503]);
+  });
+
+  it('get no more sessions than one token may have', async () => {
+    assert.deepEqual(await statusesWith({ maxSessionsPerToken: 2 }), [101, 101, 429, 429, 429]);
+  });
+});
