@@ -20,6 +20,8 @@ import { because, nodeDisk } from '../data/disk';
 import { MAX_LINE_BYTES, stretchesIn, tooLong } from './check/scan';
 import { marksIn } from './log-reader';
 
+const stampedSchema = z.object(stampedMembers);
+
 /** A mark, or an entry whose text was taken back. */
 const emptySchema = z.union([
   z.looseObject({ type: z.literal('mark') }),
@@ -42,7 +44,7 @@ function entryOf(text: string, original: OriginalEntries): StampedEntry | string
     const parsed = originalSchema.safeParse(value);
     return parsed.success ? original.fit(parsed.data) : shapeFault(parsed.error);
   }
-  const parsed = z.object(stampedMembers).safeParse(value);
+  const parsed = stampedSchema.safeParse(value);
   return parsed.success ? (parsed.data as StampedEntry) : shapeFault(parsed.error);
 }
 
