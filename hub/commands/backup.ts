@@ -15,7 +15,7 @@ import { refuseInDatabase } from '../data/in-database';
 import type { Watermark } from '../data/meta';
 import { readWhole } from '../data/whole-file';
 import { backUpData, backUpLines, type BackupReport } from '../store/backup';
-import { inspect } from '../store/check/diagnose';
+import { requireSound } from '../store/check/diagnose';
 import { pagesOf } from '../store/log-reader';
 import { addCommand, type CommandContext, ENGINE_URL_FLAG, type Flags, type Run } from './context';
 
@@ -44,11 +44,8 @@ async function backUp(
   }
   const work = async (): Promise<BackupReport> => {
     await refuseInDatabase(nodeDisk, dataDir);
-    const { examined, faults } = await inspect({ disk: nodeDisk, folder: dataDir, onProgress });
-    if (faults.length > 0) throw new HubError('bad_data', `${faults.join('\nctx: ')}\nNo backup was made.`);
-    // After a crash, the file may have more bytes than its good lines.
-    const { sequence, digest, length } = examined.end;
-    return copy({ sequence, digest, length });
+    const { end } = await requireSound({ disk: nodeDisk, folder: dataDir, onProgress }, 'No backup was made.');
+    return copy(end);
   };
   // Nobody can change what is on a read-only disk, so it needs no lock, and has no place for one.
   return isReadOnly(dataDir) ? work() : locked(work);
@@ -59,7 +56,7 @@ async function backUpDatabase(
   { io, flags, dataDir: folder }: BackupRun,
   url: DatabaseUrl,
   target: string,
-  onProgress: Progress['update'],
+  onRead: Progress['update'],
 ): Promise<BackupReport> {
   const secrets = path.resolve(io.cwd, flags.secrets ?? folder);
   const { openPostgresEngine } = await import('../engine/postgres/open');
@@ -81,7 +78,7 @@ async function backUpDatabase(
         `ctx: warning: there is no hub.key in ${secrets}, so clients will not recognize a hub that starts from this backup. Name its folder with --secrets.\n`,
       );
     }
-    const what = { hubId, clients: clients.table, key, lines: pagesOf(engine, onProgress), marks, now: new Date() };
+    const what = { hubId, clients: clients.table, key, lines: pagesOf(engine, { onRead }), marks, now: new Date() };
     return await backUpLines({ disk: nodeDisk, target, ...what, ...(fs.existsSync(folder) ? { folder } : {}) });
   } finally {
     await engine.close();

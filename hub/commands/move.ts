@@ -6,18 +6,17 @@ import { refuseNode } from '../cluster/node-data';
 import { requireDatabaseUrl } from '../config/database-url';
 import { nodeDisk } from '../data/disk';
 import { forgetDatabase, noteInDatabase, placeOf, refuseInDatabase } from '../data/in-database';
-import { inspect } from '../store/check/diagnose';
+import { requireSound } from '../store/check/diagnose';
 import { pagesOf } from '../store/log-reader';
 import { addCommand, type CommandContext, ENGINE_URL_FLAG, type Flags, type Run } from './context';
 
 const CLUSTER =
   'Make a single hub of it first: ctx hub backup <dir>. Then move that one: ctx hub move --data-dir <dir>';
 
-async function requireSound(dataDir: string, onProgress: (done: number, all: number) => void): Promise<void> {
-  const { faults, meta, examined } = await inspect({ disk: nodeDisk, folder: dataDir, onProgress });
-  if (faults.length > 0) throw new HubError('bad_data', `${faults.join('\nctx: ')}\nNothing was moved.`);
+async function requireMovable(dataDir: string, onProgress: (done: number, all: number) => void): Promise<void> {
+  const { meta, end } = await requireSound({ disk: nodeDisk, folder: dataDir, onProgress }, 'Nothing was moved.');
   // The database does not record lost entries, so their sequences would be used again.
-  if ((meta.gaps.at(-1)?.last ?? 0) <= examined.end.sequence) return;
+  if ((meta.gaps.at(-1)?.last ?? 0) <= end.sequence) return;
   throw new HubError(
     'config',
     'The last entries of this log are on record as lost. Start the hub and publish one, then move it.',
@@ -34,7 +33,7 @@ async function move(run: Run<Flags<'engineUrlFile'>>): Promise<void> {
     // An interrupted move can be repeated.
     if (before !== place) await refuseInDatabase(nodeDisk, dataDir);
     return run.progress('Moving', `The hub of ${dataDir} was not moved`, async (update) => {
-      await requireSound(dataDir, update);
+      await requireMovable(dataDir, update);
       const { moveIn } = await import('../engine/postgres/move-in');
       return run
         .opened(async (engine) => {
@@ -42,7 +41,7 @@ async function move(run: Run<Flags<'engineUrlFile'>>): Promise<void> {
           const clients = engine.clients.table;
           const head = engine.head();
           // Write the note first: after a crash between the two steps, no hub can start. Otherwise two could.
-          await moveIn(url, { hubId, head, clients, lines: pagesOf(engine, update) }, () =>
+          await moveIn(url, { hubId, head, clients, lines: pagesOf(engine, { onRead: update }) }, () =>
             noteInDatabase(nodeDisk, dataDir, place),
           );
           return { hub_id: hubId, sequence: head.sequence, clients: clients.records.length, database: place };

@@ -17,7 +17,7 @@ import { placeOf } from '../data/in-database';
 import type { LogEngine } from '../engine/log-engine';
 import { markEntries, OPERATOR, withdrawAgain } from '../engine/mark-entries';
 import { type Withdrawn, withdrawnIn } from '../store/import';
-import { StoredLine, tailOf } from '../store/log-reader';
+import { tailOf } from '../store/log-reader';
 import { planRestore, restore, type RestorePlan } from '../store/restore';
 import { addCommand, type CommandContext, type Flags, type Run } from './context';
 
@@ -51,7 +51,7 @@ function marksOf(audit: readonly AuditLine[], from: string): readonly MarkOrder[
 async function lastReceived(engine: LogEngine): Promise<string> {
   const { sequence } = engine.head();
   const [line] = sequence === 0 ? [] : await engine.readAfter(sequence - 1, 1);
-  return line === undefined ? '' : tailOf(new StoredLine(line.bytes)).received_at;
+  return line === undefined ? '' : tailOf(line).received_at;
 }
 
 /** Repeats what was taken back or hidden since the backup, so that it does not reappear. */

@@ -1,7 +1,7 @@
 /** `clients.json`: the registered clients. A checksum reveals edits by hand, which take effect and are reported. */
 import * as z from 'zod';
 import { accessKey } from '../../core/access';
-import { HubError } from '../../core/errors';
+import { HubError, onFault } from '../../core/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { shapeFault } from '../../core/schema';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
@@ -67,16 +67,16 @@ export function decodeClients(file: string, bytes: Uint8Array) {
   return { table, isEdited: checksum !== checksumOf(version, raw.clients, raw.people ?? []) };
 }
 
+/** @returns undefined if the file is missing or damaged */
+export const readClients = (disk: Disk, file: string) =>
+  readWhole(disk, file)
+    .then((bytes) => bytes && decodeClients(file, bytes))
+    .catch(onFault(() => undefined));
+
 /** @returns undefined if the file is missing or damaged, or was edited by hand */
 async function writtenByHub(disk: Disk, file: string): Promise<ClientTable | undefined> {
-  const bytes = await readWhole(disk, file);
-  try {
-    const { table, isEdited } = decodeClients(file, bytes ?? new Uint8Array(0));
-    if (!isEdited) return table;
-  } catch (error) {
-    if (!(error instanceof HubError)) throw error;
-  }
-  return undefined;
+  const found = await readClients(disk, file);
+  return found?.isEdited === false ? found.table : undefined;
 }
 
 /** An edit by hand takes effect at the next start, and must not be overwritten. @throws HubError `store_failed` */

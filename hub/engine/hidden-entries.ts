@@ -4,12 +4,12 @@
  */
 import { entryKey, type StampedEntry } from '../../core/entry';
 import { HubError } from '../../core/errors';
-import { type LogLine, markIn, StoredLine, tailOf } from '../store/log-reader';
+import { HOUR_MS } from '../../core/quantity';
+import { type LogLine, markIn, tailOf } from '../store/log-reader';
 import type { LogEngine } from './log-engine';
 
 /** Versions of an entry that waited arrive soon after one another. */
 const MAX_REFUSED = 10_000;
-const HOUR_MS = 60 * 60 * 1_000;
 
 export class HiddenEntries {
   private readonly sequences = new Set<number>();
@@ -74,7 +74,7 @@ export class HiddenEntries {
     for (const line of lines) {
       if (line.type !== 'mark') continue;
       const { kind, origin, ids, sequences = [] } = markIn(line);
-      const { client, received_at } = tailOf(new StoredLine(line.bytes));
+      const { client, received_at } = tailOf(line);
       const at = Date.parse(received_at);
       if (kind === 'redacted') {
         for (const id of ids) this.takenBack.set(entryKey({ origin, id }), at);

@@ -3,9 +3,7 @@
  * reads the log once, when first asked, and then only what is new, so no request makes the hub read everything again.
  */
 import { entryKey, isEntryType } from '../../core/entry';
-import { type LogReader, StoredLine, tailOf } from '../store/log-reader';
-
-const PAGE_BYTES = 1024 * 1024;
+import { type LogReader, pagesOf, tailOf } from '../store/log-reader';
 
 export class LogSummary {
   /** Keys of the versions directly before and after an entry, by its key. */
@@ -39,16 +37,15 @@ export class LogSummary {
   }
 
   private async read(): Promise<void> {
-    const end = this.log.head().sequence;
-    while (this.last < end) {
-      const lines = await this.log.readAfter(this.last, PAGE_BYTES);
-      for (const { type, origin, id, bytes } of lines) {
+    for await (const lines of pagesOf(this.log, { after: this.last })) {
+      for (const line of lines) {
+        const { type, origin, id } = line;
         if (!isEntryType(type)) continue;
-        const { client, supersedes } = tailOf(new StoredLine(bytes));
+        const { client, supersedes } = tailOf(line);
         this.clients.set(origin, (this.clients.get(origin) ?? new Set()).add(client));
         if (supersedes !== undefined) this.join(entryKey({ origin, id }), entryKey({ origin, id: supersedes }));
       }
-      this.last = lines.at(-1)?.sequence ?? end;
+      this.last = lines.at(-1)?.sequence ?? this.last;
     }
   }
 

@@ -64,7 +64,7 @@ const SHORTEST_ID = 6;
 /** Reads the whole log, which only operators can ask for. */
 async function scan(engine: LogEngine, of: Selection, isWanted: (entry: FoundEntry) => boolean = () => true) {
   const found: FoundEntry[] = [];
-  for await (const lines of pagesOf(engine, () => undefined)) {
+  for await (const lines of pagesOf(engine)) {
     found.push(...lines.flatMap((line) => entryIn(line, of) ?? []).filter(isWanted));
   }
   return found;

@@ -6,7 +6,7 @@ import { HubError, onFault } from '../../core/errors';
 import { personIn } from '../../core/people';
 import { DAY_MS } from '../../core/quantity';
 import type { LogEngine } from '../engine/log-engine';
-import { type LogLine, StoredLine, tailOf } from '../store/log-reader';
+import { type LogLine, pagesOf, tailOf } from '../store/log-reader';
 import { lastBefore } from './line-filter';
 
 const MIB = 1024 * 1024;
@@ -57,23 +57,22 @@ export class DailyBytes {
 
   private count(lines: readonly LogLine[]): void {
     this.turn();
-    for (const { bytes } of lines) {
-      const { client, received_at } = tailOf(new StoredLine(bytes));
+    for (const line of lines) {
+      const { client, received_at } = tailOf(line);
       // A new node of a cluster gets the entries of all earlier days.
       if (!received_at.startsWith(this.day)) continue;
       const person = personIn(client);
       const owner = this.source.clients.person(person) === undefined ? client : person;
-      this.bytes.set(owner, (this.bytes.get(owner) ?? 0) + bytes.length);
+      this.bytes.set(owner, (this.bytes.get(owner) ?? 0) + line.bytes.length);
     }
   }
 
   private async countUpTo(last: number): Promise<void> {
     const { day } = this;
-    let after = (await lastBefore(this.source, `${day}T00:00:00Z`))?.sequence ?? 0;
-    while (after < last && day === this.day) {
-      const lines = (await this.source.readAfter(after, MIB)).filter(({ sequence }) => sequence <= last);
+    const after = (await lastBefore(this.source, `${day}T00:00:00Z`))?.sequence ?? 0;
+    for await (const lines of pagesOf(this.source, { after, last })) {
+      if (day !== this.day) return;
       this.count(lines);
-      after = lines.at(-1)?.sequence ?? last;
     }
   }
 }

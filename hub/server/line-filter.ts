@@ -8,7 +8,7 @@
  */
 import { mayRead, type Readable, readableWith, type ReadLimits } from '../../core/access';
 import type { Cursor } from '../../core/line';
-import { type LogLine, type LogReader, markIn, StoredLine, tailOf } from '../store/log-reader';
+import { type LogLine, type LogReader, markIn, tailOf } from '../store/log-reader';
 
 export interface LineFilter {
   readonly key: string;
@@ -47,8 +47,6 @@ export function filterOf(asked: ReadLimits, granted = readableWith(), project?: 
   return { key: `${keyOf(wanted)}/${keyOf(granted)}`, wanted, granted };
 }
 
-export const EVERYTHING: LineFilter = filterOf({});
-
 export const isEverything = ({ wanted }: LineFilter): boolean =>
   wanted.types === undefined && wanted.origins === undefined;
 
@@ -84,7 +82,7 @@ export async function lastBefore(
     const [line] = await readAfter(middle, 1);
     // A repair may have left a gap there.
     if (line === undefined || line.sequence > end) end = middle;
-    else if (Date.parse(tailOf(new StoredLine(line.bytes)).received_at) < Date.parse(time)) found = line;
+    else if (Date.parse(tailOf(line).received_at) < Date.parse(time)) found = line;
     else end = middle;
   }
   return found === undefined ? undefined : { sequence: found.sequence, digest: found.digest };

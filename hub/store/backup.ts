@@ -8,7 +8,7 @@ import { because, type Disk, type DiskFile, isDiskFull } from '../data/disk';
 import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data/meta';
 import { closeAfter, copyRange, createFile, readWhole, writeFully, writeNew } from '../data/whole-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
-import { emptyLog } from './check/chain';
+import { emptyLog, watermarkOf } from './check/chain';
 import { examineLog } from './check/diagnose';
 import { openFinished } from './check/unfinished';
 import { joined, type LogLine, markIn } from './log-reader';
@@ -129,7 +129,7 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
   const { disk, hubId, key, folder, clients, lines, now } = options;
   const created_at = now.toISOString();
   const gaps: Gap[] = [];
-  let end: Watermark = { sequence: 0, digest: emptyLog(hubId).digest, length: 0 };
+  let end = watermarkOf(emptyLog(hubId));
   const write = async (file: DiskFile): Promise<void> => {
     for await (const page of lines) {
       for (const { sequence, digest, bytes } of page) {

@@ -44,8 +44,10 @@ export class StoredLine implements LogLine {
 }
 
 /** The members of a line after its content. */
-export const tailOf = ({ bytes, parts }: StoredLine): Pick<StoredEntry, 'client' | 'received_at' | 'supersedes'> =>
-  JSON.parse(`{${Buffer.from(bytes).toString('utf8', parts.tailStart, parts.tailEnd)}}`) as StoredEntry;
+export function tailOf(line: LogLine): Pick<StoredEntry, 'client' | 'received_at' | 'supersedes'> {
+  const { bytes, parts } = line instanceof StoredLine ? line : new StoredLine(line.bytes);
+  return JSON.parse(`{${Buffer.from(bytes.subarray(parts.tailStart, parts.tailEnd)).toString('utf8')}}`) as StoredEntry;
+}
 
 const LINE_FEED = Uint8Array.of(LF);
 
@@ -98,16 +100,22 @@ export interface LogReader {
 
 const PAGE_BYTES = 1024 * 1024;
 
-/** Reads the whole log in order. @param onRead called with the last sequence that was read */
+interface PageRange {
+  readonly after?: number;
+  readonly last?: number;
+  /** Called with the last sequence that was read. */
+  readonly onRead?: (sequence: number, last: number) => void;
+}
+
+/** Reads the log in order, by default all of it. */
 export async function* pagesOf(
-  { readAfter, head }: Pick<LogReader, 'readAfter' | 'head'>,
-  onRead: (sequence: number, last: number) => void,
+  log: Pick<LogReader, 'readAfter' | 'head'>,
+  { after = 0, last = log.head().sequence, onRead }: PageRange = {},
 ): AsyncGenerator<readonly LogLine[]> {
-  const last = head().sequence;
-  for (let after = 0; after < last;) {
-    const page = (await readAfter(after, PAGE_BYTES)).filter(({ sequence }) => sequence <= last);
+  while (after < last) {
+    const page = (await log.readAfter(after, PAGE_BYTES)).filter(({ sequence }) => sequence <= last);
     after = page.at(-1)?.sequence ?? last;
-    onRead(after, last);
+    onRead?.(after, last);
     if (page.length > 0) yield page;
   }
 }

@@ -15,7 +15,7 @@ import { DATA_FORMAT, identityFault, type Meta, readMeta, writeMeta } from '../d
 import type { Reserve } from '../data/reserve';
 import { closeAfter, readFully, writeNew } from '../data/whole-file';
 import type { ClientTable } from '../state/client-table';
-import { digestText, emptyLog, typeAt } from './check/chain';
+import { digestText, emptyLog, typeAt, watermarkOf } from './check/chain';
 import { recoverLog } from './check/start';
 import type { SurveyOptions } from './check/survey';
 import { type Checkpoint, emptyTables, readCheckpoint } from './checkpoint';
@@ -44,8 +44,7 @@ async function createFiles(disk: Disk, files: DataFiles, now: Date): Promise<Met
     await writeNew(disk, files.entries, new Uint8Array(0));
     await disk.syncFolder(files.folder);
   }
-  const { sequence, digest, length } = emptyLog(hubId);
-  const watermark = { sequence, digest, length };
+  const watermark = watermarkOf(emptyLog(hubId));
   const created_at = now.toISOString();
   const meta: Meta = { format: DATA_FORMAT, hub_id: hubId, created_at, closed: true, watermark, gaps: [] };
   // Written last: a directory with meta.json is complete, and one without it has never been used.

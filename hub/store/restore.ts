@@ -1,8 +1,8 @@
 /** Replaces a hub's log with a backup, but not its clients: who was removed since then stays out. */
 import path from 'node:path';
-import { HubError, onFault } from '../../core/errors';
+import { HubError } from '../../core/errors';
 import type { AuditLine } from '../../core/wire';
-import { decodeClients, writeClients } from '../data/clients';
+import { readClients, writeClients } from '../data/clients';
 import { type DataFiles, dataFiles, prepareDataDirectory, readHubId, writeHubId } from '../data/data-directory';
 import type { Disk } from '../data/disk';
 import { writeMeta } from '../data/meta';
@@ -11,7 +11,7 @@ import { type ClientTable, NO_CLIENTS, withRevoked } from '../state/client-table
 import { withoutPerson, withRole } from '../state/people';
 import type { MachineRecord } from '../state/records';
 import { isRole } from '../../core/people';
-import { inspect } from './check/diagnose';
+import { requireSound } from './check/diagnose';
 
 /** Repeats the removals of rights since the backup. */
 function withoutLeavers(table: ClientTable, audit: readonly AuditLine[]): ClientTable {
@@ -37,11 +37,6 @@ function withoutLeavers(table: ClientTable, audit: readonly AuditLine[]): Client
   return now;
 }
 
-const clientsIn = (disk: Disk, file: string): Promise<ClientTable | undefined> =>
-  readWhole(disk, file)
-    .then((bytes) => bytes && decodeClients(file, bytes).table)
-    .catch(onFault(() => undefined));
-
 export type RestorePlan = Awaited<ReturnType<typeof planRestore>>;
 
 /** @param audit lines since the backup, oldest first @throws HubError if the backup cannot be used here */
@@ -52,24 +47,23 @@ export async function planRestore(
   audit: readonly AuditLine[],
   onProgress?: (done: number, all: number) => void,
 ) {
-  const { faults, examined, meta } = await inspect({ disk, folder: backup, onProgress });
-  if (faults.length > 0) throw new HubError('bad_data', `${faults.join('\nctx: ')}\nNothing was restored.`);
+  const { meta, end } = await requireSound({ disk, folder: backup, onProgress }, 'Nothing was restored.');
   const from = dataFiles(backup);
   const to = await prepareDataDirectory(disk, dataDir);
   const isSameHub = (await readHubId(disk, to)) === meta.hub_id;
   if (!isSameHub && ((await disk.facts(to.entries))?.size ?? 0) > 0) {
     throw new HubError('config', `${dataDir} holds the entries of another hub. Name another --data-dir.`);
   }
-  const { sequence, digest, length } = examined.end;
-  const own = isSameHub ? ((await clientsIn(disk, to.clients)) ?? (await clientsIn(disk, to.knownClients))) : undefined;
+  const clientsIn = async (file: string): Promise<ClientTable | undefined> => (await readClients(disk, file))?.table;
+  const own = isSameHub ? ((await clientsIn(to.clients)) ?? (await clientsIn(to.knownClients))) : undefined;
   const source = audit.length === 0 ? 'the backup' : 'the backup and the audit log';
   return {
     from,
     to,
     meta,
     isSameHub,
-    end: { sequence, digest, length },
-    clients: own ?? withoutLeavers((await clientsIn(disk, from.clients)) ?? NO_CLIENTS, audit),
+    end,
+    clients: own ?? withoutLeavers((await clientsIn(from.clients)) ?? NO_CLIENTS, audit),
     clientsFrom: own === undefined ? source : 'the replaced hub',
   };
 }

@@ -1,7 +1,6 @@
 /** The hub's store while it runs: makes batches durable and reads the log. The engine makes one append at a time. */
-import { type Cursor, emptyLogDigest } from '../../core/line';
+import type { Cursor } from '../../core/line';
 import { HubError, onFault } from '../../core/errors';
-import { sha256 } from '../../core/machine/files/sha256';
 import { refuseOverEdit, writeClients } from '../data/clients';
 import type { DataFiles } from '../data/data-directory';
 import { type Disk, isDiskFull } from '../data/disk';
@@ -10,7 +9,7 @@ import type { Reserve } from '../data/reserve';
 import { removeIfThere, ReplaceError } from '../data/whole-file';
 import type { ClientTable } from '../state/client-table';
 import { HubState } from '../state/hub-state';
-import type { LogEnd } from './check/chain';
+import { emptyLog, type LogEnd, watermarkOf } from './check/chain';
 import { readRedacting } from './check/unfinished';
 import { type Checkpoint, type Tables, writeCheckpoint } from './checkpoint';
 import type { LogFile } from './log-file';
@@ -49,11 +48,10 @@ export class Store extends LogRanges {
   constructor(private readonly parts: StoreParts) {
     super(parts.log, parts.tables, parts.meta, parts.warn);
     const { files, meta, clients, checkpoint } = parts;
-    const { sequence, digest, length } = parts.end;
     this.files = files;
     this.hubId = meta.hub_id;
     this.meta = meta;
-    this.durableEnd = { sequence, digest, length };
+    this.durableEnd = watermarkOf(parts.end);
     this.checkpointLength = checkpoint?.end.length ?? 0;
     this.initialClients = clients;
     this.verified = checkpoint && this.verifyAll();
@@ -212,7 +210,7 @@ export class Store extends LogRanges {
   }
 
   async knows({ sequence, digest }: Cursor): Promise<boolean> {
-    if (sequence === 0) return digest === emptyLogDigest(this.hubId, sha256);
+    if (sequence === 0) return digest === emptyLog(this.hubId).digest;
     if (sequence === this.durableEnd.sequence) return digest === this.durableEnd.digest;
     return (await this.digestAt(sequence)) === digest;
   }

@@ -6,12 +6,11 @@
  */
 import { entryKey } from '../../../core/entry';
 import { HubError } from '../../../core/errors';
-import { emptyLogDigest } from '../../../core/line';
-import { sha256 } from '../../../core/machine/files/sha256';
 import { type Fault, faultOf } from '../../config/troubles';
 import { NO_CLIENTS } from '../../state/client-table';
 import { commandSince, keysIn } from '../../state/commands';
 import { HubState } from '../../state/hub-state';
+import { emptyLog } from '../../store/check/chain';
 import { knownEntry } from '../../store/log-ranges';
 import { type LogLine, StoredLine } from '../../store/log-reader';
 import { answer, EngineLoop, type RunningNode, type Waiting, withoutUnsupported } from '../batch';
@@ -74,7 +73,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
     },
     knows: async (cursor) => {
       const { sequence, digest } = cursor;
-      if (sequence === 0) return digest === emptyLogDigest(log.hubId, sha256);
+      if (sequence === 0) return digest === emptyLog(log.hubId).digest;
       // A client that was connected to another process may have seen more entries than this one.
       if (sequence > state.head.sequence) await engine.patiently(() => engine.catchUp());
       if (sequence >= state.head.sequence) return sequence === state.head.sequence && digest === state.head.digest;
@@ -121,7 +120,7 @@ class SharedEngine {
   constructor(private readonly options: SharedEngineOptions) {
     const { log, clock } = options;
     this.lastContact = clock.elapsed();
-    const head = { sequence: 0, digest: emptyLogDigest(log.hubId, sha256) };
+    const head = { sequence: 0, digest: emptyLog(log.hubId).digest };
     this.state = new HubState({ head, clients: NO_CLIENTS });
   }
 

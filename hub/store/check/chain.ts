@@ -11,12 +11,14 @@ import {
   splitLine,
 } from '../../../core/line';
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
-import type { Gap } from '../../data/meta';
+import type { Gap, Watermark } from '../../data/meta';
 
 export interface LogEnd extends Cursor {
   readonly length: number;
   readonly lines: number;
 }
+
+export const watermarkOf = ({ sequence, digest, length }: LogEnd): Watermark => ({ sequence, digest, length });
 
 export function emptyLog(hubId: string): LogEnd {
   return { sequence: 0, digest: emptyLogDigest(hubId, sha256), length: 0, lines: 0 };

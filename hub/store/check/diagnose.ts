@@ -4,6 +4,7 @@ import { checkClients } from '../../data/clients';
 import { dataFiles, type DataFiles } from '../../data/data-directory';
 import type { Disk } from '../../data/disk';
 import { identityFault, type Meta, requireMeta } from '../../data/meta';
+import { watermarkOf } from './chain';
 import { NO_END } from './scan';
 import { type BadLine, type BadRegion, type Survey, surveyLog, type SurveyOptions } from './survey';
 
@@ -51,10 +52,10 @@ function regionText(files: DataFiles, { lineNumber, offset, length, lines, reaso
 }
 
 export type Inspection = Awaited<ReturnType<typeof inspect>>;
+type Inspected = { readonly disk: Disk; readonly folder: string } & Pick<SurveyOptions, 'onProgress'>;
 
 /** `faults` are sentences. A torn tail is none, but it is among the `regions`. */
-export async function inspect(given: { disk: Disk; folder: string } & Pick<SurveyOptions, 'onProgress'>) {
-  const { disk, folder, onProgress } = given;
+export async function inspect({ disk, folder, onProgress }: Inspected) {
   const files = dataFiles(folder);
   const meta = await requireMeta(disk, files);
   const identity = await identityFault(disk, files, meta);
@@ -68,4 +69,11 @@ export async function inspect(given: { disk: Disk; folder: string } & Pick<Surve
   if (state.kind === 'mismatch') faults.push(`${files.folder}: ${state.reason}`);
   if (state.kind === 'damaged') faults.push(...regions.map((region) => regionText(files, region)));
   return { files, meta, examined, regions, faults };
+}
+
+/** @param notDone ends the error @returns where the good lines end: after a crash, the file may have more bytes */
+export async function requireSound(given: Inspected, notDone: string) {
+  const { faults, meta, examined } = await inspect(given);
+  if (faults.length > 0) throw new HubError('bad_data', `${faults.join('\nctx: ')}\n${notDone}`);
+  return { meta, end: watermarkOf(examined.end) };
 }

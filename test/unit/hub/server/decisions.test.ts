@@ -17,19 +17,14 @@ import {
   senderOf,
   type WebGuard,
 } from '../../../../hub/config/web-guard';
-import {
-  EVERYTHING,
-  filtered,
-  filterOf,
-  lastBefore,
-  letsThrough,
-  type LineFilter,
-} from '../../../../hub/server/line-filter';
+import { filtered, filterOf, lastBefore, letsThrough, type LineFilter } from '../../../../hub/server/line-filter';
 import { type LogLine, StoredLine } from '../../../../hub/store/log-reader';
 import type { RequestKind } from '../../../../core/requests';
 import { lineText } from '../../../support/line-text';
 import { MemoryLog, payloadOf } from '../../../support/memory-log';
 import { sha256 } from '../../../support/sha256';
+
+const EVERYTHING = filterOf({});
 
 describe('publish rate', () => {
   it('lets a burst through, then says when to come back, and that is true', () => {

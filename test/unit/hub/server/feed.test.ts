@@ -5,9 +5,11 @@ import { ENTRY_TYPES } from '../../../../core/entry';
 import type { Cursor } from '../../../../core/line';
 import { MAX_FEED_FRAME_BYTES, MAX_UNSENT_FEED_BYTES } from '../../../../hub/config/limits';
 import { Feed, type Listener } from '../../../../hub/server/feed';
-import { EVERYTHING, filterOf, letsThrough, type LineFilter } from '../../../../hub/server/line-filter';
+import { filterOf, letsThrough, type LineFilter } from '../../../../hub/server/line-filter';
 import { FakeSocket, MemoryLog } from '../../../support/memory-log';
 import { until } from '../../../support/processes';
+
+const EVERYTHING = filterOf({});
 
 interface Push {
   readonly kind: 'entries';
@@ -42,7 +44,7 @@ class Reader {
   }
 
   /**
-   * A listener gets an ordered prefix of the entries that pass its filter, without gaps or duplicates (I5). Its cursors
+   * A listener gets an ordered prefix of the entries that pass its filter, without gaps or duplicates. Its cursors
    * belong to the log's history.
    */
   check(log: MemoryLog): void {
