@@ -4,6 +4,7 @@
  */
 import * as z from 'zod';
 import { entryKey, type Mark, type StoredEntry } from './entry';
+import { MAX_ID_LENGTH } from './limits';
 
 export const LF = 0x0a;
 /** Replaces each byte of a text that was taken back. */
@@ -147,7 +148,6 @@ const HASH_CHARS = 22;
 /** 32 bytes as base64url. */
 export const CONTENT_HASH_CHARS = 43;
 const MAX_DIGITS = 16;
-const MAX_ID = 128;
 const MAX_TYPE = 16;
 
 /** @param text ASCII */
@@ -252,7 +252,7 @@ export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): Lin
   const digestStart = findDigest(bytes, start, end);
   if (digestStart === -1) return 'it has no digest at its end';
   const tailEnd = digestStart - DIGEST_OPEN.length;
-  const idEnd = skip(bytes, start + ID_START, ID_CHARS, MAX_ID);
+  const idEnd = skip(bytes, start + ID_START, ID_CHARS, MAX_ID_LENGTH);
   const typeStart = idEnd + TYPE_OPEN.length;
   const typeEnd = skip(bytes, typeStart, TYPE_CHARS, MAX_TYPE);
   const wellHeaded =

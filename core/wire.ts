@@ -282,9 +282,11 @@ export function parseServerMessage(value: unknown): ServerMessage {
 const KINDS = Object.keys(messages) as readonly ServerMessage['kind'][];
 const schemas = new Map<ServerMessage['kind'], z.ZodType>();
 
-/** @throws HubError `unsupported_version` when it is not a hub's status in a form that this version knows */
-export const parseStatus = (value: unknown): StatusInfo =>
-  parsedAs(statusInfo(), value, 'unsupported_version', "The hub's status was not understood");
+/** @param body of `/v1/status` @throws HubError `unsupported_version` for a form that this version does not know */
+export function parseStatus(body: string): StatusInfo {
+  const { status } = JSON.parse(body) as { readonly status?: unknown };
+  return parsedAs(statusInfo(), status, 'unsupported_version', "The hub's status was not understood");
+}
 
 export function toWireError<Code extends ErrorCode>(error: HubError, code: Code): WireError<Code> {
   return {

@@ -43,8 +43,7 @@ export async function checkLocalHub(
   if (hub.kind === 'stopped') return skipped('none is running');
   const next = 'Look at "ctx hub status" and the log of the hub.';
   if (hub.kind !== 'running') return warning(`${shown(hub.file.address)} is not ready`, next);
-  const answer = JSON.parse((await statusRequest(hub.file)).body) as { readonly status?: unknown };
-  const { address, engine, database, problems } = parseStatus(answer.status);
+  const { address, engine, database, problems } = parseStatus((await statusRequest(hub.file)).body);
   const [problem] = problems;
   if (problem !== undefined) return warning(shown(problem), next);
   return ok(shown(`${address}, engine ${engine}${database === undefined ? '' : `, ${database}`}`));

@@ -5,6 +5,7 @@
 import { typeFacts } from '../entry-types';
 import type { EntryType } from '../entry';
 import { HubError } from '../errors';
+import { groupBy } from '../group-by';
 import { type Block, type HeadingBlock, type ItemBlock, lineNumberAt } from './blocks';
 import { conflictsIn } from './conflicts';
 import { entryHeadings } from './entry-headings';
@@ -63,12 +64,6 @@ function appendAtEnd(text: string, rendered: string, blocks: readonly Block[]): 
 const ownHeadings = ({ headings, managed }: Outline): HeadingBlock[] =>
   headings.filter(({ start }) => !isInside(start, managed));
 
-function push<K, V>(groups: Map<K, V[]>, key: K, value: V): void {
-  const group = groups.get(key);
-  if (group === undefined) groups.set(key, [value]);
-  else group.push(value);
-}
-
 const SEPARATOR = '\n\n---\n\n';
 
 /** Inserts after the oldest entry; the separator before the next heading stays. */
@@ -84,14 +79,13 @@ function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Dr
   const last = entries.at(-1)?.heading;
   // Entries are in order of their dates, newest first. Of those with the same date, the one added last comes first.
   const newestFirst = drafts.toSorted((a, b) => (a.date < b.date ? -1 : a.date > b.date ? 1 : 0)).reverse();
-  const places = new Map<HeadingBlock | undefined, Draft[]>();
   let at = 0;
-  for (const draft of newestFirst) {
+  const places = groupBy(newestFirst, (draft) => {
     for (let next = entries[at]; next !== undefined; next = entries[++at]) {
       if ((next.written ?? next.date ?? '') <= draft.date) break;
     }
-    push(places, entries[at]?.heading, draft);
-  }
+    return entries[at]?.heading;
+  });
   return [...places].map(([older, own]) => {
     const rendered = own.map((draft) => renderDraft(draft)).join(SEPARATOR);
     if (older === undefined && last !== undefined) return insertBelow(text, last, rendered, outline);
@@ -166,18 +160,14 @@ function insertSections(
 }
 
 function insertBullets(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
-  const sections = new Map<string, Draft[]>();
-  for (const draft of drafts) {
-    const title = draft.section ?? DEFAULT_SECTION;
-    if (isIndexSection(title)) {
-      throw new HubError('invalid', `"${title}" is the file's table of contents. Name another section.`);
-    }
-    push(sections, titleKey(title), draft);
-  }
+  const sections = groupBy(drafts, ({ section = DEFAULT_SECTION }) => {
+    if (!isIndexSection(section)) return titleKey(section);
+    throw new HubError('invalid', `"${section}" is the file's table of contents. Name another section.`);
+  });
   const headings = ownHeadings(outline);
   const known = sectionsByTitle(text, type, headings);
   const splices: Splice[] = [];
-  const missing: Draft[][] = [];
+  const missing: (readonly Draft[])[] = [];
   for (const [title, own] of sections) {
     const heading = known.get(title);
     if (heading === undefined) missing.push(own);

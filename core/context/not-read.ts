@@ -1,9 +1,9 @@
 /** Finds text in a `.context` file that was meant as an entry, but is none, and says what to write. Pure. */
-import { typeFacts } from '../entry-types';
 import type { EntryType } from '../entry';
 import type { Block, HeadingBlock } from './blocks';
 import type { ContextDocument, Problem, ProblemCode, Span } from './model';
 import { endsOf, firstFrom, headingText, isAboutFile, isIndexSection, isInside, type Outline } from './outline';
+import { hasHeadingEntries } from './parse';
 
 export const WELL_FORMED: Readonly<Record<EntryType, string>> = {
   decision: '"## [YYYY-MM-DD] Title"',
@@ -106,7 +106,7 @@ function unread(document: ContextDocument, text: string, outline: Outline): Prob
   return looseTexts(document, text, outline).flatMap((loose): Problem[] => {
     if (!isMeant(loose, document, text)) return [];
     const { heading, first, end } = loose;
-    if (typeFacts(type).form !== 'heading' || heading === undefined || heading.level === 1) {
+    if (!hasHeadingEntries(type) || heading === undefined || heading.level === 1) {
       const message = `This is no ${type}, so nobody reads it. Write ${WELL_FORMED[type]}.`;
       return [problem('not-read', message, { start: first.start, end })];
     }
@@ -126,6 +126,6 @@ export function notRead(document: ContextDocument, text: string, outline: Outlin
   const start = text.indexOf(COLOUR);
   // They are the cause of all others.
   if (start !== -1) return [problem('not-read', COLOURED, { start, end: start + COLOUR.length })];
-  const almost = typeFacts(document.type).form === 'heading' ? almostHeadings(document, text, outline) : [];
+  const almost = hasHeadingEntries(document.type) ? almostHeadings(document, text, outline) : [];
   return [...inComments(text, outline), ...almost, ...unread(document, text, outline)];
 }

@@ -11,7 +11,7 @@ import { HubError, onFault } from '../../core/errors';
 import { shapeFault } from '../../core/schema';
 import { dataFiles, RepairableError } from '../data/data-directory';
 import { because, type Disk } from '../data/disk';
-import { readMeta } from '../data/meta';
+import { encodeJson, readMeta } from '../data/meta';
 import { readWhole, replaceWhole } from '../data/whole-file';
 import { cutToWatermark, lastBehindWatermark } from '../store/check/watermark';
 import { openStore } from '../store/open';
@@ -69,7 +69,7 @@ export async function writeNodeFile(disk: Disk, dataDir: string, node: NodeFile)
     await disk.makeFolder(folder);
     await disk.syncFolder(dataDir);
   }
-  await replaceWhole(disk, nodeFilePath(dataDir), Buffer.from(`${JSON.stringify(node, undefined, 2)}\n`));
+  await replaceWhole(disk, nodeFilePath(dataDir), encodeJson(node));
 }
 
 export const newNodeFile = (address: string): NodeFile => ({ format: 1, uid: randomUUID(), address });

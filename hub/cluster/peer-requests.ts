@@ -5,6 +5,7 @@ import { checkPublishedEntry, type PublishedEntry } from '../../core/entry';
 import { HubError } from '../../core/errors';
 import { type Cursor, isBlank } from '../../core/line';
 import { parsedAs } from '../../core/schema';
+import { because } from '../data/disk';
 import type { LogLine } from '../state/hub-state';
 import { ChainChecker } from '../store/check/chain';
 import { StoredLine } from '../store/log-reader';
@@ -107,7 +108,7 @@ function checkedLines(range: readonly Uint8Array[], after: Cursor): readonly Log
       if (line.type !== 'mark' && !isBlank(bytes, verdict))
         checkPublishedEntry(JSON.parse(Buffer.from(bytes).toString('utf8')) as PublishedEntry);
     } catch (error) {
-      throw wrong(error instanceof Error ? error.message : String(error));
+      throw wrong(because(error));
     }
     previous = line;
     return line;

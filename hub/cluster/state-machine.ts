@@ -11,6 +11,7 @@ import { type CommandResult, keysIn } from '../state/commands';
 import type { HubState, KnownEntry, LogLine } from '../state/hub-state';
 import { personSchema, recordSchema } from '../state/records';
 import { markIn } from '../store/log-reader';
+import { takenBackBy } from '../store/redaction';
 import type { Store } from '../store/store';
 import { type CommandBatch, decodeBatch, jsonOf } from './command-batch';
 import { type Member, memberSchema } from './members';
@@ -207,7 +208,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
       if (last === undefined) throw new HubError('unreachable', 'A peer sent an empty range of the log.');
       await store.append(lines, true);
       const marks = lines.filter(({ type }) => type === 'mark').map(markIn);
-      for (const { kind, sequences = [] } of marks) if (kind === 'redacted') this.toRedact.push(...sequences);
+      for (const sequence of takenBackBy(marks)) this.toRedact.push(sequence);
       state.adopt({ sequence: last.sequence, digest: last.digest });
       this.emit('lines', lines);
     }

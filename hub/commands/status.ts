@@ -44,8 +44,6 @@ interface Report {
   readonly waiting?: string | undefined;
 }
 
-const statusOf = (body: string): StatusInfo => parseStatus((JSON.parse(body) as { status?: unknown }).status);
-
 const stateOf = (isDegraded: boolean): 'degraded' | 'healthy' => (isDegraded ? 'degraded' : 'healthy');
 
 /** On a machine without a hub: that of the project here, or the one that this machine has joined. */
@@ -79,7 +77,7 @@ async function localReport({ io, flags, dataDir }: StatusRun): Promise<Report> {
     case 'waiting':
       return { state: 'waiting', where, waiting: hub.why };
     case 'running': {
-      const status = statusOf((await statusRequest(hub.file)).body);
+      const status = parseStatus((await statusRequest(hub.file)).body);
       const peers = status.engine === 'raft' ? await askPeers(dataDir) : undefined;
       const isWhole = peers?.every(({ reachable, why }) => reachable && why === undefined) ?? true;
       return { state: stateOf(status.problems.length > 0 || !isWhole), where: status.address, status, peers };
@@ -113,7 +111,7 @@ async function remoteReport(address: string, { io, flags }: StatusRun): Promise<
   if (given === undefined) return { state, where };
   const detailed = await httpRequest(where, '/v1/status', { ...options, token });
   if (detailed.status === 401) throw new HubError('unauthenticated', `The hub at ${where} does not accept the token.`);
-  return { state, where, status: statusOf(detailed.body) };
+  return { state, where, status: parseStatus(detailed.body) };
 }
 
 function asText({ status, waiting, where, state, peers }: Report): string {
