@@ -304,6 +304,11 @@ export const mutants = [
     edits: [['Intake.apply', 'sequence > this.#told', 'sequence > 0']],
   },
   {
+    name: 'what comes again is stored again',
+    tests: ['test/unit/core/client/received.test.ts'],
+    edits: [['add', "sql.all('select 1 from entries where sequence = ?', sequence).length > 0", 'false']],
+  },
+  {
     name: 'a node that lags is taken for another history',
     tests: ['test/unit/core/client/sync-client.test.ts'],
     grep: 'that lags behind an own entry',
@@ -315,6 +320,12 @@ export const mutants = [
     name: 'FM-44 what was read under other access stays',
     tests: ['test/failure-modes/FM-44-granted-reads.test.ts'],
     edits: [['Intake.readUnder', 'accessKey(connection.access) !== accessKey(access)', 'false']],
+  },
+  {
+    name: 'what is in the archive is not found',
+    tests: ['test/cli/nothing-silent.test.ts'],
+    grep: 'too old for the readable copies',
+    edits: [['newestEntries', "isAll ? 'entries' : COPIED", 'COPIED']],
   },
   {
     name: 'a seal of somebody else is as good as ours',
