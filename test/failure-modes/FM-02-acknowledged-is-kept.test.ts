@@ -1,6 +1,6 @@
 /**
  * FM-02: the hub keeps every acknowledged entry, no matter when it is killed. Entries that it refused or never received
- * do not appear (I3, I4, I6, I11).
+ * do not appear.
  */
 import assert from 'node:assert/strict';
 import { Crowd } from '../support/crowd';

@@ -1,5 +1,5 @@
 /**
- * FM-23 and P7 on a running hub: it does not serve damaged entries, and reports that it is degraded, where the damage
+ * FM-23 on a running hub: it does not serve damaged entries, and reports that it is degraded, where the damage
  * is and what to do.
  */
 import assert from 'node:assert/strict';

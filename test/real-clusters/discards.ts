@@ -1,6 +1,6 @@
 /**
  * Scenarios in which a leader is cut off with entries that no other node has. In the end, its `entries.jsonl.rejected`
- * has exactly those that were never committed, and no other node's file has any (I9). Meanwhile, writers publish to the
+ * has exactly those that were never committed, and no other node's file has any. Meanwhile, writers publish to the
  * other nodes.
  */
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
  * Measures how long a cluster of three real nodes cannot write: after a kill -9 of the leader, its silent loss, and its
- * clean stop. Also measures how long a node needs to catch up after it was cut off (P9, P10). The times are printed and
+ * clean stop. Also measures how long a node needs to catch up after it was cut off. The times are printed and
  * recorded, but never asserted. `npm run campaign` runs this, as root.
  */
 import assert from 'node:assert/strict';

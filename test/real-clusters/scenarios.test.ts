@@ -1,6 +1,6 @@
 /**
  * Real clusters of 3, 5 and 7 processes with faults, one scenario after the other (FM-02, FM-13, FM-14, FM-19, FM-30,
- * FM-31, FM-32, FM-36; P1 to P6, P9, P11). `npm run campaign` runs this, as root. Scenarios that the machine does not
+ * FM-31, FM-32, FM-36). `npm run campaign` runs this, as root. Scenarios that the machine does not
  * support are reported as not run. CTX_SCENARIO=<part of a title> selects some.
  */
 import assert from 'node:assert/strict';

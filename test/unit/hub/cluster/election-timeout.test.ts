@@ -1,4 +1,4 @@
-/** When a follower starts an election after the leader's connection closed (P10). */
+/** When a follower starts an election after the leader's connection closed. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import {

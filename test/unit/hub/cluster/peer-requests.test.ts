@@ -1,4 +1,4 @@
-/** Messages from another node are checked like those of a client, before they get into this node's log (S04). */
+/** Messages from another node are checked like those of a client, before they get into this node's log. */
 import assert from 'node:assert/strict';
 import { IncomingEntryCheck } from '../../../../hub/cluster/peer-requests';
 import { encodeBatch } from '../../../../hub/cluster/command-batch';

@@ -1,4 +1,4 @@
-/** What a follower reports about a forwarded command: refused only if it certainly had no effect (P5). */
+/** What a follower reports about a forwarded command: refused only if it certainly had no effect. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { HubError } from '../../../../core/errors';

@@ -1,6 +1,6 @@
 /**
  * Rejected entries wait in raft/discarded.jsonl until the node has caught up, whatever state a crash left these files
- * in (FM-32, I9).
+ * in (FM-32).
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * P7 while a hub runs: a start from the checkpoint reads the tail first and verifies the rest in the background.
+ * Damage while a hub runs: a start from the checkpoint reads the tail first and verifies the rest in the background.
  * Damaged lines are never served.
  */
 import assert from 'node:assert/strict';
