@@ -3,6 +3,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { jsonAnswer } from '../../core/command-line/program';
 import { HubError } from '../../core/errors';
+import { parseHubAddress } from '../../core/hub-address';
 import { accessLine, invitationLink, parseInvitation } from '../../core/invitation';
 import { readSmallFile } from '../../core/machine/files/plain-file';
 import { isRole, repositoryClient, type Role, ROLES } from '../../core/people';
@@ -42,6 +43,10 @@ function asked(run: Run<InviteFlags>, name: string, role = run.flags.role, machi
 const invitationJson = (name: string, { role, line, expires_at, only_here, adopted }: Invited): string =>
   jsonAnswer('hub_invitation', { name, role, line, link: invitationLink(line), expires_at, only_here, adopted });
 
+const ONLY_HERE =
+  'ctx: warning: this hub listens only on this machine, so nobody elsewhere can use the invitation. Start the hub with --host 0.0.0.0, ' +
+  'and invite again.\n';
+
 async function invite(run: Run<InviteFlags>, name: string): Promise<void> {
   const { io, flags } = run;
   const invited = await asked(run, name);
@@ -56,19 +61,14 @@ async function invite(run: Run<InviteFlags>, name: string): Promise<void> {
   if (adopted.length > 0) {
     io.stderr(`ctx: these clients were registered under that name and now belong to ${name}: ${adopted.join(', ')}\n`);
   }
-  if (only_here) {
-    io.stderr(
-      'ctx: warning: this hub listens only on this machine, so nobody elsewhere can use the invitation. Start the hub with --host 0.0.0.0, ' +
-        'and invite again.\n',
-    );
-  }
+  if (only_here) io.stderr(ONLY_HERE);
 }
 
 /** An agent cannot join by itself, so it gets the token of a machine that has joined. The hub never sees the secret. */
 async function inviteAgent(run: Run<InviteFlags>, name: string): Promise<void> {
   const { id, digest, text } = mintToken('mac');
   const machine = { id, name: 'agent', token_digest: digest };
-  const { line: invitation, client, agent_address } = await asked(run, name, 'reader', machine);
+  const { line: invitation, client, agent_address, only_here } = await asked(run, name, 'reader', machine);
   if (client === undefined)
     throw new HubError('unsupported_version', 'This hub is too old for agents. Update it first.');
   const { addresses, trust } = parseInvitation(invitation);
@@ -82,16 +82,21 @@ async function inviteAgent(run: Run<InviteFlags>, name: string): Promise<void> {
     `\nAn agent that speaks MCP over HTTP needs the address and the header${certificate}. A CI job with ctx needs the last ` +
       `line, which works any number of times. Both can only read. To end that: ctx hub remove ${name}\n`,
   );
+  if (only_here) run.io.stderr(ONLY_HERE);
 }
 
 async function inviteRepository(run: Run<InviteFlags>, project: string): Promise<void> {
-  const { line, name: client } = await asked(run, repositoryClient(project));
+  const named = run.flags.address?.split(',').map((each) => parseHubAddress(each.trim()).text);
+  const { line: own, name: client, only_here } = await asked(run, repositoryClient(project));
+  // For a repository, a hub answers with its own addresses.
+  const line = named === undefined ? own : `${named.join(',')}${own.slice(own.indexOf('/'))}`;
   run.answer('hub_repository', { project, client, line }, `ctx join ${line}\n`);
   if (run.flags.json === true) return;
   run.io.stderr(
     `\nCI jobs of ${project} run this, and then: ctx publish --merged. It works any number of times, until you make the next one, ` +
-      'and can only share as this project.\n',
+      `and can only share as this project. To end that: ctx hub remove ${client}\n`,
   );
+  if (only_here && named === undefined) run.io.stderr(ONLY_HERE);
 }
 
 const MAX_INVITED = 1_000;
@@ -221,14 +226,13 @@ const HELP = {
 export function addPeopleCommands(hub: Command, context: CommandContext): void {
   const inviting = 'invite somebody: prints a line that lets one machine join';
   const invites = (run: Run<InviteFlags>, name: string | undefined): Promise<void> => {
-    const { from, repository } = run.flags;
+    const { from, repository, role, expires, agent } = run.flags;
     if (repository !== undefined) {
-      if ((name ?? from) === undefined) return inviteRepository(run, repository);
-      throw new HubError('usage', '--repository goes with neither a name nor --from.');
+      if ((name ?? from ?? role ?? expires ?? agent) === undefined) return inviteRepository(run, repository);
+      throw new HubError('usage', '--repository goes with neither a name, --from, --role, --expires nor --agent.');
     }
     if ((name === undefined) === (from === undefined)) throw new HubError('usage', 'Give a name, or --from <file>.');
-    if (run.flags.agent === true) {
-      const { role, expires } = run.flags;
+    if (agent === true) {
       if (name !== undefined && (role ?? expires) === undefined) return inviteAgent(run, name);
       throw new HubError('usage', '--agent needs a name, and goes with neither --from, --role nor --expires.');
     }

@@ -11,6 +11,7 @@ import { clone, edit } from '../support/git';
 import { startHub, type HubProcess } from '../support/hub-process';
 import { ctx, type Finished, hasGit, removeTempDirs, tempDir } from '../support/processes';
 import { connect, logOf, newProject, projectAt, succeeded, type CliProject } from '../support/projects';
+import { runCommand } from '../support/run-command';
 
 describe('ctx publish --merged', function () {
   this.timeout(120_000);
@@ -129,6 +130,37 @@ describe('ctx publish --merged', function () {
     const { stderr } = succeeded(await bob.ctx(['register', hub.address, '--token-file', hub.adminTokenFile]));
     assert.match(stderr, /ada@desk/);
     assert.doesNotMatch(stderr, /repository@/);
+  });
+
+  it('a job names what it leaves out, and fails if a merge conflict holds back a file', async () => {
+    const old = await job();
+    git(old.dir, 'checkout', '-q', 'HEAD~1');
+    const { stdout, stderr } = succeeded(await old.ctx(['publish', '--merged']));
+    assert.match(stdout, /^The outbox is empty$/m, 'an earlier job that runs again changes nothing');
+    assert.match(stderr, /a newer version on another branch[^]*Units stand last/);
+    const project = await job();
+    fs.appendFileSync(project.file('CONVENTIONS.md'), '<<<<<<< HEAD\n- Tabs\n=======\n- Spaces\n>>>>>>> work\n');
+    fs.appendFileSync(project.file('TASKS.md'), '- [ ] In another file\n');
+    const failed = await project.ctx(['publish', '--merged']);
+    assert.deepEqual([failed.code, failed.stdout], [65, 'Shared 1 entry\n']);
+    assert.match(failed.stderr, /merge conflict in .*CONVENTIONS\.md/);
+  });
+
+  it('the operator can name the address, and hears of flags and addresses that cannot work', async () => {
+    const invited = (...words: readonly string[]): Promise<Finished> =>
+      runCommand(['hub', 'invite', ...words, '--data-dir', hub.dataDir], { cwd: shop.dir, env: shop.env });
+    for (const flags of [['--expires', '1h'], ['--role', 'reader'], ['--agent']]) {
+      assert.equal((await invited('--repository', 'other', ...flags)).code, 64, flags[0]);
+    }
+    for (const words of [
+      ['--repository', 'other'],
+      ['helper', '--agent'],
+    ]) {
+      assert.match(succeeded(await invited(...words)).stderr, /listens only on this machine/);
+      const { stdout, stderr } = succeeded(await invited(...words, '--address', 'hub.example.org:443'));
+      assert.match(stdout, /^ctx join hub\.example\.org:443\/ctx_/m);
+      assert.doesNotMatch(stderr, /listens only on this machine/);
+    }
   });
 
   it('the token can do nothing else, and ends with the next one', async () => {

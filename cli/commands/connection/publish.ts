@@ -23,7 +23,7 @@ import {
   type PublishedEntry,
   titleOf,
 } from '../../../core/entry';
-import { HubError, onFault } from '../../../core/errors';
+import { CODE_FACTS, HubError, onFault } from '../../../core/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/limits';
 import { fileError } from '../../../core/machine/files/file-errors';
 import { showProgress } from '../../../core/machine/terminal/process-io';
@@ -172,15 +172,17 @@ const RECEIVE_MS = 60_000;
 async function publishMerged(flags: Flags, place: Place, context: CommandContext): Promise<number> {
   const why = await receiveIfPossible(place.paths.root, place.io, RECEIVE_MS);
   if (why !== undefined) throw new HubError('unreachable', why);
-  const { changed, contested, removed, unshared, takenBack } = await changesWithDoubts(flags, place);
-  reportLeft({ takenBack }, place.io);
+  const { changed, contested, removed, unshared, ...left } = await changesWithDoubts(flags, place);
+  reportLeft(left, place.io);
+  // Nobody reads the log of a job that has passed.
+  const code = left.conflicts.length > 0 ? CODE_FACTS.bad_data.exit : 0;
   const others = [...contested, ...removed, ...unshared].flatMap(({ merged }) => merged ?? []);
   const entries = [...changed.map(({ next }) => next), ...others];
-  if (flags.dryRun !== true) return publishPending(entries, flags, context);
+  if (flags.dryRun !== true) return (await publishPending(entries, flags, context)) || code;
   const named = entries.map((entry) => ({ id: entry.id, type: entry.type, standing: standingOf(entry) }));
   const lines = entries.map((entry) => `${lineOf(entry)}${stateText(entry)}\n`);
   answer(flags, place.io, 'shared', { entries: named }, lines.join(''));
-  return 0;
+  return code;
 }
 
 /** @throws HubError `usage` when the flags do not go together */
