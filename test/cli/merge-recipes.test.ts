@@ -15,6 +15,8 @@ import { connect, newProject, succeeded, type CliProject } from '../support/proj
 interface Comment {
   readonly id: number;
   body: string;
+  /** Absent if the job wrote it. */
+  readonly by?: string;
 }
 interface Job {
   readonly script?: readonly string[];
@@ -50,11 +52,19 @@ const method = words.includes('-X') ? after('-X') : body === undefined ? 'GET' :
 if (method !== 'GET' && method !== 'POST' && at === -1) process.exit(1);
 if (method === 'GET') {
   const [, mark] = /startswith\\("(.*)"\\)/.exec(after('--jq'));
-  for (const each of comments) if (each.body.startsWith(mark)) console.log(each.id);
+  const own = after('--jq').includes('.user.login == "github-actions[bot]"') ? comments.filter(({ by }) => !by) : comments;
+  for (const each of own) if (each.body.startsWith(mark)) console.log(each.id);
 } else if (method === 'POST') comments.push({ id: comments.length + 7, body });
 else if (method === 'PATCH') comments[at].body = body;
 else comments.splice(at, 1);
 fs.writeFileSync(GH_FILE, JSON.stringify(comments));`;
+
+/** More than a page of them, and one that begins like that of the job. */
+const OTHERS: readonly Comment[] = Array.from({ length: 101 }, (_, at) => ({
+  id: at + 1,
+  body: at === 0 ? '<!-- ctx review -->\nCopied from another request' : 'Looks good',
+  by: 'bob',
+}));
 
 describe('the pipelines for merge requests', function () {
   this.timeout(180_000);
@@ -95,7 +105,7 @@ describe('the pipelines for merge requests', function () {
   /** A first comment, its update, its removal, and silence. */
   const checkComment = async (job: () => Promise<void>, comments: () => readonly Comment[]): Promise<void> => {
     git('checkout', '-q', '-B', 'change', 'main');
-    const ours = (): readonly Comment[] => comments().filter(({ body }) => body.startsWith('<!-- ctx review -->\n'));
+    const ours = (): readonly Comment[] => comments().filter(({ by }) => by === undefined);
     commit('Remove the pool', remove('pool'));
     await job();
     const [first] = ours();
@@ -106,8 +116,9 @@ describe('the pipelines for merge requests', function () {
     assert.match(ours()[0]?.body ?? '', /`src\/pool\.ts`[^]*`src\/cart\.ts`/);
     commit('Keep both', () => git('checkout', 'main', '--', 'src'));
     await job();
+    commit('Have no entries', () => fs.rmSync(path.join(shop.dir, '.context'), { recursive: true }));
     await job();
-    assert.deepEqual(comments(), [{ id: 1, body: 'Looks good' }], 'the comment of somebody else stays');
+    assert.deepEqual(comments(), OTHERS, 'the comments of others stay');
   };
 
   before(async function () {
@@ -140,7 +151,7 @@ describe('the pipelines for merge requests', function () {
 
   it('GitHub: one comment, which is kept up to date', async () => {
     const file = path.join(tools, 'comments.json');
-    fs.writeFileSync(file, JSON.stringify([{ id: 1, body: 'Looks good' }]));
+    fs.writeFileSync(file, JSON.stringify(OTHERS));
     const github = { GITHUB_BASE_REF: 'main', GITHUB_REPOSITORY: 'acme/shop', GH_TOKEN: 'secret', REQUEST: '12' };
     await checkComment(
       () => run(review, { ...github, GH_FILE: file, CTX_JOIN: joinLine }),
@@ -149,7 +160,7 @@ describe('the pipelines for merge requests', function () {
   });
 
   it('GitLab: one comment, which is kept up to date', async () => {
-    const notes: Comment[] = [{ id: 1, body: 'Looks good' }];
+    const notes = [...OTHERS];
     const server = http.createServer((request, response) => {
       const [, id] =
         /^\/api\/v4\/projects\/5\/merge_requests\/12\/notes(?:\/(\d+)|\?.*)?$/.exec(request.url ?? '') ?? [];
@@ -163,7 +174,10 @@ describe('the pipelines for merge requests', function () {
         if (request.method === 'DELETE') notes.splice(at, 1);
         const isKnown = request.headers['private-token'] === 'secret' && (id === undefined || at !== -1);
         response.statusCode = isKnown ? (request.method === 'DELETE' ? 204 : 200) : 404;
-        response.end(response.statusCode === 204 ? undefined : JSON.stringify(notes));
+        const page = Number(/[?&]page=(\d+)/.exec(request.url ?? '')?.[1] ?? 1);
+        const listed = notes.map((note) => ({ ...note, author: { id: note.by ?? 'job' } }));
+        const answer = request.url === '/api/v4/user' ? { id: 'job' } : listed.slice((page - 1) * 100, page * 100);
+        response.end(response.statusCode === 204 ? undefined : JSON.stringify(answer));
       });
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
