@@ -15,6 +15,7 @@ import { checkSchemas } from './schemas.mjs';
 
 /** The longest description that the MCP registry takes. */
 const MAX_DESCRIPTION = 100;
+const RELEASED = /^(?:\.claude-plugin|agent-plugin|notes\.md|server\.json|SHA256SUMS|ctx-hub-[\d.]+\.(?:tgz|vsix))$/;
 
 function refuse(why) {
   console.error(`release: ${why}`);
@@ -98,6 +99,11 @@ const registryEntry = ({ name, displayName, mcpName, repository }) => ({
 
 checkNode();
 const notes = notesOf();
+const out = path.resolve(values.out ?? at('release', version));
+// The folder is emptied below.
+if (fs.existsSync(out) && !fs.readdirSync(out).every((name) => RELEASED.test(name))) {
+  refuse(`${out} has files that are not those of a release: name an empty folder`);
+}
 if (!values['no-checks']) {
   const changed = git('status', '--porcelain');
   if (changed !== '') refuse(`commit or remove these first:\n${changed}`);
@@ -106,7 +112,6 @@ if (!values['no-checks']) {
 await ensureTools();
 const manifest = stamp();
 
-const out = path.resolve(values.out ?? at('release', version));
 fs.rmSync(out, { recursive: true, force: true });
 fs.mkdirSync(out, { recursive: true });
 // With these two, the folder is a marketplace of plugins.

@@ -36,10 +36,9 @@ export async function checkSchemas(out, folder) {
   for (const name of files.filter((each) => each.endsWith('.json')).sort()) {
     const value = JSON.parse(fs.readFileSync(path.join(out, name), 'utf8'));
     const address = value.$schema ?? SCHEMAS[name];
-    if (address === undefined) continue;
-    const schema = await schemaAt(address, folder);
+    const schema = address && (await schemaAt(address, folder));
     if (schema === undefined) {
-      unchecked.push(`${name}: ${address} cannot be read`);
+      unchecked.push(`${name}: ${address === undefined ? 'no schema is known' : `${address} cannot be read`}`);
       continue;
     }
     const ajv = new (require(schema.$schema?.includes('2020-12') ? 'ajv/dist/2020' : 'ajv').default)({

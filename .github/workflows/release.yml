@@ -18,6 +18,8 @@ jobs:
       - run: npm run release -- "${GITHUB_REF_NAME#v}" --no-checks --out files
       # The tag has to be on the commit that names its version.
       - run: git diff --exit-code
+      # It is missing if package.json names no repository. That must not show only when half is published.
+      - run: test -f files/server.json
       - uses: actions/upload-artifact@v4
         with:
           name: files
@@ -41,8 +43,11 @@ jobs:
           node-version: 24
           registry-url: https://registry.npmjs.org
       - run: sha256sum --check SHA256SUMS
+      # A person publishes the first version, and a job that failed further down runs again from here.
       - name: npm
-        run: npm publish ./*.tgz --provenance --access public
+        run: |
+          package=$(jq --raw-output '.packages[0] | "\(.identifier)@\(.version)"' server.json)
+          [ -n "$(npm view "$package" version)" ] || npm publish ./*.tgz --provenance --access public
       - uses: azure/login@v2
         with:
           client-id: ${{ vars.AZURE_CLIENT_ID }}

@@ -115,11 +115,19 @@ describe('a release', function () {
     assert.match(stderr, /^server\.json: .*something-new/m);
   });
 
+  it('empties no folder that has other files', () => {
+    const { status, stderr } = release(VERSION, '--out', path.join(copy, 'docs'));
+    assert.equal(status, 65);
+    assert.match(stderr, /docs has files that are not those of a release/);
+    assert.ok(fs.existsSync(path.join(copy, 'docs', 'team.md')));
+  });
+
   it('has the package, the extension, the entries of registries, notes and checksums', () => {
     writeSchema(SCHEMA, { required: ['name', 'packages'] });
     const { status, stderr, stdout } = release(VERSION, '--repository', REPOSITORY);
     assert.equal(status, 0, stderr);
     assert.match(stdout, /^Not checked with their schemas:\n {2}\.claude-plugin\/marketplace\.json: https:/m);
+    assert.match(stdout, /^ {2}agent-plugin\/antigravity\/plugin\.json: no schema is known$/m);
     assert.doesNotMatch(stdout, /^ {2}server\.json: /m);
     assert.deepEqual(fs.readdirSync(out).sort(), [
       '.claude-plugin',
