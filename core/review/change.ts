@@ -19,6 +19,8 @@ interface Subject extends Question {
   readonly shares: ReadonlyMap<string, number>;
   /** Those of its messages and file names. */
   readonly told: ReadonlySet<string>;
+  /** Those of short lines that stand alone in its messages, as the first line of each does. */
+  readonly headed: ReadonlySet<string>;
 }
 
 type Texts = readonly string[];
@@ -36,7 +38,8 @@ function counted(texts: Texts): ReadonlyMap<string, number> {
  * @param all files of the repository: a word in many of their names tells what the project is about, and not the change
  */
 export function subjectOf(files: Texts, lines: Texts, messages: string, all: Texts): Subject {
-  const said = new Set(parseQuestion(messages.replaceAll(/https?:\S+|^[\w-]+-by:.*/gim, '')).terms);
+  const plain = messages.replaceAll(/https?:\S+|^[\w-]+-by:.*/gim, '');
+  const said = new Set(parseQuestion(plain).terms);
   const [named, written, usual] = [counted(files), counted(lines), counted(all)];
   const shareOf = (term: string): number => {
     const inLines = Math.min(1, (5 * (written.get(term) ?? 0)) / Math.max(lines.length, 20));
@@ -46,7 +49,8 @@ export function subjectOf(files: Texts, lines: Texts, messages: string, all: Tex
   const told = new Set([...said, ...named.keys()]);
   const terms = [...new Set([...told, ...written.keys()])].filter(isWord);
   const shares = new Map(terms.map((term) => [term, shareOf(term)] as const).toSorted(([, a], [, b]) => b - a));
-  return { terms: [...shares.keys()].slice(0, 100), phrases: [], shares, told };
+  const headed = new Set(counted(plain.split(/\n\n+/).filter((text) => /^.{1,100}\n?$/.test(text))).keys());
+  return { terms: [...shares.keys()].slice(0, 100), phrases: [], shares, told, headed };
 }
 
 const isWord = (term: string): boolean => /\p{L}{2}/u.test(term);
@@ -62,17 +66,22 @@ const MIN_FIT = 0.17;
 export function about<E extends Searchable>(subject: Subject, entries: readonly E[], others: Others): Hit<E>[] {
   const weightIf = (held: number): number => (held === 0 ? 0 : weightOf(held, others.entries));
   const weights = [...subject.shares.values()].map((share, at) => share * weightIf(others.holding[at] ?? 0));
+  const partOf = (of: Texts): number => 1 - of.filter((term) => !subject.shares.has(term)).length / (of.length || 1);
   const fitOf = ({ type, content }: E): number => {
     const title = parseQuestion(titleOf(content)).terms.filter(isWord);
-    // One word can fit by chance, and so can those that are only in the code.
+    // One word can fit by chance, and so can those that are only in the code or in what a bot says of every change.
     if (title.filter((term) => subject.told.has(term)).length < 2) return 0;
+    if (subject.headed.size > 0 && !title.some((term) => subject.headed.has(term))) return 0;
+    // In "Guide: Section", the guide fits many changes that the section does not.
+    const section = parseQuestion(titleOf(content).replace(/^.*: /, '')).terms.filter(isWord);
     const text = new Set(wordsOf(content).flatMap(termsOf));
     const common = sumOf(weights.filter((_, at) => text.has(subject.terms[at] ?? ''))) / sumOf(weights);
-    const part = title.filter((term) => subject.shares.has(term)).length / title.length;
-    return (part * common) / (type === 'decision' ? 3 : 1);
+    return (Math.min(partOf(title), partOf(section)) * common) / (type === 'decision' ? 3 : 1);
   };
   const fitting = entries.filter((entry) => fitOf(entry) >= MIN_FIT);
-  return searchAmong(subject, fitting, { floor: 0 }, others).toSorted((a, b) => fitOf(b.entry) - fitOf(a.entry));
+  const hits = searchAmong(subject, fitting, { floor: 0 }, others).toSorted((a, b) => fitOf(b.entry) - fitOf(a.entry));
+  // What comes after the best one mostly has only the same words.
+  return hits.filter(({ entry }, at) => at === 0 || fitOf(entry) >= 2 * MIN_FIT);
 }
 
 /** An entry, and what to say of it. */

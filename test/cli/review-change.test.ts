@@ -132,6 +132,18 @@ describe('ctx review --diff', function () {
     assert.equal(await comment(), '', 'one word in common may be chance');
   });
 
+  it('names nothing for the small print of a message, for another section of a guide, or for a weak second fit', async () => {
+    const job = (): void => write('jobs/clean.yaml', 'cron: 5 4 * * *\nowner: shop\n');
+    change('Tidy up\n\nThis is one of the cron jobs,\nand its owner is the shop', job);
+    assert.equal(await comment(), '');
+    const guide = 'Nightly release workflows';
+    for (const title of [`${guide}: Secrets`, `${guide}: Timeouts`, `${guide} write notes, tags and checksums`]) {
+      succeeded(await billing.ctx(['add', 'convention', title, '--share']));
+    }
+    change('Give nightly release workflows timeouts', () => write('workflows/nightly-release.yaml', 'timeout: 9\n'));
+    assert.deepEqual((await comment()).match(/(?<=convention `Nightly release workflows:? )\w+/g), ['Timeouts']);
+  });
+
   it('is silent about an entry that the change corrects, confirms or writes itself', async () => {
     change('Drop the cart', () => {
       fs.rmSync(path.join(shop.dir, 'src/cart.ts'));
