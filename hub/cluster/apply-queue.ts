@@ -103,7 +103,7 @@ export class ApplyQueue {
   private async purge(): Promise<void> {
     const { machine, diskFull } = this.parts;
     const { redactions } = machine;
-    await diskFull.run(() => machine.writeWatermark(false));
+    await diskFull.run(() => machine.writeWatermark('in use'));
     const at = await diskFull.run(() => this.compact(machine.durableIndex));
     if (at === undefined) return;
     const isAgain = this.purging?.redactions === redactions;
@@ -120,7 +120,7 @@ export class ApplyQueue {
   private async writeWatermark(): Promise<void> {
     const { machine, log, keepEntries, warn } = this.parts;
     try {
-      await machine.writeWatermark(false);
+      await machine.writeWatermark('in use');
       if (this.isCompactionDue()) await this.compact(machine.durableIndex - (log.isLarge ? 0 : keepEntries));
     } catch (error) {
       if (!(error instanceof HubError) || error.code !== 'disk_full') throw error;

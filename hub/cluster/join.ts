@@ -138,7 +138,7 @@ async function found({ disk, folder, warn }: JoinOptions, store: Store, members:
     nextId: Math.max(...voters) + 1,
     clients: store.initialClients.version,
   };
-  await store.writeWatermark(false, watermark);
+  await store.writeWatermark('in use', watermark);
 }
 
 async function removeOldLog(disk: Disk, logFolder: string): Promise<void> {

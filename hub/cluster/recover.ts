@@ -90,7 +90,7 @@ async function recoverFrom({ store, raft, state: cluster }: OpenedData, file: Jo
     snapshot: 'installed',
     clients: state.clients.version,
   };
-  await store.writeWatermark(false, watermark);
+  await store.writeWatermark('in use', watermark);
   const hardState = { term: base.term, vote: 0, commit: base.index };
   await log.write({ restore: base, hardState, entries: [], sync: true });
   await log.close();

@@ -231,7 +231,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     }
     this.end.abort();
     const unmarked = ({ message }: HubError): void => warn(`The watermark was not written at the stop: ${message}`);
-    await machine.writeWatermark(true).catch(onFault(unmarked));
+    await machine.writeWatermark('closed').catch(onFault(unmarked));
     await log.close();
   }
 }

@@ -133,7 +133,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const batch = known?.data === data ? known.batch : decodeBatch(data);
     const { store, state } = this.parts;
     const plan = state.plan(batch.commands, batch.receivedAt, await this.known(batch));
-    if (plan.lines.length > 0) await store.append(plan.lines, true);
+    if (plan.lines.length > 0) await store.append(plan.lines, 'lazily');
     // clients.json may be newer than the watermark. An old registration must not undo a later revocation, not even
     // briefly.
     const isNewer = index > (state.clients.appliedIndex ?? 0);
@@ -189,13 +189,13 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const { store, state } = this.parts;
     const { members, nextId, head, clients } = decodeSnapshot(data);
     // A start compares lines and clients with the Raft log, but those of a snapshot do not come from it.
-    await this.writeWatermark(false, 'begun');
+    await this.writeWatermark('in use', 'begun');
     await this.catchUp(head);
     await store.replaceClients(clients);
     state.adopt(head, clients);
     this.decoded.clear();
     this.now = { term, index, configuration, members, nextId };
-    await this.writeWatermark(false, 'installed');
+    await this.writeWatermark('in use', 'installed');
     this.emit('clients');
     this.emit('members', this.now.members);
   }
@@ -206,7 +206,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
       const lines = await fetchLines(state.head, head.sequence);
       const last = lines.at(-1);
       if (last === undefined) throw new HubError('unreachable', 'A peer sent an empty range of the log.');
-      await store.append(lines, true);
+      await store.append(lines, 'lazily');
       const marks = lines.filter(({ type }) => type === 'mark').map(markIn);
       for (const sequence of takenBackBy(marks)) this.toRedact.push(sequence);
       state.adopt({ sequence: last.sequence, digest: last.digest });
@@ -218,11 +218,11 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
   }
 
   /** Makes the log, the clients and the index of the last applied entry durable, in one step. */
-  async writeWatermark(closed: boolean, snapshot?: RaftWatermark['snapshot']): Promise<void> {
+  async writeWatermark(state: 'in use' | 'closed', snapshot?: RaftWatermark['snapshot']): Promise<void> {
     const { now } = this;
     const clients = this.parts.state.clients.version;
     const watermark: RaftWatermark = { ...now, clients, ...(snapshot === undefined ? {} : { snapshot }) };
-    await this.parts.store.writeWatermark(closed, watermark);
+    await this.parts.store.writeWatermark(state, watermark);
     this.durableIndex = now.index;
   }
 }

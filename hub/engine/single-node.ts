@@ -104,7 +104,7 @@ class FileEngine {
   readonly trySpace = (): Promise<void> => this.store.log.trySpace().catch(onFault(() => undefined));
 
   /** Moves the watermark to the end of the log. If that fails, recovery starts from the older one. */
-  readonly mark = (): Promise<void> => this.store.writeWatermark(false).catch(onFault(this.unmarked('')));
+  readonly mark = (): Promise<void> => this.store.writeWatermark('in use').catch(onFault(this.unmarked('')));
 
   private unmarked(when: string): (error: HubError) => void {
     return ({ message }) => this.options.warn(`The watermark was not written${when}: ${message}`);

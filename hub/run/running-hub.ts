@@ -15,7 +15,7 @@ import { freeBytes } from '../data/disk';
 import { LogSummary } from '../engine/log-summary';
 import { adminTokenPath, makeAdminToken } from './admin-token';
 import { auditOfNodes, nodesToken } from './audit-of-nodes';
-import { controlActions, type ControlParts } from './control';
+import { controlActions } from './control';
 import type { OpenedEngine } from './open-engine';
 import { HubSamples, type NodeNow, nodesIn, peopleOf } from '../page-data/hub-samples';
 import { Authenticator, isSecret, type Identity, type KeptToken, type SessionIdentity } from '../server/authenticator';
@@ -71,6 +71,8 @@ function publicPart(identity: SessionIdentity): Hello['identity'] {
   }
 }
 
+type SharedParts = ReturnType<RunningHub['sharedParts']>;
+
 export class RunningHub {
   private readonly metrics = new Metrics();
   private readonly startedAt = rfc3339();
@@ -98,15 +100,38 @@ export class RunningHub {
     const auth = (this.auth = new Authenticator(engine.clients, given.admin, given.control, nodesToken(key)));
     const feed = (this.feed = new Feed(engine, hidden));
     const sessions = (this.sessions = this.openSessions());
-    const context: HubContext = {
+    const summary = new LogSummary(engine);
+    const parts = this.sharedParts({
       engine,
       hidden,
       audit,
       crash,
       auth,
-      summary: new LogSummary(engine),
+      summary,
       needsApproval: config.approveRegistrations,
-    };
+    });
+    const { gate, lastSeen, quota, samples } = parts;
+    const page = this.openPage(parts);
+    this.server = new HubServer({
+      gate,
+      sessions,
+      limits: config.limits,
+      log,
+      troubles,
+      context: this.sessionContext(parts),
+      ownCertificate: key,
+      peers: opened.cluster?.peerServer,
+      routes: this.routes(parts, page),
+    });
+    this.parts = [gate, lastSeen, quota, page, samples, feed];
+    this.followFigures(gate);
+    troubles.follow(() => this.sessionTroubles());
+  }
+
+  /** What sessions, the page and local control all work with. */
+  private sharedParts(context: HubContext) {
+    const { audit, log, config, crash, key } = this.given;
+    const { engine, auth } = context;
     const clients = new ClientAdmin(context);
     const people = new PeopleAdmin({
       ...context,
@@ -124,18 +149,18 @@ export class RunningHub {
     const { publishBurst, publishPerSecond, publishBytesPerDay } = config.limits;
     const rate = new Rate(publishBurst, publishPerSecond);
     const quota = publishBurst === 0 ? undefined : new DailyBytes(engine, publishBytesPerDay);
-    const lastSeen = new LastSeen(engine);
     const samples = new HubSamples(
-      { nodes: () => this.nodes(), head: () => engine.head().sequence, listeners: () => feed.counts().listeners },
+      { nodes: () => this.nodes(), head: () => engine.head().sequence, listeners: () => this.feed.counts().listeners },
       crash,
     );
-    const page = new PageRoutes({
-      ...context,
-      gate,
-      signIn,
-      people,
-      rate,
-      lastSeen,
+    return { ...context, clients, people, signIn, gate, rate, quota, samples, lastSeen: new LastSeen(engine) };
+  }
+
+  private openPage(parts: SharedParts): PageRoutes {
+    const { log, config, troubles } = this.given;
+    const { engine, samples, people } = parts;
+    return new PageRoutes({
+      ...parts,
       indexFile: dataFiles(config.dataDir).pageIndex,
       warn: (err) => log.error({ err }, 'the thread of the page has failed; the next question starts it again'),
       overview: async () => ({
@@ -145,14 +170,13 @@ export class RunningHub {
         people: peopleOf(people.everybody(), (name) => engine.clients.person(name) !== undefined),
       }),
     });
-    const session: SessionContext = {
-      ...context,
-      feed,
+  }
+
+  private sessionContext({ engine, clients, gate, signIn, samples, ...parts }: SharedParts): SessionContext {
+    return {
+      ...parts,
+      feed: this.feed,
       admin: clients,
-      people,
-      lastSeen,
-      rate,
-      quota,
       refused: gate.refused,
       engine: { ...engine, propose: this.metrics.timed(engine.propose, samples.published) },
       clock: { now: () => Date.now(), monotonic: () => performance.now() },
@@ -162,32 +186,6 @@ export class RunningHub {
       isStopping: () => this.stopping,
       count: this.metrics.count,
     };
-    this.server = new HubServer({
-      gate,
-      sessions,
-      limits: config.limits,
-      log,
-      troubles,
-      context: session,
-      ownCertificate: key,
-      peers: opened.cluster?.peerServer,
-      routes: this.routes(gate, page, {
-        people,
-        clients,
-        opened,
-        audit,
-        stop: given.stop,
-        rotateAdmin: () => this.rotateAdmin(),
-        // The operator on the hub's own machine can also read the admin token.
-        pageCode: () => ({
-          code: signIn.newCode({ kind: 'admin', id: this.admin.id }),
-          port: parseHubAddress(this.address).port,
-        }),
-      }),
-    });
-    this.parts = [gate, lastSeen, quota, page, samples, feed];
-    this.followFigures(gate);
-    troubles.follow(() => this.sessionTroubles());
   }
 
   private openSessions(): SessionTable {
@@ -206,13 +204,26 @@ export class RunningHub {
     return sessions;
   }
 
-  private routes(gate: Gate, page: PageRoutes, control: ControlParts): Routes {
-    const { config, troubles, opened, crash } = this.given;
+  private routes({ gate, people, clients, signIn }: SharedParts, page: PageRoutes): Routes {
+    const { config, troubles, opened, crash, audit, stop } = this.given;
+    // The operator on the hub's own machine can also read the admin token.
+    const pageCode = () => ({
+      code: signIn.newCode({ kind: 'admin', id: this.admin.id }),
+      port: parseHubAddress(this.address).port,
+    });
     return {
       gate,
       page,
       crash,
-      control: controlActions(control),
+      control: controlActions({
+        people,
+        clients,
+        opened,
+        audit,
+        stop,
+        pageCode,
+        rotateAdmin: () => this.rotateAdmin(),
+      }),
       health: () => {
         const names = troubles.list().map(({ name }) => name);
         return { ok: true, degraded: names.length > 0, instance: this.instance, troubles: names };

@@ -43,7 +43,7 @@ export class LogFile {
    * @throws HubError `disk_full` or `store_failed` with outcome `refused`: the file is durably as before;
    *   `store_failed` with outcome `unknown`: the store has failed
    */
-  async append(batch: Uint8Array, lazily = false): Promise<void> {
+  async append(batch: Uint8Array, sync?: 'lazily'): Promise<void> {
     // Unknown, not refused: the batch may be a retry, and the failed write may have left it on disk.
     if (this.fault !== undefined) throw this.fault;
     await this.checkPlace();
@@ -63,7 +63,7 @@ export class LogFile {
     }
     this.full = undefined;
     this.unsynced = true;
-    if (!lazily) await this.flush();
+    if (sync !== 'lazily') await this.flush();
     this.length += batch.length;
   }
 

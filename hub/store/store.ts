@@ -66,11 +66,11 @@ export class Store extends LogRanges {
   }
 
   /** With `lazily`, only the next watermark makes it durable. @throws HubError see {@link LogFile.append} */
-  async append(lines: readonly LogLine[], lazily = false): Promise<void> {
+  async append(lines: readonly LogLine[], sync?: 'lazily'): Promise<void> {
     // From now on, the log need not end at the watermark.
     if (this.meta.closed && this.log.failure === undefined) await this.replaceMeta({ closed: false });
     const batch = joined(lines);
-    await this.log.append(batch, lazily);
+    await this.log.append(batch, sync);
     this.index(batch, lines);
     const last = lines.at(-1);
     if (last !== undefined) this.durableEnd = { sequence: last.sequence, digest: last.digest, length: this.log.length };
@@ -132,7 +132,8 @@ export class Store extends LogRanges {
   }
 
   /** Recovery never cuts anything before the watermark. @param raft position in the Raft log, stored with it */
-  async writeWatermark(closed: boolean, raft: unknown = this.meta.raft): Promise<void> {
+  async writeWatermark(state: 'in use' | 'closed', raft: unknown = this.meta.raft): Promise<void> {
+    const closed = state === 'closed';
     if (this.log.failure !== undefined) return;
     await this.log.checkPlace();
     await this.log.flush();
@@ -219,7 +220,7 @@ export class Store extends LogRanges {
     this.isClosing = true;
     await this.verified;
     try {
-      await this.writeWatermark(true);
+      await this.writeWatermark('closed');
     } finally {
       await this.log.close();
     }

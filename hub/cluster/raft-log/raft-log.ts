@@ -129,7 +129,7 @@ export class RaftLog {
     const bytes = Buffer.concat(records.map((record) => encodeRecord(this.durable, record)));
     const began = performance.now();
     if (sync) this.syncBegan = began;
-    await this.file.append(bytes, !sync).finally(() => (this.syncBegan = undefined));
+    await this.file.append(bytes, sync ? undefined : 'lazily').finally(() => (this.syncBegan = undefined));
     this.bytesSinceCompaction += bytes.length;
     if (!sync) return;
     this.durable = this.file.length;
