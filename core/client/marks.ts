@@ -43,7 +43,13 @@ export async function flagEntry(
   // Others read the newest version, and the file may still have the id of the first.
   const versions = origin === project ? (await readVersions(hubFolder(paths, options.env))).get(id) : undefined;
   const newest = versions?.findLast(({ sequence }) => sequence !== undefined);
-  await ask(projectDir, { mark: flag, reason, of: { origin, type, id: newest?.id ?? id } }, options);
+  await ask(projectDir, { mark: flag, reason, of: { origin, type, id: newest?.id ?? id } }, options).catch(
+    (cause: unknown) => {
+      // An earlier hub lists the marks that it knows.
+      if (!(cause instanceof HubError && cause.message.includes('mark: Invalid option'))) throw cause;
+      throw new HubError('invalid', 'This hub is too old to take a flag back. Its operator can upgrade it.', { cause });
+    },
+  );
 }
 
 const SENDING_MS = 10_000;

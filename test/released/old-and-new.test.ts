@@ -58,6 +58,11 @@ describe('release 21d5981 and this version in one network', function () {
           [`Decided with the ${other} version`],
         );
         await run(by, by, 'flag', entries[0]?.id ?? '', 'outdated', 'A test');
+        if (by === 'current' && version === 'released') {
+          const place = { cwd: path.join(home, by), env: userEnv(path.join(home, by)) };
+          const { stderr } = await runCommand(['flag', entries[0]?.id ?? '', 'none'], place);
+          assert.match(stderr, /This hub is too old to take a flag back/);
+        }
         await run(by, by, 'connection', 'status');
         await run(by, by, 'doctor');
         assert.match(await operate(by, 'status'), /healthy/);
