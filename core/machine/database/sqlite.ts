@@ -72,12 +72,20 @@ function wasmBuild(): Build {
   trial.close();
   return {
     open: (file, readOnly) => {
-      // Its own lock. A killed process leaves it behind, and nobody else can hold it now.
-      if (!readOnly && fs.existsSync(`${file}.lock`)) fs.rmdirSync(`${file}.lock`);
       const handle = new Database(file, { readOnly });
-      // Takes that lock once, and not for each statement.
-      handle.exec('pragma locking_mode = exclusive');
-      return handle;
+      const { mkdirSync } = fs;
+      try {
+        // Its own lock is a folder, which it takes for the sign of a living writer: it would never undo what a killed
+        // one has begun. So it gets none, and asks only once.
+        fs.mkdirSync = () => undefined;
+        handle.exec('pragma locking_mode = exclusive; pragma user_version');
+        return handle;
+      } catch (error) {
+        handle.close();
+        throw error;
+      } finally {
+        fs.mkdirSync = mkdirSync;
+      }
     },
     given: (values) => [values],
   };

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
+import { mock } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../../../../core/errors';
 import { isSuspended } from '../../../../../core/machine/files/platform';
@@ -30,9 +31,38 @@ async function totals(database: Database): Promise<readonly number[]> {
   return Object.values(rows?.[0] ?? {}).map(Number);
 }
 
-/** What the processes of the tests do: add notes, and print a dot for each. */
+/** More than SQLite keeps in memory, so it changes the file before the commit. */
+function rewriteAndDie(sql: Sqlite): void {
+  sql.exec("pragma cache_size = 1; update notes set text = replace(text, 'x', 'y')");
+  process.kill(process.pid, 'SIGKILL');
+}
+
+/** Copies the folder before each call that changes a file: a kill at that moment leaves the same. */
+async function statesDuring(folder: string, change: () => Promise<void>): Promise<readonly string[]> {
+  const states: string[] = [];
+  let isCopying = false;
+  for (const name of ['writeSync', 'ftruncateSync', 'unlinkSync', 'rmdirSync'] as const) {
+    const real = fs[name] as (...given: unknown[]) => unknown;
+    mock.method(fs, name, (...given: unknown[]) => {
+      if (!isCopying) {
+        isCopying = true;
+        const state = tempDir();
+        // Our lock names this process, which is alive.
+        fs.cpSync(folder, state, { recursive: true, filter: (each) => !each.includes('.db-lock') });
+        states.push(state);
+        isCopying = false;
+      }
+      return real(...given);
+    });
+  }
+  await change().finally(() => mock.restoreAll());
+  return states;
+}
+
+/** What the processes of the tests do: add notes, and print a dot for each; or die in a transaction. */
 async function work(file: string, build: BuildName, times: number): Promise<void> {
   const notes = notesIn(file, build);
+  if (times === 0) await notes.write(rewriteAndDie);
   for (let done = 0; done < times; done++) {
     await notes.write(add);
     fs.writeSync(1, '.');
@@ -141,6 +171,36 @@ if (asked === 'add') {
         const [notes = 0, sum] = await totals(notesIn(at, BUILDS[(kills >> 1) % 2]));
         assert.equal(notes, sum);
         assert.ok(notes >= said && notes <= said + kills + 1, `${said} were confirmed, ${notes} are there`);
+      }
+    });
+
+    it('has all or nothing of a transaction that ends before any one of its writes', async () => {
+      const at = path.join(tempDir(), 'notes.db');
+      await notesIn(at).write(add);
+      for (const reader of BUILDS) {
+        const [before = 0] = await totals(notesIn(at));
+        // Only this build writes through Node's functions.
+        const states = await statesDuring(path.dirname(at), () => notesIn(at, 'wasm').write(add));
+        const counts = new Set<number>();
+        for (const state of states) {
+          const notes = notesIn(path.join(state, 'notes.db'), reader, () => assert.fail('it was damaged'));
+          const [count = 0, sum] = await totals(notes);
+          assert.equal(count, sum);
+          assert.deepEqual(await notes.read((sql) => sql.all('pragma integrity_check')[0]?.['integrity_check']), 'ok');
+          counts.add(count);
+        }
+        assert.deepEqual([...counts], [before, before + 1]);
+      }
+    });
+
+    it('undoes what a killed process of either build has written of a long transaction', async () => {
+      for (const [writer, reader] of [BUILDS, BUILDS.toReversed()]) {
+        const at = path.join(tempDir(), 'notes.db');
+        await notesIn(at).write((sql) => Array.from({ length: 50 }, () => add(sql)));
+        await once(adding(at, writer, 0), 'close');
+        assert.ok(fs.readFileSync(at).includes('yyy'), 'the kill came after a write');
+        const changed = await notesIn(at, reader).read((sql) => sql.all("select id from notes where text like '%y%'"));
+        assert.deepEqual(changed, []);
       }
     });
 
