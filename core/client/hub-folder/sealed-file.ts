@@ -3,8 +3,8 @@ import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:
 import fs from 'node:fs';
 import path from 'node:path';
 import { appendLines, readLines } from '../../machine/files/append-file';
-import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { errnoOf, fileError } from '../../machine/files/file-errors';
+import { createOnce, writeFileAtomic } from '../../machine/files/atomic-file';
+import { fileError } from '../../machine/files/file-errors';
 import {
   ctxHome,
   type Env,
@@ -139,20 +139,6 @@ export function readUserKey(env: Env): Buffer | undefined {
   }
 }
 
-/** Creates the key atomically. If two processes do this at the same time, the second one uses the first one's key. */
-function createKey(file: string): void {
-  const temporary = `${file}.${randomBytes(6).toString('hex')}.tmp`;
-  try {
-    fs.writeFileSync(temporary, randomBytes(KEY_BYTES), { flag: 'wx', mode: PRIVATE_FILE_MODE, flush: true });
-    fs.linkSync(temporary, file);
-    syncDirectoryNow(path.dirname(file));
-  } catch (error) {
-    if (errnoOf(error) !== 'EEXIST') throw error;
-  } finally {
-    fs.rmSync(temporary, { force: true });
-  }
-}
-
 /** For callers that are about to seal something. A damaged key is kept under another name. */
 export function readOrMakeUserKey(env: Env): Buffer {
   const existing = readUserKey(env);
@@ -163,7 +149,8 @@ export function readOrMakeUserKey(env: Env): Buffer {
     fs.mkdirSync(folder, { recursive: true, mode: PRIVATE_DIR_MODE });
     if (!isWindows) fs.chmodSync(folder, PRIVATE_DIR_MODE);
     if (isDamaged(file)) fs.renameSync(file, `${file}.damaged`);
-    createKey(file);
+    // Of two processes at the same time, the second one uses the first one's key.
+    if (createOnce(file, randomBytes(KEY_BYTES), true)) syncDirectoryNow(folder);
     return fs.readFileSync(file);
   } catch (error) {
     throw fileError(error, 'write', file);

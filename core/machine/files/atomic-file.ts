@@ -8,7 +8,7 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../errors';
 import { errnoOf, fileError } from './file-errors';
-import { isMarkedReadOnly, isWindows, replaceFile, syncDirectory } from './platform';
+import { isMarkedReadOnly, isWindows, PRIVATE_FILE_MODE, replaceFile, syncDirectory } from './platform';
 
 interface AtomicWriteOptions {
   /** Mode of a new file (before umask), default 0o666. An existing file keeps its mode. */
@@ -95,5 +95,30 @@ export async function writeFileAtomic(
     await syncDirectory(dir);
   } catch (error) {
     throw fileError(error, 'write', file);
+  }
+}
+
+const NO_HARD_LINKS: ReadonlySet<string | undefined> = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK']);
+
+/** Creates a private file with its content, in one step. @returns false when it exists, and then changes nothing */
+export function createOnce(file: string, content: string | Uint8Array, flush: boolean): boolean {
+  const temporary = `${file}.${randomBytes(8).toString('hex')}.new`;
+  // Such short calls take less time than handing them to other threads.
+  const write = (name: string): void => fs.writeFileSync(name, content, { flag: 'wx', mode: PRIVATE_FILE_MODE, flush });
+  try {
+    write(temporary);
+    try {
+      fs.linkSync(temporary, file);
+    } catch (error) {
+      if (!NO_HARD_LINKS.has(errnoOf(error))) throw error;
+      // On FAT and some network drives, readers may find the file empty for a moment.
+      write(file);
+    }
+    return true;
+  } catch (error) {
+    if (errnoOf(error) === 'EEXIST') return false;
+    throw error;
+  } finally {
+    fs.rmSync(temporary, { force: true });
   }
 }

@@ -13,16 +13,9 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../errors';
+import { createOnce } from './atomic-file';
 import { errnoOf, fileError } from './file-errors';
-import {
-  isProcessAlive,
-  isSuspended,
-  machineId,
-  NO_FOLLOW,
-  NO_WAIT,
-  PRIVATE_FILE_MODE,
-  processStartTime,
-} from './platform';
+import { isProcessAlive, isSuspended, machineId, NO_FOLLOW, NO_WAIT, processStartTime } from './platform';
 
 export interface FileLock {
   readonly release: () => Promise<void>;
@@ -61,31 +54,11 @@ const MAX_CLAIM_CHAIN = 16;
 /** A holder needs a few hundred bytes, but a repository may have planted another file in place of the lock. */
 const MAX_HOLDER_BYTES = 4_096;
 
-const NO_HARD_LINKS: ReadonlySet<string | undefined> = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK']);
-
 /** Creates the file with this process as its holder, in one step. @returns false when it exists */
-async function createExclusive(file: string, nonce: string, flush = false): Promise<boolean> {
+function createExclusive(file: string, nonce: string, flush = false): boolean {
   const { pid } = process;
   const self = { nonce, place: path.resolve(file), pid, started: processStartTime(pid), machine: machineId() };
-  const content = JSON.stringify(self);
-  const temporary = `${file}.${nonce}.new`;
-  try {
-    try {
-      // Such short calls take less time than handing them to other threads.
-      fs.writeFileSync(temporary, content, { flag: 'wx', mode: PRIVATE_FILE_MODE, flush });
-      fs.linkSync(temporary, file);
-    } catch (error) {
-      if (!NO_HARD_LINKS.has(errnoOf(error))) throw error;
-      // On FAT, the content comes a moment later. Readers treat the empty file as a holder that is just arriving.
-      await fsp.writeFile(file, content, { flag: 'wx', mode: PRIVATE_FILE_MODE });
-    } finally {
-      fs.rmSync(temporary, { force: true });
-    }
-    return true;
-  } catch (error) {
-    if (errnoOf(error) === 'EEXIST') return false;
-    throw error;
-  }
+  return createOnce(file, JSON.stringify(self), flush);
 }
 
 function parseHolder(text: string, modifiedMs: number): Holder {
@@ -168,7 +141,7 @@ async function removeDead(file: string, dead: Holder, clock: FileClock): Promise
   for (let last = dead; claims.length < MAX_CLAIM_CHAIN;) {
     const claim = `${file}.${last.nonce}.claim`;
     claims.push(claim);
-    if (await createExclusive(claim, randomBytes(8).toString('hex'))) {
+    if (createExclusive(claim, randomBytes(8).toString('hex'))) {
       const now = await readHolder(file);
       if (now?.nonce === dead.nonce) await fsp.rm(file, { force: true });
       for (const each of claims) await fsp.rm(each, { force: true });
@@ -195,7 +168,7 @@ function held(file: string, nonce: string, onLost?: () => void): FileLock {
   /** Creates a deleted file again, because other processes must find it. */
   const showLife = async (): Promise<void> => {
     const holder = await readHolder(file);
-    if (holder === undefined) await createExclusive(file, nonce);
+    if (holder === undefined) createExclusive(file, nonce);
     else if (holder.nonce === nonce) await fsp.utimes(file, new Date(), new Date());
     else {
       clearInterval(timer);
@@ -254,7 +227,7 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
     fs.mkdirSync(path.dirname(file), { recursive: true });
     for (;;) {
       signal?.throwIfAborted();
-      if (await createExclusive(file, nonce, options.survivesPowerCut)) return held(file, nonce, onLost);
+      if (createExclusive(file, nonce, options.survivesPowerCut)) return held(file, nonce, onLost);
       const holder = await readHolder(file);
       if (holder === undefined) continue;
       const deadAt = silentAt(holder);

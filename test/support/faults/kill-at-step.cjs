@@ -1,0 +1,20 @@
+// Preloaded into a process, which it kills before the change to a file that CTX_KILL_AT_STEP counts, from 1.
+const fs = require('node:fs');
+
+let left = Number(process.env.CTX_KILL_AT_STEP);
+
+function countCalls(owner, names) {
+  for (const name of names) {
+    const real = owner[name];
+    owner[name] = function (...given) {
+      if (--left === 0) process.kill(process.pid, 'SIGKILL');
+      return real.apply(this, given);
+    };
+  }
+}
+
+countCalls(fs, ['writeSync', 'renameSync', 'linkSync', 'copyFileSync', 'rmSync', 'unlinkSync']);
+void fs.promises.open(__filename).then((handle) => {
+  countCalls(Object.getPrototypeOf(handle), ['write', 'writeFile', 'truncate', 'datasync', 'sync']);
+  return handle.close();
+});
