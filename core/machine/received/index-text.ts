@@ -9,11 +9,15 @@ export type IndexText = readonly [telling: string, rest: string, labels: string]
 const typeTerm = (type: EntryType): string => `\uE000${type}`;
 const originTerm = (origin: string): string => `\uE001${Buffer.from(origin).toString('hex')}`;
 
-const termsIn = (text: string): string => wordsOf(text).flatMap(termsOf).join(' ');
+function termsIn(text: string): string {
+  let terms = '';
+  for (const word of wordsOf(text)) for (const term of termsOf(word)) terms += `${term} `;
+  return terms;
+}
 
 export function indexText({ type, origin, content }: StoredEntry): IndexText {
   const [telling, rest] = partsOf(content);
-  const labels = `${termsIn(origin)} ${typeTerm(type)} ${originTerm(origin)}`;
+  const labels = `${termsIn(origin)}${typeTerm(type)} ${originTerm(origin)}`;
   return [termsIn(telling), termsIn(rest), labels];
 }
 

@@ -96,8 +96,8 @@ export function writtenAt({ timestamp, received_at }: Pick<StoredEntry, 'timesta
   return new Date(Math.min(Date.parse(timestamp), Date.parse(received_at))).toISOString();
 }
 
-const count = (sql: Sqlite, entries: 1 | -1, { content }: StoredEntry): void =>
-  sql.run('update totals set entries = entries + ?, length = length + ?', entries, entries * content.length);
+/** Before a statement that may change several rows, SQLite would write out the full-text index. */
+const COUNT = 'update totals set entries = entries + ?, length = length + ? where rowid = 1';
 
 /**
  * A new version has the time of the edit, but readers want to know since when something holds. With another title it is
@@ -119,7 +119,7 @@ function add(sql: Sqlite, received: StoredEntry): void {
   const line = lineOf(entry);
   const values = [sequence, id, origin, type, writtenAt(entry), supersedes ?? null, null, line, standingOf(entry)];
   sql.run('insert into entries values (?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
-  count(sql, 1, entry);
+  sql.run(COUNT, 1, entry.content.length);
   sql.run('insert into copied values (?, ?, ?, ?)', type, sequence, origin, Math.ceil(line.length / PLACE_LENGTH));
   sql.run('insert into words (rowid, telling, rest, labels) values (?, ?, ?, ?)', sequence, ...indexText(entry));
   joinVersions(sql, entry);
@@ -146,7 +146,7 @@ function remove(sql: Sqlite, origin: string, id: string): void {
     const columns = "insert into words (words, rowid, telling, rest, labels) values ('delete', ?, ?, ?, ?)";
     sql.run(columns, entry.sequence, ...indexText(entry));
     sql.run('delete from entries where sequence = ?', entry.sequence);
-    count(sql, -1, entry);
+    sql.run(COUNT, -1, -entry.content.length);
     sql.run('delete from copied where type = ? and sequence = ?', entry.type, entry.sequence);
   }
 }
