@@ -11,6 +11,12 @@ import { NO_FOLLOW, NO_WAIT } from './platform';
 /** Limits memory. Nobody writes files of this size by hand. */
 const MAX_WHOLE_BYTES = 256 * 1024 * 1024;
 
+function notAFile(file: string, stats: Stats): HubError {
+  return stats.isDirectory()
+    ? new HubError('cannot_create', `Cannot read ${file}: a folder is in the way. Move it.`)
+    : new HubError('cannot_create', `${file} is not a file. Move what is there out of the way.`);
+}
+
 /** @param flags for open(2); the kind of file is checked before anything is read or written */
 export async function openPlainFile(
   file: string,
@@ -21,35 +27,33 @@ export async function openPlainFile(
   try {
     const stats = await handle.stat();
     if (stats.isFile()) return { handle, stats };
-    throw stats.isDirectory()
-      ? new HubError('cannot_create', `Cannot read ${file}: a folder is in the way. Move it.`)
-      : new HubError('cannot_create', `${file} is not a file. Move what is there out of the way.`);
+    throw notAFile(file, stats);
   } catch (error) {
     await handle.close();
     throw error;
   }
 }
 
+/** Blocks, because most files are small: handing four calls to other threads takes longer than making them. */
+function readChecked(file: string, flags: number, check: (stats: Stats) => void) {
+  const fd = fs.openSync(file, fs.constants.O_RDONLY | NO_WAIT | flags);
+  try {
+    const stats = fs.fstatSync(fd);
+    check(stats);
+    return { stats, bytes: fs.readFileSync(fd) };
+  } finally {
+    fs.closeSync(fd);
+  }
+}
+
 /** @returns `undefined` when there is no file. @throws HubError `cannot_create`, `too_large`, `io_failed` */
 export async function readPlainFile(file: string) {
   try {
-    const { handle, stats } = await openPlainFile(file, fs.constants.O_RDONLY);
-    try {
-      const { size } = stats;
-      if (size > MAX_WHOLE_BYTES) {
-        const what = `${file} has ${size} bytes, more than the limit of ${MAX_WHOLE_BYTES}`;
-        throw new HubError('too_large', `${what}. Shorten it.`);
-      }
-      // Twice as fast as `readFile`, which joins pieces. Leaves out what is appended in the meantime.
-      const bytes = Buffer.allocUnsafe(size);
-      let length = 0;
-      for (let read = -1; read !== 0 && length < size; length += read) {
-        read = (await handle.read(bytes, length, size - length, length)).bytesRead;
-      }
-      return { stats, bytes: bytes.subarray(0, length) };
-    } finally {
-      await handle.close();
-    }
+    return readChecked(file, NO_FOLLOW, (stats) => {
+      if (!stats.isFile()) throw notAFile(file, stats);
+      const what = `${file} has ${stats.size} bytes, more than the limit of ${MAX_WHOLE_BYTES}`;
+      if (stats.size > MAX_WHOLE_BYTES) throw new HubError('too_large', `${what}. Shorten it.`);
+    });
   } catch (error) {
     if (errnoOf(error) === 'ENOENT') return undefined;
     throw fileError(error, 'read', file);
@@ -61,16 +65,12 @@ const MAX_SMALL_BYTES = 1024 * 1024;
 /** Reads a small file that a flag names, such as a token. Links are followed, a pipe or device is refused. */
 export function readSmallFile(file: string): string {
   try {
-    const fd = fs.openSync(file, fs.constants.O_RDONLY | NO_WAIT);
-    try {
-      const stats = fs.fstatSync(fd);
-      if (stats.isFile() && stats.size <= MAX_SMALL_BYTES) return fs.readFileSync(fd, 'utf8');
+    return readChecked(file, 0, (stats) => {
+      if (stats.isFile() && stats.size <= MAX_SMALL_BYTES) return;
       const large = `it has ${stats.size} bytes, more than the limit of ${MAX_SMALL_BYTES}`;
       const why = stats.isFile() ? large : 'it is not a regular file';
       throw new HubError('io_failed', `Cannot read ${file}: ${why}. Name another one.`);
-    } finally {
-      fs.closeSync(fd);
-    }
+    }).bytes.toString('utf8');
   } catch (error) {
     throw fileError(error, 'read', file);
   }
