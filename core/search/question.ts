@@ -109,6 +109,18 @@ export function termsOf(word: string): readonly string[] {
   return terms;
 }
 
+/** Finds the terms that a text has, each time it has one. Only words that may match are stemmed. */
+export function termFinder(terms: readonly string[]): (text: string) => readonly string[] {
+  // A stem is the beginning of its word, except perhaps for its last letter.
+  const starts = terms.map((term) => (term.length > 1 ? term.slice(0, -1) : term)).join('|');
+  const letter = String.raw`[^\0-/:-@[-\x60{-\x7F\u2010-\u2027\u2190-\u21FF]`;
+  const around = new RegExp(`(?:${starts}|${HAS_OTHERS.source})${letter}*(?<=(${letter}+))`, 'gi');
+  return (text) => {
+    const words = wordsOf(Array.from(text.matchAll(around), ([, word]) => word).join(' '));
+    return words.flatMap(termsOf).filter((term) => terms.includes(term));
+  };
+}
+
 /** Cuts a text into parts: every second one is a word that the terms search for. */
 export function markedWords(text: string, terms: ReadonlySet<string>): readonly string[] {
   const normal = text.normalize('NFC');

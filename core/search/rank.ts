@@ -1,7 +1,7 @@
 /** Turns scores into an answer: which entries are shown, and in what order. Loads only as many entries as it needs. */
 import { type EntryType, type Flag, titleOf } from '../entry';
 import { type Standing, standingOf } from '../standing';
-import { type Question, termsOf, wordsOf } from './question';
+import { type Question, termFinder, wordsOf } from './question';
 
 /** The members of an entry that a search uses. */
 export interface Searchable {
@@ -256,19 +256,17 @@ const LINES_READ = 200;
 
 /** The line below the title that has the most of the terms, and the first such line. The title is shown anyway. */
 function matchingLine(content: string, { terms, phrases }: Question): string {
-  const wanted = new Set(terms);
+  const termsIn = termFinder(terms);
   let best = '';
   let most = -1;
   for (const line of content.split('\n', LINES_READ).slice(1)) {
     // Questions find an entry, but tell nothing about it.
     if (line.startsWith('**Questions')) continue;
-    const words = wordsOf(line);
-    if (words.length === 0) continue;
-    const held = new Set(words.flatMap((word) => termsOf(word).filter((term) => wanted.has(term)))).size;
+    const held = new Set(termsIn(line)).size;
     // A phrase counts more than all terms together.
     const written = phrases.filter((phrase) => phrase.test(line)).length;
     const score = held + written * (terms.length + 1);
-    if (score > most) [best, most] = [line.trim(), score];
+    if (score > most && wordsOf(line).length > 0) [best, most] = [line.trim(), score];
   }
   return best;
 }

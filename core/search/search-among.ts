@@ -1,5 +1,5 @@
-/** Scores entries for one question. Each text is read once, and only words that may match are stemmed. */
-import { type Question, termsOf, wordsOf } from './question';
+/** Scores entries for one question. Each text is read once. */
+import { type Question, termFinder } from './question';
 import {
   type Filter,
   type Hit,
@@ -13,29 +13,6 @@ import {
   TELLING_FACTOR,
 } from './rank';
 
-/** By word: places of the question's terms that it has. */
-type Held = (word: string) => readonly number[];
-
-const NONE: readonly number[] = [];
-const PLAIN = /^[A-Za-z\d][a-z\d]*$/;
-
-function termsHeld(terms: readonly string[]): Held {
-  const known = new Map<string, readonly number[]>();
-  // The stem of a plain word begins with the same letter.
-  const first = new Set(terms.map((term) => term.charAt(0)));
-  const mayHold = (word: string): boolean => first.has(word.charAt(0).toLowerCase()) || !PLAIN.test(word);
-  return (word) => {
-    // Most words end here, which takes less time than to remember them.
-    if (!mayHold(word)) return NONE;
-    let held = known.get(word);
-    if (held === undefined) {
-      const places = termsOf(word).map((term) => terms.indexOf(term));
-      known.set(word, (held = places.filter((place) => place !== -1)));
-    }
-    return held;
-  };
-}
-
 /** @param others what is known about entries that are not given, so that scores do not depend on the choice */
 export function searchAmong<E extends Searchable>(
   question: Question,
@@ -43,15 +20,13 @@ export function searchAmong<E extends Searchable>(
   filter: Filter = {},
   others: Others = NO_OTHERS,
 ): Hit<E>[] {
-  const held = termsHeld(question.terms);
+  const termsIn = termFinder(question.terms);
   const postings = question.terms.map((): number[] => []);
   const count = (place: number, text: string, times: number): void => {
-    for (const word of wordsOf(text)) {
-      for (const term of held(word)) {
-        const found = postings[term] ?? [];
-        if (found.at(-2) === place) found[found.length - 1] = (found.at(-1) ?? 0) + times;
-        else found.push(place, times);
-      }
+    for (const term of termsIn(text)) {
+      const found = postings[question.terms.indexOf(term)] ?? [];
+      if (found.at(-2) === place) found[found.length - 1] = (found.at(-1) ?? 0) + times;
+      else found.push(place, times);
     }
   };
   for (const [place, entry] of entries.entries()) {

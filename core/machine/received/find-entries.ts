@@ -172,21 +172,8 @@ function telling(terms: readonly string[], holding: readonly number[]): readonly
     .map(({ term }) => term);
 }
 
-interface Ranked {
-  readonly sequence: number;
-  readonly origin: string;
-}
-
-/** The best entries for these terms. To rank all that contain one takes most of the time of a search. */
-function rank(
-  sql: Sqlite,
-  terms: readonly string[],
-  filter: Filter,
-  { own }: View,
-  without: readonly string[],
-  most: number,
-): readonly Ranked[] {
-  if (terms.length === 0) return [];
+/** The best sequences for these terms, as JSON. To rank all entries that contain one takes most of the time of a search. */
+function rank(sql: Sqlite, terms: readonly string[], filter: Filter, { own }: View, without: string[], most: number) {
   const { since, until } = filter;
   const values: Value[] = [matchText(terms, filter, without)];
   let which = 'words match ?';
@@ -198,32 +185,31 @@ function rank(
     which += ' and rowid in (select sequence from entries where written between ? and ?)';
     values.push(since ?? '', until ?? '~');
   }
-  const best = `select rowid sequence, bm25(words, 2, 1, 1) score from words where ${which} order by score limit ?`;
-  const text = `select sequence, origin from (${best}) join entries using (sequence) order by score`;
-  return sql.all(text, ...values, most) as unknown as readonly Ranked[];
+  const best = `select rowid sequence from words where ${which} order by bm25(words, 2, 1, 1) limit ?`;
+  const [row] = sql.all(`select json_group_array(sequence) ranked, count(*) n from (${best})`, ...values, most);
+  return { sequences: String(row?.['ranked']), isAll: Number(row?.['n']) < most };
 }
 
+/** Reads no further than it takes to find enough entries of the projects that are left. */
+const FIRST_OF = `select sequence, origin from json_each(?) cross join entries on sequence = value
+  where origin not in (select value from json_each(?)) limit ?`;
+
 /** The best entries, and as many again of other projects when a few fill them. */
-function fairlyBest(
-  sql: Sqlite,
-  terms: readonly string[],
-  filter: Filter,
-  view: View,
-  room: number,
-): ReadonlySet<number> {
+function fairlyBest(sql: Sqlite, terms: readonly string[], filter: Filter, view: View, room: number): Set<number> {
   const most = Math.max(room, RANKED);
   const found = new Set<number>();
+  if (terms.length === 0) return found;
   const without: string[] = [];
   let ranked = rank(sql, terms, filter, view, without, most);
   for (let round = 0; round < ROUNDS; round++) {
-    const others = (): readonly Ranked[] => ranked.filter(({ origin }) => !without.includes(origin)).slice(0, room);
+    const others = (): readonly Row[] => sql.all(FIRST_OF, ranked.sequences, JSON.stringify(without), room);
     let best = others();
-    if (best.length < room && ranked.length === most) {
+    if (best.length < room && !ranked.isAll) {
       ranked = rank(sql, terms, filter, view, without, most);
       best = others();
     }
     const counts = new Map<string, number>();
-    for (const { sequence, origin } of best) {
+    for (const { sequence, origin } of best as readonly Versioned[]) {
       found.add(sequence);
       counts.set(origin, (counts.get(origin) ?? 0) + 1);
     }
