@@ -2,16 +2,13 @@
 import { spawn } from 'node:child_process';
 import readline from 'node:readline';
 import { CTX } from './hub';
-import { residentBytes } from './machine';
 import type { RunIn } from './run-node';
 
 const HELLO = { protocolVersion: '2025-11-25', capabilities: {}, clientInfo: { name: 'bench', version: '1' } };
 
 export interface Agent {
-  /** @returns how long the answer took, ms */
-  readonly search: (query: string) => Promise<number>;
-  /** Resident, in bytes. */
-  readonly memory: () => number;
+  readonly pid: number;
+  readonly search: (query: string) => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
@@ -30,12 +27,8 @@ export async function startAgent({ cwd, env }: RunIn): Promise<Agent> {
   await ask('initialize', HELLO);
   send({ method: 'notifications/initialized' });
   return {
-    search: async (query) => {
-      const began = performance.now();
-      await ask('tools/call', { name: 'search_team_knowledge', arguments: { query } });
-      return performance.now() - began;
-    },
-    memory: () => residentBytes(server.pid ?? 0),
+    pid: server.pid ?? 0,
+    search: (query) => ask('tools/call', { name: 'search_team_knowledge', arguments: { query } }),
     close: () =>
       new Promise((resolve) => {
         server.once('close', () => resolve());

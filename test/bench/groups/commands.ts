@@ -1,21 +1,34 @@
 /**
- * What daily commands cost with a hub on the same machine, its answer included: processor time and peak memory of the
- * whole process. Both depend little on what else the machine does.
+ * What daily work costs with a hub on the same machine, its answer included: processor time and memory of the whole
+ * process. Both depend little on what else the machine does. The entries and questions are the real ones of
+ * `$CTX_SAMPLES`, repeated; without it they are generated.
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { StampedEntry } from '../../../core/entry';
+import type { EntryList } from '../../../core/page';
+import { fillLog } from '../../support/fill-log';
+import { startAgent } from '../agent';
 import type { Bench } from '../bench';
-import { CTX, launchHub } from '../hub';
+import { CTX, type Hub, startHub } from '../hub';
+import { cpuSeconds, residentBytes } from '../machine';
 import { atMost, figureRow, type Row } from '../report';
 import { type RunIn, runNode } from '../run-node';
 import { median } from '../statistics';
+import { signIn } from './page';
+import { readDevelopers } from './recall';
 import { entry } from './search';
 
-const GROUP = 'commands';
-const COUNTS = [3_000, 300_000];
+const FEW = 3_000;
+const MANY = 300_000;
 const PROJECTS = 10;
 const RUNS = 15;
+/** The later half counts. */
+const ANSWERS = 120;
+/** Nobody asks again at once, and a process that does lets others use the database first. */
+const BETWEEN_MS = 15;
 const MIB = 1024 * 1024;
 
 /** Loaded before the command. Nobody else can read the peak memory of a process that has ended. */
@@ -26,14 +39,19 @@ interface Cost {
   readonly mib: number;
 }
 
-function costOf(args: readonly string[], { cwd, env }: RunIn, input: string): Promise<Cost> {
+function costOf(args: readonly string[], { cwd, env }: RunIn, input = ''): Promise<Cost> {
+  const meter = path.join(cwd, '..', 'meter.cjs');
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, args, { cwd, env, stdio: ['pipe', 'ignore', 'ignore', 'pipe'] });
+    const child = spawn(process.execPath, ['-r', meter, ...args], {
+      cwd,
+      env,
+      stdio: ['pipe', 'ignore', 'ignore', 'pipe'],
+    });
     let text = '';
     child.stdio[3]?.on('data', (part: Buffer) => (text += part.toString()));
     child.once('error', reject);
-    child.once('close', () => {
-      if (text === '') return reject(new Error(`${args.join(' ')} said nothing about its cost.`));
+    child.once('close', (code) => {
+      if (text === '' || code !== 0) return reject(new Error(`${args.join(' ')} ended with ${String(code)}.`));
       const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(text) as NodeJS.ResourceUsage;
       resolve({ ms: (userCPUTime + systemCPUTime) / 1_000, mib: (maxRSS * 1024) / MIB });
     });
@@ -41,66 +59,144 @@ function costOf(args: readonly string[], { cwd, env }: RunIn, input: string): Pr
   });
 }
 
-/** Connects the projects to the hub. The first one receives everything, for all of them. */
-async function connectProjects(home: string, port: number, dataDir: string): Promise<RunIn> {
+const row = (name: string, ours: number, unit: string, most?: number): Row =>
+  figureRow({ group: 'commands', name, ours, unit, durability: '', ...(most && { goal: atMost(most) }) });
+
+interface Texts {
+  readonly entryAt: (number: number) => StampedEntry;
+  /** As a person asks, and in an agent's search words. */
+  readonly askedAt: (number: number) => { readonly question: string; readonly words: string };
+}
+
+function texts(): Texts {
+  const dir = path.join(process.env['CTX_SAMPLES'] ?? '', 'retrieval-dev');
+  const { entries = [], asked = [] } = fs.existsSync(dir) ? readDevelopers(dir) : {};
+  return {
+    entryAt: (number) => {
+      const { id, timestamp, client, ...generated } = entry(number);
+      const { type, content, origin } = entries[number % entries.length] ?? generated;
+      const round = Math.floor(number / (entries.length || Infinity));
+      return { id, type, content, timestamp, client, origin: `${origin}-${round % PROJECTS}` };
+    },
+    askedAt: (number) => {
+      const words = entry(number + 1)
+        .content.split(/\s+/)
+        .slice(2, 8)
+        .join(' ');
+      return asked[number % asked.length] ?? { question: words, words };
+    },
+  };
+}
+
+const mibIn = (dir: string): number =>
+  fs
+    .readdirSync(dir, { recursive: true })
+    .reduce((sum, name) => sum + fs.statSync(path.join(dir, String(name))).size, 0) / MIB;
+
+/** The first project receives everything, for all of them. */
+async function connectProjects(home: string, port: number, dataDir: string) {
   const env = { ...process.env, HOME: home, CTX_HOME: path.join(home, '.ctx') };
   const places = Array.from({ length: PROJECTS }, (_, at) => ({ cwd: path.join(home, `place-${at}`), env }));
+  const syncs: number[] = [];
   for (const place of places) {
     fs.mkdirSync(place.cwd);
     await runNode([CTX, 'init'], place);
     const token = ['--token-file', path.join(dataDir, 'admin.token')];
     await runNode([CTX, 'connection', 'register', `127.0.0.1:${port}`, ...token, '--no-input'], place);
+    syncs.push((await costOf([CTX, 'sync'], place)).ms / 1_000);
   }
-  const [first = { cwd: home, env }] = places;
-  await runNode([CTX, 'sync'], first);
-  return first;
+  const [place = { cwd: home, env }] = places;
+  const rows = [
+    row('the first project receives everything', syncs[0] ?? NaN, 's'),
+    row('… on disk, for all projects', mibIn(path.join(env.CTX_HOME, 'received')), 'MiB'),
+    row('a further project is ready', median(syncs.slice(1)), 's', 1),
+    row('… on disk', mibIn(place.cwd), 'MiB', 12),
+  ];
+  return { place, rows };
+}
+
+/** In turns with a Node that does nothing. @param argsAt the command for a question */
+async function commandRows(name: string, place: RunIn, { askedAt }: Texts, argsAt: (question: string) => string[]) {
+  const [bare, costs]: [Cost[], Cost[]] = [[], []];
+  for (let run = 0; run < RUNS; run++) {
+    const { question: prompt } = askedAt(run);
+    const input = JSON.stringify({ hook_event_name: 'UserPromptSubmit', cwd: place.cwd, prompt });
+    bare.push(await costOf(['-e', '0'], place));
+    costs.push(await costOf([CTX, ...argsAt(prompt)], place, input));
+  }
+  const usual = (all: readonly Cost[], of: keyof Cost): number => median(all.map((cost) => cost[of]));
+  const isHook = name.includes('--hook');
+  return [
+    row(name, usual(costs, 'ms'), 'ms', isHook ? 300 : undefined),
+    row('… / node -e 0', usual(costs, 'ms') / usual(bare, 'ms'), '', isHook ? undefined : 4),
+    row('… peak memory', usual(costs, 'mib'), 'MiB', 80),
+  ];
+}
+
+/** Processor time of a running process for one piece of work, once it is warm. @param before does not count */
+async function msOf(pid: number, work: (run: number) => Promise<unknown>, before?: () => Promise<unknown>) {
+  const times: number[] = [];
+  for (let run = 0; run < ANSWERS; run++) {
+    await before?.();
+    await delay(BETWEEN_MS);
+    const began = cpuSeconds(pid);
+    await work(run);
+    times.push((cpuSeconds(pid) - began) * 1_000);
+  }
+  return median(times.slice(ANSWERS / 2));
+}
+
+async function agentRows(place: RunIn, { askedAt }: Texts, count: number): Promise<readonly Row[]> {
+  const { pid, search, close } = await startAgent(place);
+  const ms = await msOf(pid, (run) => search(askedAt(run).words));
+  const mib = residentBytes(pid) / MIB;
+  await close();
+  return [row('ctx mcp, an answer', ms, 'ms', count > FEW ? 100 : 10), row('… memory', mib, 'MiB', 100)];
+}
+
+async function pageRows(hub: Hub, { askedAt }: Texts, count: number): Promise<readonly Row[]> {
+  const { pid } = hub.child;
+  const alone = residentBytes(pid);
+  const { get } = await signIn(hub);
+  const list = async (q = ''): Promise<EntryList> => (await get(`/v1/entries?q=${encodeURIComponent(q)}`)) as EntryList;
+  const began = cpuSeconds(pid);
+  while ((await list()).incomplete) await delay(count / 100);
+  const indexing = cpuSeconds(pid) - began;
+  const search = await msOf(pid, (run) => list(askedAt(run).question));
+  const same = await msOf(pid, () => list());
+  const longer = await msOf(pid, () => list(), (await hub.openSession()).publish);
+  return [
+    row('page, the hub makes its index', indexing, 's'),
+    row('… a search', search, 'ms', count > FEW ? 150 : 20),
+    row('… the newest entries', same, 'ms'),
+    row('… what one more entry adds to that', longer - same, 'ms', 5),
+    row('… memory above that without visitors', (residentBytes(pid) - alone) / MIB, 'MiB', 50),
+  ];
 }
 
 async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
   bench.say(`commands with ${count} entries`);
-  const home = bench.place.dir('commands');
-  const dataDir = path.join(home, 'data');
-  const meter = path.join(home, 'meter.cjs');
-  fs.writeFileSync(meter, METER);
-  const lines = Array.from({ length: count }, (_, at) => `${JSON.stringify(entry(at + 1))}\n`);
-  fs.writeFileSync(path.join(home, 'entries.jsonl'), lines.join(''));
-  const hub = await launchHub(dataDir);
+  const [home, dataDir, given] = [bench.place.dir('commands'), bench.place.dir('hub'), texts()];
+  fs.writeFileSync(path.join(home, 'meter.cjs'), METER);
+  await fillLog(dataDir, 1, count, given.entryAt);
+  const hub = await startHub(dataDir);
   try {
-    const env = { ...process.env, HOME: home, CTX_HOME: path.join(home, 'ctx-home') };
-    await runNode([CTX, 'hub', 'import', '--data-dir', dataDir, 'entries.jsonl'], { cwd: home, env });
-    const place = await connectProjects(home, hub.port, dataDir);
-    const question = entry(count).content.split(/\s+/).slice(2, 8);
-    const prompt = JSON.stringify({ hook_event_name: 'UserPromptSubmit', cwd: place.cwd, prompt: question.join(' ') });
-    const commands: Readonly<Record<string, readonly string[]>> = {
-      'ctx search': [CTX, 'search', ...question],
-      'ctx show': [CTX, 'show', '12'],
-      'ctx agent --hook --prompt': [CTX, 'agent', '--hook', '--prompt'],
-    };
-    const costs = new Map<string, Cost[]>(['node -e 0', ...Object.keys(commands)].map((name) => [name, []]));
-    for (let run = 0; run < RUNS; run++) {
-      for (const [name, all] of costs) {
-        all.push(await costOf(['-r', meter, ...(commands[name] ?? ['-e', '0'])], place, prompt));
-      }
-    }
-    const usual = (name: string, of: keyof Cost): number => median((costs.get(name) ?? []).map((cost) => cost[of]));
-    const facts = { group: GROUP, durability: '' };
-    return Object.keys(commands).flatMap((name) => [
-      figureRow({
-        ...facts,
-        name: `${name}, ${count} entries, processor time / node -e 0`,
-        ours: usual(name, 'ms') / usual('node -e 0', 'ms'),
-        unit: '',
-        ...(name.includes('--hook') ? {} : { goal: atMost(4) }),
-      }),
-      figureRow({ ...facts, name: '… peak memory', ours: usual(name, 'mib'), unit: 'MiB', goal: atMost(80) }),
-    ]);
+    const { place, rows } = await connectProjects(home, hub.port, dataDir);
+    rows.push(...(await commandRows('ctx search', place, given, (question) => ['search', question])));
+    rows.push(...(await commandRows('ctx show', place, given, () => ['show', '12'])));
+    rows.push(...(await agentRows(place, given, count)), ...(await pageRows(hub, given, count)));
+    await hub.close();
+    const hook = ['agent', '--hook', '--prompt'];
+    rows.push(...(await commandRows('ctx agent --hook --prompt, hub away', place, given, () => hook)));
+    return rows.map((each) => ({ ...each, name: `${count}: ${each.name}` }));
   } finally {
-    await hub.child.stop();
+    await hub.close();
   }
 }
 
 export async function commandsGroup(bench: Bench): Promise<readonly Row[]> {
   const rows: Row[] = [];
-  for (const count of bench.quick ? COUNTS.slice(0, 1) : COUNTS) rows.push(...(await rowsFor(count, bench)));
+  const counts = process.env['CTX_ENTRIES']?.split(',').map(Number) ?? (bench.quick ? [FEW] : [FEW, MANY]);
+  for (const count of counts) rows.push(...(await rowsFor(count, bench)));
   return rows;
 }

@@ -44,8 +44,7 @@ export async function pageGroup(bench: Bench): Promise<readonly Row[]> {
   }
 }
 
-/** Asks the hub for the same as a browser with the page. */
-async function openPage(hub: Hub): Promise<{ readonly close: () => void }> {
+export async function signIn(hub: Hub) {
   const session = await hub.openSession();
   const answer = await session.ask({ kind: 'page_code' });
   if (answer.kind !== 'page_code') throw new Error(`the hub answered ${answer.kind} to page_code`);
@@ -54,11 +53,18 @@ async function openPage(hub: Hub): Promise<{ readonly close: () => void }> {
   const body = JSON.stringify({ code: answer.code });
   const signedIn = await fetch(`${home}/v1/page/sign-in`, { method: 'POST', headers: own, body });
   const headers = { ...own, cookie: signedIn.headers.get('set-cookie')?.split(';')[0] ?? '' };
-  const read = async (): Promise<void> => {
-    const response = await fetch(`${home}/v1/entries`, { headers });
+  const get = async (url: string): Promise<unknown> => {
+    const response = await fetch(home + url, { headers });
     if (!response.ok) throw new Error(`the hub answered ${response.status} to the page`);
-    await response.arrayBuffer();
+    return response.json();
   };
+  return { home, headers, get };
+}
+
+/** Asks the hub for the same as a browser with the page. */
+async function openPage(hub: Hub): Promise<{ readonly close: () => void }> {
+  const { home, headers, get } = await signIn(hub);
+  const read = (): Promise<unknown> => get('/v1/entries');
   await read();
   const socket = new WebSocket(home.replace('http', 'ws'), 'ctx-hub.v1', { headers });
   let waiting: NodeJS.Timeout | undefined;

@@ -15,10 +15,8 @@ import { atLeast, atMost, figureRow, missingRow, type Goal, type Row } from '../
 import { runNode, type RunIn } from '../run-node';
 import { median } from '../statistics';
 import { readDevelopers } from './recall';
-import { receive } from './search';
 
 const GROUP = 'prompts';
-const MANY = 100_000;
 const BATCH = 1_000;
 
 interface Told {
@@ -95,19 +93,10 @@ async function qualityRows(dir: string, bench: Bench): Promise<readonly Row[]> {
   ];
 }
 
-async function timeRow(bench: Bench): Promise<Row> {
-  bench.say(`prompts with ${MANY} entries`);
-  const place = await projectWith(bench);
-  await receive(place.cwd, place.env, MANY);
-  const told = await askAll(EVERYDAY.slice(0, 15), place);
-  return row(`time, ${MANY} entries`, median(told.map(({ ms }) => ms)), 'ms', atMost(300));
-}
-
 export async function promptsGroup(bench: Bench): Promise<readonly Row[]> {
   const dir = path.join(process.env['CTX_SAMPLES'] ?? '', 'retrieval-dev');
   const hasData = process.env['CTX_SAMPLES'] !== undefined && fs.existsSync(dir);
-  const quality = hasData
+  return hasData
     ? await qualityRows(dir, bench)
     : [missingRow({ group: GROUP, name: 'retrieval-dev', note: 'CTX_SAMPLES names no folder that has it' })];
-  return [...quality, ...(bench.quick ? [] : [await timeRow(bench)])];
 }

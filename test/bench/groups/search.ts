@@ -5,16 +5,13 @@ import { mirrorEntries } from '../../support/mirror';
 import { startAgent } from '../agent';
 import { race, roundsWanted, type Bench } from '../bench';
 import { CTX } from '../hub';
-import { atMost, comparisonRow, figureRow, type Row } from '../report';
+import { atMost, comparisonRow, type Row } from '../report';
 import type { Contender, Sample } from '../rounds';
 import { repeat, type RunIn, runNode } from '../run-node';
-import { median } from '../statistics';
 
 const BARE_NODE = 'node -e 0';
 const SEARCH = 'ctx search';
 const MCP = 'ctx mcp';
-/** Enough searches to continue long after the index is complete. */
-const SEARCHES = 200;
 const ENTRIES = 21_000;
 const QUICK_ENTRIES = 2_100;
 /** Typical number of words in decisions and learnings of real projects. */
@@ -44,7 +41,7 @@ export function entry(sequence: number): StoredEntry {
 }
 
 /** Stores generated entries of 30 projects. */
-export async function receive(project: string, env: NodeJS.ProcessEnv, count: number): Promise<void> {
+async function receive(project: string, env: NodeJS.ProcessEnv, count: number): Promise<void> {
   for (let first = 1; first <= count; first += BATCH) {
     await mirrorEntries(
       project,
@@ -66,20 +63,6 @@ async function firstAnswers(sliceMs: number, place: RunIn): Promise<Sample> {
     await agent.close();
   }
   return { count, seconds };
-}
-
-async function agentRows(place: RunIn, question: string): Promise<readonly Row[]> {
-  const agent = await startAgent(place);
-  const times: number[] = [];
-  for (let count = 0; count < SEARCHES; count++) times.push(await agent.search(question));
-  const mib = agent.memory() / 2 ** 20;
-  await agent.close();
-  const facts = { group: 'search', unit: 'ms', durability: '' };
-  return [
-    figureRow({ ...facts, name: `${MCP}, first search`, ours: times[0] ?? NaN }),
-    figureRow({ ...facts, name: `${MCP}, later searches`, ours: median(times.slice(SEARCHES / 2)), goal: atMost(10) }),
-    figureRow({ ...facts, name: `${MCP}, memory`, ours: mib, unit: 'MiB', goal: atMost(100) }),
-  ];
 }
 
 export async function searchGroup(bench: Bench): Promise<readonly Row[]> {
@@ -106,6 +89,5 @@ export async function searchGroup(bench: Bench): Promise<readonly Row[]> {
       ...{ group: 'search', name: `${MCP}, first answer, time`, ours: MCP, other: BARE_NODE },
       ...{ measure: 'time', unit: 'starts/s', goal: atMost(3), durability: '' },
     }),
-    ...(await agentRows({ cwd: project, env }, question.join(' '))),
   ];
 }
