@@ -5,7 +5,7 @@ import type { ProgramIo } from '../../core/program';
 import { teamKnowledgeServer } from './tools';
 
 // Each open agent runs one of these, which answers now and then: little memory is worth more than rare collections.
-setFlagsFromString('--semi-space-growth-factor=1');
+setFlagsFromString('--semi-space-growth-factor=1 --heap-growing-percent=10');
 
 export function serve(io: ProgramIo, project?: string): void {
   // A killed client sends no signal. Only the end of standard input shows that it is gone.

@@ -18,6 +18,7 @@ import {
   entriesNamed,
   type FoundEntry,
   newestEntries,
+  replacingEntries,
   type View,
 } from '../machine/received/find-entries';
 import { flagsIn } from '../machine/received/received-entries';
@@ -178,13 +179,13 @@ export async function known(
   };
 }
 
-/** Local entries first, in the order of the files; and what replaces each of them. @param ids see `entriesFor` */
+/** Local entries first, in the order of the files; and what replaces each. @param ids only these are needed */
 export async function knownAndReplaced(paths: ProjectPaths, wanted: Wanted, ids: readonly string[] = []) {
   const { project, archived } = wanted;
   const { own, received, versions } = await known(paths, wanted, (sql, view) => {
     const named = ids.flatMap((id) => entriesNamed(sql, view, id));
     const isNamed = new Set(named.map(({ entry }) => entry.sequence));
-    const newest = newestEntries(sql, view, archived && ids.length === 0);
+    const newest = ids.length > 0 ? replacingEntries(sql, view) : newestEntries(sql, view, archived);
     return [...named, ...newest.filter(({ entry }) => !isNamed.has(entry.sequence))];
   });
   const all = [...own, ...received];

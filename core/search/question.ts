@@ -112,12 +112,16 @@ export function termsOf(word: string): readonly string[] {
 /** Finds the terms that a text has, each time it has one. Only words that may match are stemmed. */
 export function termFinder(terms: readonly string[]): (text: string) => readonly string[] {
   // A stem is the beginning of its word, except perhaps for its last letter.
-  const starts = terms.map((term) => (term.length > 1 ? term.slice(0, -1) : term)).join('|');
+  const starts = terms.map((term) => (term.length > 1 ? term.slice(0, -1) : term));
   const letter = String.raw`[^\0-/:-@[-\x60{-\x7F\u2010-\u2027\u2190-\u21FF]`;
-  const around = new RegExp(`(?:${starts}|${HAS_OTHERS.source})${letter}*(?<=(${letter}+))`, 'gi');
+  const around = new RegExp(`(?:${[...starts, HAS_OTHERS.source].join('|')})${letter}*(?<=(${letter}+))`, 'gi');
+  const wanted = new Set(terms);
   return (text) => {
-    const words = wordsOf(Array.from(text.matchAll(around), ([, word]) => word).join(' '));
-    return words.flatMap(termsOf).filter((term) => terms.includes(term));
+    const found: string[] = [];
+    for (let run = around.exec(text); run !== null; run = around.exec(text)) {
+      for (const word of wordsOf(run[1] ?? '')) for (const term of termsOf(word)) if (wanted.has(term)) found.push(term);
+    }
+    return found;
   };
 }
 

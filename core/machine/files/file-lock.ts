@@ -54,10 +54,13 @@ const MAX_CLAIM_CHAIN = 16;
 /** A holder needs a few hundred bytes, but a repository may have planted another file in place of the lock. */
 const MAX_HOLDER_BYTES = 4_096;
 
+let ownStart: string | undefined;
+
 /** Creates the file with this process as its holder, in one step. @returns false when it exists */
 function createExclusive(file: string, nonce: string, flush = false): boolean {
   const { pid } = process;
-  const self = { nonce, place: path.resolve(file), pid, started: processStartTime(pid), machine: machineId() };
+  ownStart ??= processStartTime(pid);
+  const self = { nonce, place: path.resolve(file), pid, started: ownStart, machine: machineId() };
   return createOnce(file, JSON.stringify(self), flush);
 }
 

@@ -46,6 +46,12 @@ export function newestEntries(sql: Sqlite, view: View, isAll = false): FoundEntr
   return sql.all(text, ...seenValues(view)).map(foundIn);
 }
 
+/** Those of the newest entries that tell what replaces what. */
+export function replacingEntries(sql: Sqlite, view: View): FoundEntry[] {
+  const text = `select ${FOUND} from ${COPIED} where ${seen(view)} and (newest > '' or instr(line, '**Replaces'))`;
+  return sql.all(`${text} order by sequence`, ...seenValues(view)).map(foundIn);
+}
+
 /** The entries of a type that are in the files for people and agents, as they are stored: only newest versions. */
 export function copiedLines(sql: Sqlite, { own }: View, type: EntryType): readonly string[] {
   const text = `select line from ${COPIED} where type = ? and ${NOT_OWN} and newest is null order by sequence`;
