@@ -44,6 +44,7 @@ import {
   projectRows,
   READABLE,
   ROWS,
+  stateUpTo,
   sumOf,
   sums,
 } from './readable-entries';
@@ -119,9 +120,8 @@ function forAgent<E extends StoredEntry>(sql: Sqlite, entry: E, reader: Readable
 
 export class EntryIndex {
   readonly #entries: ReceivedEntries;
-  /** For each reader, until something changes. */
-  readonly #counted = new Map<string, readonly Counted[]>();
-  #changes = 0;
+  /** For each reader. To count all entries again for each new one would take longer than any search. */
+  readonly #counted = new Map<string, { last: number; state: string; counted: readonly Counted[] }>();
 
   constructor(file: string) {
     this.#entries = new ReceivedEntries(file);
@@ -142,17 +142,17 @@ export class EntryIndex {
     await this.#entries.remove();
     await this.open();
     const marks = sorted(lines).marks.filter(({ kind }) => kind !== 'shown');
-    await this.#change(this.#entries.take({ after: 0, entries: [], marks, cursor }));
+    await this.#entries.take({ after: 0, entries: [], marks, cursor });
   }
 
   /** Adds the next lines of the log. @returns `behind` when everything must be read again */
   take(after: number, cursor: Cursor, lines: Uint8Array): Promise<'taken' | 'behind'> {
     const { others: entries, marks } = sorted(lines);
-    return this.#change(this.#entries.take({ after, entries, marks, cursor }));
+    return this.#entries.take({ after, entries, marks, cursor });
   }
 
   fill(lines: Uint8Array): Promise<void> {
-    return this.#change(this.#entries.fill(sorted(lines).others));
+    return this.#entries.fill(sorted(lines).others);
   }
 
   list(wanted: EntryQuestion, reader: Readable): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
@@ -222,21 +222,13 @@ export class EntryIndex {
     return answer.found;
   }
 
-  async #change<T>(change: Promise<T>): Promise<T> {
-    this.#changes++;
-    try {
-      return await change;
-    } finally {
-      this.#changes--;
-      this.#counted.clear();
-    }
-  }
-
   #count(sql: Sqlite, reader: Readable): readonly Counted[] {
     const key = limitsOf(reader).join(' ');
-    const counted = this.#counted.get(key) ?? countEntries(sql, reader);
-    // A change that waits will come after this.
-    if (this.#changes === 0) this.#counted.set(key, counted);
+    const known = this.#counted.get(key);
+    const kept = known !== undefined && known.state === stateUpTo(sql, known.last) ? known : undefined;
+    const counted = (kept?.counted ?? []).concat(countEntries(sql, reader, kept?.last ?? 0));
+    const last = readingIn(sql)?.cursor?.sequence ?? 0;
+    this.#counted.set(key, { last, state: stateUpTo(sql, last), counted });
     return counted;
   }
 

@@ -60,10 +60,20 @@ export interface Counted {
   readonly count: number;
 }
 
-export function countEntries(sql: Sqlite, reader: Readable): readonly Counted[] {
-  const text = `${FOR_READER} select origin, type, substr(written, 1, 10) day, count(*) count from entries indexed by by_kind
-    where ${CURRENT} group by origin, type, day`;
-  return sql.all(text, ...limitsOf(reader)) as unknown as readonly Counted[];
+/** @param after a sequence; only later entries are counted */
+export function countEntries(sql: Sqlite, reader: Readable, after: number): readonly Counted[] {
+  const text = `${FOR_READER} select origin, type, substr(written, 1, 10) day, count(*) count
+    from entries ${after === 0 ? 'indexed by by_kind' : 'not indexed'}
+    where ${CURRENT} and sequence > ? group by origin, type, day`;
+  return sql.all(text, ...limitsOf(reader), after) as unknown as readonly Counted[];
+}
+
+/** Changes when an entry up to that sequence is added, removed or replaced, but not when later ones are only added. */
+export function stateUpTo(sql: Sqlite, sequence: number): string {
+  const text = `select (select value ->> 'epoch' from state) epoch, (select min(sequence) from entries) first,
+    (select entries from totals) - (select count(*) from entries where sequence > ?) entries,
+    (select count(*) from entries indexed by replaced where newest is not null) replaced`;
+  return JSON.stringify(sql.all(text, sequence));
 }
 
 export const originOf = ({ origin }: Counted): string => origin;

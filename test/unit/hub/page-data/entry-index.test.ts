@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import type { Readable } from '../../../../core/access';
+import type { Mark, StoredEntry } from '../../../../core/entry';
+import { EntryIndex } from '../../../../hub/page-data/entry-index';
+import { removeTempDirs, tempDir } from '../../../support/processes';
+
+const AT = '2026-01-31T09:30:00.000Z';
+const digest = `1.${'A'.repeat(22)}`;
+const READERS: readonly Readable[] = [{}, { types: new Set(['decision']) }];
+
+function line(sequence: number, more: Partial<StoredEntry> = {}): Uint8Array {
+  const stamp = { origin: 'shop', client: 'ada@laptop', timestamp: AT, received_at: AT, sequence, digest };
+  return Buffer.from(`${JSON.stringify({ id: `e-${sequence}`, type: 'decision', content: 'A', ...stamp, ...more })}\n`);
+}
+
+const hiding = (id: string): { mark: Mark } => ({
+  mark: { kind: 'hidden', origin: 'shop', type: 'decision', ids: [id] },
+});
+
+describe('index of the page', () => {
+  after(removeTempDirs);
+
+  it('counts that it has kept are those that it would count anew, whatever has changed', async () => {
+    const index = new EntryIndex(path.join(tempDir(), 'index.db'));
+    let last = 10;
+    await index.begin({ sequence: last, digest }, Buffer.alloc(0));
+    const take = (more?: Partial<StoredEntry>) => () =>
+      index.take(last++, { sequence: last, digest }, line(last, more));
+    const steps: readonly (readonly [change: () => Promise<unknown>, all: number, decisions: number])[] = [
+      [take(), 1, 1],
+      [take(), 2, 2],
+      [take({ supersedes: 'e-11' }), 2, 2],
+      [take({ supersedes: 'e-12', type: 'learning' }), 2, 2],
+      [take({ type: 'learning' }), 3, 2],
+      [() => index.fill(line(9)), 4, 3],
+      [take(hiding('e-9')), 3, 2],
+      [take(hiding('e-13')), 3, 2],
+      [() => take(hiding('e-11'))().then(take()), 3, 2],
+    ];
+    for (const [at, [change, ...expected]] of steps.entries()) {
+      await change();
+      const lists = await Promise.all(READERS.map((reader) => index.list({ q: '', after: 0 }, reader)));
+      assert.deepEqual(
+        lists.map(({ all }) => all),
+        expected,
+        `step ${at}`,
+      );
+    }
+  });
+});
