@@ -2,9 +2,10 @@
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { appendLines, readLines } from '../../machine/files/append-file';
+import { appendLines, linesIn } from '../../machine/files/append-file';
 import { createOnce, writeFileAtomic } from '../../machine/files/atomic-file';
 import { fileError } from '../../machine/files/file-errors';
+import { parsedOnce, readPlainFile } from '../../machine/files/plain-file';
 import {
   ctxHome,
   type Env,
@@ -20,6 +21,8 @@ export interface SealedLines {
   readonly foreign: readonly string[];
 }
 
+const opened = parsedOnce<SealedLines>();
+
 export class SealedFile {
   readonly #name: string;
 
@@ -31,9 +34,14 @@ export class SealedFile {
   }
 
   async read(): Promise<SealedLines> {
+    const { bytes = Buffer.alloc(0) } = (await readPlainFile(this.file)) ?? {};
+    return opened(`${this.seal.id} ${this.file}`, bytes, () => this.#open(bytes));
+  }
+
+  #open(bytes: Buffer): SealedLines {
     const values: object[] = [];
     const foreign: string[] = [];
-    for (const line of await readLines(this.file)) {
+    for (const line of linesIn(bytes)) {
       const value = this.seal.open(this.#name, line);
       if (value === undefined) foreign.push(line);
       else values.push(value);
@@ -73,14 +81,12 @@ const MEMBERS_AT = BEGIN.length + Math.ceil((SEAL_BYTES * 4) / 3) + '",'.length;
  */
 export class Seal {
   readonly #key: Buffer;
+  /** Name of this user's own folder below `.context/hub`. It reveals nothing about the key. */
+  readonly id: string;
 
   constructor(userKey: Uint8Array, place: string) {
     this.#key = createHmac('sha256', userKey).update(`ctx-place.v1\n${place}`).digest();
-  }
-
-  /** Name of this user's own folder below `.context/hub`. It reveals nothing about the key. */
-  get id(): string {
-    return this.#mac('folder').subarray(0, ID_BYTES).toString('hex');
+    this.id = this.#mac('folder').subarray(0, ID_BYTES).toString('hex');
   }
 
   close(file: string, value: object): string {

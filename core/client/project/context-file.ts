@@ -1,5 +1,4 @@
 /** Reads and changes the `.context` files: under a lock, from what the file says then, and atomically. */
-import type { Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import { addDrafts, type AddedEntry, type AddOutcome, readingOf, type ReadText } from '../../context/add-drafts';
@@ -11,7 +10,7 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { errnoOf, fileError } from '../../machine/files/file-errors';
 import { withLock } from '../../machine/files/file-lock';
 import { makeHubDir } from './git';
-import { readPlainFile } from '../../machine/files/plain-file';
+import { parsedOnce, readPlainFile } from '../../machine/files/plain-file';
 import { syncDirectory } from '../../machine/files/platform';
 import { setUpMerging } from './merge-files';
 import type { ProjectPaths } from './project-directory';
@@ -23,22 +22,22 @@ export interface ContextFile extends ReadText {
 const MAX_TRIES = 5;
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-async function readText(file: string): Promise<{ readonly text: string; readonly stats: Stats } | undefined> {
-  const read = await readPlainFile(file);
-  if (read === undefined) return undefined;
+function textOf(file: string, bytes: Buffer): string {
   try {
-    return { text: decoder.decode(read.bytes), stats: read.stats };
+    return decoder.decode(bytes);
   } catch (cause) {
     const what = `${file} is not UTF-8 text, so nothing was changed. Save it as UTF-8 in your editor and try again.`;
     throw new HubError('bad_data', what, { cause });
   }
 }
 
+const parsed = parsedOnce<ContextFile>();
+
 /** Reads one of a project's files; `undefined` if it does not exist. @throws HubError `bad_data` if it is not UTF-8 */
 export async function readContextFile(paths: ProjectPaths, type: EntryType): Promise<ContextFile | undefined> {
   const file = paths.files[type];
-  const read = await readText(file);
-  return read && { file, ...readingOf(type, read.text) };
+  const read = await readPlainFile(file);
+  return read && parsed(file, read.bytes, () => ({ file, ...readingOf(type, textOf(file, read.bytes)) }));
 }
 
 export interface ChangeOptions {
@@ -57,12 +56,13 @@ export async function changeContextFile<T>(
 ): Promise<T> {
   const file = paths.files[type];
   const once = async (): Promise<T> => {
-    const read = await readText(file);
-    const { text, result } = change(read?.text);
+    const read = await readPlainFile(file);
+    const before = read && textOf(file, read.bytes);
+    const { text, result } = change(before);
     // Changing a long file blocks the process for a moment. Signals that were sent in the meantime arrive only now.
     await setImmediate();
     options.signal?.throwIfAborted();
-    if (text !== undefined && text !== read?.text && options.dryRun !== true) {
+    if (text !== undefined && text !== before && options.dryRun !== true) {
       await writeFileAtomic(file, text, { lockHeld: true, expected: { stats: read?.stats } });
     }
     return result;

@@ -62,13 +62,13 @@ export const appendValues = (file: string, values: readonly unknown[]): Promise<
     values.map((value) => JSON.stringify(value)),
   );
 
-export async function readLines(file: string): Promise<readonly string[]> {
-  const lines = ((await readPlainFile(file))?.bytes.toString('utf8') ?? '').split('\n');
+export function linesIn(bytes: Buffer | undefined): readonly string[] {
+  const lines = (bytes?.toString('utf8') ?? '').split('\n');
   return lines.slice(0, -1).filter((line) => line !== '');
 }
 
 export async function readValues(file: string): Promise<readonly unknown[]> {
-  return (await readLines(file)).flatMap((line) => {
+  return linesIn((await readPlainFile(file))?.bytes).flatMap((line) => {
     try {
       return [JSON.parse(line) as unknown];
     } catch {

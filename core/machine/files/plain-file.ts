@@ -60,6 +60,16 @@ export async function readPlainFile(file: string) {
   }
 }
 
+/** For files that one answer needs several times: their bytes are compared, and parsed only when they have changed. */
+export function parsedOnce<T>(): (key: string, bytes: Buffer, parse: () => T) => T {
+  const known = new Map<string, { readonly bytes: Buffer; readonly parsed: T }>();
+  return (key, bytes, parse) => {
+    let last = known.get(key);
+    if (last?.bytes.equals(bytes) !== true) known.set(key, (last = { bytes, parsed: parse() }));
+    return last.parsed;
+  };
+}
+
 const MAX_SMALL_BYTES = 1024 * 1024;
 
 /** Reads a small file that a flag names, such as a token. Links are followed, a pipe or device is refused. */
