@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import type v8 from 'node:v8';
 
 export type Value = string | number | null;
 export type Row = Readonly<Record<string, Value>>;
@@ -61,6 +62,8 @@ function nodeBuild(): Build | undefined {
 }
 
 function wasmBuild(): Build {
+  // Optimizing it takes half a second of processor time, for which even a process that is done would wait.
+  (requireHere('node:v8') as typeof v8).setFlagsFromString('--no-wasm-dynamic-tiering --no-wasm-tier-up');
   // Most processes do not need it, and loading it takes a while.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { Database } = require('node-sqlite3-wasm') as {
