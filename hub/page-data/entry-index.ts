@@ -217,7 +217,7 @@ export class EntryIndex {
   }
 
   async #read<T>(work: (sql: Sqlite) => T): Promise<T> {
-    const answer = await this.#entries.read((sql) => ({ found: work(sql) }));
+    const answer = await this.#entries.read((sql) => readingIn(sql) && { found: work(sql) });
     if (answer === undefined) throw new HubError('io_failed', 'The hub cannot write its index of the entries.');
     return answer.found;
   }

@@ -77,8 +77,7 @@ export class PageIndex {
   }
 
   async list(question: EntryQuestion, reader: Readable): Promise<EntryList> {
-    await this.follow();
-    const found = await this.thread.call('list', question, reader);
+    const found = await this.answer(() => this.thread.call('list', question, reader));
     const { log, hidden } = this.parts;
     const incomplete = this.first > 1 || (this.cursor?.sequence ?? 0) < log.head().sequence;
     const rows = found.rows.filter(({ sequence }) => !hidden.has(sequence));
@@ -95,25 +94,22 @@ export class PageIndex {
     if (stored?.sequence !== sequence) return undefined;
     const entry = JSON.parse(Buffer.from(stored.bytes).toString('utf8')) as StoredEntry;
     if (!isShown(entry) || !mayRead(reader, entry)) return undefined;
-    await this.follow();
-    return this.thread.call('entry', entry, isHidden, reader);
+    return this.answer(() => this.thread.call('entry', entry, isHidden, reader));
   }
 
-  async projects(reader: Readable): Promise<readonly Omit<ProjectRow, 'people'>[]> {
-    await this.follow();
-    return this.thread.call('projects', Date.now(), reader);
+  projects(reader: Readable): Promise<readonly Omit<ProjectRow, 'people'>[]> {
+    return this.answer(() => this.thread.call('projects', Date.now(), reader));
   }
 
-  async overview(reader: Readable): Promise<Overview> {
-    await this.follow();
-    return this.thread.call('overview', Date.now(), reader);
+  overview(reader: Readable): Promise<Overview> {
+    return this.answer(() => this.thread.call('overview', Date.now(), reader));
   }
 
   /** @throws HubError see {@link EntryIndex.whole} */
   async agentAnswer(asked: AgentSearch | readonly string[], reader: Readable): Promise<string> {
-    await this.follow();
-    const { text, sequences } =
-      'query' in asked ? await this.thread.call('find', asked, reader) : await this.thread.call('whole', asked, reader);
+    const { text, sequences } = await this.answer(() =>
+      'query' in asked ? this.thread.call('find', asked, reader) : this.thread.call('whole', asked, reader),
+    );
     // Hidden a moment ago.
     if (sequences.some((sequence) => this.parts.hidden.has(sequence))) throw new HubError('going_away', STILL_READING);
     return this.first > 1 ? `${text}\n\n${STILL_READING}` : text;
@@ -126,6 +122,15 @@ export class PageIndex {
     // A transaction that is interrupted would have to be undone at the next start.
     await Promise.all([this.reading, this.filling]);
     await this.thread.close();
+  }
+
+  /** An index that was damaged or deleted meanwhile is made again. */
+  private answer<T>(ask: () => Promise<T>): Promise<T> {
+    const again = (): Promise<T> => {
+      this.cursor = undefined;
+      return this.follow().then(ask);
+    };
+    return this.follow().then(ask).catch(onFault(again, 'io_failed'));
   }
 
   private async follow(): Promise<void> {

@@ -119,6 +119,13 @@ describe('the entries on the page of a hub', function () {
     assert.equal((await whole()).replaced_by?.title, 'Bolts, three');
   });
 
+  it('are read from the log again when the index is damaged or deleted while the hub runs', async () => {
+    for (const harm of [(file: string) => fs.truncateSync(file, 5_000), fs.rmSync]) {
+      harm(path.join(hub.dataDir, 'entries.db'));
+      assert.deepEqual((await complete()).projects[0], ['shop', COUNT]);
+    }
+  });
+
   it('leave no text in the index that was taken back, also if the hub was killed before it could do so', async () => {
     const text = 'thegardenermansleepsatnoon';
     await publish('bolts', [shared('leak', { content: `A secret\n\n${text}`, timestamp: dayOf(0) })]);
