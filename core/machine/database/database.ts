@@ -71,10 +71,6 @@ export class Database {
     this.#options = options;
   }
 
-  get file(): string {
-    return this.#options.file;
-  }
-
   /**
    * All changes of `work` are made, or none; durable when it resolves.
    * @throws HubError `disk_full`, `cannot_create`, `io_failed`, `locked`; whatever `work` throws
@@ -95,9 +91,9 @@ export class Database {
       try {
         return await this.#withLock(() => (fs.existsSync(file) ? this.#transaction(work) : undefined));
       } catch (error) {
-        // On a full or read-only disk there can be no lock, but what is there can be read.
+        // On a full or read-only disk there can be no lock, but what is there can be read, unless it is half written.
         const isLockless = error instanceof HubError && error.message.startsWith('Cannot lock');
-        if (!isLockless) throw error;
+        if (!isLockless || fs.existsSync(`${file}-journal`)) throw error;
         return this.#open(true, work);
       }
     });
@@ -156,7 +152,7 @@ export class Database {
       sql = openSqlite(file, isReadOnly, build);
       return work(sql);
     } catch (error) {
-      if (isDamage(error) || !(isSqliteError(error) || errnoOf(error) !== undefined)) throw error;
+      if ((isDamage(error) && !isReadOnly) || !(isSqliteError(error) || errnoOf(error) !== undefined)) throw error;
       throw databaseError(error as Error, isReadOnly ? 'read' : 'use', file);
     } finally {
       sql?.close();

@@ -247,6 +247,10 @@ if (asked === 'add') {
           const isFull = (error: unknown): boolean => error instanceof HubError && error.code === 'disk_full';
           await assert.rejects(notes.write(add), isFull);
           assert.deepEqual(await totals(notes), [1, 1], 'reading needs no space');
+          const whole = fs.readFileSync(at);
+          fs.writeFileSync(at, 'damaged', { flag: 'r+' });
+          await assert.rejects(totals(notes), HubError);
+          fs.writeFileSync(at, whole, { flag: 'r+' });
           fs.rmSync(ballast);
           await notes.write(add);
           assert.deepEqual(await totals(notes), [2, 2]);
