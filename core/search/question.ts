@@ -119,7 +119,8 @@ export function termFinder(terms: readonly string[]): (text: string) => readonly
   return (text) => {
     const found: string[] = [];
     for (let run = around.exec(text); run !== null; run = around.exec(text)) {
-      for (const word of wordsOf(run[1] ?? '')) for (const term of termsOf(word)) if (wanted.has(term)) found.push(term);
+      for (const word of wordsOf(run[1] ?? ''))
+        for (const term of termsOf(word)) if (wanted.has(term)) found.push(term);
     }
     return found;
   };

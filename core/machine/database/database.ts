@@ -116,10 +116,7 @@ export class Database {
       }
       return work();
     });
-    const ended = turn.then(
-      () => undefined,
-      () => undefined,
-    );
+    const ended = turn.catch(() => undefined);
     mine.last = ended;
     void ended.then(() => setTimeout(() => mine.last === ended && turns.delete(file), PAUSE_MS).unref());
     return turn;
@@ -162,19 +159,10 @@ export class Database {
   #changeAll<T>(sql: Sqlite, work: (sql: Sqlite) => T): T {
     // A text that is deleted must not stay in the file.
     sql.exec('pragma secure_delete = on; begin immediate');
-    try {
-      this.#upgrade(sql);
-      const result = work(sql);
-      sql.exec('commit');
-      return result;
-    } catch (error) {
-      try {
-        sql.exec('rollback');
-      } catch {
-        // After some errors, SQLite has done that already.
-      }
-      throw error;
-    }
+    this.#upgrade(sql);
+    const result = work(sql);
+    sql.exec('commit');
+    return result;
   }
 
   #upgrade(sql: Sqlite): void {

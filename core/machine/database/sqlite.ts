@@ -18,6 +18,7 @@ export interface Sqlite {
   readonly run: (sql: string, ...values: readonly Value[]) => void;
   /** For any number of statements without values. */
   readonly exec: (sql: string) => void;
+  /** Undoes a transaction that was not committed. */
   readonly close: () => void;
 }
 
@@ -123,7 +124,13 @@ export function openSqlite(file: string, isReadOnly: boolean, build: BuildName =
     run: (sql, ...values) => void prepared(sql).run(...given(values)),
     exec: (sql) => handle.exec(sql),
     close: () => {
-      for (const statement of statements.values()) statement.finalize?.();
+      for (const statement of statements.values()) {
+        try {
+          statement.finalize?.();
+        } catch {
+          // It repeats the error of its last run.
+        }
+      }
       handle.close();
     },
   };

@@ -105,13 +105,20 @@ if (asked === 'add') {
 
     it('undoes everything when the work fails, and passes its error on', async () => {
       for (const each of BUILDS) {
-        const notes = notesIn(path.join(tempDir(), 'notes.db'), each);
+        const folder = tempDir();
+        const notes = notesIn(path.join(folder, 'notes.db'), each);
         await notes.write(add);
         const failing = notes.write((sql) => {
           add(sql);
           throw new TypeError('a bug');
         });
         await assert.rejects(failing, TypeError);
+        const refused = notes.write((sql) => {
+          add(sql);
+          sql.run('insert into notes (id) values (1)');
+        });
+        await assert.rejects(refused, HubError);
+        assert.deepEqual(fs.readdirSync(folder), ['notes.db'], 'the file was closed');
         assert.deepEqual(await totals(notes), [1, 1]);
       }
     });
