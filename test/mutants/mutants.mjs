@@ -293,6 +293,12 @@ export const mutants = [
     edits: [['Outbox.refillFromLedger', 'await this.folder.outbox.append(back);', '']],
   },
   {
+    name: 'keeps what a killed transaction has written',
+    tests: ['test/unit/core/machine/database/database.test.ts'],
+    grep: 'before any one of its writes',
+    edits: [['wasmBuild', 'fs.mkdirSync = () => undefined;', '']],
+  },
+  {
     name: 'what is shown again is told again, and everything else with it',
     tests: ['test/unit/core/client/sync-client.test.ts'],
     grep: 'tells no entry twice',
