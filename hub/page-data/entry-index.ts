@@ -225,7 +225,7 @@ export class EntryIndex {
   #count(sql: Sqlite, reader: Readable): readonly Counted[] {
     const key = limitsOf(reader).join(' ');
     const known = this.#counted.get(key);
-    const kept = known !== undefined && known.state === stateUpTo(sql, known.last) ? known : undefined;
+    const kept = known?.state === stateUpTo(sql, known?.last ?? 0) ? known : undefined;
     const counted = (kept?.counted ?? []).concat(countEntries(sql, reader, kept?.last ?? 0));
     const last = readingIn(sql)?.cursor?.sequence ?? 0;
     this.#counted.set(key, { last, state: stateUpTo(sql, last), counted });

@@ -47,17 +47,17 @@ function readChecked(file: string, flags: number, check: (stats: Stats) => void)
 }
 
 /** @returns `undefined` when there is no file. @throws HubError `cannot_create`, `too_large`, `io_failed` */
-export async function readPlainFile(file: string) {
-  try {
-    return readChecked(file, NO_FOLLOW, (stats) => {
-      if (!stats.isFile()) throw notAFile(file, stats);
-      const what = `${file} has ${stats.size} bytes, more than the limit of ${MAX_WHOLE_BYTES}`;
-      if (stats.size > MAX_WHOLE_BYTES) throw new HubError('too_large', `${what}. Shorten it.`);
-    });
-  } catch (error) {
+export function readPlainFile(file: string) {
+  const check = (stats: Stats): void => {
+    if (!stats.isFile()) throw notAFile(file, stats);
+    const what = `${file} has ${stats.size} bytes, more than the limit of ${MAX_WHOLE_BYTES}`;
+    if (stats.size > MAX_WHOLE_BYTES) throw new HubError('too_large', `${what}. Shorten it.`);
+  };
+  const read = Promise.resolve().then(() => readChecked(file, NO_FOLLOW, check));
+  return read.catch((error: unknown) => {
     if (errnoOf(error) === 'ENOENT') return undefined;
     throw fileError(error, 'read', file);
-  }
+  });
 }
 
 /** For files that one answer needs several times: their bytes are compared, and parsed only when they have changed. */
