@@ -31,8 +31,13 @@ const ANSWERS = 120;
 const BETWEEN_MS = 15;
 const MIB = 1024 * 1024;
 
-/** Loaded before the command. Nobody else can read the peak memory of a process that has ended. */
-const METER = `process.on('exit', () => require('node:fs').writeSync(3, JSON.stringify(process.resourceUsage())));`;
+/** Loaded before the command. Nobody else can read its peak memory, and `maxRSS` would be at least that of the bench. */
+const METER = String.raw`process.on('exit', () => {
+  const fs = require('node:fs');
+  const { user, system } = process.cpuUsage();
+  const [, kib] = /VmHWM:\s*(\d+)/.exec(fs.readFileSync('/proc/self/status', 'utf8'));
+  fs.writeSync(3, JSON.stringify({ ms: (user + system) / 1000, mib: kib / 1024 }));
+});`;
 
 interface Cost {
   readonly ms: number;
@@ -52,8 +57,7 @@ function costOf(args: readonly string[], { cwd, env }: RunIn, input = ''): Promi
     child.once('error', reject);
     child.once('close', (code) => {
       if (text === '' || code !== 0) return reject(new Error(`${args.join(' ')} ended with ${String(code)}.`));
-      const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(text) as NodeJS.ResourceUsage;
-      resolve({ ms: (userCPUTime + systemCPUTime) / 1_000, mib: (maxRSS * 1024) / MIB });
+      resolve(JSON.parse(text) as Cost);
     });
     child.stdin?.end(input);
   });
