@@ -111,10 +111,12 @@ export function termsOf(word: string): readonly string[] {
 
 /** Finds the terms that a text has, each time it has one. Only words that may match are stemmed. */
 export function termFinder(terms: readonly string[]): (text: string) => readonly string[] {
-  // A stem is the beginning of its word, except perhaps for its last letter.
-  const starts = terms.map((term) => (term.length > 1 ? term.slice(0, -1) : term));
+  // A stem is the beginning of its word, except perhaps for its last letter. A long question must not make a long pattern.
+  const most = terms.length > 100 ? 1 : 8;
+  const starts = new Set(terms.map((term) => term.slice(0, Math.min(most, term.length - 1 || 1))));
   const letter = String.raw`[^\0-/:-@[-\x60{-\x7F\u2010-\u2027\u2190-\u21FF]`;
-  const around = new RegExp(`(?:${[...starts, HAS_OTHERS.source].join('|')})${letter}*(?<=(${letter}+))`, 'gi');
+  const signs = [...starts].filter((start) => IS_ASCII.test(start)).concat(HAS_OTHERS.source);
+  const around = new RegExp(`(?:${signs.join('|')})${letter}*(?<=(${letter}+))`, 'gi');
   const wanted = new Set(terms);
   return (text) => {
     const found: string[] = [];

@@ -21,10 +21,10 @@ export function searchAmong<E extends Searchable>(
   others: Others = NO_OTHERS,
 ): Hit<E>[] {
   const termsIn = termFinder(question.terms);
-  const postings = question.terms.map((): number[] => []);
+  const postings = new Map(question.terms.map((term): [string, number[]] => [term, []]));
   const count = (place: number, text: string, times: number): void => {
     for (const term of termsIn(text)) {
-      const found = postings[question.terms.indexOf(term)] ?? [];
+      const found = postings.get(term) ?? [];
       if (found.at(-2) === place) found[found.length - 1] = (found.at(-1) ?? 0) + times;
       else found.push(place, times);
     }
@@ -36,7 +36,7 @@ export function searchAmong<E extends Searchable>(
     count(place, labelsOf(entry), 1);
   }
   const lengths = entries.map(({ content }) => content.length);
-  const scores = scoreEntries(postings, lengths, others, filter.floor);
+  const scores = scoreEntries([...postings.values()], lengths, others, filter.floor);
   // A phrase can match parts of words, so an entry without any of the terms may match too.
   const places = question.phrases.length > 0 ? lengths.keys() : scores.keys();
   const candidates = Array.from(places, (place) => ({ place, score: scores.get(place) ?? 0 }));

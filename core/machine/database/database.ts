@@ -125,9 +125,8 @@ export class Database {
   #withLock<T>(work: () => T): Promise<T> {
     const { file, what, build } = this.#options;
     loadSqlite(build);
-    return withLock(`${file}-lock`, { what, pauseMs: PAUSE_MS, deadlineMs: DEADLINE_MS }, () =>
-      Promise.resolve(work()),
-    );
+    const options = { what, pauseMs: PAUSE_MS, deadlineMs: DEADLINE_MS };
+    return withLock(`${file}-lock`, options, () => Promise.resolve(work()));
   }
 
   #transaction<T>(work: (sql: Sqlite) => T): T {

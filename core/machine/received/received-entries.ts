@@ -164,11 +164,8 @@ function renewVersions(sql: Sqlite, origin: string): void {
     '',
   )) {
     const newest = chains.get(String(id))?.at(-1)?.id;
-    sql.run(
-      'update entries set newest = ? where sequence = ?',
-      newest === id ? null : (newest ?? null),
-      Number(sequence),
-    );
+    const newer = newest === id ? undefined : newest;
+    sql.run('update entries set newest = ? where sequence = ?', newer ?? null, Number(sequence));
   }
 }
 

@@ -185,6 +185,13 @@ describe('looking only at words that may match', () => {
     );
   });
 
+  it('takes a question with very many words, or a very long one', () => {
+    const many = Array.from({ length: 20_000 }, (_, at) => `w${at}`).join(' ');
+    for (const words of [many, 'x'.repeat(1_000_000), '京'.repeat(100_000)]) {
+      assert.equal(found([entry(`Title\n\n${words}`)], words).length, 1);
+    }
+  });
+
   it('finds a short word at the very end, of an entry', () => {
     for (const content of ['In C', 'In Go', 'In the C', 'In the Go', 'We use\n\nC', 'We use\n\nGo', 'API']) {
       const word = content.split(/\s/).at(-1) ?? '';
