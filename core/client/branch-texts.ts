@@ -1,6 +1,5 @@
 /** What the checked-out branch has had in its files: it tells which of two texts is the newer one here, and what was deleted. */
 import { randomUUID } from 'node:crypto';
-import fs from 'node:fs';
 import path from 'node:path';
 import { parseContext, sharedContent } from '../context/parse';
 import { ENTRY_TYPES, type EntryType } from '../entry';
@@ -25,7 +24,9 @@ export interface PastTexts {
 export interface BranchTexts {
   /** By id. */
   readonly texts: ReadonlyMap<string, PastTexts>;
-  /** Set in a clone without its history: when the branch got the texts that it has. */
+  /** When the branch got the texts that it has. */
+  readonly at: string;
+  /** The same, but only in a clone without its history. */
   readonly only?: string | undefined;
 }
 
@@ -40,15 +41,16 @@ async function readTexts(
   const texts = new Map<string, { hashes: Set<string>; title: string; content: string }>();
   const isShallow = (await ask(root, ['rev-parse', '--is-shallow-repository'])).trim() === 'true';
   const last = [...PLAIN_LOG, '-1', '--first-parent', '--format=%cI', '--', ...types.map((type) => files[type])];
-  const only = isWhole && !isShallow ? undefined : (await ask(root, last)).trim();
+  const at = (await ask(root, last)).trim();
   for (const type of types) {
-    if (!fs.existsSync(files[type])) continue;
     const name = path.relative(root, files[type]).split(path.sep).join('/');
     const commits = [...PLAIN_LOG, ...refs, `--max-count=${MAX_COMMITS}`, `--format=%H:./${name}`, '--', name];
     const log = isWhole ? await ask(root, commits) : `HEAD:./${name}`;
     const boundary = `${randomUUID()}\n`;
     const found = await ask(root, ['cat-file', `--batch=${boundary.trimEnd()}`], log);
-    for (const entry of found.split(boundary).flatMap((text) => parseContext(type, text).entries)) {
+    // For a commit that deletes the file, git writes one line and no boundary.
+    const versions = found.replaceAll(/^\w+:\.\/.* missing\n/gm, '').split(boundary);
+    for (const entry of versions.flatMap((text) => parseContext(type, text).entries)) {
       const id = localIdOf(entry, project);
       const content = sharedContent(entry);
       const past = texts.get(id) ?? { hashes: new Set(), title: entry.title, content };
@@ -56,7 +58,7 @@ async function readTexts(
       texts.set(id, past);
     }
   }
-  return { texts, only };
+  return { texts, at, only: isWhole && !isShallow ? undefined : at };
 }
 
 /** @param refs other branches, as `git log` names them @returns `undefined` without git, a repository or a commit */

@@ -114,9 +114,11 @@ export async function ownChanges(folder: HubFolder, project: string, now: Date):
     const verdict = compare(differs, branch, all);
     // After a text was taken back, only its id shares another one.
     const next = newest.redacted === true ? undefined : asVersion(entry, versions, true);
+    // Deleted, and restored since.
+    const isRestored = newest.sha256 === sha256Hex(withStatus(entry.content, REMOVED)) && isLater(newest, branch?.at);
     // The hub may know this very version, and withhold it.
     if (next === undefined || versions.has(next.id)) takenBack.push(named);
-    else if (verdict === 'behind') behind.push(named);
+    else if (verdict === 'behind') behind.push({ ...named, merged: isRestored ? next : undefined });
     else if (verdict === 'contested') contested.push({ ...named, merged: next });
     else changed.push({ ...named, state, next });
   }

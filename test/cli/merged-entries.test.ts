@@ -7,7 +7,7 @@ import { type HubSession, inSession, openSession } from '../../core/client/hub-s
 import { invitationToken, parseInvitation } from '../../core/invitation';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { formatToken, splitTrust, withTrust } from '../../core/token';
-import { clone, edit } from '../support/git';
+import { clone, edit, git as gitIn } from '../support/git';
 import { startHub, type HubProcess } from '../support/hub-process';
 import { ctx, type Finished, hasGit, removeTempDirs, tempDir } from '../support/processes';
 import { connect, logOf, newProject, projectAt, succeeded, type CliProject } from '../support/projects';
@@ -161,6 +161,24 @@ describe('ctx publish --merged', function () {
       assert.match(stdout, /^ctx join hub\.example\.org:443\/ctx_/m);
       assert.doesNotMatch(stderr, /listens only on this machine/);
     }
+  });
+
+  it('a file that is deleted retires its entries, and a revert brings them back', async () => {
+    const standing = async (): Promise<unknown> =>
+      (await read()).find(([title]) => title === 'Units are at the end')?.[1];
+    git(shop.dir, 'rm', '-q', '.context/CONVENTIONS.md');
+    git(shop.dir, 'commit', '-qm', 'Delete');
+    await share();
+    assert.equal(await standing(), 'past');
+    const old = await job();
+    git(old.dir, 'checkout', '-q', 'HEAD~1');
+    const earlier = { ...old.env, GIT_COMMITTER_DATE: '2020-01-31T09:30:00Z' };
+    gitIn({ dir: old.dir, env: earlier }, 'commit', '-q', '--amend', '--no-edit');
+    succeeded(await old.ctx(['publish', '--merged']));
+    assert.equal(await standing(), 'past', 'an earlier job that runs again');
+    git(shop.dir, 'revert', '--no-edit', 'HEAD');
+    await share();
+    assert.equal(await standing(), 'holds');
   });
 
   it('the token can do nothing else, and ends with the next one', async () => {

@@ -173,10 +173,10 @@ async function publishMerged(flags: Flags, place: Place, context: CommandContext
   const why = await receiveIfPossible(place.paths.root, place.io, RECEIVE_MS);
   if (why !== undefined) throw new HubError('unreachable', why);
   const { changed, contested, removed, unshared, ...left } = await changesWithDoubts(flags, place);
-  reportLeft(left, place.io);
+  reportLeft({ ...left, behind: left.behind.filter(({ merged }) => merged === undefined) }, place.io);
   // Nobody reads the log of a job that has passed.
   const code = left.conflicts.length > 0 ? CODE_FACTS.bad_data.exit : 0;
-  const others = [...contested, ...removed, ...unshared].flatMap(({ merged }) => merged ?? []);
+  const others = [...contested, ...removed, ...unshared, ...left.behind].flatMap(({ merged }) => merged ?? []);
   const entries = [...changed.map(({ next }) => next), ...others];
   if (flags.dryRun !== true) return (await publishPending(entries, flags, context)) || code;
   const named = entries.map((entry) => ({ id: entry.id, type: entry.type, standing: standingOf(entry) }));
