@@ -57,7 +57,7 @@ const isWord = (term: string): boolean => /\p{L}{2}/u.test(term);
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
 
 /** With less, too much of what is named would not be worth reading. */
-const MIN_FIT = 0.17;
+const MIN_FIT = 0.2;
 
 /**
  * Entries that say much of what the change says, while it says much of what their title says; the best first.
@@ -73,7 +73,8 @@ export function about<E extends Searchable>(subject: Subject, entries: readonly 
     if (title.filter((term) => subject.told.has(term)).length < 2) return 0;
     if (subject.headed.size > 0 && !title.some((term) => subject.headed.has(term))) return 0;
     // In "Guide: Section", the guide fits many changes that the section does not.
-    const section = parseQuestion(titleOf(content).replace(/^.*: /, '')).terms.filter(isWord);
+    const guide = parseQuestion(/^.*: /.exec(titleOf(content))?.[0] ?? '').terms;
+    const section = title.filter((term) => !guide.includes(term));
     const text = new Set(wordsOf(content).flatMap(termsOf));
     const common = sumOf(weights.filter((_, at) => text.has(subject.terms[at] ?? ''))) / sumOf(weights);
     return (Math.min(partOf(title), partOf(section)) * common) / (type === 'decision' ? 3 : 1);

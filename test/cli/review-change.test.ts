@@ -144,6 +144,23 @@ describe('ctx review --diff', function () {
     assert.deepEqual((await comment()).match(/(?<=convention `Nightly release workflows:? )\w+/g), ['Timeouts']);
   });
 
+  it('names nothing for lock files and changelogs, or for a section that only repeats the name of its guide', async () => {
+    for (const title of ['Gemfile versions are exact', 'Using mail queues: Encrypting mail queues']) {
+      succeeded(await billing.ctx(['add', 'convention', title, '--share']));
+    }
+    const said = 'Gemfile versions are exact';
+    for (const file of ['Gemfile.lock', 'web/package-lock.json', 'CHANGELOG.md']) {
+      change(said, () => write(file, `${said}\n`));
+      assert.equal(await comment(), '', file);
+    }
+    change(said, () => write('Gemfile', `${said}\n`));
+    assert.match(await comment(), /Gemfile versions/);
+    change('Drain mail queues', () => write('mail/queues.yaml', 'mail: queues\n'));
+    assert.equal(await comment(), '');
+    change('Encrypt mail queues', () => write('mail/queues.yaml', 'encrypt: mail queues\n'));
+    assert.match(await comment(), /Encrypting/);
+  });
+
   it('is silent about an entry that the change corrects, confirms or writes itself', async () => {
     change('Drop the cart', () => {
       fs.rmSync(path.join(shop.dir, 'src/cart.ts'));

@@ -100,11 +100,14 @@ export async function diffSince(cwd: string, ref: string): Promise<readonly stri
   return [...(await withoutFilters(cwd)), 'diff', ...DIFFS_NOTHING, '--ignore-submodules=dirty', base];
 }
 
+/** Programs write them, and they tell of other changes than their own. */
+const GENERATED = ['*.lock', '*-lock.json', '*-lock.yaml', '*go.sum', '*CHANGELOG.md'].map((name) => `:/!${name}`);
+
 /** Paths, and lines added or removed. @param diff see {@link diffSince} */
 export async function changesIn(cwd: string, diff: readonly string[]) {
-  const changed = await ask(cwd, [...diff, '--name-only', '-z', '--']);
+  const changed = await ask(cwd, [...diff, '--name-only', '-z', '--', ':/', ...GENERATED]);
   const untracked = await ask(cwd, ['ls-files', '--others', '--exclude-standard', '--full-name', '-z']);
-  const text = await ask(cwd, [...diff, '--unified=0', '--']);
+  const text = await ask(cwd, [...diff, '--unified=0', '--', ':/', ...GENERATED]);
   return {
     files: `${changed}\0${untracked}`.split('\0').filter((name) => name !== ''),
     lines: text.split('\n').flatMap((line) => (/^[+-](?![+-]{2} )/.test(line) ? [line.slice(1)] : [])),
