@@ -90,7 +90,7 @@ export const mutants = [
   {
     name: 'does not sync a write',
     tests: ['test/unit/hub/cluster/raft-log'],
-    edits: [['RaftLog.append', 'this.file.append(bytes, !sync)', 'this.file.append(bytes, true)']],
+    edits: [['RaftLog.append', "sync ? undefined : 'lazily'", "'lazily'"]],
   },
   {
     name: 'takes damage for a torn end',
