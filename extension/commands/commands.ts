@@ -30,8 +30,8 @@ export function commandTable(app: App): Readonly<Record<`ctxHub.${string}`, Hand
       share.create(app, type, givenValues(type, given));
   const onRow =
     (run: (app: App, row: feed.Row) => unknown): Handler =>
-    (argument) => {
-      const row = feed.rowOf(app, argument);
+    async (argument) => {
+      const row = await feed.rowOf(app, argument);
       return row && run(app, row);
     };
   return {

@@ -5,8 +5,9 @@ import { flagEntry, retractEntry } from '../../core/client/marks';
 import { ENTRY_TYPES, type FlaggedEntry } from '../../core/entry';
 import { typeFacts } from '../../core/entry-types';
 import { plainTitle } from '../../core/foreign-text';
-import { entryUri, findEntry, showEntry, showOwnEntry, tabOf } from '../feed/entry-documents';
+import { entryAddress, entryUri, findEntry, showEntry, showOwnEntry, tabOf } from '../feed/entry-documents';
 import { type Arrangement, SHOW_ALL } from '../feed/feed-groups';
+import { toFeedEntry } from '../feed/feed-model';
 import type { EntryNode } from '../feed/feed-view';
 import { copyLocally } from '../share/local-entry';
 import { confirm, inform, tick } from '../shared/editor';
@@ -14,8 +15,13 @@ import { type App, requireProject, requireTrust } from './app';
 
 export type Row = EntryNode;
 
-/** The row that the menu passes, otherwise the selected one. */
-export function rowOf(app: App, argument: unknown): Row | undefined {
+/** The row that the menu passes, or that of the document above which a button was clicked, otherwise the selected one. */
+export async function rowOf(app: App, argument: unknown): Promise<Row | undefined> {
+  const address = argument instanceof vscode.Uri ? entryAddress(argument) : undefined;
+  if (address !== undefined) {
+    const found = await findEntry(app.projects, address);
+    return found && { kind: 'entry', entry: toFeedEntry(found), source: address.source, unread: false };
+  }
   const isRow = typeof argument === 'object' && argument !== null && 'kind' in argument && argument.kind === 'entry';
   return isRow ? (argument as Row) : app.view.selected;
 }

@@ -5,7 +5,6 @@ import { entryKey } from '../../core/entry';
 import { typeFacts } from '../../core/entry-types';
 import { allWords, type Hit, parseQuestion, type Question } from '../../core/search/search';
 import { entryUri, showEntry, showOwnEntry, tabOf } from '../feed/entry-documents';
-import { shortAge } from '../feed/feed-times';
 import type { Project } from '../project/project';
 import { WAYS_TO_CONNECT } from '../share/sharing';
 import { inform } from '../shared/editor';
@@ -29,10 +28,9 @@ interface HitItem extends vscode.QuickPickItem {
 }
 
 function itemOf({ project, hit: { entry, line } }: Found): HitItem {
-  const { type, title, origin, date, received_at: receivedAt, flag, file } = entry;
-  const when = receivedAt ?? date?.slice(0, 'YYYY-MM-DD'.length);
-  const age = when === undefined ? '' : shortAge(when, Date.now(), vscode.env.language);
-  const facts = [origin ?? `${project.origin} (you)`, age, listed(line)].filter((fact) => fact !== '');
+  const { type, title, origin, date, flag, file } = entry;
+  const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
+  const facts = [origin ?? `${project.origin} (you)`, day, listed(line)].filter((fact) => fact !== '');
   const uri = origin === undefined ? vscode.Uri.file(file) : entryUri(project.id, { ...entry, origin });
   return {
     uri,

@@ -29,7 +29,7 @@ export function entryUri(
 }
 
 /** @returns `undefined` if the address is not one of ours */
-function entryAddress(uri: vscode.Uri): EntryAddress | undefined {
+export function entryAddress(uri: vscode.Uri): EntryAddress | undefined {
   try {
     const { source, type, origin, id } = JSON.parse(uri.query) as Readonly<Record<string, unknown>>;
     const isNamed = typeof source === 'string' && typeof origin === 'string' && typeof id === 'string';
@@ -129,7 +129,8 @@ export async function hoverOf(projects: Projects, row: FeedRow): Promise<vscode.
   // Parentheses would end the link.
   const argument = encodeURIComponent(node).replaceAll('(', '%28').replaceAll(')', '%29');
   const links = actions.map(([command = '', title = '']) => `[${title}](command:${command}?${argument})`);
-  const hover = new vscode.MarkdownString(`${text}\n${links.join(' · ')}`);
+  // The first heading is the title, which would be huge here.
+  const hover = new vscode.MarkdownString(`${text.replace('\n# ', '\n### ')}\n${links.join(' · ')}`);
   hover.isTrusted = { enabledCommands: actions.map(([command = '']) => command) };
   return hover;
 }

@@ -176,14 +176,11 @@ async function ownShared({ paths, origin, shares }: Project): Promise<readonly F
     const state = shares.states[id];
     if (state === undefined) return [];
     const reason = state.kind === 'refused' ? { reason: state.reason } : {};
+    const writtenAt = shares.times[id] ?? date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
     return {
-      id,
-      type,
-      title,
-      origin,
+      ...{ id, type, title, origin, writtenAt, receivedAt: writtenAt },
       standing: standingOf(entry),
       sequence: state.kind === 'shared' ? state.sequence : 0,
-      receivedAt: shares.times[id] ?? date?.slice(0, 'YYYY-MM-DD'.length) ?? '',
       own: { state: STATES[state.kind], file, line, ...reason },
     };
   });

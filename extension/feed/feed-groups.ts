@@ -39,8 +39,12 @@ export function arrange(
   dayOf: (timestamp: string) => string,
   keep?: FeedEntry,
 ): readonly FeedGroup[] {
+  const byDay = arrangement.by === 'day';
+  // Below its project, an old entry that has just been shared or corrected would be out of sight.
+  const timeOf = ({ entry, isNews }: FeedRow): string => (isNews && !byDay ? entry.receivedAt : entry.writtenAt);
   const shown = rows.filter((row) => isShown(row, arrangement) || row.entry === keep);
-  const groups = groupBy(shown, ({ entry }) => (arrangement.by === 'project' ? entry.origin : dayOf(entry.receivedAt)));
+  shown.sort((a, b) => Number(timeOf(a) < timeOf(b)) - Number(timeOf(a) > timeOf(b)));
+  const groups = groupBy(shown, ({ entry }) => (byDay ? dayOf(entry.writtenAt) : entry.origin));
   return [...groups].map(([name, all]) => {
     const holding = all.filter(({ flag }) => flag === undefined);
     const rows = holding.length === all.length ? all : [...holding, ...all.filter(({ flag }) => flag !== undefined)];

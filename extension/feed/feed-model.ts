@@ -1,5 +1,6 @@
-/** The entries of the feed, newest first: what is unread or new, and what waits while the list must not move. Pure. */
+/** The entries of the feed: what is unread or new, and what waits while the list must not move. Pure. */
 import { entryKey, type Flag, titleOf, type EntryType, type StoredEntry } from '../../core/entry';
+import { writtenAt } from '../../core/machine/received/received-entries';
 import { fairShare } from '../../core/newest';
 import { type Standing, standingOf } from '../../core/standing';
 import type { Flags } from '../../core/sync/flags';
@@ -14,6 +15,7 @@ export interface FeedEntry {
   readonly origin: string;
   readonly sequence: number;
   readonly receivedAt: string;
+  readonly writtenAt: string;
   /** Only entries of the window's own projects have this. */
   readonly own?: OwnPlace;
 }
@@ -33,6 +35,8 @@ export interface FeedRow {
   readonly entry: FeedEntry;
   readonly source: SourceId;
   readonly unread: boolean;
+  /** It came since everything was last marked as read. Reading it does not change this. */
+  readonly isNews?: boolean;
   /** Somebody says that the entry is outdated or wrong. */
   readonly flag?: Flag | undefined;
 }
@@ -52,7 +56,7 @@ class Source {
   /** Newest first. */
   shown: readonly FeedEntry[] = [];
   held: readonly FeedEntry[] = [];
-  /** Of this project itself, newest first. */
+  /** Of this project itself. */
   own: readonly FeedEntry[] = [];
   /** Of the entries shown and held, by {@link entryKey}, as in `beyond`. */
   readonly ids = new Set<string>();
@@ -88,7 +92,8 @@ const newestOf = (entries: readonly FeedEntry[]): number =>
 
 export function toFeedEntry(entry: StoredEntry): FeedEntry {
   const { id, type, content, origin, sequence, received_at: receivedAt } = entry;
-  return { id, type, title: titleOf(content), standing: standingOf(entry), origin, sequence, receivedAt };
+  const [title, standing] = [titleOf(content), standingOf(entry)];
+  return { id, type, title, standing, origin, sequence, receivedAt, writtenAt: writtenAt(entry) };
 }
 
 export class FeedModel {
@@ -116,7 +121,7 @@ export class FeedModel {
   }
 
   setOwn(id: SourceId, entries: readonly FeedEntry[]): void {
-    this.#change(id).own = entries.toSorted((a, b) => (a.receivedAt < b.receivedAt ? 1 : -1));
+    this.#change(id).own = entries;
   }
 
   setFlags(id: SourceId, flags: Flags): void {
@@ -179,7 +184,7 @@ export class FeedModel {
     for (const source of this.#sources.values()) source.looked = Math.max(source.looked, newestOf(source.shown));
   }
 
-  /** Newest first. An entry that several projects of the window have appears once. */
+  /** Of each source, the last to arrive comes first. An entry that several projects of the window have appears once. */
   get rows(): readonly FeedRow[] {
     return (this.#rows ??= this.#merged());
   }
@@ -209,29 +214,22 @@ export class FeedModel {
     return { upTo, beyond: [...beyond], looked };
   }
 
-  /** Merges the sources by the time of arrival at the hub, and keeps the order within each source. */
   #merged(): readonly FeedRow[] {
-    // If another project of the window has received an own entry, show only the received one.
-    const received = new Set([...this.#sources.values()].flatMap(({ shown }) => shown.map(entryKey)));
-    const lists = [...this.#sources].flatMap(([id, source]) => [
-      { id, source, entries: source.shown, next: 0 },
-      { id, source, entries: source.own.filter((entry) => !received.has(entryKey(entry))), next: 0 },
-    ]);
-    const rows: FeedRow[] = [];
+    const rowsOf = (kind: 'shown' | 'own'): FeedRow[] =>
+      [...this.#sources].flatMap(([id, source]) =>
+        source[kind].map((entry) => {
+          const isNews = kind === 'shown' && entry.sequence > source.upTo;
+          return {
+            entry,
+            source: id,
+            isNews,
+            unread: isNews && source.isUnread(entry),
+            flag: source.flags[entryKey(entry)],
+          };
+        }),
+      );
     const seen = new Set<string>();
-    for (;;) {
-      let newest: { readonly list: (typeof lists)[number]; readonly entry: FeedEntry } | undefined;
-      for (const list of lists) {
-        const entry = list.entries[list.next];
-        if (entry && (newest === undefined || entry.receivedAt > newest.entry.receivedAt)) newest = { list, entry };
-      }
-      if (newest === undefined) return rows;
-      const { list, entry } = newest;
-      list.next += 1;
-      const key = entryKey(entry);
-      if (seen.size === seen.add(key).size) continue;
-      const unread = entry.own === undefined && list.source.isUnread(entry);
-      rows.push({ entry, source: list.id, unread, flag: list.source.flags[key] });
-    }
+    // If another project of the window has received an own entry, show only the received one.
+    return [...rowsOf('shown'), ...rowsOf('own')].filter(({ entry }) => seen.size < seen.add(entryKey(entry)).size);
   }
 }

@@ -40,6 +40,8 @@ type FeedNode =
 /** If there are more groups than this, those without unread entries are collapsed at first. */
 const FEW_GROUPS = 3;
 
+const STATE_ICONS = { shared: undefined, waiting: 'clock', refused: 'error' };
+
 /** Extensions cannot make labels bold. A dot is also visible to people who cannot distinguish colors. */
 const labelOf = (text: string, unread: boolean): string => (unread ? `● ${text}` : text);
 
@@ -79,7 +81,7 @@ function groupItem({ name, rows, unread }: GroupNode, by: Arrangement['by'], isO
 /** Beside the title, as little as possible: what the group above does not say, and its age. */
 function entryItem(node: EntryNode, by: Arrangement['by']): vscode.TreeItem {
   const { entry, unread, source, flag } = node;
-  const { type, own, origin, receivedAt, standing } = entry;
+  const { type, own, origin, writtenAt, standing } = entry;
   const language = vscode.env.language;
   const title = plainTitle(entry.title);
   // Why a reader should look twice: the entry's own words, and what others say.
@@ -88,18 +90,17 @@ function entryItem(node: EntryNode, by: Arrangement['by']): vscode.TreeItem {
     ...doubts,
     ...(by === 'day' ? [withYou(origin, own !== undefined)] : []),
     ...(own === undefined || own.state === 'shared' ? [] : [own.state]),
-    ...(receivedAt === '' ? [] : [shortAge(receivedAt, Date.now(), language)]),
+    ...(writtenAt === '' ? [] : [shortAge(writtenAt, Date.now(), language)]),
   ];
   const state = own?.state ?? (unread ? 'unread' : undefined);
-  const spoken = [relativeTime(receivedAt, Date.now(), language), ...(state === undefined ? [] : [state]), ...doubts];
-  const isPale = flag !== undefined || standing === 'past';
+  const spoken = [relativeTime(writtenAt, Date.now(), language), ...(state === undefined ? [] : [state]), ...doubts];
+  // Most titles leave no room for the words beside them.
+  const icon = flag === undefined ? STATE_ICONS[own?.state ?? 'shared'] : 'warning';
+  const color = standing === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
   return Object.assign(new vscode.TreeItem(labelOf(isolated(title), unread)), {
     id: `${source}#${entryKey(entry)}`,
     description: facts.join(' · '),
-    iconPath: new vscode.ThemeIcon(
-      typeFacts(type).icon,
-      isPale ? new vscode.ThemeColor('disabledForeground') : undefined,
-    ),
+    iconPath: new vscode.ThemeIcon(icon ?? typeFacts(type).icon, color),
     contextValue: own !== undefined ? 'own' : unread ? 'entry.unread' : 'entry.read',
     accessibilityInformation: { label: `${type} from ${visibleLine(origin)}, ${spoken.join(', ')}: ${title}` },
     command: { command: 'ctxHub.feed.openEntry', title: 'Open', arguments: [node] },

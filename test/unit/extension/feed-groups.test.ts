@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import type { EntryType } from '../../../core/entry';
 import { arrange, type Arrangement, SHOW_ALL } from '../../../extension/feed/feed-groups';
-import type { FeedRow } from '../../../extension/feed/feed-model';
+import { FeedModel, type FeedRow, toFeedEntry } from '../../../extension/feed/feed-model';
 
 function row(sequence: number, origin: string, type: EntryType, unread = false): FeedRow {
   const receivedAt = `2026-01-0${sequence}T12:00:00Z`;
   const entry = { id: `e-${sequence}`, type, title: `Title ${sequence}`, origin, sequence };
-  return { entry: { ...entry, standing: 'holds', receivedAt }, source: 'a', unread };
+  return { entry: { ...entry, standing: 'holds', receivedAt, writtenAt: receivedAt }, source: 'a', unread };
 }
 
 const ROWS = [
@@ -46,6 +46,25 @@ describe('feed groups', () => {
 
   it('by day', () => {
     assert.deepEqual(shown({ by: 'day' }).slice(0, 2), ['2026-01-05: 5', '2026-01-04: 4']);
+  });
+
+  it('goes by the day on which an entry was written, but news are at the top of their project', () => {
+    const imported = (sequence: number, day: string): FeedRow['entry'] =>
+      toFeedEntry({
+        ...{ id: `e-${sequence}`, type: 'decision', content: 'Title', origin: 'web', client: 'ada@laptop', digest: '' },
+        ...{ sequence, timestamp: `${day}T12:00:00Z`, received_at: `2026-01-05T12:00:0${sequence}.000Z` },
+      });
+    const model = new FeedModel();
+    const entries = ['2024-03-01', '2020-03-01', '2022-03-01', '2019-03-01'].map((day, at) => imported(at + 1, day));
+    model.reset('a', entries, { upTo: 3, beyond: [], looked: 3 });
+    const groups = (by: Arrangement['by']): string[] =>
+      arrange(model.rows, { ...SHOW_ALL, by }, (time) => time.slice(0, 4)).map(
+        ({ name, rows }) => `${name}: ${rows.map(({ entry }) => entry.sequence).join(' ')}`,
+      );
+    assert.deepEqual(groups('day'), ['2024: 1', '2022: 3', '2020: 2', '2019: 4']);
+    assert.deepEqual(groups('project'), ['web: 4 1 3 2']);
+    model.markRead(imported(4, '2019-03-01'));
+    assert.deepEqual(groups('project'), ['web: 4 1 3 2'], 'a row does not move when it is read');
   });
 
   it('filters by type, project and unread, all at once, and leaves out what is hidden', () => {

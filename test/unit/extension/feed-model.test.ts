@@ -1,6 +1,7 @@
 /** The feed's model: order, pages, unread entries, and new entries that wait to be shown. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { arrange, SHOW_ALL } from '../../../extension/feed/feed-groups';
 import { FeedModel, type FeedEntry } from '../../../extension/feed/feed-model';
 import { MAX_FEED_ENTRIES } from '../../../extension/project/status';
 
@@ -15,6 +16,7 @@ function entry(sequence: number, more: Partial<FeedEntry> = {}): FeedEntry {
     origin: 'beta',
     sequence,
     receivedAt: new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString(),
+    writtenAt: '2025-01-01T00:00:00.000Z',
     ...more,
   };
 }
@@ -52,7 +54,7 @@ describe('feed model', () => {
     assert.equal(made.newCount(['noisy']), 0);
   });
 
-  it('shows own entries among the others by time, never unread; one that another project received, once', () => {
+  it('has own entries too, never unread; one that another project received, once', () => {
     const made = model([1, 3]);
     const own = { state: 'shared', file: 'DECISIONS.md', line: 3 } as const;
     made.setOwn('a', [entry(2, { id: 'mine', origin: 'shop', own }), entry(9, { id: 'id-3', own })]);
@@ -60,8 +62,8 @@ describe('feed model', () => {
       made.rows.map((row) => [row.entry.id, row.unread]),
       [
         ['id-3', true],
-        ['mine', false],
         ['id-1', true],
+        ['mine', false],
       ],
     );
     assert.equal(made.newCount([]), 2);
@@ -129,7 +131,11 @@ describe('feed model', () => {
   it('an entry that two projects of a window receive is shown once', () => {
     const made = model([1, 2]);
     made.reset('b', [entry(2), entry(7, { id: 'other' })], NOTHING_READ);
-    assert.deepEqual(shown(made), [7, 2, 1]);
+    const [group] = arrange(made.rows, { ...SHOW_ALL, by: 'project' }, String);
+    assert.deepEqual(
+      group?.rows.map((row) => row.entry.sequence),
+      [7, 2, 1],
+    );
     made.remove('b');
     assert.deepEqual(shown(made), [2, 1]);
   });

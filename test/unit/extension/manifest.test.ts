@@ -128,6 +128,16 @@ describe('manifest and code', () => {
     assert.deepEqual(sorted([...new Set(states)]), sorted(FEED_STATES));
   });
 
+  it('the menu of the feed needs a filter only for the command that ends it', () => {
+    const items = contributes.menus['view/title'] ?? [];
+    assert.deepEqual(
+      items
+        .filter(({ when = '' }) => when.includes('filtered') && !when.includes('filling'))
+        .map(({ command }) => command),
+      ['ctxHub.showAllEntries'],
+    );
+  });
+
   it('declare and read the same settings', () => {
     assert.deepEqual(
       sorted(settings.map(([name]) => name)),
