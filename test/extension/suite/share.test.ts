@@ -276,6 +276,20 @@ describe('sharing', () => {
     assert.doesNotMatch(text, new RegExp(row.entry.id));
   });
 
+  it('New Decision keeps its template when another file comes to the front meanwhile', async () => {
+    const { files } = project('alpha');
+    const { document } = await show(files.decision);
+    await document.save();
+    await show(files.task);
+    const away = vscode.window.onDidChangeActiveTextEditor((editor) => {
+      if (editor?.document === document) void show(files.task);
+    });
+    await run('newDecision').finally(() => void away.dispose());
+    assert.match(document.getText(), /\[What was decided\?\]/);
+    await show(files.decision);
+    await vscode.commands.executeCommand('workbench.action.files.revert');
+  });
+
   it('marks everything as read', async () => {
     await run('markAllRead');
     assert.ok((await extensionApi()).feed.rows.every((row) => !row.unread));
@@ -296,8 +310,12 @@ describe('sharing', () => {
       /## Sharing\n\n- Entries survive an outage/,
     );
     await until('it is counted', async () => (await statusOf('alpha')).pending === 1);
-    const { feed, statusBarText } = await extensionApi();
+    const { feed, feedTree, statusBarText } = await extensionApi();
     assert.match(statusBarText(), /1 waiting/);
+    const waiting = await until('it is in the feed', () => feed.rows.find(({ entry }) => entry.title === title));
+    const { description, iconPath } = feedTree.getTreeItem({ kind: 'entry', ...waiting });
+    assert.match(String(description), /^waiting/);
+    assert.equal((iconPath as vscode.ThemeIcon).id, 'clock', 'a long title leaves no room for the word');
     assert.ok(feed.rows.length > 0, 'what arrived before stays');
     await run('startLocalHub');
     assert.notEqual(readHub(homeDir())?.pid, stopped.pid);

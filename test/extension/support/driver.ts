@@ -11,6 +11,15 @@ const PALETTE_PATIENCE_MS = 5_000;
 const CLICK_TAKES_MS = 10_000;
 const MENU_TAKES_MS = 500;
 
+/** Runs in the window. A message stays in the status bar for only four seconds, which a busy machine can miss. */
+const NOTE_STATUS = `{
+  const bar = document.querySelector('.monaco-workbench .statusbar');
+  globalThis.said = new Set();
+  new MutationObserver(() => {
+    for (const item of bar.querySelectorAll('.statusbar-item a')) said.add(item.textContent);
+  }).observe(bar, { subtree: true, childList: true, characterData: true });
+}`;
+
 export function isIn(what: Locator, state: 'visible' | 'detached', withinMs: number): Promise<boolean> {
   return what.waitFor({ state, timeout: withinMs }).then(
     () => true,
@@ -38,6 +47,7 @@ export class Driver {
   /** The workbench is there and takes keys. */
   async ready(): Promise<void> {
     await this.page.locator('.monaco-workbench .statusbar').waitFor();
+    await this.page.evaluate(NOTE_STATUS);
   }
 
   async trust(yes: boolean): Promise<void> {
@@ -53,14 +63,16 @@ export class Driver {
   }
 
   /** Runs a command of ours by its title. */
-  async palette(title: string): Promise<void> {
-    const row = this.page.locator('.quick-input-list .monaco-list-row', { hasText: `ctx Hub: ${title}` }).first();
+  async palette(title: string, category = 'ctx Hub'): Promise<void> {
+    await this.page.evaluate('said.clear()');
+    // Before the list is filtered it may have the row too, but Enter would choose another one.
+    const row = this.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: `${category}: ${title}` });
     await until(
       `the palette has "${title}"`,
       async () => {
         await this.page.keyboard.press('F1');
         await this.input.waitFor();
-        await this.page.keyboard.insertText(`ctx Hub: ${title}`);
+        await this.page.keyboard.insertText(`${category}: ${title}`);
         if (await isIn(row, 'visible', PALETTE_PATIENCE_MS)) return true;
         // The open list does not show an extension that was installed since. Close it and open a new one.
         await this.page.keyboard.press('Escape');
@@ -73,11 +85,7 @@ export class Driver {
 
   /** As the system does for a link that somebody clicks elsewhere. */
   async openLink(link: string): Promise<void> {
-    await this.page.keyboard.press('F1');
-    await this.input.waitFor();
-    await this.page.keyboard.insertText('Developer: Open URL');
-    await this.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Developer: Open URL' }).first().waitFor();
-    await this.page.keyboard.press('Enter');
+    await this.palette('Open URL', 'Developer');
     await this.answer([['URL to open', link]]);
     await this.dialog("Allow 'ctx Hub' extension to open this URI?").waitFor();
     await this.clickDialog('Open');
@@ -88,7 +96,7 @@ export class Driver {
     await this.page.keyboard.press('Control+P');
     await this.input.waitFor();
     await this.page.keyboard.insertText(name);
-    await this.page.locator('.quick-input-list .monaco-list-row', { hasText: name }).first().waitFor();
+    await this.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: name }).waitFor();
     await this.page.keyboard.press('Enter');
     await this.page.locator('.tab.active', { hasText: name }).waitFor();
     await this.page.locator('.editor-instance .monaco-editor.focused').first().waitFor();
@@ -184,9 +192,12 @@ export class Driver {
     return this.page.locator('.sidebar .title-label', { hasText: pattern });
   }
 
-  /** Waits until our status item in the editor matches the pattern. */
+  /** Waits until the status bar says this, or has said it since the last command. */
   async status(pattern: RegExp): Promise<void> {
-    await this.page.locator('.statusbar-item a', { hasText: pattern }).first().waitFor();
+    const texts = `[...said, ...[...document.querySelectorAll('.statusbar-item a')].map((item) => item.textContent)]`;
+    const says = async (): Promise<boolean> =>
+      (await this.page.evaluate<string[]>(texts)).some((text) => pattern.test(text));
+    await until(`the status bar says ${String(pattern)}`, says, DEADLINE_MS);
   }
 
   /** The project is connected and has everything from the hub. */
@@ -196,6 +207,18 @@ export class Driver {
 
   row(title: string): Locator {
     return this.page.locator('.sidebar .monaco-list-row', { hasText: title }).first();
+  }
+
+  /** What a row shows while the mouse is over it. The workbench takes it away whenever the view changes. */
+  async hover(title: string, text: string): Promise<Locator> {
+    const hover = this.page.locator('.monaco-hover:visible', { hasText: text });
+    const point = async (): Promise<boolean> => {
+      await this.page.mouse.move(0, 0);
+      await this.row(title).hover();
+      return isIn(hover, 'visible', PALETTE_PATIENCE_MS);
+    };
+    await until(`"${title}" shows "${text}"`, point, DEADLINE_MS);
+    return hover;
   }
 
   /**
@@ -227,11 +250,9 @@ export class Driver {
     await this.toasts(text).locator('.monaco-button', { hasText: label }).click();
   }
 
+  /** With a command, because a toast may leave by itself while the mouse is on its way. */
   async clearToasts(): Promise<void> {
-    const toast = this.page.locator('.notification-toast').first();
-    while (await toast.isVisible()) {
-      await toast.hover();
-      await toast.locator('.action-label[aria-label^="Clear Notification"]').click();
-    }
+    await this.palette('Clear All Notifications', 'Notifications');
+    await this.page.locator('.notification-toast').first().waitFor({ state: 'detached' });
   }
 }

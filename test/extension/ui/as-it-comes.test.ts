@@ -93,7 +93,7 @@ describe('VS Code as it comes', function () {
     const { page } = window;
     await page.emulateMedia({ forcedColors: 'active', colorScheme: 'dark' });
     await window.palette('Start Sharing on This Machine');
-    await window.trustPage.waitFor();
+    await trustIt(window).waitFor();
     await page.keyboard.press('Control+Enter');
     await window.connected();
     await window.palette('New Decision');
@@ -101,6 +101,17 @@ describe('VS Code as it comes', function () {
     await window.fillIn(...FIELDS);
     await window.palette('Share This Entry');
     await window.status(/Shared as #\d/);
+    await window.palette('Focus on Shared Feed View');
+    const focused = page.locator('.sidebar .monaco-list:focus .monaco-list-row.focused');
+    await window.row('third (you)').waitFor();
+    await window.row('Primary keys are ULIDs').waitFor();
+    // The first time, the editor gives the focus to the view before it has asked for the rows.
+    await window.palette('Focus on Shared Feed View');
+    await page.locator('.sidebar .monaco-list:focus').waitFor();
+    await page.keyboard.press('End');
+    await focused.filter({ hasText: 'Primary keys are ULIDs' }).waitFor();
+    await page.keyboard.press('Enter');
+    await page.locator('.tab.active', { hasText: 'Primary keys are ULIDs' }).waitFor();
     await window.screenshot('52-high-contrast');
   });
 });

@@ -101,6 +101,8 @@ describe('the feed of many projects', function () {
     const group = (name: string): ReturnType<typeof page.locator> =>
       page.locator('.sidebar .monaco-list-row[aria-level="1"]', { hasText: name });
     await group('billing').filter({ hasText: '13' }).waitFor();
+    // It comes later than the others, and moves them down.
+    await group('Needs a look').filter({ hasText: '1' }).waitFor();
     assert.equal(await page.locator('.sidebar .monaco-list-row[aria-level="2"]').count(), 0, 'old ones start closed');
     await shareAs(hub, 'mobile-app', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
     await group('mobile-app').filter({ hasText: '14 · 1 unread' }).waitFor();
@@ -114,17 +116,27 @@ describe('the feed of many projects', function () {
     await group('shop (you)').click();
     await shop.row('Answer the auditors').filter({ hasNotText: 'waiting' }).waitFor();
     await shop.screenshot('44-feed-own');
+    await group('Needs a look').click();
+    await shop.row('Write the manual').filter({ hasText: 'Open since' }).waitFor();
+    await group('Needs a look').click();
+    await shop.row('Write the manual').waitFor({ state: 'detached' });
   });
 
   it('the mouse over a row shows the beginning of the entry, in which nothing acts, and opens it', async () => {
     const { page } = shop;
-    await shop.row('Crash reports need consent').hover();
-    const hover = page.locator('.monaco-hover:visible', { hasText: 'Two teams had solved this' });
-    await hover.waitFor();
-    await hover.filter({ hasText: 'mobile-app' }).waitFor();
-    await shop.screenshot('47-hover');
-    assert.deepEqual(await hover.locator('a').allTextContents(), ['Open', 'Copy into This Project', 'Outdated?']);
-    await hover.locator('a', { hasText: 'Open' }).click();
+    await until(
+      'the entry is opened',
+      async () => {
+        const hover = await shop.hover('Crash reports need consent', 'Two teams had solved this');
+        const links = await hover.filter({ hasText: 'mobile-app' }).locator('a').allTextContents();
+        if (links.length === 0) return false;
+        assert.deepEqual(links, ['Open', 'Copy into This Project', 'Outdated?']);
+        await shop.screenshot('47-hover');
+        const click = hover.locator('a', { hasText: 'Open' }).click({ timeout: 5_000 });
+        return click.then(() => true).catch(() => false);
+      },
+      60_000,
+    );
     await page.locator('.tab.active', { hasText: 'Crash reports need consent' }).waitFor();
     await shop.row('● Crash').waitFor({ state: 'detached' });
     await page.keyboard.press('Control+W');
@@ -137,9 +149,8 @@ describe('the feed of many projects', function () {
     await shop.answer([['What is true now?', 'The app store asks for it now']]);
     await shop.status(/Marked as outdated/);
     await shop.row('Crash reports need consent').filter({ hasText: 'outdated' }).waitFor();
-    await shop.row('Crash reports need consent').hover();
-    const hover = page.locator('.monaco-hover:visible', { hasText: 'The app store asks for it now' });
-    await hover.filter({ hasText: 'outdated, says' }).waitFor();
+    await shop.row('Crash reports need consent').locator('.codicon-warning').waitFor();
+    await shop.hover('Crash reports need consent', 'The app store asks for it now');
     await shop.screenshot('48-outdated');
     await shop.palette('Share Task');
     await shop.answer([['What is there to do?', 'Shared by mistake']]);
@@ -242,5 +253,14 @@ describe('the feed of many projects', function () {
     await page.keyboard.insertText('postgres advisory locks');
     await page.keyboard.press('Enter');
     await tab('Postgres advisory locks').waitFor();
+  });
+
+  it('an entry that was found can be marked from its document, whatever row is selected', async () => {
+    const { page } = shop;
+    await page.locator('.editor-actions .action-label[aria-label^="Mark as Outdated"]').click();
+    await page
+      .locator('.quick-input-widget:visible', { hasText: /Mark as Outdated: Postgres advisory locks/i })
+      .waitFor();
+    await page.keyboard.press('Escape');
   });
 });

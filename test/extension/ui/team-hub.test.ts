@@ -11,7 +11,7 @@ import { ctx, removeTempDirs, until, userEnv } from '../../support/processes';
 import { registerClient } from '../../support/hub-process';
 import { invited } from '../../support/people';
 import { watchArguments } from '../support/argument-watch';
-import { Driver } from '../support/driver';
+import { Driver, isIn } from '../support/driver';
 import { filesWith } from '../../support/files-with';
 import { makeProject } from '../support/fixture';
 import { freePort, hubDataDir } from '../support/hub';
@@ -250,6 +250,12 @@ describe('the hub of a team', function () {
     const file = inBench('both.code-workspace');
     fs.writeFileSync(file, JSON.stringify({ folders: [{ path: 'delta' }, { path: 'epsilon' }] }));
     const both = await open(file);
+    // The workbench starts before it has read a workspace file, and now and then stays without its folders.
+    if (!(await isIn(both.row('epsilon'), 'visible', 30_000))) {
+      await both.page.reload({ waitUntil: 'commit' });
+      await both.ready();
+      await both.row('epsilon').waitFor();
+    }
     await both.palette('Connect to a Hub');
     await both.choose('delta');
     await both.answer([['Your invitation', await invited(team.process, 'dora')]]);
@@ -274,13 +280,28 @@ describe('the hub of a team', function () {
     assert.doesNotMatch(local(), /Only for the hub of delta/);
     assert.equal(shared('Only for the hub of epsilon'), 0);
     await both.screenshot('27-two-folders');
+    // A project that goes to another hub says what it leaves.
+    await both.palette('Connect to a Hub');
+    await both.choose('epsilon');
+    await both.answer([['Your invitation', team.typed]]);
+    await both.toasts(`epsilon now shares with ${team.typed}. What it has shared with 127.0.0.1`).waitFor();
+    // The search asks for no project.
+    await both.palette('Search Shared Entries');
+    await both.page.locator('.quick-input-widget input[placeholder^="Search what"]').waitFor();
+    await both.page.keyboard.insertText('only for the hub');
+    for (const folder of ['delta', 'epsilon'])
+      await both.page
+        .locator('.quick-input-list .monaco-list-row', { hasText: `hub of ${folder}` })
+        .first()
+        .waitFor();
+    await both.page.keyboard.press('Escape');
   });
 
   it('a link joins the hub after it has said where it leads, and its page opens in a browser that is signed in', async () => {
     makeProject(inBench('zeta'));
     const zeta = await open(inBench('zeta'));
     const invitation = parseInvitation(await invited(team.process, 'emil'));
-    const addresses = [...invitation.addresses, 'other.example:9900'];
+    const addresses = [...invitation.addresses, `127.0.0.3:${team.process.port}`];
     await zeta.openLink(invitationLink(invitationLine({ ...invitation, addresses })));
     await zeta.dialog(`Join the hub at ${addresses.join(', ')}?`).waitFor();
     await zeta.clickDialog('Join');

@@ -98,6 +98,9 @@ describe('two windows', function () {
     // Meanwhile the user works on something else in that window.
     await beta.page.keyboard.press('Control+Shift+E');
     await beta.title(/explorer/i).waitFor();
+    await alpha.page.evaluate(`new MutationObserver(() => {
+      globalThis.spokeOfFilter ||= document.querySelector('.sidebar').textContent.includes('passes the filter');
+    }).observe(document.querySelector('.sidebar'), { subtree: true, childList: true })`);
     const shared = performance.now();
     await alpha.lens('Share').click();
     const badge = beta.page.locator('.activitybar .badge-content', { hasText: '1' });
@@ -105,6 +108,8 @@ describe('two windows', function () {
     const [first, last] = [began, shared].map((from) => Math.round(performance.now() - from));
     console.log(`      from the first click to an entry in the second project: ${first} ms; from "Share": ${last} ms`);
     await alpha.status(/Shared as #1/);
+    await alpha.row('Prefer boring technology').waitFor();
+    assert.notEqual(await alpha.page.evaluate('globalThis.spokeOfFilter'), true);
     assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Decision\*\*: Prefer boring technology$/m);
     await beta.status(/1 new/);
     await beta.openFeed();
@@ -168,11 +173,7 @@ describe('two windows', function () {
   });
 
   it('a file of the project shows its entries’ state', async () => {
-    await alpha.page.keyboard.press('Control+P');
-    await alpha.input.waitFor();
-    await alpha.page.keyboard.insertText('DECISIONS.md');
-    await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'DECISIONS.md' }).first().waitFor();
-    await alpha.page.keyboard.press('Enter');
+    await alpha.openFile('DECISIONS.md');
     await alpha.page.locator('.codelens-decoration', { hasText: 'Shared as #1' }).first().waitFor();
     await alpha.screenshot('09-lenses');
   });
