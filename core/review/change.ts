@@ -17,10 +17,8 @@ import {
 interface Subject extends Question {
   /** How much the change is about each of its words, in this order. It searches only for the first ones. */
   readonly shares: ReadonlyMap<string, number>;
-  /** Those of its messages and file names. */
+  /** Those of short lines that stand alone in its messages, as the first line of each does; else of its file names. */
   readonly told: ReadonlySet<string>;
-  /** Those of short lines that stand alone in its messages, as the first line of each does. */
-  readonly headed: ReadonlySet<string>;
 }
 
 type Texts = readonly string[];
@@ -50,7 +48,7 @@ export function subjectOf(files: Texts, lines: Texts, messages: string, all: Tex
   const terms = [...new Set([...told, ...written.keys()])].filter(isWord);
   const shares = new Map(terms.map((term) => [term, shareOf(term)] as const).toSorted(([, a], [, b]) => b - a));
   const headed = new Set(counted(plain.split(/\n\n+/).filter((text) => /^.{1,100}\n?$/.test(text))).keys());
-  return { terms: [...shares.keys()].slice(0, 100), phrases: [], shares, told, headed };
+  return { terms: [...shares.keys()].slice(0, 100), phrases: [], shares, told: headed.size > 0 ? headed : told };
 }
 
 const isWord = (term: string): boolean => /\p{L}{2}/u.test(term);
@@ -71,7 +69,6 @@ export function about<E extends Searchable>(subject: Subject, entries: readonly 
     const title = parseQuestion(titleOf(content)).terms.filter(isWord);
     // One word can fit by chance, and so can those that are only in the code or in what a bot says of every change.
     if (title.filter((term) => subject.told.has(term)).length < 2) return 0;
-    if (subject.headed.size > 0 && !title.some((term) => subject.headed.has(term))) return 0;
     // In "Guide: Section", the guide fits many changes that the section does not.
     const guide = parseQuestion(/^.*: /.exec(titleOf(content))?.[0] ?? '').terms;
     const section = title.filter((term) => !guide.includes(term));

@@ -153,6 +153,8 @@ describe('ctx review --diff', function () {
       change(said, () => write(file, `${said}\n`));
       assert.equal(await comment(), '', file);
     }
+    change('Update puma to version 7', () => write('Gemfile', `${said}\n`));
+    assert.equal(await comment(), '');
     change(said, () => write('Gemfile', `${said}\n`));
     assert.match(await comment(), /Gemfile versions/);
     change('Drain mail queues', () => write('mail/queues.yaml', 'mail: queues\n'));
