@@ -16,6 +16,7 @@ export interface FeedEntry {
   readonly sequence: number;
   readonly receivedAt: string;
   readonly writtenAt: string;
+  readonly supersedes?: string | undefined;
   /** Only entries of the window's own projects have this. */
   readonly own?: OwnPlace;
 }
@@ -58,7 +59,7 @@ class Source {
   held: readonly FeedEntry[] = [];
   /** Of this project itself. */
   own: readonly FeedEntry[] = [];
-  /** Of the entries shown and held, by {@link entryKey}, as in `beyond`. */
+  /** Of the entries shown, held and replaced, by {@link entryKey}, as in `beyond`. */
   readonly ids = new Set<string>();
   upTo = EVERYTHING_READ.upTo;
   looked = EVERYTHING_READ.looked;
@@ -74,7 +75,11 @@ class Source {
   }
 
   show(entries: readonly FeedEntry[]): void {
-    const all = [...entries, ...this.shown].sort((a, b) => b.sequence - a.sequence);
+    const replacedAt = new Map(
+      entries.map(({ origin, supersedes: id = '', sequence }) => [entryKey({ origin, id }), sequence]),
+    );
+    const isNewest = (entry: FeedEntry): boolean => (replacedAt.get(entryKey(entry)) ?? 0) <= entry.sequence;
+    const all = [...entries, ...this.shown].filter(isNewest).sort((a, b) => b.sequence - a.sequence);
     this.shown = all;
     if (all.length <= MAX_FEED_ENTRIES) return;
     const kept = fairShare(all, MAX_FEED_ENTRIES);
@@ -91,9 +96,9 @@ const newestOf = (entries: readonly FeedEntry[]): number =>
   entries.reduce((max, { sequence }) => Math.max(max, sequence), 0);
 
 export function toFeedEntry(entry: StoredEntry): FeedEntry {
-  const { id, type, content, origin, sequence, received_at: receivedAt } = entry;
+  const { id, type, content, origin, sequence, received_at: receivedAt, supersedes } = entry;
   const [title, standing] = [titleOf(content), standingOf(entry)];
-  return { id, type, title, standing, origin, sequence, receivedAt, writtenAt: writtenAt(entry) };
+  return { id, type, title, standing, origin, sequence, receivedAt, supersedes, writtenAt: writtenAt(entry) };
 }
 
 export class FeedModel {

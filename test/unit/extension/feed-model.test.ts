@@ -40,6 +40,18 @@ describe('feed model', () => {
     assert.deepEqual(shown(model([2, 1, 3, 5, 4])), [5, 4, 3, 2, 1]);
   });
 
+  it('a new version takes the place of the old one when it is shown, and only in its own project', () => {
+    const made = model([1, 2]);
+    made.hold(true);
+    made.arrive('a', [entry(3, { supersedes: 'id-1' }), entry(4, { supersedes: 'id-2', origin: 'other' })]);
+    assert.deepEqual(shown(made), [2, 1]);
+    made.hold(false);
+    assert.deepEqual(shown(made), [4, 3, 2]);
+    made.arrive('a', [entry(1), entry(5, { supersedes: 'id-3' }), entry(6, { supersedes: 'id-5' })]);
+    made.arrive('a', [entry(7, { supersedes: 'id-7' })]);
+    assert.deepEqual(shown(made), [7, 6, 4, 2]);
+  });
+
   it('what came since somebody last looked is new, held entries too, and nothing of hidden projects', () => {
     const made = model([1, 2]);
     assert.equal(made.newCount([]), 2);
