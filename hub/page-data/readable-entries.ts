@@ -159,13 +159,14 @@ export function overviewOf(sql: Sqlite, all: readonly Counted[], nowMs: number, 
     const at = ENTRY_TYPES.indexOf(type);
     if (counts !== undefined) counts[at] = (counts[at] ?? 0) + count;
   }
+  const look = toLookAt(sql, nowMs, reader);
   const decided = (['decision', 'convention'] as const)
     .flatMap((type) => newestEntries(sql, { type, after: 0 }, reader))
-    .filter((entry) => standingOf(entry) === 'holds')
+    .filter((entry) => standingOf(entry) === 'holds' && !look.some(({ sequence }) => sequence === entry.sequence))
     .sort((a, b) => (writtenAt(a) < writtenAt(b) ? 1 : -1))
     .slice(0, DECIDED)
     .map((entry) => ({ ...linkTo(entry), origin: entry.origin, note: replacedBy(sql, entry, reader) }));
-  return { projects: new Set(counted.map(originOf)).size, weeks, decided, look: toLookAt(sql, nowMs, reader) };
+  return { projects: new Set(counted.map(originOf)).size, weeks, decided, look };
 }
 
 /** The title of what an entry replaced. A new version with the same title says nothing new. */

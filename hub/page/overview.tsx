@@ -81,6 +81,7 @@ function Rows({ entries: rows, factsOf }: BriefProps<OverviewRow>): JSX.Element 
 const HowFound = (): JSX.Element => (
   <Dialog title="What needs a look">
     <p>An entry that somebody has marked as outdated or wrong, and a task that has been open for half a year.</p>
+    <p>The list has at most 200 of each, so there may be more.</p>
     <p>
       In its own project, <code>ctx review</code> also finds entries whose code is gone, and helps to confirm, change or
       retire each of them.

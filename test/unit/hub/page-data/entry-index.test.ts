@@ -21,6 +21,18 @@ const hiding = (id: string): { mark: Mark } => ({
 describe('index of the page', () => {
   after(removeTempDirs);
 
+  it('what needs a look is not among what was decided lately', async () => {
+    const index = new EntryIndex(path.join(tempDir(), 'index.db'));
+    await index.begin({ sequence: 0, digest }, Buffer.alloc(0));
+    const mark: Mark = { kind: 'outdated', origin: 'shop', type: 'decision', ids: ['e-1'] };
+    await index.take(0, { sequence: 3, digest }, Buffer.concat([line(1), line(2), line(3, { mark })]));
+    const { decided, look } = await index.overview(Date.parse(AT), {});
+    assert.deepEqual(
+      [decided, look].map((rows) => rows.map(({ sequence }) => sequence)),
+      [[2], [1]],
+    );
+  });
+
   it('counts that it has kept are those that it would count anew, whatever has changed', async () => {
     const index = new EntryIndex(path.join(tempDir(), 'index.db'));
     let last = 10;
