@@ -32,6 +32,8 @@ interface Message {
 
 export async function startFirefox(program: string): Promise<Firefox> {
   const home = tempDir('ctx-firefox');
+  // It would ask the hosts of its maker at every start.
+  fs.writeFileSync(`${home}/user.js`, 'user_pref("network.dns.disabled", true);\n');
   const args = ['--headless', '--no-remote', '--remote-debugging-port', '0', '--profile', home];
   const browser = run([program, ...args], { cwd: home, env: { ...process.env, HOME: home } });
   const [, url = ''] = await browser.says(/WebDriver BiDi listening on (\S+)/, 60_000);
