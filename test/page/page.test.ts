@@ -578,12 +578,16 @@ describe("the hub's page", function () {
       shared('rotated', { ...task, content: 'Rotate the other key\n\n**Status**: Done' }),
     ]);
     const { page, token } = await signedIn('shop');
+    await page.getByRole('link', { name: 'Overview' }).click();
+    const decided = page.getByRole('link', { name: /Primary keys are ULIDs.*replaces “Primary keys are integers”/ });
+    await decided.waitFor();
     const session = await openSession({ address: hub.address, token });
     const of = { origin: 'warehouse', type: 'decision', id: 'ulids' } as const;
     await session.ask({ kind: 'mark', mark: 'outdated', reason: 'use UUIDs', of }, 'marked');
     await session.close();
-    await page.getByRole('link', { name: 'Overview' }).click();
-    await page.getByRole('link', { name: /Primary keys are ULIDs.*replaces “Primary keys are integers”/ }).waitFor();
+    await page.reload();
+    await page.getByRole('link', { name: /ULIDs.*use UUIDs/ }).waitFor();
+    assert.equal(await decided.count(), 0);
     const look = page.locator('.look');
     assert.match(
       await look.innerText(),
