@@ -19,7 +19,7 @@ const AT_ONCE = os.availableParallelism() + 1;
 const MAX_MS = 180_000;
 const OUT = 'dist-test/mutants';
 /** Tests in these folders run the source itself, all others the built `ctx`. */
-const RUNS_SOURCE = /^test\/(?:unit|simulation|conformance)\b/;
+const RUNS_SOURCE = /^test\/(?:unit|simulation|conformance\/(?:engine|raft))\b/;
 
 function testFiles(names) {
   return names.flatMap((name) =>
