@@ -91,6 +91,8 @@ async function isGone(root: string, name: string): Promise<boolean> {
 }
 
 const MOST_OTHERS = 3;
+/** Programs write them, and they tell of other changes than their own. */
+const GENERATED = ['*.lock', '*-lock.json', '*-lock.yaml', '*go.sum', '*CHANGELOG.md'];
 
 /**
  * Own entries whose code a change removes, and decisions and conventions of other projects about its subject.
@@ -102,7 +104,7 @@ export async function reviewChange(
   wanted: Omit<Wanted, 'types' | 'archived'>,
 ): Promise<readonly Finding<KnownEntry>[]> {
   const diff = await diffSince(paths.root, ref);
-  const { files, lines } = await changesIn(paths.root, diff);
+  const { files, lines } = await changesIn(paths.root, diff, GENERATED);
   if (files.length === 0) return [];
   const history = await filesGone(paths.root, diff);
   const changed = new Set(lines.flatMap((line) => line.match(/[A-Za-z_][\w-]*/g) ?? []));

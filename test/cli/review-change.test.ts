@@ -152,6 +152,7 @@ describe('ctx review --diff', function () {
     for (const file of ['Gemfile.lock', 'web/package-lock.json', 'CHANGELOG.md']) {
       change(said, () => write(file, `${said}\n`));
       assert.equal(await comment(), '', file);
+      assert.doesNotMatch(succeeded(await shop.ctx(['agent', '--diff', 'main'])).stderr, /Nothing has changed/);
     }
     change('Update puma to version 7', () => write('Gemfile', `${said}\n`));
     assert.equal(await comment(), '');

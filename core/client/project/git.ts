@@ -100,14 +100,12 @@ export async function diffSince(cwd: string, ref: string): Promise<readonly stri
   return [...(await withoutFilters(cwd)), 'diff', ...DIFFS_NOTHING, '--ignore-submodules=dirty', base];
 }
 
-/** Programs write them, and they tell of other changes than their own. */
-const GENERATED = ['*.lock', '*-lock.json', '*-lock.yaml', '*go.sum', '*CHANGELOG.md'].map((name) => `:/!${name}`);
-
-/** Paths, and lines added or removed. @param diff see {@link diffSince} */
-export async function changesIn(cwd: string, diff: readonly string[]) {
-  const changed = await ask(cwd, [...diff, '--name-only', '-z', '--', ':/', ...GENERATED]);
+/** Paths, and lines added or removed. @param diff see {@link diffSince} @param without patterns of tracked files */
+export async function changesIn(cwd: string, diff: readonly string[], without: readonly string[] = []) {
+  const paths = [':/', ...without.map((pattern) => `:/!${pattern}`)];
+  const changed = await ask(cwd, [...diff, '--name-only', '-z', '--', ...paths]);
   const untracked = await ask(cwd, ['ls-files', '--others', '--exclude-standard', '--full-name', '-z']);
-  const text = await ask(cwd, [...diff, '--unified=0', '--', ':/', ...GENERATED]);
+  const text = await ask(cwd, [...diff, '--unified=0', '--', ...paths]);
   return {
     files: `${changed}\0${untracked}`.split('\0').filter((name) => name !== ''),
     lines: text.split('\n').flatMap((line) => (/^[+-](?![+-]{2} )/.test(line) ? [line.slice(1)] : [])),
