@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { EntryName, FlagChange } from '../entry';
-import { HubError } from '../errors';
+import { HubError, onFault } from '../errors';
 import { REQUEST_TIMEOUT_MS } from '../limits';
 import { checkReason } from '../secrets';
 import type { MarkOrder } from '../requests';
@@ -44,11 +44,11 @@ export async function flagEntry(
   const versions = origin === project ? (await readVersions(hubFolder(paths, options.env))).get(id) : undefined;
   const newest = versions?.findLast(({ sequence }) => sequence !== undefined);
   await ask(projectDir, { mark: flag, reason, of: { origin, type, id: newest?.id ?? id } }, options).catch(
-    (cause: unknown) => {
+    onFault((cause) => {
       // An earlier hub lists the marks that it knows.
-      if (!(cause instanceof HubError && cause.message.includes('mark: Invalid option'))) throw cause;
+      if (!cause.message.includes('mark: Invalid option')) throw cause;
       throw new HubError('invalid', 'This hub is too old to take a flag back. Its operator can upgrade it.', { cause });
-    },
+    }),
   );
 }
 

@@ -3,6 +3,7 @@
  * that proves wrong is worse than none. Pure.
  */
 import { noteIn } from '../context/notes';
+import { groupBy } from '../group-by';
 
 /** A file that was deleted or renamed, and does not exist now. */
 export interface GoneFile {
@@ -18,13 +19,13 @@ export interface GoneFile {
 
 /** Finds files by the end of their path, because people rarely write the whole path. */
 export class FileHistory {
-  readonly #now = new Map<string, string[]>();
-  readonly #gone = new Map<string, GoneFile[]>();
+  readonly #now: ReadonlyMap<string, readonly string[]>;
+  readonly #gone: ReadonlyMap<string, readonly GoneFile[]>;
 
   /** @param gone newest first */
   constructor(now: readonly string[], gone: readonly GoneFile[]) {
-    for (const path of now) push(this.#now, nameOf(path), path);
-    for (const file of gone) push(this.#gone, nameOf(file.path), file);
+    this.#now = groupBy(now, nameOf);
+    this.#gone = groupBy(gone, ({ path }) => nameOf(path));
   }
 
   has = (path: string): boolean => (this.#now.get(nameOf(path)) ?? []).some((each) => endsWith(each, path));
@@ -49,8 +50,6 @@ const isMeant = (file: string, path: string): boolean =>
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 const endsWith = (path: string, end: string): boolean => path === end || path.endsWith(`/${end}`);
-const push = <V>(groups: Map<string, V[]>, key: string, value: V) =>
-  groups.get(key)?.push(value) ?? groups.set(key, [value]);
 
 const PATH = /(?<![\w/.@~$-])(?:\.\/)?((?:[\w@.-]+\/)*[\w@-][\w@.-]*\.[A-Za-z]\w{0,5})(?![\w/-]|\.\w|\()/g;
 /** The text says itself that the file goes, or went. */
