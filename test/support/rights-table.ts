@@ -170,7 +170,7 @@ const READING: Readonly<Record<string, (folder: Folder) => Promise<readonly stri
       [],
     );
     const counted = overview.weeks.flatMap(({ counts }) => counts).reduce((sum, count) => sum + count, 0);
-    // Whoever has tried to publish has added entries, so a project can have several of a type.
+    // Earlier rows have published entries, so a project can have several of a type.
     const listed = rows.flatMap(({ types }) => types).reduce((sum, [, count]) => sum + count, 0);
     assert.deepEqual([overview.projects, counted], [rows.length, listed]);
     return found;

@@ -483,7 +483,7 @@ describe('sync client', () => {
     for (const harm of [() => fs.rmSync(file), () => fs.writeFileSync(file, 'x'.repeat(9_000))]) {
       harm();
       hub.append('beta', entry());
-      // Whoever finds the damage first is told, and that must be the client.
+      // Only the first reader of the damage is told, so the client must be first.
       await settled(hub);
       assert.deepEqual(await received(project), mirrored(hub.log));
     }

@@ -33,7 +33,7 @@ describe('index of the page', () => {
     );
   });
 
-  it('counts that it has kept are those that it would count anew, whatever has changed', async () => {
+  it('keeps its counts right through every kind of change', async () => {
     const index = new EntryIndex(path.join(tempDir(), 'index.db'));
     let last = 10;
     await index.begin({ sequence: last, digest }, Buffer.alloc(0));
