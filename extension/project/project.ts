@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { type Connection, earlierFolder, readConnection, writeConnection } from '../../core/client/connection-file';
 import { takeAlong } from '../../core/client/earlier-folders';
+import { watchFiles } from '../../core/client/file-watch';
 import { findHubFolder, hubFolder, type HubFolder } from '../../core/client/hub-folder/hub-folder';
 import { Knowledge } from '../../core/client/knowledge';
 import { refuseTracked } from '../../core/client/project/git';
@@ -56,6 +57,7 @@ export class OpenProject {
   #work: Promise<void> = Promise.resolve();
   /** What arrives while the received entries are read may not be among them, so it is told afterwards. */
   #late: News[] | undefined;
+  #unwatch: (() => void) | undefined;
   #closed = false;
   /** Whether the user was asked about an earlier connection. */
   #asked = false;
@@ -116,6 +118,7 @@ export class OpenProject {
 
   close(): Promise<void> {
     this.#closed = true;
+    this.#unwatch?.();
     vscode.Disposable.from(...this.#watchers.splice(0)).dispose();
     return this.#queue(() => this.#disconnect());
   }
@@ -248,7 +251,9 @@ export class OpenProject {
   }
 
   async #readShares(): Promise<void> {
-    const folder = findHubFolder(this.paths, env);
+    const folder = this.#closed ? undefined : findHubFolder(this.paths, env);
+    // The editor's reports of changed files get lost when it is busy, and people turn them off.
+    this.#unwatch ??= folder && watchFiles([folder.connection.file], () => void this.refresh());
     this.shares = folder === undefined ? { pending: 0, states: {}, times: {} } : await readShares(folder);
     if (!this.#closed) this.services.changed(this);
   }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import * as vscode from 'vscode';
 import { hubFolder } from '../../../core/client/hub-folder/hub-folder';
 import { until } from '../../support/processes';
 import { connectBoth, isLive, project, run, statusOf } from './host';
@@ -13,17 +14,25 @@ const reasonOf = async (): Promise<string | undefined> => {
 };
 
 describe('connections of others (S34)', () => {
+  /** The editor's reports of changed files get lost when it is busy, and people turn them off. */
+  const unwatch = (patterns: Record<string, boolean> | undefined): Thenable<void> =>
+    vscode.workspace.getConfiguration('files').update('watcherExclude', patterns, vscode.ConfigurationTarget.Global);
+
   before(connectBoth);
+  before(() => unwatch({ '**/.context/**': true, '**/*.jsonl': true }));
+  after(() => unwatch(undefined));
 
   it('one that this user did not make in this folder is left alone, and said', async () => {
     const file = (name: 'alpha' | 'beta'): string => hubFolder(project(name), process.env).connection.file;
     const own = fs.readFileSync(file('beta'));
     const foreign = fs.readFileSync(file('alpha'));
     fs.writeFileSync(file('beta'), foreign);
-    const reason = await until('it is noticed', reasonOf, 60_000);
-    assert.match(reason, /did not create it in this folder/);
-    assert.deepEqual(fs.readFileSync(file('beta')), foreign);
-    fs.writeFileSync(file('beta'), own);
+    try {
+      assert.match(await until('it is noticed', reasonOf, 20_000), /did not create it in this folder/);
+      assert.deepEqual(fs.readFileSync(file('beta')), foreign);
+    } finally {
+      fs.writeFileSync(file('beta'), own);
+    }
     await until('beta is live again', () => isLive('beta'), 20_000);
   });
 
@@ -33,7 +42,7 @@ describe('connections of others (S34)', () => {
     git('init', '-q');
     git('add', '-f', '.context/hub/.gitignore');
     await run('refreshFeed');
-    assert.match(await until('it is noticed', reasonOf, 60_000), /Git tracks \.context\/hub\/\.gitignore/);
+    assert.match(await until('it is noticed', reasonOf, 20_000), /Git tracks \.context\/hub\/\.gitignore/);
     fs.rmSync(path.join(root, '.git'), { recursive: true });
     await run('refreshFeed');
     await until('beta is live again', () => isLive('beta'), 20_000);
