@@ -105,7 +105,6 @@ export async function reviewChange(
 ): Promise<readonly Finding<KnownEntry>[]> {
   const diff = await diffSince(paths.root, ref);
   const { files, lines } = await changesIn(paths.root, diff, GENERATED);
-  if (files.length === 0) return [];
   const history = await filesGone(paths.root, diff);
   const changed = new Set(lines.flatMap((line) => line.match(/[A-Za-z_][\w-]*/g) ?? []));
   const own: Finding<KnownEntry>[] = [];
@@ -117,6 +116,7 @@ export async function reviewChange(
     const lost = names.join(', ');
     if (lost !== '') own.push({ entry, about: lost, why: [`This change removes the code that it names: ${lost}.`] });
   }
+  if (files.length === 0) return own;
   const said = await ask(paths.root, ['log', '--no-merges', '--format=%B', `${ref}..HEAD`, '--']);
   const left = files.filter((file) => history.has(file) || history.gone(file) === undefined);
   const subject = subjectOf(left, lines, said, (await filesInGit(paths.root)) ?? []);

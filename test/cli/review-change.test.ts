@@ -164,6 +164,18 @@ describe('ctx review --diff', function () {
     assert.match(await comment(), /Encrypting/);
   });
 
+  it('names an own entry whose lock file goes, although nothing else changes', async () => {
+    change('Pin packages', () => {
+      write('yarn.lock', 'left-pad@1\n');
+      fs.appendFileSync(shop.file('CONVENTIONS.md'), '- Packages are pinned in `yarn.lock`\n');
+    });
+    git('branch', '-f', 'pinned');
+    git('rm', '-q', 'yarn.lock');
+    git('commit', '-qm', 'Cron jobs name their owner');
+    const { stdout } = succeeded(await shop.ctx(['review', '--diff', 'pinned', '--markdown']));
+    assert.deepEqual(stdout.match(/^- [^,]*/gm), ['- This removes `yarn.lock`']);
+  });
+
   it('is silent about an entry that the change corrects, confirms or writes itself', async () => {
     change('Drop the cart', () => {
       fs.rmSync(path.join(shop.dir, 'src/cart.ts'));
