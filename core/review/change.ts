@@ -1,6 +1,8 @@
 /** What somebody who judges a change to code should read first: what entries say about it, in few lines. Pure. */
 import { titleOf } from '../entry';
 import { fenceFor, oneLine } from '../foreign-text';
+import { groupBy } from '../group-by';
+import { IS_TEXT } from './evidence';
 import type { Finding } from './findings';
 import {
   type Hit,
@@ -17,8 +19,10 @@ import {
 interface Subject extends Question {
   /** How much the change is about each of its words, in this order. It searches only for the first ones. */
   readonly shares: ReadonlyMap<string, number>;
-  /** Those of short lines that stand alone in its messages, as the first line of each does; else of its file names. */
-  readonly told: ReadonlySet<string>;
+  /** Those of each short line that stands alone in its messages, as a first line does; else of its file names. */
+  readonly told: readonly ReadonlySet<string>[];
+  readonly isProse: boolean;
+  readonly isBump: boolean;
 }
 
 type Texts = readonly string[];
@@ -29,6 +33,12 @@ function counted(texts: Texts): ReadonlyMap<string, number> {
   const terms = texts.flatMap((text) => [...new Set(wordsOf(text).flatMap(termsOf))]);
   for (const term of terms) counts.set(term, (counts.get(term) ?? 0) + 1);
   return counts;
+}
+
+/** Each line has a twin with other version numbers. */
+function isBump(lines: Texts): boolean {
+  const twins = groupBy(lines, (line) => line.replaceAll(/\bv\d[\d.]*|(?<!\d)\d+\.\d[\d.]*/g, ''));
+  return twins.size > 0 && [...twins.values()].every((each) => new Set(each).size > 1);
 }
 
 /**
@@ -44,42 +54,50 @@ export function subjectOf(files: Texts, lines: Texts, messages: string, all: Tex
     const rarity = 1 - Math.log(1 + (usual.get(term) ?? 0)) / Math.log(1 + Math.max(all.length, 100));
     return (Number(said.has(term)) + Number(named.has(term)) + inLines) * rarity;
   };
-  const told = new Set([...said, ...named.keys()]);
-  const terms = [...new Set([...told, ...written.keys()])].filter(isWord);
+  const saidOrNamed = new Set([...said, ...named.keys()]);
+  const terms = [...new Set([...saidOrNamed, ...written.keys()])].filter(isWord);
   const shares = new Map(terms.map((term) => [term, shareOf(term)] as const).toSorted(([, a], [, b]) => b - a));
-  const headed = new Set(counted(plain.split(/\n\n+/).filter((text) => /^.{1,100}\n?$/.test(text))).keys());
-  return { terms: [...shares.keys()].slice(0, 100), phrases: [], shares, told: headed.size > 0 ? headed : told };
+  const heads = plain.split(/\n\n+/).filter((text) => /^.{1,100}\n?$/.test(text));
+  const told = heads.length > 0 ? heads.map((head) => new Set(counted([head]).keys())) : [saidOrNamed];
+  const isProse = files.length > 0 && files.every((file) => IS_TEXT.test(file));
+  return { terms: [...shares.keys()].slice(0, 100), phrases: [], shares, told, isProse, isBump: isBump(lines) };
 }
 
 const isWord = (term: string): boolean => /\p{L}{2}/u.test(term);
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
 
 /** With less, too much of what is named would not be worth reading. */
-const MIN_FIT = 0.2;
+const MIN_FIT = 3;
 
 /**
  * Entries that say much of what the change says, while it says much of what their title says; the best first.
- * A convention is meant for others, but a decision for its own project, so it must fit three times as well.
+ * A convention is meant for others, but a decision for its own project, so it must fit three times as well. So must
+ * every entry if only texts change: they mention many things that they do not do.
  */
 export function about<E extends Searchable>(subject: Subject, entries: readonly E[], others: Others): Hit<E>[] {
   const weightIf = (held: number): number => (held === 0 ? 0 : weightOf(held, others.entries));
-  const weights = [...subject.shares.values()].map((share, at) => share * weightIf(others.holding[at] ?? 0));
+  const weights = subject.terms.map((term, at) => (subject.shares.get(term) ?? 0) * weightIf(others.holding[at] ?? 0));
+  const weightIn = (of: ReadonlySet<string>): number =>
+    sumOf(weights.filter((_, at) => of.has(subject.terms[at] ?? '')));
   const partOf = (of: Texts): number => 1 - of.filter((term) => !subject.shares.has(term)).length / (of.length || 1);
   const fitOf = ({ type, content }: E): number => {
     const title = parseQuestion(titleOf(content)).terms.filter(isWord);
-    // One word can fit by chance, and so can those that are only in the code or in what a bot says of every change.
-    if (title.filter((term) => subject.told.has(term)).length < 2) return 0;
+    // One word can fit by chance, and so can those of several messages, of the code, or of a bot's small print.
+    if (!subject.told.some((line) => title.filter((term) => line.has(term)).length >= 2)) return 0;
+    if (subject.isBump && !/version/i.test(content)) return 0;
     // In "Guide: Section", the guide fits many changes that the section does not.
     const guide = parseQuestion(/^.*: /.exec(titleOf(content))?.[0] ?? '').terms;
     const section = title.filter((term) => !guide.includes(term));
-    const text = new Set(wordsOf(content).flatMap(termsOf));
-    const common = sumOf(weights.filter((_, at) => text.has(subject.terms[at] ?? ''))) / sumOf(weights);
-    return (Math.min(partOf(title), partOf(section)) * common) / (type === 'decision' ? 3 : 1);
+    const common = weightIn(new Set(wordsOf(content).flatMap(termsOf))) / sumOf(weights);
+    // Usual words such as "error" and "response" meet in many senses, and rare ones mostly in one.
+    const fit = weightIn(new Set(title)) * Math.min(partOf(title), partOf(section)) * common;
+    return fit / (type === 'decision' || subject.isProse ? 3 : 1);
   };
   const fitting = entries.filter((entry) => fitOf(entry) >= MIN_FIT);
   const hits = searchAmong(subject, fitting, { floor: 0 }, others).toSorted((a, b) => fitOf(b.entry) - fitOf(a.entry));
   // What comes after the best one mostly has only the same words.
-  return hits.filter(({ entry }, at) => at === 0 || fitOf(entry) >= 2 * MIN_FIT);
+  const enough = Math.max(2 * MIN_FIT, ...hits.map(({ entry }) => (fitOf(entry) * 2) / 3));
+  return hits.filter(({ entry }, at) => at === 0 || fitOf(entry) >= enough);
 }
 
 /** An entry, and what to say of it. */
