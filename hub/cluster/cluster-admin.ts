@@ -104,7 +104,7 @@ export class ClusterAdmin {
     this.requireRoom();
     const id = this.machine.now.nextId;
     const context = Buffer.from(JSON.stringify({ id, uid: info.uid, address } satisfies Member));
-    await this.change({ transition: 'auto', changes: [{ kind: 'add-learner', node: id }], context }, deadline);
+    await this.change({ kind: 'add-learner', node: id, context }, deadline);
     const added = member();
     return added && `${address} is node ${added.id}. It can vote once it has caught up.`;
   }
@@ -149,7 +149,7 @@ export class ClusterAdmin {
       await this.handOver();
       return undefined;
     }
-    await this.change({ transition: 'auto', changes: [{ kind: 'remove', node: id }] }, deadline);
+    await this.change({ kind: 'remove', node: id }, deadline);
     return this.memberAt(String(id)) === undefined ? `Node ${id} (${address}) is no longer a member.` : undefined;
   }
 
@@ -202,8 +202,6 @@ export class ClusterAdmin {
       const follower = followers.get(id);
       return follower?.mode === 'replicate' && follower.recentlyActive && follower.match + PROMOTE_LAG >= last.index;
     });
-    if (ready === undefined) return;
-    const change = { transition: 'auto', changes: [{ kind: 'add-voter', node: ready }] } as const;
-    this.replica.act((core) => core.proposeChange(change));
+    if (ready !== undefined) this.replica.act((core) => core.proposeChange({ kind: 'add-voter', node: ready }));
   }
 }

@@ -76,9 +76,7 @@ async function recoverFrom({ store, raft, state: cluster }: OpenedData, file: Jo
   const machine = new StateMachine({ store, state, cluster, fetchLines: noPeers });
   for (const entry of pending) await machine.apply(entry);
   const last = pending.at(-1) ?? cluster;
-  const nodes = pending.flatMap((entry) =>
-    entry.kind === 'configuration' ? entry.change.changes.map((change) => change.node) : [],
-  );
+  const nodes = pending.flatMap((entry) => (entry.kind === 'configuration' ? entry.change.node : []));
   const base = { term: Math.max(recovered.hardState.term, last.term) + 1, index: last.index + 1 };
   const contacts = [{ id: node, uid, address }];
   const watermark: RaftWatermark = {

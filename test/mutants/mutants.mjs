@@ -33,17 +33,6 @@ export const mutants = [
     edits: [['majorityOf', 'Math.floor(size / 2) + 1', 'Math.ceil(size / 2)']],
   },
   {
-    name: 'commits by the new majority alone in a joint configuration',
-    tests: RAFT,
-    edits: [
-      [
-        'quorumIndex',
-        'return Math.min(majorityIndex(voters, acknowledged), majorityIndex(outgoing, acknowledged));',
-        'return majorityIndex(voters, acknowledged);',
-      ],
-    ],
-  },
-  {
     name: 'takes a second configuration change while one is pending',
     tests: RAFT,
     edits: [['admit', 'state.pendingConfigurationIndex > state.log.applied', 'false']],

@@ -1,11 +1,5 @@
 /** The faults of the safety phase: from time to time, one of the classes that the seed turned on. */
-import {
-  allMembers,
-  isJoint,
-  LEAVE_JOINT,
-  type ConfigurationChange,
-  type MembershipChange,
-} from '../../hub/cluster/raft/configuration';
+import { allMembers, type ConfigurationChange } from '../../hub/cluster/raft/configuration';
 import type { World } from './world';
 
 const EXTRA_SERVERS = 2;
@@ -36,23 +30,13 @@ function changeMembers(world: World): void {
   const leader = world.leader();
   const status = leader?.core?.status();
   if (leader === undefined || status === undefined) return;
-  if (isJoint(status.configuration) && random.chance(0.7)) {
-    leader.changeMembers(LEAVE_JOINT);
-    return;
-  }
-  const members = allMembers(status.configuration);
-  const count = random.pick([1, 1, 1, 2]);
-  const changes = Array.from({ length: count }, (): MembershipChange => {
-    const node = random.between(1, world.setup.servers + EXTRA_SERVERS);
-    if (!world.servers.has(node)) world.add(node);
-    const kinds: MembershipChange['kind'][] = members.includes(node)
-      ? ['remove', 'add-learner', 'add-voter']
-      : ['add-learner', 'add-voter'];
-    return { kind: random.oneOf(kinds) ?? 'update', node };
-  });
-  if (!survives(status.configuration.voters, changes)) return;
-  const transition = random.pick<ConfigurationChange['transition']>(['auto', 'auto', 'implicit', 'explicit']);
-  leader.changeMembers({ transition, changes });
+  const node = random.between(1, world.setup.servers + EXTRA_SERVERS);
+  if (!world.servers.has(node)) world.add(node);
+  const kinds: ConfigurationChange['kind'][] = allMembers(status.configuration).includes(node)
+    ? ['remove', 'add-learner', 'add-voter']
+    : ['add-learner', 'add-voter'];
+  const change = { kind: random.oneOf(kinds) ?? 'add-voter', node };
+  if (survives(status.configuration.voters, change)) leader.changeMembers(change);
 }
 
 /**
@@ -60,9 +44,8 @@ function changeMembers(world: World): void {
  * need votes of removed servers, which know of their removal and have a longer log, so they neither vote nor start an
  * election.
  */
-function survives(voters: readonly number[], changes: readonly MembershipChange[]): boolean {
-  const gone = changes.filter(({ kind, node }) => kind !== 'add-voter' && voters.includes(node));
-  return gone.length === 0 || (new Set(gone.map(({ node }) => node)).size === 1 && voters.length >= 3);
+function survives(voters: readonly number[], { kind, node }: ConfigurationChange): boolean {
+  return kind === 'add-voter' || !voters.includes(node) || voters.length >= 3;
 }
 
 const FAULTS: Readonly<Record<string, Fault>> = {

@@ -1,7 +1,6 @@
 /**
  * Directed scenarios: specific sequences of events that random seeds rarely produce. They assert what must not happen.
  */
-import type { MembershipChange } from '../../hub/cluster/raft/configuration';
 import type { Message } from '../../hub/cluster/raft/message';
 import type { DriverBug } from './bugs';
 import { CALM } from './configuration';
@@ -309,30 +308,6 @@ export const SCENARIOS: readonly Scenario[] = [
     },
   },
   {
-    name: 'in a joint configuration the new majority alone commits nothing (§4.3)',
-    catches: [],
-    setup: { ...BY_HAND, servers: 3 },
-    play: (world) => {
-      const first = elect(world, 1);
-      world.run(300);
-      for (const id of [4, 5]) world.add(id);
-      const replace: MembershipChange[] = [
-        { kind: 'add-voter', node: 4 },
-        { kind: 'add-voter', node: 5 },
-        { kind: 'remove', node: 2 },
-        { kind: 'remove', node: 3 },
-      ];
-      first.changeMembers({ transition: 'explicit', changes: replace });
-      world.run(2_500);
-      assertThat((first.core?.status().followers.get(5)?.match ?? 0) > 1, 'the newcomers have caught up');
-      isolate(world, 2, 3);
-      world.publish(first);
-      world.run(1_000);
-      assertThat(world.history.acknowledged === 0, 'the publish waits for the old majority');
-      world.network.heal();
-    },
-  },
-  {
     name: 'a server is added and another removed while the leader fails over',
     catches: [],
     setup: { servers: 3, compactEvery: 3 },
@@ -340,7 +315,7 @@ export const SCENARIOS: readonly Scenario[] = [
       const first = elect(world, 1);
       for (let at = 0; at < 5; at += 1) acknowledged(world, first);
       world.add(4);
-      first.changeMembers({ transition: 'auto', changes: [{ kind: 'add-learner', node: 4 }] });
+      first.changeMembers({ kind: 'add-learner', node: 4 });
       world.run(30);
       first.stop(true);
       assertThat(
@@ -349,11 +324,11 @@ export const SCENARIOS: readonly Scenario[] = [
       );
       world.run(1_500);
       const second = world.leader() ?? world.server(2);
-      second.changeMembers({ transition: 'auto', changes: [{ kind: 'add-learner', node: 4 }] });
+      second.changeMembers({ kind: 'add-learner', node: 4 });
       world.run(2_500);
-      second.changeMembers({ transition: 'auto', changes: [{ kind: 'add-voter', node: 4 }] });
+      second.changeMembers({ kind: 'add-voter', node: 4 });
       world.run(1_000);
-      second.changeMembers({ transition: 'auto', changes: [{ kind: 'remove', node: 1 }] });
+      second.changeMembers({ kind: 'remove', node: 1 });
       world.run(1_000);
       first.start();
       acknowledged(world, world.leader() ?? second);

@@ -1,12 +1,5 @@
 /** Servers, network, clients and faults in one virtual time, all from one seed. */
-import {
-  allMembers,
-  allVoters,
-  EMPTY_CONFIGURATION,
-  isJoint,
-  LEAVE_JOINT,
-  type Configuration,
-} from '../../hub/cluster/raft/configuration';
+import { allMembers, EMPTY_CONFIGURATION, type Configuration } from '../../hub/cluster/raft/configuration';
 import type { Entry, Message, Snapshot } from '../../hub/cluster/raft/message';
 import type { DriverBug } from './bugs';
 import type { SimulationSetup } from './configuration';
@@ -117,13 +110,15 @@ export class World {
 
   private durableHolders(configurations: readonly Configuration[], entry: Entry): ReadonlyMap<number, boolean> {
     return new Map(
-      configurations.flatMap(allVoters).map((id) => {
-        const durable = this.servers.get(id)?.disk.durableState();
-        if (durable === undefined) return [id, false];
-        const { snapshot, entries } = durable;
-        const held = entries[entry.index - snapshot.index - 1]?.term === entry.term;
-        return [id, held || entry.index <= snapshot.index];
-      }),
+      configurations
+        .flatMap(({ voters }) => voters)
+        .map((id) => {
+          const durable = this.servers.get(id)?.disk.durableState();
+          if (durable === undefined) return [id, false];
+          const { snapshot, entries } = durable;
+          const held = entries[entry.index - snapshot.index - 1]?.term === entry.term;
+          return [id, held || entry.index <= snapshot.index];
+        }),
     );
   }
 
@@ -165,10 +160,6 @@ export class World {
     for (const server of this.servers.values()) {
       if (!members.includes(server.id)) server.stop(false);
       else server.start();
-    }
-    if (isJoint(status.configuration)) {
-      leader.changeMembers(LEAVE_JOINT);
-      return false;
     }
     if (this.history.publishes.get(publishId)?.sequence === undefined) return false;
     return members.every((id) => this.servers.get(id)?.machine.index === leader.machine.index);

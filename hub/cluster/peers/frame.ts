@@ -57,10 +57,10 @@ const count = z.int().min(0);
 const position = z.object({ term: count, index: count });
 export const configurationSchema: z.ZodType<Configuration> = z.object({
   voters: z.array(count),
-  outgoing: z.array(count),
+  outgoing: z.tuple([]),
   learners: z.array(count),
-  learnersNext: z.array(count),
-  autoLeave: z.boolean(),
+  learnersNext: z.tuple([]),
+  autoLeave: z.literal(false),
 });
 
 const envelope = { from: z.int().min(1), to: z.int().min(1), term: count };

@@ -86,20 +86,21 @@ export const decodeJson = (payload: Uint8Array): unknown => JSON.parse(Buffer.fr
 const HEAD_BYTES = 13;
 const KINDS = ['no-op', 'data', 'configuration'] as const;
 
+/** The form of ctx 0.1.0. It has room for a joint consensus (thesis §4.3), which no version proposes. */
 const changeSchema = z.object({
-  transition: z.enum(['auto', 'implicit', 'explicit']),
-  changes: z.array(z.object({ kind: z.enum(['add-voter', 'add-learner', 'remove', 'update']), node: z.int().min(0) })),
+  transition: z.literal('auto'),
+  changes: z.tuple([z.object({ kind: z.enum(['add-voter', 'add-learner', 'remove']), node: z.int().min(1) })]),
   context: z.string().optional(),
 });
 
-function encodeChange({ transition, changes, context }: ConfigurationChange): Uint8Array {
+function encodeChange({ kind, node, context }: ConfigurationChange): Uint8Array {
   const text = context === undefined ? undefined : Buffer.from(context).toString('base64');
-  return encodeJson({ transition, changes, context: text });
+  return encodeJson({ transition: 'auto', changes: [{ kind, node }], context: text });
 }
 
 function decodeChange(data: Uint8Array): ConfigurationChange {
-  const { context, ...change } = changeSchema.parse(decodeJson(data));
-  return context === undefined ? change : { ...change, context: Buffer.from(context, 'base64') };
+  const { context, changes } = changeSchema.parse(decodeJson(data));
+  return context === undefined ? changes[0] : { ...changes[0], context: Buffer.from(context, 'base64') };
 }
 
 export function encodeEntry(entry: Entry): Uint8Array {
@@ -123,6 +124,6 @@ export function decodeEntry(bytes: Uint8Array): Entry {
   try {
     return { ...position, kind, change: decodeChange(data) };
   } catch (cause) {
-    throw new HubError('bad_data', `Raft entry ${position.index} contains no configuration change.`, { cause });
+    throw new HubError('bad_data', `Raft entry ${position.index} contains no change of a single member.`, { cause });
   }
 }

@@ -1,5 +1,5 @@
 /** What a leader does with answers, proposals and changes of the configuration (thesis §3.5, §3.10, §6.2, chapter 4). */
-import { allVoters, type Configuration, isJoint, LEAVE_JOINT, type NodeId, quorumVote } from './configuration';
+import { type Configuration, type NodeId, quorumVote } from './configuration';
 import { type EntryContent, type LogPosition, type MessageOf, NOBODY } from './message';
 import type { Progress } from './progress';
 import { advanceCommit, appendAsLeader, broadcastAppend, followersOf, sendAppend, sendMissing } from './replication';
@@ -86,17 +86,9 @@ export function propose(state: RaftState, contents: readonly EntryContent[]): Lo
 function admit(state: RaftState, content: EntryContent, index: number): EntryContent {
   if (content.kind !== 'configuration') return content;
   const isPending = state.pendingConfigurationIndex > state.log.applied;
-  const isLeaving = content.change.changes.length === 0;
-  if (isPending || isJoint(state.configuration) !== isLeaving) return { kind: 'no-op' };
+  if (isPending) return { kind: 'no-op' };
   state.pendingConfigurationIndex = index;
   return content;
-}
-
-/** Called after entries were applied, because a leadership transfer may have caused an earlier attempt to be dropped. */
-export function leaveJointIfDue(state: RaftState): void {
-  const { configuration, log, pendingConfigurationIndex } = state;
-  if (!configuration.autoLeave || log.applied < pendingConfigurationIndex) return;
-  propose(state, [{ kind: 'configuration', change: LEAVE_JOINT }]);
 }
 
 /**
@@ -119,5 +111,5 @@ export function switchConfiguration(state: RaftState, configuration: Configurati
   // A smaller quorum may commit more entries at once. New members are probed without waiting for a heartbeat.
   if (advanceCommit(state)) broadcastAppend(state);
   else for (const [follower] of followersOf(state)) sendMissing(state, follower);
-  if (!allVoters(configuration).includes(state.transferTarget)) state.transferTarget = NOBODY;
+  if (!configuration.voters.includes(state.transferTarget)) state.transferTarget = NOBODY;
 }

@@ -218,7 +218,7 @@ const CHANGE_BYTES = 16;
 function payloadBytes(entry: EntryContent): number {
   if (entry.kind === 'data') return entry.data.length;
   if (entry.kind === 'no-op') return 0;
-  return entry.change.changes.length * CHANGE_BYTES + (entry.change.context?.length ?? 0);
+  return CHANGE_BYTES + (entry.change.context?.length ?? 0);
 }
 
 export const payloadBytesOf = (entries: readonly EntryContent[]): number =>

@@ -7,7 +7,7 @@
  * `applied`, and passes committed configuration entries to `applyChange`.
  */
 import { changed, type Configuration, type ConfigurationChange, type NodeId } from './configuration';
-import { checkQuorum, leaveJointIfDue, propose, startTransfer, switchConfiguration } from './leader';
+import { checkQuorum, propose, startTransfer, switchConfiguration } from './leader';
 import type { UnstablePart } from './log';
 import { type Entry, type HardState, invariant, type LogPosition, type Message, NOBODY } from './message';
 import type { Progress } from './progress';
@@ -231,7 +231,6 @@ export class RawNode {
 
   applied(index: number): void {
     this.state.log.appliedTo(index);
-    leaveJointIfDue(this.state);
   }
 
   /** Removes log entries up to `index`. From now on, `options.snapshot` must be at `index` or later (thesis §5.1). */

@@ -1,5 +1,5 @@
 /** How a server changes its role (thesis figure 3.3), and elections: who asks for votes, and who gets them. */
-import { allVoters, type NodeId, quorumVote } from './configuration';
+import { type NodeId, quorumVote } from './configuration';
 import { payloadBytesOf } from './log';
 import { invariant, type MessageOf, NOBODY } from './message';
 import { Progress } from './progress';
@@ -88,7 +88,7 @@ function askForVotes(state: RaftState, campaign: Campaign): void {
     state.vote = id;
   }
   const request = { kind: 'request-vote', preVote, last: state.log.last, transfer: campaign === 'transfer' } as const;
-  for (const voter of allVoters(state.configuration)) {
+  for (const voter of state.configuration.voters) {
     // Its own vote, like any other, counts only once it is durable.
     send(state, voter, voter === id ? { kind: 'vote', preVote, granted: true } : request, term);
   }

@@ -1,33 +1,25 @@
 /** Cases of the `confchange` folder: one configuration, changed by one command after the other. */
 import {
   allMembers,
-  changeOne,
-  ConfigurationError,
+  changed,
   EMPTY_CONFIGURATION,
-  enterJoint,
-  leaveJoint,
   type Configuration,
-  type MembershipChange,
+  type ConfigurationChange,
 } from '../../../hub/cluster/raft/configuration';
-import { valueOf, type Case } from './data-driven';
+import type { Case } from './data-driven';
 import { describeConfiguration } from './describe';
 
-const KINDS: Readonly<Record<string, MembershipChange['kind']>> = {
+const KINDS: Readonly<Record<string, ConfigurationChange['kind']>> = {
   v: 'add-voter',
   l: 'add-learner',
   r: 'remove',
-  u: 'update',
 };
 
-export function parseChanges(text: string): MembershipChange[] {
-  return text
-    .split(/\s+/)
-    .filter((word) => word !== '')
-    .map((word) => {
-      const kind = KINDS[word.charAt(0)];
-      if (kind === undefined) throw new Error(`unknown change ${word}`);
-      return { kind, node: Number(word.slice(1)) };
-    });
+export function parseChange(input: readonly string[]): ConfigurationChange {
+  const word = input.join(' ').trim();
+  const kind = KINDS[word.charAt(0)];
+  if (kind === undefined) throw new Error(`unknown change ${word}`);
+  return { kind, node: Number(word.slice(1)) };
 }
 
 /** Runs the cases of one file in order; each command counts as one log index. */
@@ -37,10 +29,9 @@ export function configurationRunner(): (one: Case) => string[] {
   let lastIndex = 0;
   return (one) => {
     try {
-      configuration = change(configuration, one);
+      configuration = changed(configuration, parseChange(one.input));
     } catch (error) {
-      if (error instanceof ConfigurationError) return [error.message];
-      throw error;
+      return [error instanceof Error ? error.message : String(error)];
     } finally {
       const known = nextOf;
       const begin = Math.max(lastIndex, 1);
@@ -53,18 +44,4 @@ export function configurationRunner(): (one: Case) => string[] {
 
 function line({ learners }: Configuration, id: number, next: number): string {
   return `${id}: StateProbe match=0 next=${next}${learners.includes(id) ? ' learner' : ''}`;
-}
-
-function change(configuration: Configuration, { command, input }: Case): Configuration {
-  const changes = parseChanges(input.join(' '));
-  switch (command.name) {
-    case 'simple':
-      return changeOne(configuration, changes);
-    case 'enter-joint':
-      return enterJoint(configuration, changes, valueOf(command, 'autoleave') === 'true');
-    case 'leave-joint':
-      return leaveJoint(configuration);
-    default:
-      throw new Error(`unknown command ${command.name}`);
-  }
 }

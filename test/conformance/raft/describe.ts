@@ -1,5 +1,5 @@
 /** Prints our values in the format of the data-driven files. */
-import { allVoters, isJoint, type Configuration, type MembershipChange } from '../../../hub/cluster/raft/configuration';
+import type { Configuration } from '../../../hub/cluster/raft/configuration';
 import type { Entry, EntryContent, HardState, Message, MessageBody, Snapshot } from '../../../hub/cluster/raft/message';
 import type { Progress } from '../../../hub/cluster/raft/progress';
 import type { RaftStatus } from '../../../hub/cluster/raft/raw-node';
@@ -13,7 +13,7 @@ const ROLES: Readonly<Record<Role, string>> = {
 };
 
 const MODES = { probe: 'StateProbe', replicate: 'StateReplicate', snapshot: 'StateSnapshot' } as const;
-const CHANGES = { 'add-voter': 'v', 'add-learner': 'l', remove: 'r', update: 'u' } as const;
+const CHANGES = { 'add-voter': 'v', 'add-learner': 'l', remove: 'r' } as const;
 
 export const roleName = (role: Role): string => ROLES[role];
 
@@ -46,10 +46,6 @@ export function messageType(body: MessageBody): string {
 /** Whether a change was proposed in the older form, which has only one change. The core treats both forms the same. */
 export type IsFirstForm = (entry: EntryContent) => boolean;
 
-function describeChanges(changes: readonly MembershipChange[]): string {
-  return changes.map(({ kind, node }) => `${CHANGES[kind]}${node}`).join(' ');
-}
-
 export function describeEntry(entry: Partial<Entry> & EntryContent, isFirstForm: IsFirstForm): string {
   const position = `${entry.term ?? 0}/${entry.index ?? 0}`;
   if (entry.kind !== 'configuration') {
@@ -57,7 +53,7 @@ export function describeEntry(entry: Partial<Entry> & EntryContent, isFirstForm:
     return `${position} EntryNormal ${JSON.stringify(text)}`;
   }
   const form = isFirstForm(entry) ? 'EntryConfChange' : 'EntryConfChangeV2';
-  return `${position} ${form} ${describeChanges(entry.change.changes)}`.trimEnd();
+  return `${position} ${form} ${CHANGES[entry.change.kind]}${entry.change.node}`;
 }
 
 export const describeHardState = ({ term, vote, commit }: HardState): string =>
@@ -104,10 +100,8 @@ export function describeMessage(message: Message, isFirstForm: IsFirstForm): str
 
 export function describeConfiguration(configuration: Configuration): string {
   const list = (ids: readonly number[]): string => `(${ids.join(' ')})`;
-  const outgoing = isJoint(configuration) ? `&&${list(configuration.outgoing)}` : '';
   const learners = configuration.learners.length > 0 ? ` learners=${list(configuration.learners)}` : '';
-  const next = configuration.learnersNext.length > 0 ? ` learners_next=${list(configuration.learnersNext)}` : '';
-  return `voters=${list(configuration.voters)}${outgoing}${learners}${next}${configuration.autoLeave ? ' autoleave' : ''}`;
+  return `voters=${list(configuration.voters)}${learners}`;
 }
 
 export function describeProgress(id: number, progress: Readonly<Progress>, isLearner: boolean): string {
@@ -122,6 +116,6 @@ export function describeProgress(id: number, progress: Readonly<Progress>, isLea
 }
 
 export function describeState({ id, role, configuration, term, leader }: RaftStatus): string {
-  const voter = allVoters(configuration).includes(id) ? 'Voter' : 'Non-Voter';
+  const voter = configuration.voters.includes(id) ? 'Voter' : 'Non-Voter';
   return `${id}: ${roleName(role)} (${voter}) Term:${term} Lead:${leader}`;
 }

@@ -2,7 +2,7 @@
 import { EMPTY_CONFIGURATION, type ConfigurationChange } from '../../../hub/cluster/raft/configuration';
 import type { EntryContent, LogPosition, Message, Snapshot } from '../../../hub/cluster/raft/message';
 import type { RaftLimits } from '../../../hub/cluster/raft/state';
-import { parseChanges } from './configuration-cases';
+import { parseChange } from './configuration-cases';
 import { numbersOf, parseCommand, valueOf, valuesOf, type Case, type Command } from './data-driven';
 import { describeMessage, describeProgress, describeState, messageType } from './describe';
 import { InteractionNode, type NodeSetup } from './interaction-node';
@@ -18,18 +18,19 @@ const NO_LIMITS: RaftLimits = {
   maxApplyBytes: Infinity,
 };
 
-/** Features of other implementations that ours does not have. Files that use them are skipped. */
+/** Features of other implementations that ours does not have. Cases that use them are skipped. */
 const OUT_OF_SCOPE =
   /\b(async-storage-writes|process-append-thread|process-apply-thread|disable-conf-change-validation|lease-based|MsgProp)\b/;
 
-export function outOfScope(cases: readonly Case[]): string | undefined {
-  for (const { command, input, expected } of cases) {
-    const args = command.args.flatMap(({ key, values }) => [key, ...values]);
-    const text = [command.name, ...args, ...input, ...expected].join(' ');
-    const found = OUT_OF_SCOPE.exec(text);
-    if (found !== null) return found[0];
-  }
-  return undefined;
+const JOINT = /\b(cfgj|enter-joint|leave-joint|transition (implicit|explicit))\b/;
+const CHANGING = ['simple', 'propose-conf-change'];
+
+export function outOfScope({ command, input, expected }: Case): string | undefined {
+  const asked = [command.name, ...command.args.flatMap(({ key, values }) => [key, ...values])].join(' ');
+  if (JOINT.test(asked)) return 'joint consensus';
+  const isOneChange = /^[vlr][1-9]\d*$/.test(input.join(' ').trim());
+  if (CHANGING.includes(command.name) && !isOneChange) return 'anything but adding or removing one server';
+  return OUT_OF_SCOPE.exec([asked, ...input, ...expected].join(' '))?.[0];
 }
 
 export class InteractionCluster {
@@ -41,7 +42,7 @@ export class InteractionCluster {
   run({ command, input }: Case): string[] {
     const lines: string[] = [];
     try {
-      if (command.name === 'propose-conf-change') lines.push(...this.proposeChange(command, input.join(' ')));
+      if (command.name === 'propose-conf-change') lines.push(...this.proposeChange(command, input));
       else for (const each of [command, ...input.map(parseCommand)]) lines.push(...this.runOne(each));
     } catch (error) {
       // If a node violates an invariant, only this case ends. Its message shows the difference.
@@ -120,10 +121,8 @@ export class InteractionCluster {
     return this.node(id).describeLog();
   }
 
-  private proposeChange(command: Command, input: string): string[] {
-    const named = valueOf(command, 'transition') ?? 'auto';
-    const transition = named === 'implicit' || named === 'explicit' ? named : 'auto';
-    const change: ConfigurationChange = { transition, changes: parseChanges(input) };
+  private proposeChange(command: Command, input: readonly string[]): string[] {
+    const change = parseChange(input);
     if (valueOf(command, 'v1') === 'true') this.firstForm.add(change);
     return proposalLines(this.first(command).core.proposeChange(change));
   }

@@ -1,12 +1,6 @@
-/** Cases of the `quorum` folder: commands `committed` and `vote` with one or two configurations. */
-import {
-  allVoters,
-  EMPTY_CONFIGURATION,
-  quorumIndex,
-  quorumVote,
-  type Voters,
-} from '../../../hub/cluster/raft/configuration';
-import { type Case, valueOf, valuesOf } from './data-driven';
+/** Cases of the `quorum` folder: commands `committed` and `vote` for a set of voters. */
+import { EMPTY_CONFIGURATION, quorumIndex, quorumVote } from '../../../hub/cluster/raft/configuration';
+import { type Case, valuesOf } from './data-driven';
 
 const RESULTS = { won: 'VoteWon', lost: 'VoteLost', pending: 'VotePending' } as const;
 
@@ -22,22 +16,19 @@ function byVoter(ids: readonly number[], values: readonly string[]): Map<number,
 }
 
 export function runQuorumCase({ command }: Case): string[] {
-  const voters = valuesOf(command, 'cfg').map(Number);
-  const outgoing = valueOf(command, 'cfgj') === 'zero' ? [] : valuesOf(command, 'cfgj').map(Number);
-  const halves: Voters = { voters, outgoing };
-  const ids = [...voters, ...outgoing];
+  const ids = valuesOf(command, 'cfg').map(Number);
+  const configuration = { ...EMPTY_CONFIGURATION, voters: ids.toSorted((a, b) => a - b) };
   if (command.name === 'vote') {
     const given = byVoter(ids, valuesOf(command, 'votes'));
     const votes = new Map([...given].map(([id, value]) => [id, value === 'y']));
-    return [RESULTS[quorumVote(halves, votes)]];
+    return [RESULTS[quorumVote(configuration, votes)]];
   }
   if (command.name !== 'committed') return [`unknown command: ${command.name}`];
   const indexes = new Map([...byVoter(ids, valuesOf(command, 'idx'))].map(([id, value]) => [id, Number(value)]));
-  const index = quorumIndex(halves, (id) => indexes.get(id) ?? 0);
+  const index = quorumIndex(configuration, (id) => indexes.get(id) ?? 0);
   const shown = index === Infinity ? '∞' : String(index);
-  const sorted = allVoters({ ...EMPTY_CONFIGURATION, ...halves });
-  if (sorted.length === 0) return [`<empty majority quorum>${shown}`];
-  return [...plot(sorted, indexes), shown];
+  if (ids.length === 0) return [`<empty majority quorum>${shown}`];
+  return [...plot(configuration.voters, indexes), shown];
 }
 
 /** Draws a bar for each voter. Its length is the number of voters with a lower index. */

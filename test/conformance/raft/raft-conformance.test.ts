@@ -34,14 +34,17 @@ function filesOf(kind: string): string[] {
 
 function declare(kind: string, file: string): void {
   const cases = parseCases(fs.readFileSync(path.join(folder, kind, file), 'utf8'));
-  const missing = outOfScope(cases);
-  const suffix = missing === undefined ? '' : ` (out of scope: ${missing})`;
-  describe(`${kind}/${file}${suffix}`, () => {
+  describe(`${kind}/${file}`, () => {
     const run = runnerFor(kind);
     for (const one of cases) {
+      const missing = outOfScope(one);
+      if (missing !== undefined) {
+        // Later cases build on this one.
+        it.skip(`from line ${one.line} on (out of scope: ${missing})`);
+        return;
+      }
       const title = `line ${one.line}: ${[one.command.name, ...one.command.args.map(({ key }) => key)].join(' ')}`;
-      if (missing !== undefined) it.skip(title);
-      else it(title, () => assert.deepEqual(meaning(run(one).join('\n').split('\n')), meaning(one.expected)));
+      it(title, () => assert.deepEqual(meaning(run(one).join('\n').split('\n')), meaning(one.expected)));
     }
   });
 }

@@ -80,7 +80,7 @@ describe('what another node sends', () => {
       'a change that names no member',
       append({
         ...{ kind: 'configuration', term: 1, index: 6 },
-        change: { transition: 'auto', changes: [{ kind: 'add-voter', node: 4 }], context: bytes('{}') },
+        change: { kind: 'add-voter', node: 4, context: bytes('{}') },
       }),
       /Raft entry 6: .*names no member/,
     ],

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../../core/errors';
 import type { Entry } from '../../../../../hub/cluster/raft/message';
+import { decodeEntry, encodeEntry } from '../../../../../hub/cluster/raft-log/record';
 import { RaftLog, type OpenedRaftLog, type RaftWrite } from '../../../../../hub/cluster/raft-log/raft-log';
 import type { Recovered } from '../../../../../hub/cluster/raft/state';
 import { scaled } from '../../../../support/scale';
@@ -146,15 +147,34 @@ describe('the Raft log on disk', () => {
         term: 1,
         index: 2,
         kind: 'configuration',
-        change: {
-          transition: 'auto',
-          changes: [{ kind: 'add-learner', node: 4 }],
-          context: Buffer.from('{"address":"a"}'),
-        },
+        change: { kind: 'add-learner', node: 4, context: Buffer.from('{"address":"a"}') },
       },
     ];
     await log.write({ entries, sync: true });
     assert.deepEqual((await open(disk)).recovered.entries, entries);
+  });
+
+  describe('a change of members', () => {
+    const position = { term: 1, index: 2, kind: 'configuration' } as const;
+    const bytes = Buffer.from(encodeEntry({ ...position, change: { kind: 'remove', node: 3 } }));
+    const head = bytes.subarray(0, bytes.indexOf('{'));
+
+    it('has the form of ctx 0.1.0', () => {
+      const text = bytes.toString('utf8', head.length);
+      assert.equal(text, '{"transition":"auto","changes":[{"kind":"remove","node":3}]}');
+    });
+
+    it('is refused if it enters or leaves a joint consensus', () => {
+      const [two, three] = [2, 3].map((node) => ({ kind: 'add-voter', node }));
+      for (const change of [
+        { transition: 'auto', changes: [two, three] },
+        { transition: 'auto', changes: [] },
+        { transition: 'explicit', changes: [two] },
+      ]) {
+        const entry = Buffer.concat([head, Buffer.from(JSON.stringify(change))]);
+        assert.throws(() => decodeEntry(entry), { code: 'bad_data', message: /no change of a single member/ });
+      }
+    });
   });
 
   it('at every disk operation: crash, power cut, I/O error, full disk; nothing promised is lost', async function () {

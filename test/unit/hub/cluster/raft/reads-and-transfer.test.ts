@@ -169,7 +169,7 @@ describe('raft leadership transfer (§3.10)', () => {
   it('is called off when the target is removed, or a higher term appears', () => {
     const cluster = Cluster.of(3);
     const leader = cluster.elect(1);
-    leader.core.proposeChange({ transition: 'auto', changes: [{ kind: 'remove', node: 3 }] });
+    leader.core.proposeChange({ kind: 'remove', node: 3 });
     cluster.passes = ({ to }) => to !== 3;
     leader.core.transferLeadership(3);
     cluster.settle();

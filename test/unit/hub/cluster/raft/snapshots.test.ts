@@ -115,7 +115,7 @@ describe('raft snapshots (chapter 5)', () => {
   });
 
   it('its configuration takes effect after changes that were handed out before', () => {
-    const change = { transition: 'auto', changes: [{ kind: 'remove', node: 3 }] } as const;
+    const change = { kind: 'remove', node: 3 } as const;
     const { core } = follower(1);
     const entries = [{ term: 1, index: 2, kind: 'configuration', change } as const];
     core.step({ from: 2, to: 1, term: 1, kind: 'append', previous: { term: 1, index: 1 }, entries, commit: 2 });
