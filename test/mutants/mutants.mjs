@@ -56,7 +56,7 @@ export const mutants = [
   {
     name: 'begins a term without a no-op',
     tests: RAFT,
-    edits: [['becomeLeader', "appendAsLeader(state, [{ kind: 'no-op' }]);", '']],
+    edits: [['becomeLeader', "appendAsLeader(state, { kind: 'no-op' });", '']],
   },
   {
     name: 'stays candidate although its term has a leader',

@@ -67,28 +67,22 @@ export function checkQuorum(state: RaftState): void {
   if (quorumVote(state.configuration, active) !== 'won') becomeFollower(state, state.term, NOBODY);
 }
 
-/** @returns where the first one is in the leader's log; undefined if they are certainly in no log */
-export function propose(state: RaftState, contents: readonly EntryContent[]): LogPosition | undefined {
-  const { role, term, log, transferTarget, pendingConfigurationIndex: before } = state;
+/** @returns where it is in the leader's log; undefined if it is certainly in no log */
+export function propose(state: RaftState, content: EntryContent): LogPosition | undefined {
+  const { role, term, log, transferTarget } = state;
   // Proposals would delay the transfer of the leadership (thesis §3.10).
   if (role !== 'leader' || !isMember(state, state.options.id) || transferTarget !== NOBODY) return undefined;
-  const index = log.lastIndex + 1;
-  const admitted = contents.map((content, at) => admit(state, content, index + at));
-  if (!appendAsLeader(state, admitted)) {
-    state.pendingConfigurationIndex = before;
-    return undefined;
-  }
+  const admitted = admit(state, content);
+  if (!appendAsLeader(state, admitted)) return undefined;
+  if (admitted.kind === 'configuration') state.pendingConfigurationIndex = log.lastIndex;
   broadcastAppend(state);
-  return { term, index };
+  return { term, index: log.lastIndex };
 }
 
 /** A no-op replaces a change that is not allowed now, so that the proposer sees its index applied (thesis §4.1). */
-function admit(state: RaftState, content: EntryContent, index: number): EntryContent {
-  if (content.kind !== 'configuration') return content;
+function admit(state: RaftState, content: EntryContent): EntryContent {
   const isPending = state.pendingConfigurationIndex > state.log.applied;
-  if (isPending) return { kind: 'no-op' };
-  state.pendingConfigurationIndex = index;
-  return content;
+  return content.kind === 'configuration' && isPending ? { kind: 'no-op' } : content;
 }
 
 /**

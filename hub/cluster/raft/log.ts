@@ -35,7 +35,7 @@ export class RaftLog {
   private pendingSnapshot: Snapshot | undefined;
   private replaced: readonly Entry[] = [];
 
-  constructor(base: LogPosition = LOG_START, entries: readonly Entry[] = [], committed = base.index) {
+  constructor(base: LogPosition, entries: readonly Entry[], committed: number) {
     this.base = base;
     this.entries = [...entries];
     this.stable = this.lastIndex;

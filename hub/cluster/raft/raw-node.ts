@@ -97,24 +97,20 @@ export class RawNode {
     return this.state.role === 'leader';
   }
 
-  /** @returns false for an answer from a server that is not a member */
-  step(message: Message): boolean {
-    return step(this.state, message);
+  step(message: Message): void {
+    step(this.state, message);
   }
 
   campaign(): boolean {
     return startElection(this.state);
   }
 
-  propose(...data: readonly Uint8Array[]): LogPosition | undefined {
-    return propose(
-      this.state,
-      data.map((each) => ({ kind: 'data', data: each })),
-    );
+  propose(data: Uint8Array): LogPosition | undefined {
+    return propose(this.state, { kind: 'data', data });
   }
 
   proposeChange(change: ConfigurationChange): LogPosition | undefined {
-    return propose(this.state, [{ kind: 'configuration', change }]);
+    return propose(this.state, { kind: 'configuration', change });
   }
 
   /** `now.reads` has the index that a current read needs, or never will. `read` must be unique. */
@@ -145,11 +141,6 @@ export class RawNode {
   /** Its connection closed, so an election need not wait. The next message of the leader restores it. */
   forgetLeader(): void {
     if (this.state.role === 'follower') this.state.leader = NOBODY;
-  }
-
-  /** Replaces the random election timeout of this server, in ticks, until its role changes. */
-  setElectionTimeout(ticks: number): void {
-    this.state.electionTimeout = ticks;
   }
 
   hasOutput(): boolean {
@@ -243,22 +234,9 @@ export class RawNode {
   }
 
   status() {
-    const { log, options, configuration, transferTarget, uncommittedBytes } = this.state;
-    const followers: ReadonlyMap<NodeId, Readonly<Progress>> = this.isLeader ? this.state.progress : new Map();
-    return {
-      id: options.id,
-      ...this.hardState,
-      ...this.softState,
-      applied: log.applied,
-      firstIndex: log.firstIndex,
-      last: log.last,
-      stable: log.stable,
-      configuration,
-      transferTarget,
-      uncommittedBytes,
-      followers,
-      /** Ticks until this server starts an election, if it hears nothing. */
-      electionTicksLeft: this.state.electionTimeout - this.state.ticksSinceElection,
-    };
+    const { log, configuration, progress } = this.state;
+    const { firstIndex, last } = log;
+    const followers: ReadonlyMap<NodeId, Readonly<Progress>> = this.isLeader ? progress : new Map();
+    return { ...this.hardState, ...this.softState, firstIndex, last, configuration, followers };
   }
 }

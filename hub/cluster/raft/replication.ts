@@ -6,15 +6,14 @@ import type { Progress } from './progress';
 import { type RaftState, send } from './state';
 
 /** Appends to the leader's own log. @returns false when too much is uncommitted; then nothing was appended */
-export function appendAsLeader(state: RaftState, contents: readonly EntryContent[]): boolean {
+export function appendAsLeader(state: RaftState, content: EntryContent): boolean {
   const { log, term, options } = state;
-  const bytes = payloadBytesOf(contents);
+  const bytes = payloadBytesOf([content]);
   const isTooMuch = state.uncommittedBytes + bytes > options.limits.maxUncommittedBytes;
   // If nothing is uncommitted, a proposal of any size is accepted. Otherwise a large one could never be made.
   if (state.uncommittedBytes > 0 && bytes > 0 && isTooMuch) return false;
   state.uncommittedBytes += bytes;
-  const first = log.lastIndex + 1;
-  log.append(contents.map((content, at) => ({ term, index: first + at, ...content })));
+  log.append([{ term, index: log.lastIndex + 1, ...content }]);
   // The leader counts itself only once the entries are on its own disk. Followers may be faster (thesis §10.2.1).
   send(state, options.id, { kind: 'append-accepted', index: log.lastIndex });
   return true;

@@ -49,7 +49,7 @@ function becomeLeader(state: RaftState): void {
   state.pendingConfigurationIndex = state.log.lastIndex;
   state.uncommittedBytes = payloadBytesOf(state.log.uncommitted());
   // Commits the entries of earlier terms (thesis §3.6.2).
-  appendAsLeader(state, [{ kind: 'no-op' }]);
+  appendAsLeader(state, { kind: 'no-op' });
   broadcastAppend(state);
 }
 

@@ -14,16 +14,16 @@ const isFromLeader = (message: Message): message is LeaderMessage =>
 
 const ANSWERS = ['append-accepted', 'append-rejected', 'heartbeat-response', 'vote', 'read-answer'];
 
-/** @returns false for an answer from a server that is not a member; such answers do not count */
-export function step(state: RaftState, message: Message): boolean {
+/** Answers from a server that is not a member do not count. */
+export function step(state: RaftState, message: Message): void {
   const { from, term } = message;
-  if (ANSWERS.includes(message.kind) && !isMember(state, from)) return false;
+  if (ANSWERS.includes(message.kind) && !isMember(state, from)) return;
   if (term > state.term) {
-    if (message.kind === 'request-vote' && !message.transfer && hearsLeader(state)) return true;
+    if (message.kind === 'request-vote' && !message.transfer && hearsLeader(state)) return;
     if (raisesTerm(message)) becomeFollower(state, term, isFromLeader(message) ? from : NOBODY);
   } else if (term < state.term && term !== 0) {
     answerStale(state, message);
-    return true;
+    return;
   }
   if (message.kind === 'request-vote') answerVoteRequest(state, message);
   else if (state.role === 'leader') stepLeader(state, message);
@@ -34,7 +34,6 @@ export function step(state: RaftState, message: Message): boolean {
     // The leader wants to be replaced. A pre-vote would only be refused (thesis §3.10).
     if (state.role === 'follower') startElection(state, 'transfer');
   } else if (message.kind === 'read-answer') state.outbox.reads.push({ read: message.read, index: message.index });
-  return true;
 }
 
 /** A pre-vote and its grant name a term that has not started yet (thesis §9.6). */

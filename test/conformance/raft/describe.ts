@@ -115,7 +115,7 @@ export function describeProgress(id: number, progress: Readonly<Progress>, isLea
   return words.join(' ');
 }
 
-export function describeState({ id, role, configuration, term, leader }: RaftStatus): string {
+export function describeState(id: number, { role, configuration, term, leader }: RaftStatus): string {
   const voter = configuration.voters.includes(id) ? 'Voter' : 'Non-Voter';
   return `${id}: ${roleName(role)} (${voter}) Term:${term} Lead:${leader}`;
 }

@@ -1,7 +1,8 @@
 /** Cases of the `interaction` folder: whole clusters whose messages are delivered or dropped one by one. */
-import { EMPTY_CONFIGURATION, type ConfigurationChange } from '../../../hub/cluster/raft/configuration';
+import { allMembers, EMPTY_CONFIGURATION, type ConfigurationChange } from '../../../hub/cluster/raft/configuration';
 import type { EntryContent, LogPosition, Message, Snapshot } from '../../../hub/cluster/raft/message';
 import type { RaftLimits } from '../../../hub/cluster/raft/state';
+import { stateOf } from '../../support/raft/cluster';
 import { parseChange } from './configuration-cases';
 import { numbersOf, parseCommand, valueOf, valuesOf, type Case, type Command } from './data-driven';
 import { describeMessage, describeProgress, describeState, messageType } from './describe';
@@ -65,9 +66,9 @@ export class InteractionCluster {
     'process-ready': (command) => this.processReadyCommand(command),
     'log-level': (command) => this.setLevel(command.args[0]?.key ?? ''),
     'raft-log': (command) => this.first(command).describeLog(),
-    'raft-state': () => this.nodes.map((node) => describeState(node.core.status())),
+    'raft-state': () => this.nodes.map((node) => describeState(node.id, node.core.status())),
     'set-randomized-election-timeout': (command) => {
-      this.first(command).core.setElectionTimeout(Number(valueOf(command, 'timeout')));
+      stateOf(this.first(command).core).electionTimeout = Number(valueOf(command, 'timeout'));
       return [];
     },
     stabilize: (command) => this.stabilizeCommand(command),
@@ -228,7 +229,10 @@ export class InteractionCluster {
   private deliver(to: number, type: string | undefined): string[] {
     return this.take(to, type).flatMap((message) => {
       const lines = describeMessage(message, this.isFirstForm);
-      if (!this.node(to).core.step(message)) lines.push('raft: cannot step as peer not found');
+      const { core } = this.node(to);
+      const isStranger = !allMembers(core.status().configuration).includes(message.from);
+      if (isStranger && messageType(message).endsWith('Resp')) lines.push('raft: cannot step as peer not found');
+      core.step(message);
       return lines;
     });
   }

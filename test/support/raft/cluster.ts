@@ -9,7 +9,13 @@ import {
   type MessageBody,
   type Snapshot,
 } from '../../../hub/cluster/raft/message';
-import { DEFAULT_LIMITS, type RaftLimits, type RaftOptions, type RestartState } from '../../../hub/cluster/raft/state';
+import {
+  DEFAULT_LIMITS,
+  type RaftLimits,
+  type RaftOptions,
+  type RaftState,
+  type RestartState,
+} from '../../../hub/cluster/raft/state';
 import { type Output, type Persist, RawNode } from '../../../hub/cluster/raft/raw-node';
 
 export const ELECTION_TICKS = 10;
@@ -37,6 +43,13 @@ export const optionsFor = (id: number, { limits, ...setup }: Setup = {}): RaftOp
   ...setup,
   limits: { ...DEFAULT_LIMITS, ...limits },
 });
+
+/** The state that a core keeps to itself. */
+export const stateOf = (core: RawNode): RaftState => Reflect.get(core, 'state') as RaftState;
+
+/** Ticks until the server starts an election, if it hears nothing. */
+export const electionTicksLeft = (core: RawNode): number =>
+  stateOf(core).electionTimeout - stateOf(core).ticksSinceElection;
 
 export interface Start {
   readonly configuration?: Configuration;
@@ -147,7 +160,7 @@ export class TestServer {
   }
 
   /** Takes a snapshot of the state machine and removes the log before it. */
-  compact(index = this.core.status().applied): void {
+  compact(index = stateOf(this.core).log.applied): void {
     const term = this.entries.find((entry) => entry.index === index)?.term ?? this.base.term;
     this.snapshot = { term, index, configuration: this.configuration, data: bytes(`state at ${index}`) };
     this.core.compact(index);

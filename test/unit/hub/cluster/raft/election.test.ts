@@ -9,6 +9,8 @@ import {
   voters,
   type Setup,
   type Start,
+  electionTicksLeft,
+  stateOf,
 } from '../../../../support/raft/cluster';
 
 const three = (id = 1, setup: Setup = {}, start: Start = {}): TestServer =>
@@ -83,11 +85,11 @@ describe('raft election', () => {
     it('draws its election time from [electionTicks, 2 × electionTicks), and anew for each term', () => {
       const drawn = [0, 0.5, 0.999];
       const server = three(1, { random: () => drawn.shift() ?? 0 });
-      assert.equal(server.core.status().electionTicksLeft, ELECTION_TICKS);
+      assert.equal(electionTicksLeft(server.core), ELECTION_TICKS);
       server.receive(2, 1, { kind: 'heartbeat', commit: 0 });
-      assert.equal(server.core.status().electionTicksLeft, ELECTION_TICKS * 1.5);
+      assert.equal(electionTicksLeft(server.core), ELECTION_TICKS * 1.5);
       server.receive(2, 2, { kind: 'heartbeat', commit: 0 });
-      assert.equal(server.core.status().electionTicksLeft, 2 * ELECTION_TICKS - 1);
+      assert.equal(electionTicksLeft(server.core), 2 * ELECTION_TICKS - 1);
     });
 
     it('a candidate without a result stands again in a new term', () => {
@@ -103,11 +105,11 @@ describe('raft election', () => {
       const server = three(1, {}, { term: 2, entries: logOf(2) });
       server.tick(ELECTION_TICKS);
       server.receive(2, 2, { kind: 'heartbeat', commit: 0 });
-      const waiting = server.core.status().electionTicksLeft;
+      const waiting = electionTicksLeft(server.core);
       assert.ok(waiting > ELECTION_TICKS);
       server.tick(3);
       server.receive(3, 2, askVote({ term: 1, index: 1 }));
-      assert.equal(server.core.status().electionTicksLeft, waiting - 3);
+      assert.equal(electionTicksLeft(server.core), waiting - 3);
     });
 
     it('a leader sends heartbeats each heartbeat time, empty and to everyone', () => {
@@ -154,7 +156,8 @@ describe('raft election', () => {
       const server = three();
       server.core.campaign();
       server.work();
-      assert.equal(server.core.step({ from: 9, to: 1, term: 1, kind: 'vote', preVote: false, granted: true }), false);
+      server.receive(9, 1, { kind: 'vote', preVote: false, granted: true });
+      assert.equal(stateOf(server.core).votes.has(9), false);
       assert.equal(server.role, 'candidate');
     });
   });

@@ -10,6 +10,7 @@ import {
   voters,
   type Setup,
   type Start,
+  stateOf,
 } from '../../../../support/raft/cluster';
 
 const node = (ids: number[], setup: Setup = {}, start: Start = {}): RawNode =>
@@ -145,7 +146,7 @@ describe('raft persistence (§3.8)', () => {
       const first = core.takeOutput();
       core.step({ from: 3, to: 1, term: 2, ...append(0, 2, 0, 2) });
       done(core, first);
-      assert.equal(core.status().stable, 0);
+      assert.equal(stateOf(core).log.stable, 0);
       const second = core.takeOutput();
       assert.deepEqual(
         second.persist?.entries.map(({ term, index }) => `${term}/${index}`),
@@ -153,7 +154,7 @@ describe('raft persistence (§3.8)', () => {
       );
       assert.equal(second.persist.hardState?.term, 2);
       done(core, second);
-      assert.equal(core.status().stable, 2);
+      assert.equal(stateOf(core).log.stable, 2);
     });
 
     it('an entry that was replaced and came back meanwhile counts as durable: it is the same', () => {
@@ -163,7 +164,7 @@ describe('raft persistence (§3.8)', () => {
       core.step({ from: 3, to: 1, term: 2, ...append(0, 1, 0, 2) });
       core.step({ from: 2, to: 1, term: 3, ...append(0, 2) });
       done(core, first);
-      assert.equal(core.status().stable, 2);
+      assert.equal(stateOf(core).log.stable, 2);
     });
 
     it('the answer to an older leader keeps its old term', () => {

@@ -1,6 +1,6 @@
 /** Reads without log entries (thesis §6.4) and leadership transfer (§3.10). */
 import assert from 'node:assert/strict';
-import { bytes, Cluster, ELECTION_TICKS, logOf, TestServer, voters } from '../../../../support/raft/cluster';
+import { bytes, Cluster, ELECTION_TICKS, logOf, TestServer, voters, stateOf } from '../../../../support/raft/cluster';
 
 describe('raft reads (§6.4)', () => {
   it('are answered with the commit index once a majority confirmed the leader', () => {
@@ -147,9 +147,9 @@ describe('raft leadership transfer (§3.10)', () => {
     leader.core.transferLeadership(3);
     assert.deepEqual(leader.core.propose(bytes('a')), undefined);
     cluster.tick(ELECTION_TICKS - 1);
-    assert.equal(leader.core.status().transferTarget, 3);
+    assert.equal(stateOf(leader.core).transferTarget, 3);
     cluster.tick(1);
-    assert.equal(leader.core.status().transferTarget, 0);
+    assert.equal(stateOf(leader.core).transferTarget, 0);
     assert.notEqual(leader.core.propose(bytes('a')), undefined);
   });
 
@@ -159,11 +159,11 @@ describe('raft leadership transfer (§3.10)', () => {
     cluster.isolate(2, 3, 4);
     const targets = [1, 4, 9, 2, 2, 3].map((target) => {
       leader.core.transferLeadership(target);
-      return leader.core.status().transferTarget;
+      return stateOf(leader.core).transferTarget;
     });
     assert.deepEqual(targets, [0, 0, 0, 2, 2, 3]);
     leader.core.transferLeadership(1);
-    assert.equal(leader.core.status().transferTarget, 0, 'to itself: the one under way is called off');
+    assert.equal(stateOf(leader.core).transferTarget, 0, 'to itself: the one under way is called off');
   });
 
   it('is called off when the target is removed, or a higher term appears', () => {
@@ -173,10 +173,10 @@ describe('raft leadership transfer (§3.10)', () => {
     cluster.passes = ({ to }) => to !== 3;
     leader.core.transferLeadership(3);
     cluster.settle();
-    assert.equal(leader.core.status().transferTarget, 0);
+    assert.equal(stateOf(leader.core).transferTarget, 0);
     leader.core.transferLeadership(2);
     leader.core.step({ from: 2, to: 1, term: 9, kind: 'heartbeat', commit: 0 });
-    assert.equal(leader.core.status().transferTarget, 0);
+    assert.equal(stateOf(leader.core).transferTarget, 0);
   });
 
   it('who may not lead does not stand when asked', () => {

@@ -1,7 +1,7 @@
 /** Log replication and commitment: thesis §3.5, §3.6. */
 import assert from 'node:assert/strict';
 import { LostEntriesError, type MessageBody } from '../../../../../hub/cluster/raft/message';
-import { bytes, Cluster, ELECTION_TICKS, logOf, TestServer, voters } from '../../../../support/raft/cluster';
+import { bytes, Cluster, ELECTION_TICKS, logOf, TestServer, voters, stateOf } from '../../../../support/raft/cluster';
 
 const append = (previous: [term: number, index: number], terms: number[], commit = 0): MessageBody => ({
   kind: 'append',
@@ -312,8 +312,8 @@ describe('raft replication', () => {
     it('a leader says where an entry will be', () => {
       const cluster = Cluster.of(3);
       cluster.elect(1);
-      assert.deepEqual(cluster.server(1).core.propose(bytes('a'), bytes('b')), { term: 1, index: 2 });
-      assert.deepEqual(cluster.server(1).core.propose(bytes('c')), { term: 1, index: 4 });
+      assert.deepEqual(cluster.server(1).core.propose(bytes('a')), { term: 1, index: 2 });
+      assert.deepEqual(cluster.server(1).core.propose(bytes('b')), { term: 1, index: 3 });
     });
 
     it('without a majority a leader takes in only a bounded tail, and more once it is committed', () => {
@@ -323,10 +323,10 @@ describe('raft replication', () => {
       assert.notEqual(core.propose(bytes('123456')), undefined);
       assert.notEqual(core.propose(bytes('1234')), undefined);
       assert.deepEqual(core.propose(bytes('1')), undefined);
-      assert.equal(core.status().uncommittedBytes, 10);
+      assert.equal(stateOf(core).uncommittedBytes, 10);
       cluster.heal();
       cluster.tick(2);
-      assert.equal(core.status().uncommittedBytes, 0);
+      assert.equal(stateOf(core).uncommittedBytes, 0);
       assert.notEqual(core.propose(bytes('12345678901234')), undefined, 'one of any size passes when nothing waits');
     });
 
@@ -336,7 +336,7 @@ describe('raft replication', () => {
       const { core } = cluster.server(1);
       core.campaign();
       core.persisted(core.takeOutput().persist?.number ?? 0);
-      assert.equal(core.status().uncommittedBytes, 6);
+      assert.equal(stateOf(core).uncommittedBytes, 6);
       assert.equal(core.propose(bytes('x')), undefined);
     });
   });

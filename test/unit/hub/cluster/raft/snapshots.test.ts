@@ -1,7 +1,7 @@
 /** Log compaction and snapshots: thesis chapter 5. */
 import assert from 'node:assert/strict';
 import { RaftInvariantError, type Snapshot } from '../../../../../hub/cluster/raft/message';
-import { bytes, Cluster, logOf, TestServer, voters } from '../../../../support/raft/cluster';
+import { bytes, Cluster, logOf, TestServer, voters, stateOf } from '../../../../support/raft/cluster';
 
 const snapshotAt = (term: number, index: number, ids = [1, 2, 3]): Snapshot => ({
   term,
@@ -30,7 +30,7 @@ describe('raft snapshots (chapter 5)', () => {
     cluster.tick(2);
     const late = cluster.server(3);
     assert.deepEqual(late.snapshot?.index, 4);
-    assert.equal(late.core.status().applied, 4);
+    assert.equal(stateOf(late.core).log.applied, 4);
     assert.equal(cluster.server(1).core.status().followers.get(3)?.mode, 'replicate');
     cluster.propose(1, 'd');
     assert.deepEqual(late.texts, ['d']);
@@ -94,7 +94,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.deepEqual([...output.now.apply, ...output.afterPersist.apply], []);
     assert.equal(core.campaign(), false, 'nobody leads with half a log');
     core.persisted(output.persist.number);
-    assert.equal(core.status().applied, 5);
+    assert.equal(stateOf(core).log.applied, 5);
     assert.deepEqual([core.status().firstIndex, core.status().last], [6, { term: 2, index: 5 }]);
     assert.equal(core.campaign(), true);
   });
@@ -135,11 +135,11 @@ describe('raft snapshots (chapter 5)', () => {
     const first = core.takeOutput();
     core.step({ from: 2, to: 1, term: 2, kind: 'snapshot', snapshot: snapshotAt(2, 9) });
     core.persisted(first.persist?.number ?? 0);
-    assert.equal(core.status().applied, 0);
+    assert.equal(stateOf(core).log.applied, 0);
     const second = core.takeOutput();
     assert.equal(second.persist?.snapshot?.index, 9);
     core.persisted(second.persist.number);
-    assert.equal(core.status().applied, 9);
+    assert.equal(stateOf(core).log.applied, 9);
   });
 
   it('one that is older than what is committed is ignored, and answered with the commit index', () => {
@@ -202,7 +202,7 @@ describe('raft snapshots (chapter 5)', () => {
     cluster.propose(1, 'a', 'b');
     cluster.server(1).compact(2);
     cluster.server(1).restart();
-    const { firstIndex, last, applied } = cluster.server(1).core.status();
+    const { firstIndex, last, applied } = stateOf(cluster.server(1).core).log;
     assert.deepEqual({ firstIndex, last, applied }, { firstIndex: 3, last: { term: 1, index: 3 }, applied: 3 });
     cluster.elect(2);
     cluster.propose(2, 'c');
