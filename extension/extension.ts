@@ -12,7 +12,6 @@ import { HubService } from './hub/hub-service';
 import { LanguageService } from './language/client';
 import type { Project } from './project/project';
 import { Projects } from './project/projects';
-import type { ProjectStatus } from './project/status';
 import { StatusBar } from './project/status-bar';
 import { Sharing } from './share/sharing';
 import { describeError, registerCommands, setContext } from './shared/editor';
@@ -20,16 +19,9 @@ import { describeError, registerCommands, setContext } from './shared/editor';
 declare const CTX_VERSION: string;
 
 /** For tests, which only read it. */
-export interface ExtensionApi {
-  readonly feed: FeedModel;
-  readonly feedTree: FeedView;
-  readonly statusBarText: () => string;
-  readonly agentServers: () => Promise<readonly vscode.McpStdioServerDefinition[]>;
-  readonly projects: () => readonly {
-    readonly root: string;
-    readonly status: ProjectStatus;
-    readonly pending: number;
-  }[];
+export interface ExtensionParts extends Pick<App, 'view' | 'projects'> {
+  readonly statusBar: StatusBar;
+  readonly agentServers: AgentServers;
 }
 
 let closing: (() => Promise<unknown>) | undefined;
@@ -72,7 +64,7 @@ async function wakeLocalHub({ hub, projects, log }: App): Promise<void> {
   }
 }
 
-export async function activate(context: vscode.ExtensionContext): Promise<ExtensionApi> {
+export async function activate(context: vscode.ExtensionContext): Promise<ExtensionParts> {
   const { subscriptions, workspaceState, extensionPath } = context;
   const log = vscode.window.createOutputChannel('ctx Hub', { log: true });
   const hub = new HubService(context, log, CTX_VERSION);
@@ -91,13 +83,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   projects.onDidChange((project) => {
     setConditions(projects);
     if (project === undefined) return;
-    const { paths, origin, connection, shares } = project;
-    void language.tell({
-      root: paths.root,
-      project: origin,
-      connected: connection !== undefined,
-      states: shares.states,
-    });
+    void language.tell({ root: project.paths.root, project: project.origin, states: project.shares.states });
     void firstOffers(app, project);
   });
   closing = () => Promise.all([projects.close(), language.close()]);
@@ -117,14 +103,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   );
   await projects.update();
   if (vscode.workspace.isTrusted) void wakeLocalHub(app);
-  return {
-    feed: view.model,
-    feedTree: view,
-    statusBarText: () => statusBar.text,
-    agentServers: () => agentServers.provideMcpServerDefinitions(),
-    projects: () =>
-      projects.all.map(({ paths, status, shares }) => ({ root: paths.root, status, pending: shares.pending })),
-  };
+  return { view, projects, statusBar, agentServers };
 }
 
 export async function deactivate(): Promise<void> {

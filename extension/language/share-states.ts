@@ -11,7 +11,6 @@ export interface ProjectShares {
   readonly root: string;
   /** Its name on the hub. Derived ids depend on it. */
   readonly project: string;
-  readonly connected: boolean;
   /** By entry id. */
   readonly states: Readonly<Record<string, ShareState>>;
 }

@@ -2,14 +2,22 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { ExtensionApi } from '../../../extension/extension';
+import type { ExtensionParts } from '../../../extension/extension';
 import { projectPaths, type ProjectPaths } from '../../../core/client/project/project-directory';
 import { until } from '../../support/processes';
 
-export async function extensionApi(): Promise<ExtensionApi> {
-  const extension = vscode.extensions.getExtension<ExtensionApi>('ctx-hub.ctx-hub');
+export async function extensionApi() {
+  const extension = vscode.extensions.getExtension<ExtensionParts>('ctx-hub.ctx-hub');
   assert.ok(extension, 'the extension is installed');
-  return extension.activate();
+  const { view, projects, statusBar, agentServers } = await extension.activate();
+  return {
+    feed: view.model,
+    feedTree: view,
+    statusBarText: () => statusBar.text,
+    agentServers: () => agentServers.provideMcpServerDefinitions(),
+    projects: () =>
+      projects.all.map(({ paths, status, shares }) => ({ root: paths.root, status, pending: shares.pending })),
+  };
 }
 
 export function project(name: string): ProjectPaths {
@@ -18,7 +26,7 @@ export function project(name: string): ProjectPaths {
   return projectPaths(folder.uri.fsPath);
 }
 
-type Known = ReturnType<ExtensionApi['projects']>[number];
+type Known = ReturnType<Awaited<ReturnType<typeof extensionApi>>['projects']>[number];
 
 async function find(name: string): Promise<Known | undefined> {
   const { root } = project(name);
