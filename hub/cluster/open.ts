@@ -149,7 +149,6 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
     status: () => ({
       engine: 'raft',
       role: replica.role === 'leader' ? 'leader' : 'follower',
-      head: state.head,
       writeFault: replica.writeFault?.message,
     }),
     onCommit: (listener) => {

@@ -14,9 +14,7 @@ import { dataDirOf, hubConfig, type HubConfig, type StartFlags } from '../config
 import { serve, type ServeFlags, startDaemon } from '../run/serve';
 import { DATA_DIR_FLAG, ENGINE_URL_FLAG, type CommandContext, withFlags } from './context';
 
-interface Flags extends StartFlags, ServeFlags {
-  readonly daemon?: boolean;
-}
+type Flags = StartFlags & ServeFlags;
 
 const EXAMPLES = `
 Examples:

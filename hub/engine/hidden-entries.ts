@@ -22,8 +22,6 @@ export class HiddenEntries {
   /** Those of the last hour, and perhaps some older ones; `at` in ms. */
   private redactions: { readonly client: string; readonly at: number; readonly entries: number }[] = [];
 
-  constructor(private readonly now: () => number = Date.now) {}
-
   static async follow(engine: Pick<LogEngine, 'marks' | 'onCommit'>): Promise<HiddenEntries> {
     const hidden = new HiddenEntries();
     const early: LogLine[] = [];
@@ -66,7 +64,7 @@ export class HiddenEntries {
 
   /** What was taken back within the last hour, on any node. */
   redactedLately() {
-    const since = this.now() - HOUR_MS;
+    const since = Date.now() - HOUR_MS;
     return (this.redactions = this.redactions.filter(({ at }) => at > since));
   }
 
@@ -78,7 +76,7 @@ export class HiddenEntries {
       const at = Date.parse(received_at);
       if (kind === 'redacted') {
         for (const id of ids) this.takenBack.set(entryKey({ origin, id }), at);
-        if (at > this.now() - HOUR_MS) this.redactions.push({ client, at, entries: ids.length });
+        if (at > Date.now() - HOUR_MS) this.redactions.push({ client, at, entries: ids.length });
       }
       for (const sequence of sequences) {
         if (kind === 'redacted') this.redacted.add(sequence);

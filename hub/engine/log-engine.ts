@@ -1,6 +1,5 @@
 /** What an engine does: it orders commands, makes them durable, and returns their results. */
 import type { HubError } from '../../core/errors';
-import type { Cursor } from '../../core/line';
 import type { Fault } from '../config/troubles';
 import type { Watermark } from '../data/meta';
 import type { ClientDirectory } from '../state/client-directory';
@@ -12,7 +11,6 @@ import type { Store } from '../store/store';
 export interface EngineStatus {
   readonly engine: string;
   readonly role: 'leader' | 'follower';
-  readonly head: Cursor;
   /** Where the entries are and how they are protected there, for people. Absent if they are in the data directory. */
   readonly database?: string;
   /** Why writes are refused now, for the operator. Undefined when they are accepted. */

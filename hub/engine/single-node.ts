@@ -34,7 +34,7 @@ export async function openFileEngine(options: FileEngineOptions): Promise<LogEng
   return {
     ...overStore(store, state),
     ...loop.members,
-    status: () => ({ engine: 'file', role: 'leader', head: state.head, writeFault: store.log.failure }),
+    status: () => ({ engine: 'file', role: 'leader', writeFault: store.log.failure }),
     caughtUp: () => Promise.resolve(),
     tokensUntrustedBecause: () => undefined,
     addresses: () => [],

@@ -3,6 +3,7 @@ import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { typeFacts } from '../../core/entry-types';
+import { groupBy } from '../../core/group-by';
 import { BEST, type EntryLink, type EntryRow, type WholeEntry } from '../../core/page';
 import { personIn } from '../../core/people';
 import { OperatorActions } from './dialogs';
@@ -100,11 +101,7 @@ function Found(): JSX.Element {
   const { total, rows, incomplete, all } = found;
   if (total === 0 && !incomplete) return <Nothing all={all} />;
   const isSearch = state.filters.value.q !== '';
-  const groups = new Map<string, EntryRow[]>(isSearch ? [['Found', []]] : []);
-  for (const row of rows) {
-    const name = isSearch ? 'Found' : dayName(row.written_at);
-    groups.set(name, [...(groups.get(name) ?? []), row]);
-  }
+  const groups = isSearch ? [['Found', rows] as const] : groupBy(rows, (row) => dayName(row.written_at));
   const fresh = rows.filter(state.isNew).length;
   const isMore = rows.length < total;
   const about = isSearch ? (

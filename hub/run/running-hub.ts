@@ -244,14 +244,14 @@ export class RunningHub {
   status(identity: Identity): StatusInfo {
     const { opened, config, version } = this.given;
     const troubles = this.given.troubles.list();
-    const { engine, database, role, head } = opened.engine.status();
+    const { engine, database, role } = opened.engine.status();
     return {
       hub: opened.engine.hubId,
       instance: this.instance,
       version,
       engine,
       role,
-      head,
+      head: opened.engine.head(),
       address: this.address,
       // Clients do not need to know paths on the hub's side.
       ...(identity.kind === 'client' ? {} : { data_dir: config.dataDir, database }),
@@ -351,7 +351,7 @@ export class RunningHub {
     metrics.follow('unauthenticated_connections', 'Connections without a valid token.', () => server.unauthenticated);
     metrics.follow('auth_failures_total', 'Requests without a valid token.', () => gate.failures);
     metrics.follow('clients', 'Registered clients.', () => this.activeClients());
-    metrics.follow('log_sequence', 'Entries in the log.', () => engine.status().head.sequence);
+    metrics.follow('log_sequence', 'Entries in the log.', () => engine.head().sequence);
     metrics.follow('write_fault', '1 while the hub cannot write.', () => (engine.status().writeFault ? 1 : 0));
     metrics.follow('leader', '1 while this hub orders the entries.', () => (engine.status().role === 'leader' ? 1 : 0));
     metrics.follow('problems', 'Troubles that ctx hub status shows.', () => troubles.list().length);

@@ -60,7 +60,7 @@ export class Feed {
   private fresh: LogLine[] = [];
   private frames = 0;
 
-  constructor(log: LogReader, hidden?: Hidden) {
+  constructor(log: LogReader, hidden: Hidden) {
     this.lines = new LineReader(log, hidden);
     this.flushed = log.head();
     this.unsubscribe = log.onCommit((lines) => {

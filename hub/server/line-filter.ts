@@ -59,9 +59,8 @@ export function letsThrough({ wanted, granted }: LineFilter, line: LogLine): boo
 
 /** Sequences that no reader gets. */
 export type Hidden = Pick<ReadonlySet<number>, 'size' | 'has'>;
-export const NOTHING_HIDDEN: Hidden = new Set<number>();
 
-export function filtered(filter: LineFilter, lines: readonly LogLine[], hidden = NOTHING_HIDDEN): readonly LogLine[] {
+export function filtered(filter: LineFilter, lines: readonly LogLine[], hidden: Hidden): readonly LogLine[] {
   const shown = hidden.size === 0 ? lines : lines.filter(({ sequence }) => !hidden.has(sequence));
   return isEverything(filter) ? shown : shown.filter((line) => letsThrough(filter, line));
 }

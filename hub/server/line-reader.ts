@@ -3,7 +3,7 @@ import { HubError } from '../../core/errors';
 import type { Cursor } from '../../core/line';
 import { InTurn } from '../config/in-turn';
 import type { LogLine, LogReader } from '../store/log-reader';
-import { filtered, type Hidden, type LineFilter, NOTHING_HIDDEN, partOf, toldCursor, turned } from './line-filter';
+import { filtered, type Hidden, type LineFilter, partOf, toldCursor, turned } from './line-filter';
 
 const READ_BYTES = 256 * 1024;
 const PAGE_BYTES = 512 * 1024;
@@ -17,7 +17,7 @@ export class LineReader {
 
   constructor(
     private readonly log: LogReader,
-    private readonly hidden: Hidden = NOTHING_HIDDEN,
+    private readonly hidden: Hidden,
   ) {}
 
   visible(filter: LineFilter, lines: readonly LogLine[]): readonly LogLine[] {

@@ -91,10 +91,6 @@ export class RaftLog {
     return { log: new RaftLog(options, segments, new LogFile(file, name, end), recovered), recovered };
   }
 
-  get failure(): string | undefined {
-    return this.file.failure;
-  }
-
   /** How long the last durable write took, or how long the current one has taken so far. */
   get syncMs(): number {
     const { lastSyncMs, syncBegan } = this;
@@ -173,7 +169,7 @@ export class RaftLog {
   }
 
   async close(): Promise<void> {
-    if (this.failure === undefined) await this.file.flush();
+    if (this.file.failure === undefined) await this.file.flush();
     await this.file.close();
   }
 }

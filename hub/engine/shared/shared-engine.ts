@@ -64,7 +64,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
     ...loop.members,
     hubId: log.hubId,
     clients: state.directory,
-    status: () => ({ ...processes.describe(), role: 'leader', head: state.head, writeFault: engine.troubles[0]?.what }),
+    status: () => ({ ...processes.describe(), role: 'leader', writeFault: engine.troubles[0]?.what }),
     head: () => state.head,
     readAfter: (sequence, maxBytes): Promise<readonly LogLine[]> => {
       const last = state.head.sequence;

@@ -116,7 +116,6 @@ export function appendCases(inLab: InLab): void {
         ['stored', 3],
       ]);
       assert.equal(opened.head().sequence, 3);
-      assert.deepEqual(opened.status().head, opened.head());
       assert.deepEqual([opened.status().role, opened.status().writeFault], ['leader', undefined]);
       await opened.close();
       for (const { lines } of await lab.logs())

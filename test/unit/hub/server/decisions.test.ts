@@ -209,7 +209,7 @@ describe('frames and filters', () => {
     assert.deepEqual(filterFor({}), EVERYTHING);
     assert.deepEqual(filterFor({ types: ['decision', 'learning', 'convention', 'task'] }), EVERYTHING);
     assert.deepEqual(
-      filtered(filterFor({ types: ['task', 'decision'] }), log.lines).map((line) => line.type),
+      filtered(filterFor({ types: ['task', 'decision'] }), log.lines, new Set()).map((line) => line.type),
       ['task', 'decision'],
     );
     const mark = { kind: 'redacted', origin: 'alpha', type: 'decision', ids: ['e-1'] };
@@ -251,7 +251,7 @@ describe('frames and filters', () => {
     const log = new MemoryLog();
     log.commit([1, 1, 1, 1, 1, 1, 1, 1]);
     const left = (...filter: Parameters<typeof filterFor>): readonly string[] =>
-      filtered(filterFor(...filter), log.lines).map((line) => `${line.type} of ${line.origin}`);
+      filtered(filterFor(...filter), log.lines, new Set()).map((line) => `${line.type} of ${line.origin}`);
     assert.deepEqual(left({}, { types: ['task'] }), ['task of beta', 'task of alpha']);
     assert.deepEqual(left({ types: ['decision'] }, { types: ['task'] }), []);
     assert.deepEqual(left({ types: ['task'] }, { origins: ['beta'] }, 'gamma'), ['task of beta']);

@@ -125,7 +125,7 @@ describe('feed', () => {
         async (steps, old) => {
           const log = new MemoryLog();
           if (old.length > 0) log.commit(old);
-          const feed = new Feed(log);
+          const feed = new Feed(log, new Set());
           const readers: Reader[] = [];
           for (const each of steps) await act(each, feed, log, readers);
           const open = readers.filter((reader) => reader.socket.isOpen());
@@ -149,7 +149,7 @@ describe('feed', () => {
 
   it('bounds what lies unsent for a listener that does not read, and loses nothing of it', async () => {
     const log = new MemoryLog();
-    const feed = new Feed(log);
+    const feed = new Feed(log, new Set());
     const reader = new Reader(EVERYTHING, 0);
     await reader.join(feed, log);
     for (let batch = 0; batch < 200; batch++) {
@@ -169,7 +169,7 @@ describe('feed', () => {
 
   it('gathers what was committed in one turn into one frame', async () => {
     const log = new MemoryLog();
-    const feed = new Feed(log);
+    const feed = new Feed(log, new Set());
     const reader = new Reader(EVERYTHING, 0);
     await reader.join(feed, log);
     await turn();
@@ -183,7 +183,7 @@ describe('feed', () => {
 
   it('does not read the log for listeners that are up to date', async () => {
     const log = new MemoryLog();
-    const feed = new Feed(log);
+    const feed = new Feed(log, new Set());
     log.commit([10]);
     await turn();
     const reader = new Reader(EVERYTHING, 1);
@@ -200,7 +200,7 @@ describe('feed', () => {
   it('refuses a cursor of another history', async () => {
     const log = new MemoryLog();
     log.commit([10, 10]);
-    const feed = new Feed(log);
+    const feed = new Feed(log, new Set());
     const socket = new FakeSocket();
     for (const cursor of [
       { sequence: 3, digest: log.cursorAt(2).digest },

@@ -320,6 +320,5 @@ describe('the Raft log on disk', () => {
     disk.failAt({ at: disk.operations.length + 1, what: 'eio' });
     await assert.rejects(log.write({ entries: [entry(1, 1)], sync: true }), { code: 'store_failed' });
     await assert.rejects(log.write({ entries: [entry(1, 1)], sync: true }), { code: 'store_failed' });
-    assert.notEqual(log.failure, undefined);
   });
 });
