@@ -9,6 +9,7 @@ const RESERVE_BYTES = 256 * 1024;
 
 export class Reserve {
   private readonly file: string;
+  private isLent = false;
 
   constructor(dataDir: string) {
     this.file = path.join(dataDir, 'reserve');
@@ -23,8 +24,19 @@ export class Reserve {
     }
   }
 
+  /** Gives the space to the work. The regular {@link keep} must not take it back before the work is done. */
+  async lend(work: () => Promise<void>): Promise<void> {
+    this.release();
+    this.isLent = true;
+    await work().finally(() => {
+      this.isLent = false;
+      this.keep();
+    });
+  }
+
   /** Takes the space, or as much of it as there is. */
   keep(): void {
+    if (this.isLent) return;
     try {
       const fd = fs.openSync(this.file, 'a', PRIVATE_FILE_MODE);
       try {

@@ -94,8 +94,7 @@ export class Store extends LogRanges {
       await write().catch(async (error: unknown) => {
         // Somebody may have to be shut out now, although the disk is full.
         if (!isDiskFull(error) || reserve === undefined) throw error;
-        reserve.release();
-        await write().finally(() => reserve.keep());
+        await reserve.lend(write);
       });
     });
     if (when !== 'unless edited') return;
