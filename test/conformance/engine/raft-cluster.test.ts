@@ -83,6 +83,9 @@ describe('three nodes in one process', function () {
       assert.match(outcome, /^unsupported_version refused: The node at 127\S+ runs an older ctx/);
       assert.ok(outcome.includes(old.address));
     }
+    // If the old one founded the cluster first, only it can lead until the others have its snapshot.
+    const hasJoined = ({ engine }: LabNode): boolean => engine.troubles().every(({ name }) => name !== 'membership');
+    await until('all have joined', () => nodes.every(hasJoined), 60_000);
     // A node that is down counts with its old version, and a majority cannot outvote it.
     await old.close();
     await until(
