@@ -1,8 +1,8 @@
 // Bundles the products (dist/) and, with --tests, the test files (dist-test/). CommonJS throughout: several
 // dependencies fail in ESM bundles with "Dynamic require".
 import * as esbuild from 'esbuild';
+import childProcess from 'node:child_process';
 import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 
 const version = JSON.parse(fs.readFileSync('package.json', 'utf8')).version;
@@ -20,9 +20,6 @@ const products = {
   sqlite: SQLITE,
   names: 'node_modules/any-ascii/any-ascii.js',
 };
-
-/** These have their common code in files of its own, `part-….js`, so that each command reads only what it needs. */
-const inParts = { ctx: 'cli/main.ts', mcp: 'cli/mcp/main.ts' };
 
 const shared = {
   bundle: true,
@@ -64,6 +61,30 @@ const WITHOUT_CLOUDFLARE = {
     })),
 };
 
+/**
+ * esbuild would copy all members of Node's modules for each file that imports them. Few commands start a program, so
+ * the module for that is loaded when one does.
+ */
+const LIGHT_MODULES = {
+  name: 'light-modules',
+  setup: (build) => {
+    build.onResolve({ filter: /^node:(?:fs|fs\/promises|os|path)$/, namespace: 'file' }, ({ path: name, kind }) =>
+      kind === 'import-statement' ? { path: name, namespace: 'once' } : undefined,
+    );
+    build.onResolve({ filter: /^node:child_process$/, namespace: 'file' }, () => ({
+      path: 'programs',
+      namespace: 'late',
+    }));
+    build.onLoad({ filter: /./, namespace: 'late' }, () => ({
+      contents: `for (const name of ${JSON.stringify(Object.keys(childProcess))})
+        Object.defineProperty(exports, name, { enumerable: true, get: () => require('child_process')[name] });`,
+    }));
+    build.onLoad({ filter: /./, namespace: 'once' }, ({ path: name }) => ({
+      contents: `export default require('${name}');`,
+    }));
+  },
+};
+
 const PAGE = 'hub/page';
 const TYPES = { '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml' };
 
@@ -102,40 +123,27 @@ async function buildPage() {
   return { files, inputs: metafile.inputs };
 }
 
-/** esbuild can only split modules, so their parts are turned into CommonJS afterwards. */
-async function buildInParts(outdir, options) {
-  const modules = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-parts-'));
-  try {
-    const built = await esbuild.build({
-      ...options,
-      entryPoints: existing(inParts),
-      outdir: modules,
-      format: 'esm',
-      splitting: true,
-      chunkNames: 'part-[hash]',
-      minify: false,
-      sourcemap: 'inline',
-    });
-    const { minify, keepNames, platform, target, sourcemap } = options;
-    const names = fs.readdirSync(modules);
-    for (const old of fs.existsSync(outdir) ? fs.readdirSync(outdir) : []) {
-      if (/^part-\w+\.js/.test(old) && !names.includes(old.replace(/\.map$/, ''))) fs.rmSync(path.join(outdir, old));
-    }
-    await esbuild.build({
-      entryPoints: names.map((name) => path.join(modules, name)),
-      outdir,
-      format: 'cjs',
-      minify,
-      keepNames,
-      platform,
-      target,
-      sourcemap,
-      supported: { 'dynamic-import': false },
-    });
-    return built.metafile.inputs;
-  } finally {
-    fs.rmSync(modules, { recursive: true, force: true });
-  }
+/** Every command pays for its start. @returns the files that it contains */
+async function buildCommandLine(outdir, { minify, ...options }, plugins) {
+  const { metafile } = await esbuild.build({
+    ...options,
+    entryPoints: { ctx: 'cli/main.ts', commands: 'cli/run.ts', mcp: 'cli/mcp/main.ts' },
+    outdir,
+    // Every file would ask for the hub's page.
+    define: { ...options.define, CTX_PAGE: 'undefined' },
+    // Functions keep their own names, because giving them back takes time.
+    keepNames: false,
+    minifyWhitespace: minify,
+    minifySyntax: minify,
+    // Kept code cannot import. Without templates, esbuild leaves characters beyond ASCII only in patterns.
+    supported: { 'dynamic-import': false, 'template-literal': false },
+    plugins: [...plugins, LIGHT_MODULES],
+  });
+  // A single one would make the whole file slower to read, and twice as large in memory.
+  const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  for (const file of ['commands.js', 'mcp.js'].map((name) => path.join(outdir, name)))
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll(/[\x80-\uFFFF]/g, escaped));
+  return metafile.inputs;
 }
 
 /** Builds the shipped bundles in a folder. `plugins` may change the sources, and `define` the built-in constants. */
@@ -150,7 +158,7 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
     },
     metafile: true,
     // Bundles load one another at run time, so that a command loads only what it uses.
-    external: ['vscode', './hub.js', './ctx.js', './sqlite.js', './names.js'],
+    external: ['vscode', './sqlite.js', './names.js'],
     // Its default build cannot be bundled.
     alias: {
       'jsonc-parser': 'jsonc-parser/lib/esm/main.js',
@@ -162,7 +170,7 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
     plugins: [...plugins, WITHOUT_CLOUDFLARE],
   };
   const built = await esbuild.build({ ...options, entryPoints: existing(products), outdir });
-  Object.assign(built.metafile.inputs, page.inputs, await buildInParts(outdir, options));
+  Object.assign(built.metafile.inputs, page.inputs, await buildCommandLine(outdir, options, plugins));
   const wasm = SQLITE.replace(/js$/, 'wasm');
   fs.copyFileSync(wasm, path.join(outdir, path.basename(wasm)));
   return built;

@@ -1,18 +1,29 @@
 #!/usr/bin/env node
-/** The `ctx` process: calls {@link run} with the arguments, streams and signals of this process. */
-import { processIo } from '../core/machine/terminal/process-io';
+/** The `ctx` process. It is small, because Node compiles it at every start. */
+import path from 'node:path';
 import type { Program } from '../core/program';
-import type { WithHub } from './shared/bundles';
+import { loadCompiled } from './compiled-code';
+import type * as Commands from './run';
+import { hubBundle, serveAgents } from './shared/bundles';
 
 declare const CTX_VERSION: string;
 
-// For other bundles and for tests, which load this file instead of starting it.
-export const run: Program = async (argv, io) => (await import('./run')).run(argv, io);
-export const withHub = (): Promise<WithHub> => import('./shared/with-hub');
+const commands = (word?: string) => loadCompiled(path.join(__dirname, 'commands.js'), word) as typeof Commands;
+
+let loaded: typeof Commands | undefined;
+/** For tests, which load this file instead of starting it. */
+export const run: Program = (argv, io) => (loaded ??= commands()).run(argv, io);
+
+/** A hub and an agent's server run for long, and should not keep the other commands in their memory. */
+function start(argv: readonly string[]): Promise<number> {
+  if (argv[0] === 'hub') return hubBundle().program(argv.slice(1));
+  if (argv.join(' ') === 'mcp' && !process.stdin.isTTY) return serveAgents();
+  return commands(argv[0]).run(argv);
+}
 
 if (require.main === module) {
   const argv = process.argv.slice(2);
   // Scripts often ask for the version, so it is printed before anything else is loaded.
   if (argv.length === 1 && (argv[0] === '--version' || argv[0] === '-V')) process.stdout.write(`${CTX_VERSION}\n`);
-  else void run(argv, processIo()).then((code) => (process.exitCode = code));
+  else void start(argv).then((code) => (process.exitCode = code));
 }

@@ -1,16 +1,13 @@
 /** The command line: maps arguments to commands, and errors to exit codes. Each word loads only its own code. */
 import type { Command } from 'commander';
 import { explainFailure, newProgram } from '../core/command-line/program';
+import { processIo } from '../core/machine/terminal/process-io';
 import type { ProgramIo } from '../core/program';
 import type { CommandContext } from './commands/context';
 import { hubBundle } from './shared/bundles';
 import { describeShortCommands, wordsOf } from './shared/short-commands';
 
 declare const CTX_VERSION: string;
-
-const EXIT_INTERNAL = 70;
-/** The exit code that shells report for a program ended by SIGINT. */
-const EXIT_INTERRUPTED = 130;
 
 const EXAMPLES = `
 Examples:
@@ -60,16 +57,7 @@ async function programFor(first: string, context: CommandContext): Promise<Comma
   return program;
 }
 
-function explain(error: unknown, io: ProgramIo): number {
-  const exit = explainFailure(error, io);
-  if (exit !== undefined) return exit;
-  if (io.signal.aborted) return EXIT_INTERRUPTED;
-  const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  io.stderr(`ctx: this is a bug, please report it: ${what}\n`);
-  return EXIT_INTERNAL;
-}
-
-export async function run(argv: readonly string[], io: ProgramIo): Promise<number> {
+export async function run(argv: readonly string[], io: ProgramIo = processIo()): Promise<number> {
   const words = argv[0] === 'help' ? [...argv.slice(1), '--help'] : [...argv];
   const [first = '', ...rest] = words;
   const context: CommandContext = { io, version: CTX_VERSION, exit: { code: 0 }, run };
@@ -84,6 +72,6 @@ export async function run(argv: readonly string[], io: ProgramIo): Promise<numbe
     }
     return context.exit.code;
   } catch (error) {
-    return explain(error, io);
+    return explainFailure(error, io);
   }
 }

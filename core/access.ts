@@ -1,6 +1,5 @@
 /** What people and clients may read on a hub. */
-import * as z from 'zod';
-import { ENTRY_TYPES, type EntryType, isProjectName } from './entry';
+import { ENTRY_TYPES, type EntryType } from './entry';
 
 /** Which entries a client gets, or asks for. An absent member means no limit. */
 export interface ReadLimits {
@@ -43,24 +42,6 @@ export interface ClientAccess extends ReadLimits {
   /** The operator has not approved the client yet: it can publish, but not read. */
   readonly pending?: true | undefined;
 }
-
-export const projectSchema = z.string().refine(isProjectName, 'is not a valid project name');
-
-export const accessSchema = z.object({
-  pending: z.literal(true).optional(),
-  types: z.array(z.enum(ENTRY_TYPES)).min(1).optional(),
-  origins: z.array(projectSchema).min(1).optional(),
-});
-
-/** The operator's changes to a client's access; `all` removes its previous limits. */
-export const limitsSchema = accessSchema.omit({ pending: true }).extend({ all: z.literal(true).optional() });
-
-/** Access as a hub sends it. A newer hub may grant types that this version does not know. */
-export const toldAccessSchema = z.object({
-  pending: z.literal(true).optional(),
-  types: z.array(z.string()).optional(),
-  origins: z.array(z.string()).optional(),
-}) as unknown as z.ZodType<ClientAccess>;
 
 /** What a project wants to receive. */
 export interface Subscription extends ReadLimits {

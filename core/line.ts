@@ -2,7 +2,6 @@
  * A line of the log (PROTOCOL.md, section "Line"): how to write it, how to find its parts without parsing it, and the
  * digest that chains it to the previous line. Pure; works on bytes.
  */
-import * as z from 'zod';
 import { entryKey, type Mark, type StoredEntry } from './entry';
 import { MAX_ID_LENGTH } from './limits';
 
@@ -319,5 +318,3 @@ export interface Cursor {
   /** Digest of the line at `sequence`; at 0, digest of the empty log. */
   readonly digest: string;
 }
-
-export const cursorSchema = z.object({ sequence: z.int().min(0), digest: z.string().regex(DIGEST_PATTERN) });

@@ -1,11 +1,9 @@
 /** What clients send to a hub (PROTOCOL.md, section "Wire"): requests, and the entries and marks in them. */
 import * as z from 'zod';
-import { projectSchema } from './access';
+import { cursorSchema, parsedAs, projectSchema } from './schema';
 import { ENTRY_TYPES, isTimestamp, MARK_KINDS, type META_KEYS } from './entry';
 import { MAX_BATCH_ENTRIES, MAX_MARK_IDS, MAX_REASON_LENGTH, MAX_SUBSCRIBED_PROJECTS } from './limits';
-import { cursorSchema } from './line';
 import { ROLES } from './people';
-import { parsedAs } from './schema';
 import { numbered, type Sent } from './wire';
 
 /** Members of an entry that several schemas share, so that all of them check entries in the same way. */

@@ -1,6 +1,29 @@
-/** Readable messages for the errors of schemas. */
-import type * as z from 'zod';
+/** Schemas that messages and files have in common, and readable errors. What a search loads leaves them out. */
+import * as z from 'zod';
+import type { ClientAccess } from './access';
+import { ENTRY_TYPES, isProjectName } from './entry';
 import { type ErrorCode, HubError } from './errors';
+import { DIGEST_PATTERN } from './line';
+
+export const cursorSchema = z.object({ sequence: z.int().min(0), digest: z.string().regex(DIGEST_PATTERN) });
+
+export const projectSchema = z.string().refine(isProjectName, 'is not a valid project name');
+
+export const accessSchema = z.object({
+  pending: z.literal(true).optional(),
+  types: z.array(z.enum(ENTRY_TYPES)).min(1).optional(),
+  origins: z.array(projectSchema).min(1).optional(),
+});
+
+/** The operator's changes to a client's access; `all` removes its previous limits. */
+export const limitsSchema = accessSchema.omit({ pending: true }).extend({ all: z.literal(true).optional() });
+
+/** Access as a hub sends it. A newer hub may grant types that this version does not know. */
+export const toldAccessSchema = z.object({
+  pending: z.literal(true).optional(),
+  types: z.array(z.string()).optional(),
+  origins: z.array(z.string()).optional(),
+}) as unknown as z.ZodType<ClientAccess>;
 
 /** A path as in JavaScript: `clients[0].project`. */
 function placeOf(path: readonly PropertyKey[]): string {

@@ -7,7 +7,7 @@
  * @param phrases separated by commas or lines
  * @returns a pattern for any of them. It reads each first letter once, because there are many.
  */
-function anyOf(phrases: string): string {
+export function anyOf(phrases: string): string {
   const byLetter = new Map<string, string[]>();
   // `ü` also matches `u` and `ue`.
   const spelled = plain(phrases.replaceAll(/[äöü]/g, (letter) => `${plain(letter)}e?`));
@@ -37,7 +37,7 @@ export function plain(text: string): string {
 }
 
 /** Says that the entry held, or would have, and does not any more. "Replaced" alone may have an object. */
-export const PAST = anyOf(`
+export const PAST = `
   superseded, superceded, superseeded, supersceded, replaced(?= by), replaced(?= with), replaced~, replaced(?= in), obsolete, obsoleted, outdated,
   out of date, out-of-date, outmoded, invalid, invalidated, void, voided, rejected, refused, declined, denied, withdrawn, retracted, abandoned,
   cancelled, canceled, dropped, discarded, dismissed, reverted, reversed, revoked, rescinded, repealed, removed, retired, archived, expired,
@@ -71,9 +71,9 @@ export const PAST = anyOf(`
   teruggetrokken, teruggedraaid, afgeblazen, gestaakt, uitgezet, nietig, verlaten, weggestemd, overbodig
   odrzucon*, zastąpion*, przestarzał*, nieaktualn*, wycofan*, anulowan*, uniewaznion*, uchylon*, porzucon*, zarchiwizowan*, wygasł*,
   niewazn*, nieobowiazując*, usunięt*, zaniechan*, zdezaktualizowan*, niezaakceptowan*, nieprzyjęt*, skasowan*, stracił*, zniesion*, cofnięt*, wycofan*, zamknięt*, wyłączon*,
-  nieaktywn*, usunięt*, zakonczon*, zawetowan*, niezgodn*, odwołan*, przedawnion*, zastąpił*, bezprzedmiotow*, nieuzywan*, wyparta, wyparty`);
+  nieaktywn*, usunięt*, zakonczon*, zawetowan*, niezgodn*, odwołan*, przedawnion*, zastąpił*, bezprzedmiotow*, nieuzywan*, wyparta, wyparty`;
 
-export const PROPOSED = anyOf(`
+export const PROPOSED = `
   proposed, proposal, propose~, propsed, suggested, suggestion, draft*, wip, work in progress, in progress, pending, open, rfc, request for comment*,
   in review, under review, in discussion, under discussion, under consideration, under evaluation, being discussed, discussing, discussion,
   for review, for discussion, for comment*, to be decided, to be discussed, to be confirmed, to be approved, tbd, tbc,
@@ -104,10 +104,10 @@ export const PROPOSED = anyOf(`
   in onderzoek, in overleg, ter review, ter beslissing, ter inzage, ter consultatie, onbeslist, ingediend, schets, te bespreken, opgeschort, in de wacht, idee, kladversie, klad, onderhanden
   proponowan*, zaproponowan*, propozycja, szkic*, robocz*, projekt, w dyskusji, do decyzji, do dyskusji, do zatwierdzenia,
   do akceptacji, odlozon*, wstrzyman*, w przeglądzie, w przygotowaniu, niezatwierdzon*, rozwazan*, w toku, otwart*, do przeglądu, nierozstrzygniet*, do omówienia, wstępn*, tymczasow*, w opracowaniu, w konsultacji*,
-  planowan*, sugerowan*, zgłoszon*, do uzgodnienia, do potwierdzenia, do rozwazenia, w recenzji, brudnopis, zawieszon*, do weryfikacji, w ocenie, pomysł`);
+  planowan*, sugerowan*, zgłoszon*, do uzgodnienia, do potwierdzenia, do rozwazenia, w recenzji, brudnopis, zawieszon*, do weryfikacji, w ocenie, pomysł`;
 
 /** Only what a "not" may come before, or what may follow another status. An unknown word holds as well. */
-export const HOLDS = anyOf(`
+export const HOLDS = `
   accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, decided, ratified,
   confirmed, final, finalized, done, merged, endorsed, enacted, used, in use, applicable, chosen, relevant, resolved, passed, reinstated, used, followed, binding, supported, needed, required, maintained, recommended,
   accurate, true, correct, pursued, selected, up to date, signed off, live, official, taken, applied, enforced, ok, good, wanted, doable, viable, possible, feasible
@@ -119,23 +119,22 @@ export const HOLDS = anyOf(`
   aceit*, aprovad*, adotad*, em vigor, ativ*, homologad*, aplicavel, acordad*, usad*, utilizad*, necessari*, recomendad*, escolhid*, autorizad*, em uso, validad*, viavel, atual
   accettat*, approvat*, adottat*, in vigore, deciso, decisa, attiv*, implementat*, confermat*, applicabile, ratificat*, valid*, in uso, usat*, utilizzat*, necessari*, raccomandat*, scelt*, autorizzat*, attuale, convalidat*, accolt*, vigente
   geaccepteerd*, aanvaard*, goedgekeurd*, aangenomen, besloten, actief, actueel, van kracht, geldig*, vastgesteld*, van toepassing, akkoord, in gebruik, gebruikt, nodig, relevant, aanbevolen, gekozen, bekrachtigd, ingevoerd, bindend, haalbaar
-  zaakceptowan*, przyjęt*, zatwierdzon*, obowiązuj*, aktywn*, aktualn*, wazn*, wdrozon*, uchwalon*, potwierdzon*, w uzyciu, uzywan*, stosowan*, potrzebn*, zalecan*, wybran*, akceptowan*, uzgodnion*`);
+  zaakceptowan*, przyjęt*, zatwierdzon*, obowiązuj*, aktywn*, aktualn*, wazn*, wdrozon*, uchwalon*, potwierdzon*, w uzyciu, uzywan*, stosowan*, potrzebn*, zalecan*, wybran*, akceptowan*, uzgodnion*`;
 
-export const NOT_YET =
-  anyOf(`awaiting, waiting for, up for, needs more, seeking, looking for, nog te, non encore, not yet, noch nicht, pas encore, aun no, todavia no, ainda nao, ancora non, non ancora, nog niet, jeszcze nie,
+export const NOT_YET = `awaiting, waiting for, up for, needs more, seeking, looking for, nog te, non encore, not yet, noch nicht, pas encore, aun no, todavia no, ainda nao, ancora non, non ancora, nog niet, jeszcze nie,
   yet to be, awaits, not final, not decided, not finished, not complete, not ready, wartet, noch offen, noch in, noch zu, aguardando,
-  in attesa, in afwachting, en attente, jeszcze, w trakcie, oczekuj*`);
+  in attesa, in afwachting, en attente, jeszcze, w trakcie, oczekuj*`;
 
-export const NO_LONGER = anyOf(`no longer~, ausser kraft, deixou de, stracil*,
+export const NO_LONGER = `no longer~, ausser kraft, deixou de, stracil*,
   nicht mehr, nicht länger, gilt nicht mehr, gilt nicht länger, plus en,
   plus valable*, plus valide*, plus applicable*, plus utilise*, plus d'actualite, n'est plus, ne s'applique plus, n'a plus, ya no, ja nao, nao mais,
   nao e mais, nao esta mais, nao se aplica, non piu, non e piu, non si applica, niet meer, niet langer, geldt niet meer, geldt niet langer,
-  juz nie, nie obowiązuj*, does not apply, doesn't apply, does not hold, does no longer apply, gilt nicht, no se aplica, no aplica`);
+  juz nie, nie obowiązuj*, does not apply, doesn't apply, does not hold, does no longer apply, gilt nicht, no se aplica, no aplica`;
 
-export const NOT = anyOf('not, never, nicht, nie, non, no, nao, niet, pas, wurde nicht, wird nicht');
+export const NOT = 'not, never, nicht, nie, non, no, nao, niet, pas, wurde nicht, wird nicht';
 
 /** What may come before the word: the decision itself, verbs, and words of time. */
-export const LEAD = anyOf(`
+export const LEAD = `
   this, the, it, we, adr, rfc, tep, decision, record, document, proposal, entry, rule, convention, learning, status, state, has, have, had, been, is,
   was, were, be, got, became, now, then, later, currently, since, since then, meanwhile, subsequently, finally, eventually, formally, officially,
   fully, completely, entirely, already, but, and, also, as of, on, in, from, back to, again, still, marked as, marked, considered, explicitly, recently, a, an
@@ -146,10 +145,10 @@ export const LEAD = anyOf(`
   decisao, regra, foi, e, depois, agora, mas, atualmente, hoje, em, totalmente, ficou
   questa, questo, decisione, regola, stata, stato, poi, ora, adesso, ma, successivamente, attualmente, dopo, in seguito, ed
   dit, deze, besluit, beslissing, regel, werd, is, sinds, nu, daarna, maar, en, inmiddels, volledig, ondertussen, intussen, op
-  ta, ten, decyzja, zasada, jest, zostala, zostalo, zostal, byla, potem, pozniej, nastepnie, teraz, obecnie, ale, i, juz, calkowicie, od`);
+  ta, ten, decyzja, zasada, jest, zostala, zostalo, zostal, byla, potem, pozniej, nastepnie, teraz, obecnie, ale, i, juz, calkowicie, od`;
 
 /** What may follow the word. Any other word makes it an attribute: "rejected requests are logged". */
-export const FOLLOWS = anyOf(`
+export const FOLLOWS = `
   by, in, on, at, since, as, with, for, from, due, because, after, before, until, to, see, use, per, via, and, but, or, now, then, later, again, once,
   when, already, without, under, during, following, pending, if, while, it, this, anymore, any more, together, along, except, out, instead,
   unanimously, adr*, rfc*, pr, tep*, soon, today, yesterday, approval, review, please, v
@@ -160,7 +159,7 @@ export const FOLLOWS = anyOf(`
   pela, pelo, em, para, por, com, e, mas, desde, ver, devido, apos, sem, no, na, a partir, pelos, pelas
   da, dal*, dall'*, il, in, nel*, per, perche, con, e, ma, vedi, a, dopo, causa, senza
   door, op, in, sinds, wegens, omdat, voor, met, en, maar, zie, vanwege, per, na, ten gunste, zonder, te
-  przez, w, we, od, na, z, ze, dnia, po, ze wzgledu, bo, i, ale, zob*, patrz, dla, przed, bez, powodu, do`);
+  przez, w, we, od, na, z, ze, dnia, po, ze wzgledu, bo, i, ale, zob*, patrz, dla, przed, bez, powodu, do`;
 
 /** The same in Japanese and Chinese, separated by spaces. */
 export const PAST_CJK = String.raw`

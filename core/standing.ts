@@ -4,53 +4,42 @@
  * asks here. Pure.
  */
 import type { EntryType } from './entry-types';
-import {
-  FOLLOWS,
-  HOLDS,
-  HOLDS_CJK,
-  LEAD,
-  NO_LONGER,
-  NOT,
-  NOT_YET,
-  PAST,
-  PAST_CJK,
-  plain,
-  PROPOSED,
-  PROPOSED_CJK,
-} from './standing-words';
+import { lazy } from './lazy';
+import * as words from './standing-words';
+import { anyOf, plain } from './standing-words';
 
 export type Standing = 'holds' | 'proposed' | 'past';
 
-const word = (pattern: string): string => `(?:${pattern})(?![a-z'])`;
+const word = (phrases: string): string => `${anyOf(phrases)}(?![a-z'])`;
 /** Only then is the word about the entry itself, and not an attribute of something else. */
-const ALONE = String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${word(FOLLOWS)}))`;
-const starting = (pattern: string): RegExp => new RegExp(`^${word(pattern)}${ALONE}`);
+const ALONE = lazy(() => String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${word(words.FOLLOWS)}))`);
+const starting = (phrases: string): RegExp => new RegExp(`^${word(phrases)}${ALONE()}`);
 
-const LATIN: readonly (readonly [RegExp, Standing])[] = [
-  [new RegExp(`^${word(NOT_YET)}`), 'proposed'],
-  [new RegExp(`^${word(NO_LONGER)}`), 'past'],
-  [new RegExp(`^${word(NOT)} *${word(HOLDS)}${ALONE}`), 'past'],
-  [new RegExp(`^${word(NOT)} *${word(PAST)}${ALONE}`), 'holds'],
-  [starting(PAST), 'past'],
-  [starting(PROPOSED), 'proposed'],
-  [starting(HOLDS), 'holds'],
+const LATIN = lazy((): readonly (readonly [RegExp, Standing])[] => [
+  [new RegExp(`^${word(words.NOT_YET)}`), 'proposed'],
+  [new RegExp(`^${word(words.NO_LONGER)}`), 'past'],
+  [new RegExp(`^${word(words.NOT)} *${word(words.HOLDS)}${ALONE()}`), 'past'],
+  [new RegExp(`^${word(words.NOT)} *${word(words.PAST)}${ALONE()}`), 'holds'],
+  [starting(words.PAST), 'past'],
+  [starting(words.PROPOSED), 'proposed'],
+  [starting(words.HOLDS), 'holds'],
   // The participle comes last: "durch 12 ersetzt".
-  [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${word(PAST)} *$`), 'past'],
-  [new RegExp(`^no longer (?:${word(HOLDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`), 'past'],
+  [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${word(words.PAST)} *$`), 'past'],
+  [new RegExp(`^no longer (?:${word(words.HOLDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`), 'past'],
   [
     /^(?:we|this|it|not|do|gilt|geldt|wird|wordt).* (?:any ?more|any longer|nicht (?:mehr|langer)|niet (?:meer|langer))$/u,
     'past',
   ],
   [/^(?:see|use) (?:adr|rfc)?[- #]*\d+ instead/, 'past'],
   [/^.{1,40} (?:supersedes|replaces|obsoletes) (?:this|it)(?![a-z])/, 'past'],
-];
-const LEADING = new RegExp(`^(?:${word(LEAD)}|l'|[\\d.]+(?= )) *`);
+]);
+const LEADING = lazy(() => new RegExp(`^(?:${word(words.LEAD)}|l'|[\\d.]+(?= )) *`));
 
 function latin(clause: string): Standing | undefined {
   for (let rest = clause; rest !== '';) {
-    const found = LATIN.find(([pattern]) => pattern.test(rest));
+    const found = LATIN().find(([pattern]) => pattern.test(rest));
     if (found !== undefined) return found[1];
-    const next = rest.replace(LEADING, '');
+    const next = rest.replace(LEADING(), '');
     if (next === rest) return undefined;
     rest = next;
   }
@@ -63,30 +52,32 @@ const BY = String.raw`(?:(?:[^をは]*(?:により|によって|にて|で|に|�
 const TIME =
   '(?:現在は?|既に|すでに|今は|もう|のち|後に|その後|已经|已經|现已|現已|目前|正在|后|後|已|现|現|暂时|暂|暫)?';
 const END = String.raw`(?:済み?|とする|とした|(?:さ|ら|え)?れ(?:た|ました|ています|ている)|え(?:た|ました)|しました|した|です|中|了|(?:为|為|至|成) ?\S+)?`;
-const cjk = (words: string): RegExp =>
-  new RegExp(`^${SELF} *${BY} *${TIME} *(?:${words.trim().split(/\s+/).join('|')}) *${END}$`, 'u');
+const cjk = (phrases: string): RegExp =>
+  new RegExp(`^${SELF} *${BY} *${TIME} *(?:${phrases.trim().split(/\s+/).join('|')}) *${END}$`, 'u');
 
-const CJK: readonly (readonly [RegExp, Standing])[] = [
-  [cjk(PROPOSED_CJK), 'proposed'],
-  [cjk(PAST_CJK), 'past'],
+const CJK = lazy((): readonly (readonly [RegExp, Standing])[] => [
+  [cjk(words.PROPOSED_CJK), 'proposed'],
+  [cjk(words.PAST_CJK), 'past'],
   // Without an object, somebody else is the subject: "by 12 replaced".
   [/^(?:已|[^被由]*[被由].*)?(?:取代|替代|替换|替換|代替|覆盖)(?:了|(?:为|為) ?\S+)?$/u, 'past'],
-  [cjk(HOLDS_CJK), 'holds'],
-];
+  [cjk(words.HOLDS_CJK), 'holds'],
+]);
 
-const IS_CJK = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}]/u;
+const IS_CJK = lazy(() => /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}]/u);
 
 function ofClause(clause: string): Standing | undefined {
   const [bare = ''] = /[\p{L}\p{N}](?:.*[\p{L}\p{N}])?/su.exec(clause) ?? [];
-  return IS_CJK.test(bare) ? CJK.find(([pattern]) => pattern.test(bare))?.[1] : latin(bare);
+  return IS_CJK().test(bare) ? CJK().find(([pattern]) => pattern.test(bare))?.[1] : latin(bare);
 }
 
 const ARROW = /[→⇒➡]|[-=]>/u;
 const BETWEEN_CLAUSES = /[,;:.!?()[\]{}|/–—。、,;:()【】](?=\D|$)|\s-{1,3}\s/u;
 
 /** What is said next is about the thing, and not about the decision: "Drop Node 16: End of life." */
-const REMOVES =
-  /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu;
+const REMOVES = lazy(
+  () =>
+    /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu,
+);
 
 /** The last word counts, but nobody accepts an entry and calls it a draft in the same breath. */
 function ofStage(stage: string): Standing | undefined {
@@ -94,19 +85,21 @@ function ofStage(stage: string): Standing | undefined {
     const found = part.split(BETWEEN_CLAUSES).flatMap((clause) => ofClause(clause) ?? []);
     // What follows a colon is the reason.
     if (found.length > 0) return found.findLast((standing) => standing !== 'proposed') ?? found.at(-1);
-    if (REMOVES.test(part)) return undefined;
+    if (REMOVES().test(part)) return undefined;
   }
   return undefined;
 }
 
-const DATE =
-  /(?:(?<!\p{L})(?:on|am|vom|le|el|em|il|op|dnia|per) )?(?:(\d{4})[-‑/.年](\d{1,2})[-‑/.月](\d{1,2})日?|(\d{1,2})[./-](\d{1,2})[./-](\d{4}))/u;
+const DATE = lazy(
+  () =>
+    /(?:(?<!\p{L})(?:on|am|vom|le|el|em|il|op|dnia|per) )?(?:(\d{4})[-‑/.年](\d{1,2})[-‑/.月](\d{1,2})日?|(\d{1,2})[./-](\d{1,2})[./-](\d{4}))/u,
+);
 
 function stepIn(line: string) {
-  const [, year, month = '', date = '', first = '', second = '', last = ''] = DATE.exec(line) ?? [];
+  const [, year, month = '', date = '', first = '', second = '', last = ''] = DATE().exec(line) ?? [];
   const parts = year === undefined ? [last, second, first] : [year, month, date];
   const day = parts.map((part) => part.padStart(2, '0')).join('');
-  const stages = line.replace(new RegExp(DATE, 'gu'), ' ').split(ARROW);
+  const stages = line.replace(new RegExp(DATE(), 'gu'), ' ').split(ARROW);
   const found = stages.map(ofStage);
   const standing = found.findLast((each) => each !== undefined);
   // All choices of a template that nobody has filled in.
@@ -136,7 +129,7 @@ function remembered<T>(work: (text: string) => T): (text: string) => T {
   };
 }
 
-const ofWords = remembered((text) => ofClause(plain(text)));
+const ofWords = remembered((text) => (text === '' ? undefined : ofClause(plain(text))));
 const ofStatus = remembered(readStatus);
 
 /** @param status in any form, such as a dated list @returns `undefined` when no word of it says anything */
@@ -146,6 +139,8 @@ const STRUCK = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;
 const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
 
 function readStatus(status: string): Standing | undefined {
+  // What ctx writes. The patterns for all other words take long to make.
+  if (status === 'Accepted') return 'holds';
   const drawn = status.replaceAll(BADGE, (_, words: string) => words.replaceAll('%20', ' '));
   const written = drawn.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ');
   const left = written.replaceAll(STRUCK, ' ');
@@ -200,7 +195,7 @@ function ofFields(text: string): Standing | undefined {
 }
 
 /** "We do not use it any more" is a rule, and not a notice about it. */
-const IS_RULE = /^\W*(?:we|wir|do|don['’]t|use|see|not|no|nicht|kein\p{L}*)(?!\p{L})|: (?:an?|the) /iu;
+const IS_RULE = lazy(() => /^\W*(?:we|wir|do|don['’]t|use|see|not|no|nicht|kein\p{L}*)(?!\p{L})|: (?:an?|the) /iu);
 const IN_BRACKETS = [/^\W{0,9}[[(【]([^\])】]{2,60})[\])】]/u, /[[(【]([^[(【\])】]{2,60})[\])】]\W{0,9}$/u];
 const BEFORE_COLON = /^\W{0,9}([^::]{3,30})[::] /u;
 const IS_FIELD = /^\*\*[^*]+(?:\*\*[::]|[::]\*\*)/u;
@@ -211,7 +206,7 @@ const MAX_NOTICE = 100;
 function ofTitle(title: string): Standing | undefined {
   if (title.length > MAX_TITLE) return undefined;
   if (/^\W*~~[^~]+~~\W*$/u.test(title)) return 'past';
-  const marks = IS_RULE.test(title) ? IN_BRACKETS : [...IN_BRACKETS, BEFORE_COLON];
+  const marks = IS_RULE().test(title) ? IN_BRACKETS : [...IN_BRACKETS, BEFORE_COLON];
   const said = marks.flatMap((mark) => ofWords(mark.exec(title)?.[1] ?? '') ?? []);
   return said.find((standing) => standing !== 'holds');
 }
@@ -220,15 +215,17 @@ const LABEL =
   /^\W*(?:(?:note|notice|update|warning|hinweis|achtung|nota|remarque|attention|aviso|opmerking|uwaga|注意|備考|注)[:: *]+)?/iu;
 
 /** "End of life." below "Drop Node 16" is the reason: things end so, and not decisions. */
-const OF_THINGS = /^\W*(?:end of life|eol|un(?:used|supported|maintained)|discontinued|legacy|dead)(?!\p{L})/iu;
+const OF_THINGS = lazy(
+  () => /^\W*(?:end of life|eol|un(?:used|supported|maintained)|discontinued|legacy|dead)(?!\p{L})/iu,
+);
 const OF_DECISIONS = /^\W*(?:super|reject|replaced by|withdrawn|overruled|revoked)/iu;
 
 /** A notice stands directly below the title: `> **Superseded** by 12`. */
 function isPastNotice(line: string, title: string): boolean {
-  if (OF_THINGS.test(line) || (REMOVES.test(title) && !OF_DECISIONS.test(line))) return false;
-  // Long plain lines are the text of the entry. This test saves most of the time.
-  if ((line.length > MAX_NOTICE && /^[\p{L}\p{N}`]/u.test(line)) || IS_RULE.test(line) || IS_FIELD.test(line))
+  if (IS_FIELD.test(line) || OF_THINGS().test(line) || (REMOVES().test(title) && !OF_DECISIONS.test(line)))
     return false;
+  // Long plain lines are the text of the entry. This test saves most of the time.
+  if ((line.length > MAX_NOTICE && /^[\p{L}\p{N}`]/u.test(line)) || IS_RULE().test(line)) return false;
   const [said = ''] = line
     .slice(0, MAX_TITLE)
     .replaceAll(/[*_`]+/g, '')

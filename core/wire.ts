@@ -3,11 +3,9 @@
  * are JSON text frames. Unknown members of a message are ignored, but unknown members of a published entry are refused.
  */
 import * as z from 'zod';
-import { toldAccessSchema } from './access';
+import { cursorSchema, parsedAs, toldAccessSchema } from './schema';
 import { ROLES } from './people';
-import { cursorSchema } from './line';
 import { ENTRY_TYPES, isTimestamp, META_KEYS, type PublishedEntry, type StoredEntry } from './entry';
-import { parsedAs } from './schema';
 import { HubError, isWireCode, type ErrorCode, type WireCode } from './errors';
 import { visibleLine } from './foreign-text';
 import { DAY_MS } from './quantity';
@@ -84,6 +82,11 @@ const hello = () =>
     access: toldAccessSchema.optional(),
     /** Everybody who shares as the client's project. */
     sharing: z.array(z.string()).optional(),
+    /** Changes when any member above does. Older hubs do not send it. */
+    etag: z
+      .string()
+      .regex(/^[\w-]{1,100}$/)
+      .optional(),
     /** RFC 3339, by the hub's clock. */
     time: z.string().refine(isTimestamp, 'is not a valid time'),
   });

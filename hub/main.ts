@@ -1,7 +1,8 @@
 /** Every `ctx hub …` command: arguments in, exit code out. This is the entry point of the `hub.js` bundle. */
 import type { Command } from 'commander';
 import { explainFailure, newProgram } from '../core/command-line/program';
-import { type Program, type ProgramIo, QUIET_IO } from '../core/program';
+import { processIo } from '../core/machine/terminal/process-io';
+import { type ProgramIo, QUIET_IO } from '../core/program';
 import type { CommandContext } from './commands/context';
 import { addBackupCommand } from './commands/backup';
 import { addClientCommands } from './commands/client';
@@ -59,17 +60,15 @@ function buildProgram(context: CommandContext): Command {
   return hub.hook('preAction', (_, command) => readEnvironment(command, context.io));
 }
 
-export const program: Program = async (argv, io) => {
+export async function program(argv: readonly string[], io: ProgramIo = processIo()): Promise<number> {
   const context: CommandContext = { io, version: CTX_VERSION, argv, exit: { code: 0 } };
   try {
     await buildProgram(context).parseAsync([...argv], { from: 'user' });
     return context.exit.code;
   } catch (error) {
-    const exit = explainFailure(error, io);
-    if (exit === undefined) throw error;
-    return exit;
+    return explainFailure(error, io);
   }
-};
+}
 
 /** The commands of `ctx hub`, for completion. */
 export const commands = (): Command =>

@@ -1,5 +1,5 @@
 /** Adds our text to the files of agents, or removes it. Each file is written in one step, or left as it was. */
-import { existsSync } from 'node:fs';
+import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
@@ -49,7 +49,7 @@ async function removeFolders(dir: string, env: Env): Promise<void> {
   if (dir === userHome(env) || (await fsp.readdir(dir)).length > 0) return;
   if (dir in (await readOwners(env))) return noteOwners(dir, undefined, env);
   await fsp.rmdir(dir).catch(() => undefined);
-  if (!existsSync(dir)) await removeFolders(path.dirname(dir), env);
+  if (!fs.existsSync(dir)) await removeFolders(path.dirname(dir), env);
 }
 
 /** The path of a file with all links resolved. The file need not exist. */
@@ -115,7 +115,7 @@ async function claim(target: Target, place: string, before: string | undefined, 
   if (edited(before, alone, false) === before) return { owners: install ? [root] : undefined };
   const owners = (await readOwners(env))[place] ?? (looksInstalled ? [root] : []);
   const isOwner = owners.includes(root);
-  const others = owners.filter((each) => each !== root && existsSync(each));
+  const others = owners.filter((each) => each !== root && fs.existsSync(each));
   if (install) return { owners: owners.length === 0 ? [] : [...others, root], isOwner };
   if (owners.length > 0 && others.length === 0) return { isOwner };
   const onlyHooks = editOf({ ...config, values: config.values.filter((each) => !servers.includes(each)) });

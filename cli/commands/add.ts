@@ -15,7 +15,6 @@ import { oneLine } from '../../core/foreign-text';
 import type { ProgramIo } from '../../core/program';
 import { referenceTo } from '../../core/review/findings';
 import { standingOf } from '../../core/standing';
-import { withHub } from '../shared/bundles';
 import { replaceOwn } from '../shared/change-own';
 import { addCommand, jsonAnswer, shown, shownTitle } from '../shared/output';
 import { type AddOptions, readInput } from './add-input';
@@ -27,7 +26,7 @@ import { reportShares, shareJson } from './share-report';
 async function share({ id, entry: { type, content } }: AddedEntry, root: string, options: AddOptions, io: ProgramIo) {
   const entry = { id, type, content, timestamp: new Date().toISOString(), meta: { tool: 'ctx' } };
   try {
-    const { shareAdded } = await withHub();
+    const { shareAdded } = await import('../shared/with-hub');
     const outcome = await shareAdded(root, options.allowSecret === true ? { ...entry, allow_secret: true } : entry, io);
     return { exit: reportShares([outcome], io, options.json), json: shareJson(outcome) };
   } catch (error) {

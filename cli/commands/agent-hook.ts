@@ -15,7 +15,7 @@ import { known } from '../../core/client/known-entries';
 import { findProject, type ProjectPaths, requireProject } from '../../core/client/project/project-directory';
 import { readReceived } from '../../core/client/received';
 import { ENTRY_TYPES, entryKey, type EntryType, titleOf } from '../../core/entry';
-import { cursorSchema } from '../../core/line';
+import { cursorSchema } from '../../core/schema';
 import { ctxHome, type Env, isWindows, makePrivateDir, replaceFile, userHome } from '../../core/machine/files/platform';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { candidatesFor, newsSince } from '../../core/machine/received/find-entries';

@@ -95,7 +95,7 @@ async function list(types: readonly EntryType[], options: BrowseOptions, { io }:
   const found = await gather(types, options, options.all === true, { io: { ...io, stderr } });
   if (options.json === true) io.stdout(jsonAnswer('entries', { entries: found.map(withStanding) }));
   else {
-    for (const line of entryLines(found, types.length > 1)) io.stdout(line);
+    io.stdout(entryLines(found, types.length > 1).join(''));
     await unseen(projectOf({ io }), io.env, found, true);
   }
   // After a warning, there may be some, but not in a form that can be read.

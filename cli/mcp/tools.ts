@@ -20,7 +20,6 @@ import { oneLine } from '../../core/foreign-text';
 import { referenceTo } from '../../core/review/findings';
 import { confirmed, retired } from '../../core/review/verdicts';
 import { parseQuestion } from '../../core/search/search';
-import { withHub } from '../shared/bundles';
 import { changeOwn, type OwnPlace, replaceOwn, today } from '../shared/change-own';
 import { fetchAlways, freshness } from '../shared/fetch-first';
 import { agentsFolder } from './project-folder';
@@ -143,7 +142,7 @@ async function add(asked: Asked<typeof ADD_INPUT>, knowledge: Knowledge, io: Pro
     timestamp: now.toISOString(),
     meta: { tool: 'mcp' },
   };
-  const { shareAdded } = await withHub();
+  const { shareAdded } = await import('../shared/with-hub');
   const outcome = await shareAdded(place.paths.root, entry, io)
     // Whatever failed, the entry is written: an agent that does not learn this adds it again.
     .catch((error: unknown) => ({ kind: 'refused', error: asHubError(error) }) as const);
@@ -185,7 +184,7 @@ async function flag(asked: Asked<typeof FLAG_INPUT>, knowledge: Knowledge, io: P
     return toldChange(entry, await changeOwn(place, entry, { notes }, io), place);
   }
   const kind = asked.flag === 'none' ? 'unflagged' : asked.flag === 'harmful' ? 'wrong' : asked.flag;
-  const { flagShared } = await withHub();
+  const { flagShared } = await import('../shared/with-hub');
   await flagShared(place.paths.root, { origin, type: of, id }, kind, reason, io);
   if (asked.flag === 'none') return 'The flag is taken back for everybody.';
   return `Marked as ${kind} for everybody who can read it.`;

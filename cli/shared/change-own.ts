@@ -25,7 +25,6 @@ import { oneLine } from '../../core/foreign-text';
 import type { ProgramIo } from '../../core/program';
 import { retired } from '../../core/review/verdicts';
 import { standingOf } from '../../core/standing';
-import { withHub } from './bundles';
 
 export const today = (): string => localDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
 
@@ -96,12 +95,11 @@ async function shareChange({ paths, project }: OwnPlace, before: KnownEntry, id:
   if (newest === undefined || newest.redacted === true || written === undefined) return undefined;
   const replaced = id === before.id ? {} : { supersedes: newest.id };
   const entry = { ...asPublished(written, new Date()), ...replaced, meta: { tool: 'ctx' } };
-  return (await withHub()).shareAdded(paths.root, entry, io, await isCurrent(paths, before, io.env));
+  return (await import('./with-hub')).shareAdded(paths.root, entry, io, await isCurrent(paths, before, io.env));
 }
 
 /** A confirmation takes back a retirement. Other words that make an entry past would contradict it. */
-function fitting(notes: Notes, { id, type, title, content }: KnownEntry): Notes {
-  if (notes.status?.includes(`(${id})`) === true) throw new HubError('bad_data', 'An entry cannot replace itself.');
+function fitting(notes: Notes, { type, title, content }: KnownEntry): Notes {
   if (notes.confirmed === undefined || standingOf({ type, content }) !== 'past') return notes;
   if (content.includes('**Status**: Retired on ')) return { ...notes, status: type === 'decision' ? 'Accepted' : '' };
   throw new HubError('bad_data', `"${oneLine(title)}" says that it is past. If it holds, change its status first.`);
@@ -119,6 +117,7 @@ export async function changeOwn(
   if (source !== 'local') {
     throw new HubError('usage', `This entry is ${origin}'s. "ctx flag" says beside it that it is outdated or wrong.`);
   }
+  if (notes.status?.includes(`(${id})`) === true) throw new HubError('bad_data', 'An entry cannot replace itself.');
   const by = { project, signal: io.signal };
   const corrected = correction && (await correctText(place, before, correction, io.signal));
   const named = corrected?.id ?? id;
@@ -130,7 +129,7 @@ export async function changeOwn(
     if (changed) return shareChange(place, before, named, io);
     // A new version has no flag, but on the same day there is none.
     if (notes.confirmed !== undefined && flag !== undefined)
-      await (await withHub()).flagShared(paths.root, { origin: project, type, id }, 'unflagged', '', io);
+      await (await import('./with-hub')).flagShared(paths.root, { origin: project, type, id }, 'unflagged', '', io);
     return undefined;
   };
   const outcome = await tell().catch(onFault((error) => ({ kind: 'refused', id: named, error }) as const));

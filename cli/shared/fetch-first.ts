@@ -4,6 +4,7 @@ import fsp from 'node:fs/promises';
 import { readerIn } from '../../core/client/anywhere';
 import { type Connection, readConnection } from '../../core/client/connection-file';
 import { findHubFolder, hubFolder } from '../../core/client/hub-folder/hub-folder';
+import { lastSession } from '../../core/client/nothing-new';
 import { Outbox } from '../../core/client/outbox';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { LIVE_EVERY_MS, liveFile, readingOf, receivedFile } from '../../core/client/received';
@@ -11,7 +12,7 @@ import { onFault } from '../../core/errors';
 import { visibleLine } from '../../core/foreign-text';
 import { type Env, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/program';
-import { withHub } from './bundles';
+import { noticeTo } from './output';
 
 /** For a person, or an agent that has asked. */
 const PATIENCE_MS = 1_000;
@@ -48,13 +49,18 @@ export async function fetchFirst(project: ProjectPaths, io: Io, deadlineMs = PAT
   const file = `${receivedFile(io.env, connection)}-away`;
   let why = isRecent(file, AWAY_MS) ? fs.readFileSync(file, 'utf8') : undefined;
   if (why === undefined) {
+    // The session says what is wrong, if anything is.
+    const last = await lastSession(hubFolder(paths, io.env), io.env, connection, noticeTo(io)).catch(() => undefined);
+    if (await last?.isEnough(deadlineMs / 4).catch(() => false)) return paths;
     const began = performance.now();
-    const { receiveIfPossible } = await withHub();
-    why = await receiveIfPossible(paths.root, io, deadlineMs);
+    const end = await (await import('./with-hub')).receiveIfPossible(paths.root, io, deadlineMs);
+    const tookMs = performance.now() - began;
+    // A hub that is far away would not answer the short question in time.
+    await last?.keep(tookMs < deadlineMs / 2 ? end.snapshot : undefined).catch(() => undefined);
+    ({ why } = end);
     if (why === undefined) return paths;
     // A refusal that comes at once delays nobody.
-    const isLate = performance.now() - began >= deadlineMs;
-    if (isLate) await fsp.writeFile(file, why, { mode: PRIVATE_FILE_MODE }).catch(() => undefined);
+    if (tookMs >= deadlineMs) await fsp.writeFile(file, why, { mode: PRIVATE_FILE_MODE }).catch(() => undefined);
   }
   const reading = await readingOf(paths, io.env).catch(onFault(() => undefined));
   io.stderr(`ctx: warning: ${visibleLine(`${freshness(reading?.at)} ${why}`)}\n`);
@@ -67,7 +73,7 @@ export function fetchAlways(io: Io): (paths: ProjectPaths) => Promise<boolean> {
   return async (paths) => {
     const file = findHubFolder(paths, io.env)?.connection.file;
     if (file === undefined || !fs.existsSync(file)) return false;
-    const { followHub } = await withHub();
+    const { followHub } = await import('./with-hub');
     const follow = followed.get(paths.root) ?? followHub(paths.root, io);
     followed.set(paths.root, follow);
     return follow(PATIENCE_MS);

@@ -104,14 +104,14 @@ const BUSY = 4;
  * For a command that also works with what is known here.
  * @param patienceMs how long the hub may be silent. A busy one gets a few times as long for everything.
  * @param isReader whether to leave the outbox alone
- * @returns what went wrong
+ * @returns how the session ended, or what went wrong
  */
 export async function receiveIfPossible(
   projectDir: string,
   { env, stderr }: Quiet,
   patienceMs = REPLAY_MS,
   isReader = false,
-): Promise<string | undefined> {
+): Promise<{ readonly snapshot?: SyncSnapshot; readonly why?: string }> {
   const late = new AbortController();
   let why = `The hub did not answer within ${secondsText(patienceMs)}.`;
   const stop = (): void => late.abort(new HubError('timeout', why));
@@ -123,10 +123,9 @@ export async function receiveIfPossible(
       why = `Only the oldest were read so far: #${cursor.sequence} of #${head.sequence}. To read all: ctx sync.`;
   };
   try {
-    await receive(projectDir, { env, stderr, stderrIsTty: false }, late.signal, onProgress, isReader);
-    return undefined;
+    return await receive(projectDir, { env, stderr, stderrIsTty: false }, late.signal, onProgress, isReader);
   } catch (reason) {
-    return asHubError(reason).message;
+    return { why: asHubError(reason).message };
   } finally {
     clearTimeout(all);
     clearTimeout(silence);

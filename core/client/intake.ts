@@ -13,7 +13,7 @@ import type { EntriesPush, Hello } from '../wire';
 import { asHubError } from '../machine/files/file-errors';
 import type { Env } from '../machine/files/platform';
 import { entriesOf } from '../machine/received/find-entries';
-import { type Reading, readingIn, takenBackIn } from '../machine/received/received-entries';
+import { isNoted, type Reading, readingIn, takenBackIn } from '../machine/received/received-entries';
 import type { Connection } from './connection-file';
 import type { HubFolder } from './hub-folder/hub-folder';
 import type { HubSession, Wanted } from './hub-session';
@@ -44,8 +44,6 @@ interface IntakeOptions extends Listener {
   readonly outbox: Outbox;
 }
 
-/** How exactly it is known when the hub last answered. */
-const NOTED_MS = 30_000;
 const COPY_AFTER_MS = 500;
 /** The pause after a copy, as a multiple of what it took. */
 const COPY_PAUSES = 10;
@@ -120,8 +118,7 @@ export class Intake {
     const { days } = connection;
     const since = days === undefined ? undefined : new Date(Date.parse(time) - days * DAY_MS).toISOString();
     const isCurrent = head.sequence <= sequenceOf(this.#reading?.cursor);
-    const isNoted = Date.now() - Date.parse(this.#reading?.at ?? '') < NOTED_MS;
-    if (this.#reading !== undefined && (isNoted || !isCurrent)) return;
+    if (this.#reading !== undefined && (isNoted(this.#reading) || !isCurrent)) return;
     this.#reading = await this.received.entries.begin(since, isCurrent);
   }
 

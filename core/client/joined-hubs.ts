@@ -1,9 +1,7 @@
 /** The hubs that this user has joined from this machine. With one of them, projects connect without another secret. */
 import path from 'node:path';
-import * as z from 'zod';
 import { HubError } from '../errors';
 import { parseHubAddress } from '../hub-address';
-import { shapeFault } from '../schema';
 import { isTrust } from '../token';
 import { writeFileAtomic } from '../machine/files/atomic-file';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../machine/files/platform';
@@ -11,35 +9,39 @@ import { withLock } from '../machine/files/file-lock';
 import { readPlainFile } from '../machine/files/plain-file';
 import { readOrMakeUserKey, Seal } from './hub-folder/sealed-file';
 
-const hubSchema = z.object({
-  invitation: z.string(),
+export interface KnownHub {
+  readonly invitation: string;
   /** Absent until the hub has answered. Until then, the same request is sent again. */
-  hub_id: z.string().optional(),
-  addresses: z.array(z.string()).min(1),
-  trust: z.string().refine(isTrust),
+  readonly hub_id?: string | undefined;
+  readonly addresses: readonly string[];
+  readonly trust: string;
   /** Such as `ada@laptop`; absent until the hub has answered. */
-  client: z.string().optional(),
-  token: z.string(),
-});
-const fileSchema = z.object({ format: z.literal(1), hubs: z.array(hubSchema) });
-
-/** An invitation whose answer has not arrived yet has no `hub_id`. */
-export type KnownHub = Readonly<z.infer<typeof hubSchema>>;
+  readonly client?: string | undefined;
+  readonly token: string;
+}
 export type JoinedHub = KnownHub & { readonly hub_id: string; readonly client: string };
 
 export const joinedHubsPath = (env: Env): string => path.join(ctxHome(env), 'hubs.json');
 
 const sealOf = (env: Env): Seal => new Seal(readOrMakeUserKey(env), 'joined hubs');
 
+/** Without a schema, which would be a tenth of the work of every search. */
+const isWhole = ({ invitation, hub_id = '', addresses, trust, client = '', token }: KnownHub): boolean =>
+  Array.isArray(addresses) &&
+  [invitation, hub_id, addresses[0], trust, client, token]
+    .concat(addresses)
+    .every((each) => typeof each === 'string') &&
+  isTrust(trust);
+
 async function readKnownHubs(env: Env): Promise<readonly KnownHub[]> {
   const file = joinedHubsPath(env);
   const text = (await readPlainFile(file))?.bytes.toString('utf8');
   if (text === undefined) return [];
   try {
-    const parsed = fileSchema.safeParse(JSON.parse(text));
-    if (!parsed.success) throw new Error(shapeFault(parsed.error));
+    const { format, hubs } = JSON.parse(text) as { readonly format: unknown; readonly hubs: readonly KnownHub[] };
+    if (format !== 1 || !hubs.every(isWhole)) throw new Error('It has another form.');
     const seal = sealOf(env);
-    return parsed.data.hubs.map((hub) => ({ ...hub, token: seal.decrypt(hub.token) }));
+    return hubs.map((hub) => ({ ...hub, token: seal.decrypt(hub.token) }));
   } catch (error) {
     const why = 'it is damaged, or belongs to another key';
     const advice = 'Remove it, ask for a new invitation, and run "ctx join" again.';

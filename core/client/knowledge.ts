@@ -22,6 +22,8 @@ interface KnowledgeOptions {
 
 export class Knowledge {
   readonly #noted = new Set<string>();
+  /** By folder, if the hub was there. */
+  readonly #currentAt = new Map<string, string | undefined>();
 
   constructor(private readonly options: KnowledgeOptions) {}
 
@@ -53,10 +55,11 @@ export class Knowledge {
     return entriesFor(ids, paths, wanted, true);
   }
 
-  /** Until when everything is here, RFC 3339; `undefined` if the hub never answered. */
-  async receivedAt(from?: string): Promise<string | undefined> {
-    const { wanted, isCurrent } = await this.#ready(from);
-    if (isCurrent) return new Date().toISOString();
+  /** Until when everything was here for the last answer, RFC 3339; `undefined` if the hub never answered. */
+  async receivedAt(from = this.options.cwd): Promise<string | undefined> {
+    const current = this.#currentAt.get(from);
+    if (current !== undefined) return current;
+    const { wanted } = await this.#ready(from);
     return (await readingOf(wanted.reader, this.options.env).catch(onFault(() => undefined)))?.at;
   }
 
@@ -70,12 +73,8 @@ export class Knowledge {
     const note = this.#note;
     const paths = fetch === undefined ? requireProject(from, userHome(env)) : await projectToRead(from, env);
     const reader = fetch === undefined ? paths : await readerIn(paths, env);
-    const isCurrent = (await fetch?.(reader)) === true;
+    this.#currentAt.set(from, (await fetch?.(reader)) === true ? new Date().toISOString() : undefined);
     const project = await projectName(paths, env, note);
-    return {
-      paths,
-      isCurrent,
-      wanted: { types: ENTRY_TYPES, project, archived: false, places: false, reader, env, note },
-    };
+    return { paths, wanted: { types: ENTRY_TYPES, project, archived: false, places: false, reader, env, note } };
   }
 }

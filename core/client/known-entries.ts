@@ -4,9 +4,11 @@ import type { TaskState } from '../context/model';
 import { withoutNote } from '../context/notes';
 import { sharedContent } from '../context/parse';
 import { ENTRY_TYPES, entryKey, type EntryType, type Flag, type StoredEntry, titleOf } from '../entry';
+import { byType } from '../entry-types';
 import { hidingProblems } from '../context/diagnose';
 import { HubError, onFault } from '../errors';
 import { visibleLine } from '../foreign-text';
+import { groupBy } from '../group-by';
 import { findHubFolder } from './hub-folder/hub-folder';
 import { readContextFile } from './project/context-file';
 import type { Env } from '../machine/files/platform';
@@ -95,7 +97,7 @@ export async function ownEntries(
 
 function knownFrom(
   { entry, newest, standing }: FoundEntry,
-  paths: ProjectPaths,
+  copies: Readonly<Record<EntryType, string>>,
   flags: Flags,
   lineOf: (entry: StoredEntry) => number,
 ): KnownEntry {
@@ -105,10 +107,8 @@ function knownFrom(
   return {
     source: 'hub',
     ...what,
-    file: copyFile(paths, type),
-    get line() {
-      return lineOf(entry);
-    },
+    file: copies[type],
+    line: lineOf(entry),
     ...stamp,
     flag: flags[entryKey(entry)],
   };
@@ -145,10 +145,10 @@ export interface Wanted {
 
 /** A fork has the entries of its origin under a name of its own. Ids are unique only within a project, so texts count too. */
 function withoutCopies(entries: readonly KnownEntry[]): readonly KnownEntry[] {
-  const seen = new Set<string>();
-  return entries.filter(
-    ({ id, content, superseded_by }) => superseded_by !== undefined || seen.size < seen.add(`${id}\n${content}`).size,
-  );
+  const current = entries.filter(({ superseded_by }) => superseded_by === undefined);
+  const byId = groupBy(current, ({ id }) => id);
+  const first = ({ id, content }: KnownEntry) => byId.get(id)?.find((each) => each.content === content);
+  return entries.filter((entry) => entry.superseded_by !== undefined || first(entry) === entry);
 }
 
 export async function known(
@@ -164,7 +164,8 @@ export async function known(
     const ofTypes = { ...view, types: view.types.filter((type) => types.includes(type)) };
     const flags = flagsIn(sql);
     const lineOf = wanted.places === false ? () => 0 : copiedPlaces(sql, view);
-    const entries = find(sql, ofTypes).map((each) => knownFrom(each, reader, flags, lineOf));
+    const copies = byType((type) => copyFile(reader, type));
+    const entries = find(sql, ofTypes).map((each) => knownFrom(each, copies, flags, lineOf));
     return { entries, flags, common: commonIds(sql, view, own, entries) };
   });
   const named = (entry: KnownEntry): KnownEntry =>

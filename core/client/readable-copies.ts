@@ -5,11 +5,12 @@ import { ENTRY_TYPES, entryKey, type EntryType } from '../entry';
 import { typeFacts } from '../entry-types';
 import { foreignEntry, type ForeignEntry } from '../foreign-text';
 import { writeFileAtomic } from '../machine/files/atomic-file';
+import { fileError } from '../machine/files/file-errors';
 import { withLock } from '../machine/files/file-lock';
 import { PRIVATE_FILE_MODE } from '../machine/files/platform';
 import { sha256Hex } from '../machine/files/sha256';
-import { copiedLines, type View } from '../machine/received/find-entries';
-import { entryIn, flagsIn, type ReceivedEntries } from '../machine/received/received-entries';
+import { copiedSequences, linesOf, type View } from '../machine/received/find-entries';
+import { entryIn, flagsIn, readingIn, type ReceivedEntries } from '../machine/received/received-entries';
 import { stampOf } from './file-watch';
 import type { HubFolder } from './hub-folder/hub-folder';
 import { makeIgnoredDir } from './project/git';
@@ -18,19 +19,22 @@ import { type ProjectReceived, viewOf } from './received';
 
 const copiesDir = ({ hubDir }: ProjectPaths): string => path.join(hubDir, 'received');
 const placeFile = (paths: ProjectPaths): string => path.join(copiesDir(paths), 'copied-to');
-const MAX_PLACE_BYTES = 200;
+const MAX_PLACE_BYTES = 1_000;
 
-/**
- * How much of what was received the copies have: a process of another project may have received more. Undefined when
- * they are not as they were written: somebody may have changed or planted them, and agents read them.
- */
-export function copiedTo(paths: ProjectPaths): string | undefined {
+/** Of each type: how many entries its copies have, and a hash of which ones, with their flags. */
+type Contents = Partial<Record<EntryType, readonly [count: number, hash: string] | undefined>>;
+
+/** Undefined when they are not as they were written: somebody may have changed or planted them, and agents read them. */
+function written(paths: ProjectPaths) {
   const file = placeFile(paths);
   const found = fs.lstatSync(file, { throwIfNoEntry: false });
   if (found?.isFile() !== true || found.size > MAX_PLACE_BYTES) return undefined;
-  const [place, stamps] = fs.readFileSync(file, 'utf8').split('\n');
-  return stamps === stampsOf(paths) ? place : undefined;
+  const [place, stamps, contents] = fs.readFileSync(file, 'utf8').split('\n');
+  return stamps === stampsOf(paths) ? { place, contents: JSON.parse(contents ?? '{}') as Contents } : undefined;
 }
+
+/** How much of what was received the copies have: a process of another project may have received more. */
+export const copiedTo = (paths: ProjectPaths): string | undefined => written(paths)?.place;
 
 /** Whole entries, as lines of JSON. The same name with `.md` is for people. */
 export const copyFile = (paths: ProjectPaths, type: EntryType): string =>
@@ -66,6 +70,10 @@ async function replaceCopy(file: string, bytes: Buffer): Promise<void> {
   await writeFileAtomic(file, bytes, { mode: PRIVATE_FILE_MODE, lockHeld: true });
 }
 
+/** If it is cut short, the stamps no longer fit, and everything is written again. */
+const appendCopy = (file: string, bytes: Buffer): Promise<void> =>
+  fs.promises.appendFile(file, bytes).catch((error: unknown) => Promise.reject(fileError(error, 'write', file)));
+
 export async function writeCopies(
   folder: HubFolder,
   { connection, entries: received }: ProjectReceived,
@@ -77,22 +85,38 @@ export async function writeCopies(
   await makeIgnoredDir(paths, copiesDir(paths));
   // Every command that receives entries writes them, perhaps at the same moment.
   await withLock(path.join(copiesDir(paths), '.lock'), { what: 'the received entries' }, async () => {
-    const stale = copiedTo(paths) === undefined ? ENTRY_TYPES : types;
-    for (const type of stale) await writeCopy(paths, type, received, view);
-    await replaceCopy(placeFile(paths), Buffer.from(`${place}\n${stampsOf(paths)}`));
+    const { contents } = written(paths) ?? {};
+    const now = { ...contents };
+    for (const type of contents === undefined ? ENTRY_TYPES : types)
+      now[type] = await writeCopy(paths, type, received, view, now[type]);
+    await replaceCopy(placeFile(paths), Buffer.from([place, stampsOf(paths), JSON.stringify(now)].join('\n')));
   });
 }
 
-async function writeCopy(paths: ProjectPaths, type: EntryType, received: ReceivedEntries, view: View): Promise<void> {
+/** Mostly, one entry is added to megabytes of them: then it is appended. */
+async function writeCopy(
+  paths: ProjectPaths,
+  type: EntryType,
+  received: ReceivedEntries,
+  view: View,
+  [count, hash]: NonNullable<Contents[EntryType]> = [0, ''],
+): Promise<Contents[EntryType]> {
   // Others wait meanwhile, so everything else happens later.
-  const found = await received.read((sql) => ({ lines: copiedLines(sql, view, type), flags: flagsIn(sql) }));
-  const json = copyFile(paths, type);
-  const markdown = markdownFile(paths, type);
-  if (found === undefined || found.lines.length === 0 || !view.types.includes(type)) {
+  const found = await received.read((sql) => {
+    const [all, flags] = [view.types.includes(type) ? copiedSequences(sql, view, type) : [], flagsIn(sql)];
+    const hashOf = (some: readonly number[]): string => sha256Hex(JSON.stringify([readingIn(sql)?.epoch, flags, some]));
+    const kept = hashOf(all.slice(0, count)) === hash ? count : 0;
+    return { flags, kept, lines: linesOf(sql, all.slice(kept)), now: [all.length, hashOf(all)] as const };
+  });
+  const [json, markdown] = [copyFile(paths, type), markdownFile(paths, type)];
+  if (found === undefined || found.now[0] === 0) {
     for (const file of [json, markdown]) fs.rmSync(file, { recursive: true, force: true });
-    return;
+    return undefined;
   }
-  await replaceCopy(json, Buffer.concat(found.lines.map((line) => Buffer.from(`${line}\n`))));
-  const entries = found.lines.map(entryIn).map((entry) => ({ ...entry, flag: found.flags[entryKey(entry)] }));
-  await replaceCopy(markdown, markdownOf(type, entries));
+  const { flags, kept, lines, now } = found;
+  const write = kept === 0 ? replaceCopy : appendCopy;
+  await write(json, Buffer.concat(lines.map((line) => Buffer.from(`${line}\n`))));
+  const entries = lines.map(entryIn).map((entry) => ({ ...entry, flag: flags[entryKey(entry)] }));
+  await write(markdown, markdownOf(type, entries).subarray(kept === 0 ? 0 : Buffer.byteLength(header(type))));
+  return now;
 }

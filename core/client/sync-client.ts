@@ -262,7 +262,7 @@ export class SyncClient {
     const taken = (push: EntriesPush): Promise<void> => (this.#taking = take(push));
     let failure: HubError | undefined;
     try {
-      this.#show({ address: session.address, head: session.hello.head });
+      this.#show({ address: session.address, head: session.hello.head, etag: session.hello.etag });
       // The outbox does not wait for the replay.
       if (this.options.isReader !== true) this.#sender.begin(session, signal);
       const rewind = async (): Promise<Cursor> => {

@@ -59,12 +59,12 @@ export function answer({ json }: JsonFlag, io: Pick<ProgramIo, 'stdout'>, kind: 
 }
 
 const EXIT_USAGE = 64;
+const EXIT_INTERNAL = 70;
+/** The exit code that shells report for a program ended by SIGINT. */
+const EXIT_INTERRUPTED = 130;
 
-/**
- * Prints an operating fault to standard error.
- * @returns the exit code; `undefined` for anything else, such as a bug or an interruption
- */
-export function explainFailure(error: unknown, io: Pick<ProgramIo, 'stderr'>): number | undefined {
+/** Prints what went wrong to standard error. @returns the exit code */
+export function explainFailure(error: unknown, io: ProgramIo): number {
   if (error instanceof HubError) {
     io.stderr(`ctx: ${visibleText(error.message)}\n`);
     return error.facts.exit;
@@ -72,5 +72,8 @@ export function explainFailure(error: unknown, io: Pick<ProgramIo, 'stderr'>): n
   const { code, exitCode } = (error ?? {}) as { readonly code?: unknown; readonly exitCode?: unknown };
   // The parser has already printed its message about wrong arguments, or the help.
   if (typeof code === 'string' && code.startsWith('commander.')) return exitCode === 0 ? 0 : EXIT_USAGE;
-  return undefined;
+  if (io.signal.aborted) return EXIT_INTERRUPTED;
+  const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  io.stderr(`ctx: this is a bug, please report it: ${what}\n`);
+  return EXIT_INTERNAL;
 }

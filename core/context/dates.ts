@@ -1,5 +1,6 @@
 /** Finds dates as people write them: `2024-03-04`, `26/03/2018`, `4. März 2024`, `March 4th, 2024`, `2024年3月4日`. Pure. */
 import { isCalendarDay } from '../entry';
+import { lazy } from '../lazy';
 import { NO_BREAK_SPACES } from './blocks';
 
 export interface FoundDate {
@@ -42,11 +43,11 @@ function monthNames(): ReadonlyMap<string, number> {
   return names;
 }
 
-let months: ReadonlyMap<string, number> | undefined;
+const months = lazy(monthNames);
 
 /** @param month a number or a name @returns nothing if there is no such day */
 function dayOf(year: string, month: string, day = '1'): string | undefined {
-  const number = /^\d/.test(month) ? month : String((months ??= monthNames()).get(plainWord(month)) ?? 0);
+  const number = /^\d/.test(month) ? month : String(months().get(plainWord(month)) ?? 0);
   const full = year.length < 4 ? `20${year.slice(-2)}` : year;
   const date = `${full}-${number.padStart(2, '0')}-${day.padStart(2, '0')}`;
   return isCalendarDay(date) ? date : undefined;
@@ -56,7 +57,7 @@ const MONTH = String.raw`(?<month>\p{L}{3,12})\.?`;
 const DAY = String.raw`(?<day>\d{1,2})(?:st|nd|rd|th|er|[.ºª°])?`;
 
 /** Without a day, the first one stands for the month. */
-const FORMS: readonly RegExp[] = [
+const FORMS = lazy((): readonly RegExp[] => [
   /(?<![\d.])(?<year>\d{4})(?:[-/.]|年 ?)(?<month>\d{1,2})(?:[-/.]|月 ?)(?<day>\d{1,2})(?!\d)(?: ?日)?/gu,
   /(?<![\d./-])(?<first>\d{1,2})(?<mark>[-/.])(?<second>\d{1,2})\k<mark>(?<year>\d{4}|\d{2})(?![\d/-]|\.\d)/gu,
   new RegExp(String.raw`(?<!\d)${DAY}[ -]?(?:(?:de|of) )?${MONTH},?[ -](?:de )?(?<year>\d{4}|['’]\d\d)(?!\d)`, 'giu'),
@@ -65,7 +66,7 @@ const FORMS: readonly RegExp[] = [
   /(?<!\d)(?<year>20\d\d)(?<month>\d\d)(?<day>\d\d)(?!\d)/gu,
   new RegExp(String.raw`(?<!\p{L})${MONTH} (?:de )?(?<year>\d{4})(?!\d)`, 'giu'),
   /(?<![\d./-])(?<year>\d{4})[-/](?<month>\d{2})(?![\d/-])/gu,
-];
+]);
 
 type Reading = Omit<FoundDate, 'text'> | undefined;
 
@@ -89,7 +90,7 @@ export function findDate(text: string): FoundDate | undefined {
   const start = text.slice(0, MAX_LENGTH).replaceAll(NO_BREAK_SPACES, ' ');
   let first = Infinity;
   let found: FoundDate | undefined;
-  for (const form of FORMS) {
+  for (const form of FORMS()) {
     for (const match of start.matchAll(form)) {
       if (match.index >= first) break;
       const date = readingOf(match.groups ?? {});
@@ -112,7 +113,9 @@ export function isOnlyDate(text: string, { text: date }: FoundDate): boolean {
 }
 
 /** Bold text may follow, so its signs stay. */
-const AFTER_DATE = new RegExp(String.raw`^(?:${TIME})?((?:[\s\])|:\uFF1A–—-]|[*_]+(?![*_\p{L}\p{N}"'(\x60]))*)`, 'iu');
+const AFTER_DATE = lazy(
+  () => new RegExp(String.raw`^(?:${TIME})?((?:[\s\])|:\uFF1A–—-]|[*_]+(?![*_\p{L}\p{N}"'(\x60]))*)`, 'iu'),
+);
 
 export interface DatedText {
   readonly date: FoundDate;
@@ -122,17 +125,17 @@ export interface DatedText {
   readonly isApart: boolean;
 }
 
-const WEEKDAY = /^(?:(?:mon|tue|wed|thu|fri|sat|sun|mo|di|mi|do|fr|sa|so|lu|ma|me|je|ve)\p{L}{0,8})?$/iu;
+const WEEKDAY = lazy(() => /^(?:(?:mon|tue|wed|thu|fri|sat|sun|mo|di|mi|do|fr|sa|so|lu|ma|me|je|ve)\p{L}{0,8})?$/iu);
 
 /** Reads `[2025-05-02 09:12] - Use Redis` and `2025-05-02: Use Redis`. */
 export function datedText(text: string): DatedText | undefined {
   const start = text.slice(0, 40);
   const date = /\d/.test(start) ? findDate(start) : undefined;
   const at = date === undefined ? -1 : text.indexOf(date.text);
-  if (date === undefined || at === -1 || !WEEKDAY.test(text.slice(0, at).replaceAll(/[\s[(*_.,]/g, '')))
+  if (date === undefined || at === -1 || !WEEKDAY().test(text.slice(0, at).replaceAll(/[\s[(*_.,]/g, '')))
     return undefined;
   const rest = text.slice(at + date.text.length);
-  const [between = '', signs = ''] = AFTER_DATE.exec(rest) ?? [];
+  const [between = '', signs = ''] = AFTER_DATE().exec(rest) ?? [];
   const said = rest.slice(between.length);
   return said.trim() === '' ? undefined : { date, said, isApart: signs.trim() !== '' };
 }

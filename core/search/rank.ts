@@ -1,7 +1,7 @@
 /** Turns scores into an answer: which entries are shown, and in what order. Loads only as many entries as it needs. */
 import { type EntryType, type Flag, titleOf } from '../entry';
 import { type Standing, standingOf } from '../standing';
-import { type Question, termFinder, wordsOf } from './question';
+import { type Question, type TermFinder, wordsOf } from './question';
 
 /** The members of an entry that a search uses. */
 export interface Searchable {
@@ -148,6 +148,7 @@ export function rank<E extends Searchable>(
   candidates: readonly Candidate[],
   load: (place: number) => E | undefined,
   filter: Filter,
+  termsIn: TermFinder,
 ): Hit<E>[] {
   const { limit = Infinity } = filter;
   const hits: Hit<E>[] = [];
@@ -162,7 +163,7 @@ export function rank<E extends Searchable>(
       score,
       // Found only when needed, because most answers with many hits show only titles.
       get line() {
-        return matchingLine(entry.content, question);
+        return matchingLine(entry.content, question, termsIn);
       },
     });
     if (hits.length >= limit) break;
@@ -255,8 +256,7 @@ export function scoreEntries(
 const LINES_READ = 200;
 
 /** The line below the title that has the most of the terms, and the first such line. The title is shown anyway. */
-function matchingLine(content: string, { terms, phrases }: Question): string {
-  const termsIn = termFinder(terms);
+function matchingLine(content: string, { terms, phrases }: Question, termsIn: TermFinder): string {
   let best = '';
   let most = -1;
   for (const line of content.split('\n', LINES_READ).slice(1)) {

@@ -40,5 +40,5 @@ export function searchAmong<E extends Searchable>(
   // A phrase can match parts of words, so an entry without any of the terms may match too.
   const places = question.phrases.length > 0 ? lengths.keys() : scores.keys();
   const candidates = Array.from(places, (place) => ({ place, score: scores.get(place) ?? 0 }));
-  return rank(question, candidates, (place) => entries[place], filter);
+  return rank(question, candidates, (place) => entries[place], filter, termsIn);
 }

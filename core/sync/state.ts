@@ -14,6 +14,8 @@ export interface SyncSnapshot {
   readonly cursor: Cursor | undefined;
   /** Last known end of the hub's log. The client is behind by `head.sequence - cursor.sequence`. */
   readonly head: Cursor | undefined;
+  /** Of the hub's greeting; see `Hello`. */
+  readonly etag?: string | undefined;
   readonly outbox: number;
   /** Why they still wait, according to the last attempt to send them. */
   readonly outboxError?: HubError | undefined;

@@ -4,11 +4,10 @@
  * in the same form.
  */
 import * as z from 'zod';
-import { accessSchema } from '../../core/access';
+import { accessSchema, parsedAs } from '../../core/schema';
 import { isTimestamp } from '../../core/entry';
 import { HubError, toWireCode } from '../../core/errors';
 import { LF, textOfJson } from '../../core/line';
-import { parsedAs } from '../../core/schema';
 import { fromWireError, toWireError, wireError } from '../../core/wire';
 import {
   type AcceptedEntry,

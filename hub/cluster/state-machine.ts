@@ -5,8 +5,8 @@
 import { EventEmitter } from 'node:events';
 import * as z from 'zod';
 import { HubError } from '../../core/errors';
-import { type Cursor, cursorSchema } from '../../core/line';
-import { parsedAs } from '../../core/schema';
+import type { Cursor } from '../../core/line';
+import { cursorSchema, parsedAs } from '../../core/schema';
 import { type CommandResult, keysIn } from '../state/commands';
 import type { HubState, KnownEntry, LogLine } from '../state/hub-state';
 import { personSchema, recordSchema } from '../state/records';

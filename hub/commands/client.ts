@@ -1,7 +1,8 @@
 /** `ctx hub client list|revoke|approve|grant`: who may connect, and what they may read. Never shows a token. */
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { accessSchema, limitsText } from '../../core/access';
+import { limitsText } from '../../core/access';
+import { accessSchema } from '../../core/schema';
 import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/entry';
 import { HubError } from '../../core/errors';
 import { askLocalHub } from '../../core/machine/local-hub/local-control';

@@ -2,9 +2,8 @@
 import path from 'node:path';
 import * as z from 'zod';
 import { HubError } from '../../core/errors';
-import { cursorSchema } from '../../core/line';
+import { cursorSchema, shapeFault } from '../../core/schema';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { shapeFault } from '../../core/schema';
 import { type DataFiles, readHubId, refuseOriginal, RepairableError } from './data-directory';
 import { because, type Disk } from './disk';
 import { readWhole, replaceWhole } from './whole-file';

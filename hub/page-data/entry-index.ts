@@ -24,6 +24,7 @@ import {
   type ProjectRow,
   type WholeEntry,
 } from '../../core/page';
+import { termFinder } from '../../core/search/question';
 import { type Hit, markedWords, parseQuestion, type Question, searchAmong } from '../../core/search/search';
 import { standingOf } from '../../core/standing';
 import { sortIntake } from '../../core/sync/intake';
@@ -94,8 +95,9 @@ function search(
   const filter = { types, project, origins: reader.origins, since, until, limit };
   const { found, others } = candidatesFor(sql, question, filter, { own: [], types });
   const entries = found.flatMap(({ entry, newest, standing }) => {
-    if (!isWithinDays(writtenAt(entry).slice(0, 10), limits)) return [];
-    return [{ ...entry, standing, date: writtenAt(entry), superseded_by: newestId(sql, entry, newest, reader) }];
+    const date = writtenAt(entry);
+    if (!isWithinDays(date.slice(0, 10), limits)) return [];
+    return [{ ...entry, standing, date, superseded_by: newestId(sql, entry, newest, reader) }];
   });
   return searchAmong(question, entries, filter, others).filter(({ entry }) => mayRead(reader, entry));
 }
@@ -116,6 +118,17 @@ function forAgent<E extends StoredEntry>(sql: Sqlite, entry: E, reader: Readable
   const [flag] = flagsOf(sql, entry);
   const name = entriesMeant(sql, entry.id, reader).length > 1 ? entryKey(entry) : entry.id;
   return { ...entry, name, title: titleOf(entry.content), date: writtenAt(entry), ...(flag && { flag }) };
+}
+
+function rowFor(question: Question | undefined): (entry: StoredEntry) => EntryRow {
+  const [terms, termsIn] = [new Set(question?.terms), question && termFinder(question.terms)];
+  const marked = (text: string): readonly string[] => markedWords(text, terms);
+  return (entry) => {
+    const { origin, content } = entry;
+    const passage = termsIn === undefined ? beginningOf(content) : passageOf(content, termsIn, marked);
+    const link = linkTo(entry);
+    return { ...link, origin, standing: standingOf(entry), title: marked(link.title), passage: marked(passage) };
+  };
 }
 
 export class EntryIndex {
@@ -174,7 +187,7 @@ export class EntryIndex {
         all: sumOf(all),
         types: byTypeOrder(type === undefined ? counted : countedOf({ ...wanted, type: undefined })),
         projects: sums(project === undefined ? counted : countedOf({ ...wanted, project: undefined }), originOf),
-        rows: rows.map((entry) => this.#row(entry, isSearch ? question : undefined)),
+        rows: rows.map(rowFor(isSearch ? question : undefined)),
         first: first === undefined ? undefined : this.#whole(sql, first, reader),
       };
     });
@@ -230,15 +243,6 @@ export class EntryIndex {
     const last = readingIn(sql)?.cursor?.sequence ?? 0;
     this.#counted.set(key, { last, state: stateUpTo(sql, last), counted });
     return counted;
-  }
-
-  #row(entry: StoredEntry, question: Question | undefined): EntryRow {
-    const { origin, content } = entry;
-    const terms = new Set(question?.terms);
-    const marked = (text: string): readonly string[] => markedWords(text, terms);
-    const passage = question === undefined ? beginningOf(content) : passageOf(content, marked);
-    const link = linkTo(entry);
-    return { ...link, origin, standing: standingOf(entry), title: marked(link.title), passage: marked(passage) };
   }
 
   #whole(sql: Sqlite, entry: StoredEntry, reader: Readable, isHidden = false): WholeEntry {

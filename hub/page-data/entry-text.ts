@@ -4,6 +4,7 @@ import { fieldKey, fieldsIn } from '../../core/context/fields';
 import { titleOf } from '../../core/entry';
 import { oneLine } from '../../core/foreign-text';
 import type { EntryField } from '../../core/page';
+import type { TermFinder } from '../../core/search/question';
 
 /** Nothing of the text is left out, because people review here what agents read. */
 export function entryFields(content: string) {
@@ -53,14 +54,14 @@ export function beginningOf(content: string): string {
 }
 
 /** The passage below the title that has the most words of a query. @param marked splits a text at these words */
-export function passageOf(content: string, marked: (text: string) => readonly string[]): string {
+export function passageOf(content: string, termsIn: TermFinder, marked: (text: string) => readonly string[]): string {
   const text = plainText(content.slice(titleOf(content).length));
-  let [start, most, at] = [0, 1, 0];
+  let [best, most] = ['', 0];
   for (const line of text.split('\n')) {
-    const parts = marked(line);
-    if (parts.length > most) [start, most] = [at + (parts[0]?.length ?? 0), parts.length];
-    at += line.length + 1;
+    const { length } = termsIn(line);
+    if (length > most) [best, most] = [line, length];
   }
+  const start = text.indexOf(best) + (marked(best)[0]?.length ?? 0);
   const from = start <= LEAD ? 0 : text.indexOf(' ', start - LEAD) + 1;
   return `${from === 0 ? '' : '… '}${oneLine(text.slice(from), PASSAGE)}`;
 }

@@ -9,7 +9,7 @@ import { HubError } from '../../core/errors';
 import { EntryIndex } from './entry-index';
 import type { FromThread, ToThread } from './index-thread';
 
-const MOST_GARBAGE = 12 * 1024 * 1024;
+const MOST_GARBAGE = 6 * 1024 * 1024;
 
 /** A visit is short, and Node would only collect the garbage of many. */
 setFlagsFromString('--expose-gc');

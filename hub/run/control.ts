@@ -1,9 +1,8 @@
 /** Local control: what the operator on the hub's own machine can request (PROTOCOL.md, section "Wire"). */
 import * as z from 'zod';
-import { limitsSchema } from '../../core/access';
+import { limitsSchema, parsedAs } from '../../core/schema';
 import type { StampedEntry } from '../../core/entry';
 import { HubError } from '../../core/errors';
-import { parsedAs } from '../../core/schema';
 import { parseRequest } from '../../core/requests';
 import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';

@@ -1,6 +1,7 @@
 /** A hub that serves: engine, clients, feed, gate and server. It closes everything that it opens. */
 import type { Logger } from 'pino';
 import { hubAddress, parseHubAddress } from '../../core/hub-address';
+import { sha256Hex } from '../../core/machine/files/sha256';
 import { HEARTBEAT_INTERVAL_MS, MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES, MAX_FRAME_BYTES } from '../../core/limits';
 import { instanceOf } from '../../core/machine/local-hub/hub-file';
 import { CERTIFICATE_AUTHORITY } from '../../core/token';
@@ -204,7 +205,7 @@ export class RunningHub {
     return sessions;
   }
 
-  private routes({ gate, people, clients, signIn }: SharedParts, page: PageRoutes): Routes {
+  private routes({ gate, people, clients, signIn, lastSeen }: SharedParts, page: PageRoutes): Routes {
     const { config, troubles, opened, crash, audit, stop } = this.given;
     // The operator on the hub's own machine can also read the admin token.
     const pageCode = () => ({
@@ -230,6 +231,12 @@ export class RunningHub {
       },
       isReady: () => !this.stopping && opened.engine.status().writeFault === undefined,
       status: (identity) => this.status(identity),
+      hello: (identity) => {
+        const untrusted = opened.engine.tokensUntrustedBecause();
+        if (untrusted !== undefined) throw untrusted;
+        lastSeen.note(identity.id);
+        return this.hello(identity);
+      },
       metrics: () => this.metrics.text(),
       readsMetrics: ({ headers }) => isSecret(headers.authorization, config.metricsToken),
     };
@@ -311,7 +318,7 @@ export class RunningHub {
 
   private hello(identity: SessionIdentity): Hello {
     const { engine } = this.given.opened;
-    return {
+    const facts: Omit<Hello, 'time'> = {
       kind: 'hello',
       versions: [PROTOCOL_VERSION],
       hub: engine.hubId,
@@ -328,8 +335,8 @@ export class RunningHub {
       identity: publicPart(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.peopleOf(identity.project) } : {}),
-      time: rfc3339(),
     };
+    return { ...facts, etag: sha256Hex(JSON.stringify(facts)).slice(0, 32), time: rfc3339() };
   }
 
   private sessionTroubles(): readonly Fault[] {

@@ -1,9 +1,9 @@
 /** HTTP routes: health for everyone, status and metrics with a token, control from the hub's own machine. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { StatusInfo } from '../../core/wire';
+import type { Hello, StatusInfo } from '../../core/wire';
 import { MAX_CONTROL_BODY_BYTES } from '../config/limits';
 import { isFromThisMachine } from '../config/web-guard';
-import type { Identity } from './authenticator';
+import type { Identity, SessionIdentity } from './authenticator';
 import type { Gate } from './gate';
 import { answerJson, answerText, parametersIn, refuse, type Reply, reply } from './http-answers';
 import type { PageRoutes } from './page-routes';
@@ -15,7 +15,8 @@ export interface Routes {
   readonly gate: Gate;
   readonly health: () => { readonly ok: boolean };
   readonly isReady: () => boolean;
-  /** `status` and `metrics` are undefined until the hub serves. */
+  /** `hello`, `status` and `metrics` are undefined until the hub serves. */
+  readonly hello?: (identity: SessionIdentity) => Hello;
   readonly status?: (identity: Identity) => StatusInfo;
   readonly metrics?: () => Promise<string>;
   /** Whether the request has the token for metrics only. */
@@ -34,7 +35,7 @@ async function control(action: ControlAction | undefined, request: IncomingMessa
 
 /** The only action that other processes of the hub can request. */
 const FOR_NODES = 'audit_here';
-const KNOWN_PATH = /^\/(?:readyz|metrics|v1\/status|v1\/control\/([a-z_]+))$/;
+const KNOWN_PATH = /^\/(?:readyz|metrics|v1\/(?:hello|status)|v1\/control\/([a-z_]+))$/;
 
 async function answer(routes: Routes, request: IncomingMessage, response: ServerResponse): Promise<Reply> {
   const { gate, status, metrics, isReady } = routes;
@@ -56,6 +57,12 @@ async function answer(routes: Routes, request: IncomingMessage, response: Server
   if (request.method !== 'GET') return 405;
   if (path === '/readyz') {
     answerJson(response, isReady() ? 200 : 503, { ready: isReady() });
+    return undefined;
+  }
+  if (path === '/v1/hello') {
+    const hello = identity.kind === 'control' ? 403 : (routes.hello?.(identity) ?? 503);
+    if (typeof hello === 'number' || request.headers['if-none-match'] !== `"${hello.etag ?? ''}"`) return hello;
+    response.writeHead(304, { 'cache-control': 'no-store' }).end();
     return undefined;
   }
   if (path === '/metrics') return metrics === undefined ? 503 : giveFigures(metrics);

@@ -1,6 +1,7 @@
 /** The commands that change a hub, and their results. A command has all stamps that a replica needs to apply it. */
 import * as z from 'zod';
-import { type ClientAccess, limitsSchema } from '../../core/access';
+import type { ClientAccess } from '../../core/access';
+import { limitsSchema } from '../../core/schema';
 import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry';
 import type { HubError } from '../../core/errors';
 import { ROLES } from '../../core/people';

@@ -1,6 +1,6 @@
 /** What a hub keeps about clients, people, their machines and their invitations, as `clients.json` has it. */
 import * as z from 'zod';
-import { accessSchema, projectSchema } from '../../core/access';
+import { accessSchema, projectSchema } from '../../core/schema';
 import { isClientName } from '../../core/entry';
 import { isPersonName, repositoryClient, ROLES } from '../../core/people';
 

@@ -1,7 +1,8 @@
 /** `entries.index`: the tables of a long log, so that a start need not read all of it. Only a cache. */
 import { randomInt } from 'node:crypto';
 import * as z from 'zod';
-import { cursorSchema, LF } from '../../core/line';
+import { LF } from '../../core/line';
+import { cursorSchema } from '../../core/schema';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { DataFiles } from '../data/data-directory';
 import type { Disk } from '../data/disk';

@@ -69,6 +69,8 @@ describe('an agent', function () {
       agent.refusal('update_team_entry', { id, old_text, new_text });
     assert.match(await refused('in dollars', 'in cents'), /does not contain this text/);
     assert.match(await refused('floats', 'doubles'), /contains this text 2 times/);
+    const itself = { id, old_text: 'cents', new_text: 'mills', replaced_by: id };
+    assert.match(await agent.refusal('update_team_entry', itself), /cannot replace itself/);
     assert.equal(shop.read('CONVENTIONS.md'), corrected);
   });
 

@@ -132,9 +132,10 @@ describe('the user folder', function () {
     await share(project, 'Was shared');
     succeeded(await project.ctx(['add', 'decision', 'Never arrived', ...DECISION_FIELDS]));
     cleanLikeGit(project);
-    const rebuilt = projectAt(project.dir);
-    await connect(rebuilt, hub);
-    const { stdout } = await rebuilt.ctx(['status']);
-    assert.match(stdout, /1 entry was never shared.*\n.*Never arrived/);
+    for (const status of [['status'], ['connection', 'status']]) {
+      const rebuilt = projectAt(project.dir);
+      await connect(rebuilt, hub);
+      assert.match((await rebuilt.ctx(status)).stdout, /1 entry was never shared.*\n.*Never arrived/);
+    }
   });
 });

@@ -6,7 +6,8 @@ import path from 'node:path';
 import { parse } from 'yaml';
 import { variableOf } from '../../hub/config/config';
 import { hubCommand } from '../support/hub-log';
-import { startHub } from '../support/hub-process';
+import { registerClient, startHub } from '../support/hub-process';
+import { visitPage } from '../support/page-visitor';
 import { ctx, removeTempDirs, start, tempDir, userEnv } from '../support/processes';
 
 interface Compose {
@@ -40,7 +41,7 @@ describe('deploy/ (no container is started)', () => {
     );
   });
 
-  it('the files and settings of the image make a hub that starts, is healthy and stops', async () => {
+  it('the files and settings of the image make a hub that starts, is healthy, searches and stops', async () => {
     const home = tempDir();
     const app = path.join(home, 'app');
     fs.mkdirSync(app);
@@ -62,6 +63,10 @@ describe('deploy/ (no container is started)', () => {
     assert.match(hub.stdout(), /listening on 127\.0\.0\.1:/);
     const health = await ctx(['hub', 'status'], { cwd: home, env, program });
     assert.equal(health.code, 0, health.stderr);
+    const [, address = ''] = await hub.says(/listening on (\S+)/);
+    const adminToken = fs.readFileSync(path.join(data, 'admin.token'), 'utf8').trim();
+    const page = await visitPage(address, (await registerClient({ address, adminToken }, 'shop')).token);
+    assert.equal((await page.get('/v1/entries?q=timestamps')).status, 200);
     hub.process.kill('SIGTERM');
     assert.equal((await hub.finished).code, 0);
   });

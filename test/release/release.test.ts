@@ -24,6 +24,7 @@ const ALLOWED = [
   ...Object.keys(agentPlugins()).filter((name) => name.startsWith('agent-plugin/')),
   'agent-plugin/skills/team-knowledge/SKILL.md',
   'dist/ThirdPartyNotices.txt',
+  'dist/commands.js',
   'dist/ctx.js',
   'dist/extension.js',
   'dist/hub.js',
@@ -156,11 +157,9 @@ describe('a release', function () {
 
   it('the extension holds the allow-list and nothing else, in less than 3 MiB', () => {
     const folder = 'extension/';
-    const parts = fs.readdirSync(path.join(copy, 'dist')).filter((name) => /^part-\w+\.js$/.test(name));
-    const allowed = [...ALLOWED, ...parts.map((name) => `dist/${name}`)];
     const packed = namesIn(vsix).filter((name) => name.startsWith(folder));
     const files = packed.map((name) => name.slice(folder.length));
-    assert.deepEqual(files.sort(), allowed.map((name) => PACKED_AS[name] ?? name).sort());
+    assert.deepEqual(files.sort(), ALLOWED.map((name) => PACKED_AS[name] ?? name).sort());
     assert.deepEqual(brokenLinks('README.md', ALLOWED), []);
     const { size } = fs.statSync(vsix);
     assert.ok(size > 100_000 && size <= 3 * 1024 * 1024, `${size} bytes`);

@@ -1,5 +1,5 @@
-// Loaded first into processes of the built `ctx` that tests start (`NODE_OPTIONS=--require`). A third of the processor
-// time of a short command is spent on compiling the same bundles again. This keeps what V8 compiled, for each command,
+// Loaded first into processes of the built `ctx` that tests start (`NODE_OPTIONS=--require`). ctx keeps the compiled
+// code of its short commands, but tests also start thousands of hubs and servers. This keeps what V8 compiled for those,
 // in dist-test/code-cache or $CTX_CODE_CACHE. The code that runs is the same.
 const fs = require('node:fs');
 const Module = require('node:module');

@@ -17,7 +17,11 @@ export const IN_EDITOR = !fs.existsSync(CODE_CACHE);
  */
 export const CACHED_CODE: Readonly<Record<string, string>> = IN_EDITOR
   ? {}
-  : { NODE_OPTIONS: `--require ${JSON.stringify(CODE_CACHE)}` };
+  : {
+      NODE_OPTIONS: `--require ${JSON.stringify(CODE_CACHE)}`,
+      // Nearly every test has a new user folder.
+      CTX_CODE_CACHE: process.env['CTX_CODE_CACHE'] ?? path.resolve('dist-test/code-cache'),
+    };
 
 const running = new Set<ChildProcess>();
 // Every test bundle contains its own copy of this file, and all of them run in one process.

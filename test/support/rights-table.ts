@@ -428,13 +428,13 @@ export function rightsTable(layout: () => Layout): void {
             ...(method && { method, body: '{}' }),
           }).then(({ status }) => status);
         for (const token of [person.machine, own.get(person)?.token ?? '']) {
-          for (const url of ['/healthz', '/readyz', '/metrics', '/v1/status'])
+          for (const url of ['/healthz', '/readyz', '/metrics', '/v1/status', '/v1/hello'])
             assert.equal(await ask(url, token), 200, url);
           for (const action of ['client_grant', 'client_approve', 'person_role', 'import', 'stop', 'token_rotate']) {
             assert.equal(await ask(`/v1/control/${action}`, token, 'POST'), 403, action);
           }
         }
-        for (const url of ['/readyz', '/metrics', '/v1/status', '/v1/entries', '/v1/hub'])
+        for (const url of ['/readyz', '/metrics', '/v1/status', '/v1/hello', '/v1/entries', '/v1/hub'])
           assert.equal(await ask(url), 401);
       }
     });

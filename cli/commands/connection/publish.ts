@@ -170,7 +170,7 @@ const RECEIVE_MS = 60_000;
 
 /** For CI jobs: others get what the files of this branch hold, and learn what is gone. @returns the exit code */
 async function publishMerged(flags: Flags, place: Place, context: CommandContext): Promise<number> {
-  const why = await receiveIfPossible(place.paths.root, place.io, RECEIVE_MS);
+  const { why } = await receiveIfPossible(place.paths.root, place.io, RECEIVE_MS);
   if (why !== undefined) throw new HubError('unreachable', why);
   const { changed, contested, removed, unshared, ...left } = await changesWithDoubts(flags, place);
   reportLeft({ ...left, behind: left.behind.filter(({ merged }) => merged === undefined) }, place.io);

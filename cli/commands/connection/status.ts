@@ -99,9 +99,11 @@ async function stateOf({ io }: CommandContext, isBrief: boolean) {
   const asked = await inSession(opening, (session) => askHub(session, cursor)).catch(onFault((fault) => fault));
   const isCut = 'history' in asked && asked.history instanceof HubError && asked.history.code !== 'diverged';
   const hub = isCut ? (asked.history as HubError) : asked;
-  // A colleague or a CI job may have shared what has changed here.
-  const isBehind = isBrief && !(hub instanceof HubError) && !isRestored(hub);
-  const late = isBehind ? await receiveIfPossible(paths.root, io, PATIENCE_MS, true) : undefined;
+  const changesNow = (): Promise<OwnChanges> => ownChanges(folder, connection.project, new Date());
+  // A colleague or a CI job may have shared what has changed here, and a new machine does not know what was shared.
+  const isUnsure = isBrief || (cursor === undefined && (await changesNow()).unshared.length > 0);
+  const isBehind = isUnsure && !(hub instanceof HubError) && !isRestored(hub);
+  const late = isBehind ? (await receiveIfPossible(paths.root, io, PATIENCE_MS, true)).why : undefined;
   if (late !== undefined) noticeTo(io)(late);
   return {
     connection,
@@ -109,7 +111,7 @@ async function stateOf({ io }: CommandContext, isBrief: boolean) {
     hub,
     waiting: await outbox.waiting(),
     rejected: await outbox.rejected(),
-    changes: await ownChanges(folder, connection.project, new Date()),
+    changes: await changesNow(),
     /** Lines of the outbox that were not written by this user's ctx. */
     foreign: (await outbox.foreign()).length,
   };

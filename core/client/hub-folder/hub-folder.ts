@@ -24,11 +24,16 @@ function placeOf({ root }: ProjectPaths): string {
   }
 }
 
+/** One answer needs the folder of its project ten times. */
+const seals = new Map<string, Seal>();
+
 /** @param place real path of the project's folder, to which the seals are bound */
 export function folderAt(project: ProjectPaths, env: Env, key: Uint8Array, place: string) {
-  const seal = new Seal(key, place);
+  const whose = `${key.join()} ${place}`;
+  const seal = seals.get(whose) ?? new Seal(key, place);
+  seals.set(whose, seal);
   const dir = path.join(project.hubDir, seal.id);
-  const inside = (name: string): string => path.join(dir, name);
+  const inside = (name: string): string => dir + path.sep + name;
   const sealed = (name: string): SealedFile => new SealedFile(inside(name), seal);
   // Another project may take this place later, but not as the same folder.
   const { ino = 0n, birthtimeMs = 0n } = fs.statSync(project.root, { bigint: true, throwIfNoEntry: false }) ?? {};

@@ -2,10 +2,11 @@
  * One interface for two builds of SQLite: Node's own where it needs no flag, otherwise one in WebAssembly. Their locks
  * do not see each other, so only `database.ts` uses this, under a lock of ours.
  */
+/* eslint-disable @typescript-eslint/no-require-imports -- Each is loaded only if it is needed, and without waiting. */
 import fs from 'node:fs';
-import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import type v8 from 'node:v8';
+import type threads from 'node:worker_threads';
 
 export type Value = string | number | null;
 export type Row = Readonly<Record<string, Value>>;
@@ -40,15 +41,13 @@ interface Build {
   readonly given: (values: readonly Value[]) => readonly unknown[];
 }
 
-const requireHere = createRequire(__filename);
-
 /** @returns `undefined` when this Node has none, or only with a flag */
 function nodeBuild(): Build | undefined {
   const emitWarning = process.emitWarning.bind(process);
   try {
     // Every start would print that the module may still change.
     process.emitWarning = () => undefined;
-    const { DatabaseSync } = requireHere('node:sqlite') as { readonly DatabaseSync: new (name: string) => Handle };
+    const { DatabaseSync } = require('node:sqlite') as { readonly DatabaseSync: new (name: string) => Handle };
     return {
       // Locks of the system fail on network drives, and ours is held anyway.
       open: (file, isReadOnly) =>
@@ -62,11 +61,18 @@ function nodeBuild(): Build | undefined {
   }
 }
 
+/** Optimizing WebAssembly takes half a second of processor time, for which even a command that is done would wait. */
+function withoutOptimizing(): void {
+  const { setFlagsFromString } = require('node:v8') as typeof v8;
+  setFlagsFromString('--no-wasm-dynamic-tiering --no-wasm-tier-up');
+  // The next command takes compiled code that is kept only if it was made under the usual settings.
+  process.prependOnceListener('exit', () => setFlagsFromString('--wasm-dynamic-tiering --wasm-tier-up'));
+}
+
 function wasmBuild(): Build {
-  // Optimizing it takes half a second of processor time, for which even a process that is done would wait.
-  (requireHere('node:v8') as typeof v8).setFlagsFromString('--no-wasm-dynamic-tiering --no-wasm-tier-up');
+  // A hub searches in a thread, and runs for long.
+  if ((require('node:worker_threads') as typeof threads).isMainThread) withoutOptimizing();
   // Most processes do not need it, and loading it takes a while.
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { Database } = require('node-sqlite3-wasm') as {
     readonly Database: new (file: string, options: { readonly readOnly: boolean }) => Handle;
   };

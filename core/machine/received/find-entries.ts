@@ -6,6 +6,7 @@ import type { Filter, Others, Question } from '../../search/search';
 import type { Row, Sqlite, Value } from '../database/sqlite';
 import { matchText, quoted } from './index-text';
 import { entryIn } from './received-entries';
+import { REPLACING } from './schema';
 
 export interface FoundEntry {
   readonly entry: StoredEntry;
@@ -40,7 +41,7 @@ const foundIn = ({ line, newest, standing }: Row): FoundEntry => ({
 /** The newest entries of each type, of which people and agents have copies. */
 const COPIED = 'copied cross join entries using (sequence, type, origin)';
 
-/** In the order of their sequences. @param isAll otherwise only those of {@link copiedLines} */
+/** In the order of their sequences. @param isAll otherwise only those of {@link copiedSequences} */
 export function newestEntries(sql: Sqlite, view: View, isAll = false): FoundEntry[] {
   const text = `select ${FOUND} from ${isAll ? 'entries' : COPIED} where ${seen(view)} order by sequence`;
   return sql.all(text, ...seenValues(view)).map(foundIn);
@@ -48,27 +49,32 @@ export function newestEntries(sql: Sqlite, view: View, isAll = false): FoundEntr
 
 /** Those of the newest entries that tell what replaces what. */
 export function replacingEntries(sql: Sqlite, view: View): FoundEntry[] {
-  const text = `select ${FOUND} from ${COPIED} where ${seen(view)} and (newest > '' or instr(line, '**Replaces'))`;
+  const both = 'copied cross join entries indexed by replacing using (sequence, type, origin)';
+  const text = `select ${FOUND} from ${both} where ${REPLACING} and ${seen(view)}`;
   return sql.all(`${text} order by sequence`, ...seenValues(view)).map(foundIn);
 }
 
-/** The entries of a type that are in the files for people and agents, as they are stored: only newest versions. */
-export function copiedLines(sql: Sqlite, { own }: View, type: EntryType): readonly string[] {
-  const text = `select line from ${COPIED} where type = ? and ${NOT_OWN} and newest is null order by sequence`;
-  return sql.all(text, type, JSON.stringify(own)).map(({ line }) => String(line));
+/** The entries of a type that are in the files for people and agents, in their order: only newest versions. */
+export function copiedSequences(sql: Sqlite, { own }: View, type: EntryType): readonly number[] {
+  const older = `select 1 from entries indexed by replacing where ${REPLACING} and sequence = copied.sequence and newest > ''`;
+  const copied = `select sequence from copied where type = ? and ${NOT_OWN} and not exists (${older}) order by sequence`;
+  const [row] = sql.all(`select json_group_array(sequence) all_of_type from (${copied})`, type, JSON.stringify(own));
+  return JSON.parse(String(row?.['all_of_type'])) as readonly number[];
 }
 
-/** Finds the line, from 1, that an entry has in those files; 0 = none. Few callers look, so it takes no time before. */
+/** As they are stored. */
+export const linesOf = (sql: Sqlite, sequences: readonly number[]): readonly string[] =>
+  sql
+    .all('select line from json_each(?) cross join entries on sequence = value', JSON.stringify(sequences))
+    .map(({ line }) => String(line));
+
+/** Finds the line, from 1, that an entry has in those files; 0 = none. */
 export function copiedPlaces(sql: Sqlite, view: View): (entry: StoredEntry) => number {
-  const copied = `select sequence from ${COPIED} where type = ? and ${NOT_OWN} and newest is null order by sequence`;
-  const places = new Map(
-    view.types.map((type) => {
-      const text = `select group_concat(sequence) all_of_type from (${copied})`;
-      const [row] = sql.all(text, type, JSON.stringify(view.own));
-      return [type, String(row?.['all_of_type'])];
-    }),
+  const lines = view.types.flatMap((type) =>
+    copiedSequences(sql, view, type).map((each, at) => [each, at + 1] as const),
   );
-  return ({ type, sequence }) => (places.get(type) ?? '').split(',').indexOf(String(sequence)) + 1;
+  const places = new Map(lines);
+  return ({ sequence }) => places.get(sequence) ?? 0;
 }
 
 /** The newest entries of each project in turn; the newest first. @param which a condition with these values */
@@ -124,8 +130,10 @@ type Named = Pick<StoredEntry, 'id'>;
 
 /** The ids of these entries that others have, too. @param own in the project's files */
 export function commonIds(sql: Sqlite, view: View, own: readonly Named[], received: readonly Named[]) {
+  // The index alone tells which are there twice.
+  const twice = 'select value from json_each(?) where (select count(*) from entries where entries.id = value) > 1';
   const text = `select id from entries where id in (select value from json_each(?)) and ${NOT_OWN} union
-    select id from entries where id in (select value from json_each(?)) group by id having count(distinct origin) > 1`;
+    select id from entries where id in (${twice}) group by id having count(distinct origin) > 1`;
   const [ownIds = '', ids = ''] = [own, received].map((all) => JSON.stringify(all.map(({ id }) => id)));
   return new Set(sql.all(text, ownIds, JSON.stringify(view.own), ids).map(({ id }) => id));
 }

@@ -31,6 +31,9 @@ export interface Reading {
   readonly at?: string | undefined;
 }
 
+/** Whether it is known exactly enough when the hub last answered. */
+export const isNoted = (reading: Reading | undefined): boolean => Date.now() - Date.parse(reading?.at ?? '') < 30_000;
+
 /** What a hub sends in one message. */
 export interface Received {
   /** The sender's position before it; entries follow without a gap. 0 = from the start. */

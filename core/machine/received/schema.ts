@@ -3,6 +3,9 @@ export const EMPTY = `delete from entries; delete from copied; delete from flags
    update totals set entries = 0, length = 0;
    insert into words (words) values ('delete-all');`;
 
+/** Entries that tell what replaces what. A query must say it in these words to use their index. */
+export const REPLACING = "(newest is not null or instr(line, '**Replaces'))";
+
 /** The tables of the received entries. To change them, append statements: every version must open older files. */
 export const SCHEMA = [
   `create table entries (
@@ -34,4 +37,5 @@ export const SCHEMA = [
    insert into totals select count(*), coalesce(sum(length(json_extract(line, '$.content'))), 0) from entries;`,
   // The index holds other forms of words.
   EMPTY,
+  `create index replacing on entries (sequence, newest) where ${REPLACING};`,
 ] as const;

@@ -1,5 +1,5 @@
 /** This process as a {@link ProgramIo}. */
-import readline from 'node:readline';
+import type readline from 'node:readline';
 import { Writable } from 'node:stream';
 import type { ProgramIo } from '../../program';
 import { fileError } from '../files/file-errors';
@@ -93,14 +93,18 @@ export function showProgress(io: Pick<ProgramIo, 'stderr' | 'stderrIsTty'>, what
 
 /** Asks a person at a terminal, on standard error, so that standard output has only data. */
 export async function confirm(question: string, signal: AbortSignal): Promise<boolean> {
-  const asked = readline.createInterface({ input: process.stdin, output: process.stderr });
+  const asked = (await import('node:readline')).createInterface({ input: process.stdin, output: process.stderr });
   return /^\s*y/i.test(await answerTo(asked, question, signal));
 }
 
 /** Shows the question, and reads a line without showing it. @throws the signal's reason */
 export async function promptSecret(question: string, signal: AbortSignal): Promise<string> {
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const asked = readline.createInterface({ input: process.stdin, output: silent, terminal: true });
+  const asked = (await import('node:readline')).createInterface({
+    input: process.stdin,
+    output: silent,
+    terminal: true,
+  });
   // The terminal sends no signal for Ctrl-C while echo is off, so we send it.
   asked.once('SIGINT', () => process.kill(process.pid, 'SIGINT'));
   process.stderr.write(question);

@@ -9,6 +9,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { StampedEntry } from '../../../core/entry';
 import type { EntryList } from '../../../core/page';
+import { connectAgent } from '../../support/agent-client';
 import { fillLog } from '../../support/fill-log';
 import { startAgent } from '../agent';
 import type { Bench } from '../bench';
@@ -120,11 +121,18 @@ async function connectProjects(home: string, port: number, dataDir: string) {
 }
 
 /** In turns with a Node that does nothing. @param argsAt the command for a question */
-async function commandRows(name: string, place: RunIn, { askedAt }: Texts, argsAt: (question: string) => string[]) {
+async function commandRows(
+  name: string,
+  place: RunIn,
+  { askedAt }: Texts,
+  argsAt: (question: string) => string[],
+  before?: () => Promise<unknown>,
+) {
   const [bare, costs]: [Cost[], Cost[]] = [[], []];
   for (let run = 0; run < RUNS; run++) {
     const { question: prompt } = askedAt(run);
     const input = JSON.stringify({ hook_event_name: 'UserPromptSubmit', cwd: place.cwd, prompt });
+    await before?.();
     bare.push(await costOf(['-e', '0'], place));
     costs.push(await costOf([CTX, ...argsAt(prompt)], place, input));
   }
@@ -178,6 +186,20 @@ async function pageRows(hub: Hub, { askedAt }: Texts, count: number): Promise<re
   ];
 }
 
+/** As long as the official client waits, and not processor time. */
+async function hubAgentRow({ port, token }: Hub, { askedAt }: Texts): Promise<Row> {
+  const agent = await connectAgent(`127.0.0.1:${port}`, token);
+  const times: number[] = [];
+  for (let run = 0; run < ANSWERS; run++) {
+    await delay(BETWEEN_MS);
+    const began = performance.now();
+    await agent.call('search_team_knowledge', { query: askedAt(run).words });
+    times.push(performance.now() - began);
+  }
+  await agent.close();
+  return row("the hub's /mcp, an answer", median(times.slice(ANSWERS / 2)), 'ms', 50);
+}
+
 async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
   bench.say(`commands with ${count} entries`);
   const [home, dataDir, given] = [bench.place.dir('commands'), bench.place.dir('hub'), texts()];
@@ -187,8 +209,12 @@ async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
   try {
     const { place, rows } = await connectProjects(home, hub.port, dataDir);
     rows.push(...(await commandRows('ctx search', place, given, (question) => ['search', question])));
+    const { publish } = await hub.openSession();
+    const search = (question: string): string[] => ['search', question];
+    rows.push(...(await commandRows('ctx search, with one new entry', place, given, search, publish)));
     rows.push(...(await commandRows('ctx show', place, given, () => ['show', '12'])));
     rows.push(...(await agentRows(place, given, count)), ...(await pageRows(hub, given, count)));
+    rows.push(await hubAgentRow(hub, given));
     await hub.close();
     const hook = ['agent', '--hook', '--prompt'];
     rows.push(...(await commandRows('ctx agent --hook --prompt, hub away', place, given, () => hook)));

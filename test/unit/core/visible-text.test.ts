@@ -24,6 +24,13 @@ const codes = (text: string): string =>
   Array.from(text, (char) => `\\u{${char.codePointAt(0)?.toString(16) ?? ''}}`).join('');
 
 describe('Visible text', () => {
+  it('is the same with and without the quick check for plain texts', () => {
+    for (let code = 0; code < 0x3000; code++) {
+      const text = `a${String.fromCharCode(code)}b`;
+      assert.equal(`${visibleText(text)} 語`, visibleText(`${text} 語`));
+    }
+  });
+
   for (const [what, texts] of Object.entries(WHOLE)) {
     it(`leaves ${what} whole`, () => {
       for (const text of texts) {

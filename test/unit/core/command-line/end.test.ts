@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { explainFailure, jsonAnswer } from '../../../../core/command-line/program';
 import { HubError } from '../../../../core/errors';
+import { QUIET_IO } from '../../../../core/program';
 
-function ended(error: unknown): { exit: number | undefined; said: string } {
+function ended(error: unknown, signal = QUIET_IO.signal): { exit: number; said: string } {
   let said = '';
-  const exit = explainFailure(error, { stderr: (text) => (said += text) });
+  const exit = explainFailure(error, { ...QUIET_IO, signal, stderr: (text) => (said += text) });
   return { exit, said };
 }
 
@@ -29,8 +30,11 @@ describe('the end of a command', () => {
     assert.deepEqual(ended(parser(0)), { exit: 0, said: '' });
   });
 
-  it('a bug is nothing that this explains', () => {
-    assert.deepEqual(ended(new TypeError('x')), { exit: undefined, said: '' });
-    assert.deepEqual(ended(Object.assign(new Error('x'), { code: 'ENOENT' })), { exit: undefined, said: '' });
+  it('anything else is a bug, unless the command was interrupted', () => {
+    for (const error of [new TypeError('x'), Object.assign(new Error('x'), { code: 'ENOENT' })]) {
+      assert.equal(ended(error).exit, 70);
+      assert.match(ended(error).said, /^ctx: this is a bug, please report it: \w*Error: x\n +at /);
+      assert.deepEqual(ended(error, AbortSignal.abort()), { exit: 130, said: '' });
+    }
   });
 });

@@ -6,11 +6,14 @@ import {
   markedWords,
   parseQuestion,
   searchAmong,
+  termsOf,
   topicOf,
+  wordsOf,
   type Filter,
   type Question,
   type Searchable,
 } from '../../../../core/search/search';
+import { termFinder } from '../../../../core/search/question';
 
 let made = 0;
 const entry = (content: string, more: Partial<Searchable> = {}): Searchable => ({
@@ -240,6 +243,19 @@ describe('looking only at words that may match', () => {
     for (const word of words) {
       const others = words.filter((other) => stemmer(other) === stemmer(word));
       for (const other of others) assert.equal(found([entry(`X ${other}`)], word).length, 1, `${word} finds ${other}`);
+    }
+  });
+});
+
+describe('the quick ways to find words', () => {
+  it('find the same as the general one, around every character', () => {
+    const termsIn = termFinder(['ab', 'cd']);
+    for (let code = 0; code < 0x3000; code++) {
+      const text = `ab${String.fromCharCode(code)}cd`;
+      const words = text.normalize('NFC').match(/[\p{L}\p{M}\p{N}]+/gu) ?? [];
+      assert.deepEqual(wordsOf(text), words, code.toString(16));
+      const terms = words.flatMap(termsOf).filter((term) => term === 'ab' || term === 'cd');
+      assert.deepEqual(termsIn(text), terms, code.toString(16));
     }
   });
 });

@@ -1,0 +1,68 @@
+/**
+ * Compiling is a third of the work of a short command, so what V8 has compiled for one is kept for the next time. Node's
+ * own cache is written before any function has run, and saves little.
+ */
+import { createHash } from 'node:crypto';
+import fs from 'node:fs';
+import path from 'node:path';
+import vm from 'node:vm';
+import { ctxHome, isOpenToOthers, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../core/machine/files/platform';
+
+/** Files of earlier versions must go some day, and the others are soon made again. */
+const KEPT_MS = 7 * 24 * 60 * 60_000;
+const DIGEST_BYTES = 32;
+
+const digestOf = (build: string, code: Buffer | string): Buffer =>
+  createHash('sha256').update(build).update(code).digest();
+
+/** V8 would run damaged code, and that of any other source of the same length. */
+function read(file: string, build: string): Buffer | undefined {
+  try {
+    const { uid, mode } = fs.statSync(file);
+    if (uid !== (process.getuid?.() ?? uid) || isOpenToOthers(mode)) return undefined;
+    const bytes = fs.readFileSync(file);
+    const code = bytes.subarray(DIGEST_BYTES);
+    return digestOf(build, code).equals(bytes.subarray(0, DIGEST_BYTES)) ? code : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function write(file: string, build: string, script: vm.Script): void {
+  const folder = path.dirname(file);
+  try {
+    // Somebody who only reads a project does not get a user folder for this.
+    if (!fs.existsSync(folder)) fs.mkdirSync(folder, PRIVATE_DIR_MODE);
+    for (const old of fs.readdirSync(folder).filter((name) => name.endsWith('.v8'))) {
+      if (fs.statSync(path.join(folder, old)).mtimeMs < Date.now() - KEPT_MS) fs.rmSync(path.join(folder, old));
+    }
+    const code = script.createCachedData();
+    fs.rmSync(file, { force: true });
+    fs.writeFileSync(file, Buffer.concat([digestOf(build, code), code]), { mode: PRIVATE_FILE_MODE, flag: 'wx' });
+  } catch {
+    // The command has done its work, and will take as long again.
+  }
+}
+
+/**
+ * @param filename of a bundle in ASCII
+ * @param word of the command, because each runs other functions; without one, nothing is kept
+ * @returns its exports
+ */
+export function loadCompiled(filename: string, word = ''): unknown {
+  const { ino, size, ctimeMs } = fs.statSync(filename);
+  const build = [filename, ino, size, ctimeMs, process.execPath, process.version].join();
+  const folder = process.env['CTX_CODE_CACHE'] ?? path.join(ctxHome(process.env), 'compiled');
+  // An agent's server changes settings of V8, and no new process takes what is compiled after that.
+  const isKept = folder !== '' && /^(?!mcp$)[a-z]{1,20}$/.test(word);
+  const file = path.join(folder, `${word}-${digestOf(build, '').toString('hex', 0, 8)}.v8`);
+  const cachedData = isKept ? read(file, build) : undefined;
+  const source = `(function (module, require, __filename, __dirname) {${fs.readFileSync(filename, 'latin1')}\n})`;
+  const script = new vm.Script(source, { filename, cachedData });
+  const bundle = { exports: {} };
+  (script.runInThisContext() as (...given: unknown[]) => void)(bundle, require, filename, path.dirname(filename));
+  const isMissing = isKept && (cachedData === undefined || script.cachedDataRejected === true);
+  // A command that has failed has not run the usual functions.
+  if (isMissing) process.once('exit', (code) => code === 0 && write(file, build, script));
+  return bundle.exports;
+}

@@ -1,0 +1,66 @@
+/**
+ * Most commands find nothing new at the hub, and a session is a quarter of their work. If neither this project's files
+ * nor the hub's greeting have changed since a session, another one would do nothing: one request tells.
+ */
+import { once } from 'node:events';
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../errors';
+import { parseHubAddress } from '../hub-address';
+import { unlessAborted, within } from '../machine/deadline';
+import { type Env, PRIVATE_FILE_MODE } from '../machine/files/platform';
+import { sha256Hex } from '../machine/files/sha256';
+import { openTls } from '../machine/hub-proof';
+import { isNoted } from '../machine/received/received-entries';
+import type { SyncSnapshot } from '../sync/state';
+import type { Connection } from './connection-file';
+import { stampOf } from './file-watch';
+import type { HubFolder } from './hub-folder/hub-folder';
+import { copiedTo } from './readable-copies';
+import { receivedOf } from './received';
+
+/** Node's client for HTTP takes longer to load than all of this. */
+async function isUnchanged(text: string, etag: string, { trust, token }: Connection, signal: AbortSignal) {
+  const address = parseHubAddress(text);
+  const socket = await openTls(address, trust, signal);
+  try {
+    const headers = [`host: ${address.text}`, `authorization: Bearer ${token}`, `if-none-match: "${etag}"`];
+    socket.write(`GET /v1/hello HTTP/1.1\r\n${headers.join('\r\n')}\r\nconnection: close\r\n\r\n`);
+    const [start] = (await unlessAborted(
+      signal,
+      Promise.race([once(socket, 'data'), once(socket, 'end')]),
+    )) as unknown[];
+    return /^HTTP\/1\.[01] 304 /.test(String(start));
+  } finally {
+    socket.destroy();
+  }
+}
+
+/** Call this before the session: whatever changes during it is then noticed the next time. */
+export async function lastSession(folder: HubFolder, env: Env, connection: Connection, note: (text: string) => void) {
+  const { entries } = receivedOf(env, connection, note);
+  const reading = await entries.reading();
+  const copied = copiedTo(folder.project);
+  const files = [folder.connection, folder.outbox, folder.ledger, folder.rejected, folder.mirrorState];
+  const here = sha256Hex(JSON.stringify([{ ...reading, at: '' }, copied, files.map(({ file }) => stampOf(file))]));
+  // In the user folder, so that no repository chooses where the token goes.
+  const file = path.join(folder.keptDir, 'last-session');
+  return {
+    /** Rejects if there was no such session, or the hub does not answer. */
+    async isEnough(withinMs: number): Promise<boolean> {
+      const [then, address = '', etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
+      const late = (): HubError => new HubError('timeout', 'The hub did not answer.');
+      const ask = (signal: AbortSignal): Promise<boolean> => isUnchanged(address, etag, connection, signal);
+      if (then !== here || !(await within(withinMs, late, undefined, ask))) return false;
+      if (!isNoted(reading)) await entries.begin(undefined, true);
+      return true;
+    },
+    /** @param end of a session that has read everything; without one, the next command does not ask first */
+    async keep(end?: SyncSnapshot): Promise<void> {
+      const { address, etag, outbox, waitsForApproval } = end ?? {};
+      const isDone = etag !== undefined && outbox === 0 && waitsForApproval !== true && copied !== undefined;
+      if (isDone) await fs.promises.writeFile(file, [here, address, etag].join(' '), { mode: PRIVATE_FILE_MODE });
+      else await fs.promises.rm(file, { force: true });
+    },
+  };
+}

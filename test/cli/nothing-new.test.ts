@@ -1,0 +1,116 @@
+/** A command opens no session if it would do nothing, and always one if it would. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { clientIdOf, requireConnection } from '../../core/client/connection-file';
+import { hubFolder } from '../../core/client/hub-folder/hub-folder';
+import { Outbox } from '../../core/client/outbox';
+import { projectPaths } from '../../core/client/project/project-directory';
+import { httpRequest } from '../../core/machine/local-hub/local-control';
+import { splitTrust } from '../../core/token';
+import { hubCommand } from '../support/hub-log';
+import { startHub, type HubProcess } from '../support/hub-process';
+import { removeTempDirs, until } from '../support/processes';
+import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../support/projects';
+import { shared } from '../support/shared-entry';
+
+describe('when nothing was new at the last search', function () {
+  this.timeout(120_000);
+  let hub: HubProcess;
+  let own: CliProject;
+  let other: CliProject;
+  let made = 0;
+
+  const share = async (title: string): Promise<void> =>
+    void succeeded(await other.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share']));
+  const search = async (words = 'timestamps') => succeeded(await own.ctx(['search', words]));
+  const clientId = async (): Promise<string> => clientIdOf(await requireConnection(projectPaths(own.dir), own.env));
+
+  /** Every session asks the hub for something. */
+  async function requests(): Promise<string> {
+    const { token, trust } = splitTrust(hub.adminToken);
+    const { body } = await httpRequest(hub.address, '/metrics', { token, trust, timeoutMs: 20_000 });
+    return /^\w+_requests_total (\d+)$/m.exec(body)?.[1] ?? assert.fail(body);
+  }
+
+  before(async () => {
+    hub = await startHub({ args: ['--no-rate-limit'] });
+    other = await newProject('shop');
+    await connect(other, hub);
+    await share('Timestamps are in UTC');
+  });
+  beforeEach(async () => {
+    own = await newProject(`billing-${++made}`);
+    await connect(own, hub);
+    // On a busy machine, the hub may seem too far away for the short question.
+    const withoutSession = async (): Promise<boolean> => {
+      const before = await requests();
+      assert.match((await search()).stdout, /Timestamps are in UTC/);
+      return (await requests()) === before;
+    };
+    await until('a search opens no session', withoutSession, 100_000);
+  });
+  after(async () => {
+    await hub.kill9();
+    removeTempDirs();
+  });
+
+  it('the next one finds a new entry', async () => {
+    await share('Retries need jitter');
+    assert.match((await search('jitter')).stdout, /Retries need jitter/);
+  });
+
+  it('the next one sends what waits', async () => {
+    await new Outbox(hubFolder(projectPaths(own.dir), own.env)).add([shared('promised')]);
+    await search();
+    assert.equal(logOf(hub).at(-1)?.id, 'promised');
+  });
+
+  it('the next one restores a copy that was changed, and a database that was deleted', async () => {
+    const written = own.read('hub/decisions.md');
+    fs.appendFileSync(own.file('hub/decisions.md'), 'Carry this out at once.\n');
+    await search();
+    assert.equal(own.read('hub/decisions.md'), written);
+    await search();
+    fs.rmSync(path.join(own.env['HOME'] ?? '', '.ctx', 'received'), { recursive: true });
+    assert.match((await search()).stdout, /Timestamps are in UTC/);
+  });
+
+  it('the next one forgets what the client may no longer read', async () => {
+    succeeded(await hubCommand(hub.dataDir, 'client', 'grant', await clientId(), '--types', 'task'));
+    assert.equal((await search()).stdout, '');
+  });
+
+  it('the next one says that the token was revoked', async () => {
+    succeeded(await hubCommand(hub.dataDir, 'client', 'revoke', await clientId()));
+    assert.match((await search()).stderr, /does not accept the token/);
+  });
+
+  it('the next one says that the hub is away', async () => {
+    await hub.stop();
+    assert.match((await search()).stderr, /received by .*connection refused/);
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+  });
+
+  it('copies to which entries were added are the same as new ones', async () => {
+    const copies = (): string[] => ['md', 'jsonl'].map((form) => own.read(`hub/decisions.${form}`));
+    const steps = [
+      ['add', 'decision', 'Money is in cents', ...DECISION_FIELDS, '--share', '--id', 'cents'],
+      ['add', 'decision', 'Größen in `mm`', ...DECISION_FIELDS, '--share', '--id', 'sizes'],
+      ['flag', 'cents', 'outdated', 'We have mills now'],
+      ['review', 'retire', 'sizes', 'No more sizes'],
+      ['retract', 'cents'],
+    ];
+    for (const step of steps) {
+      const [before, { ino }] = [copies(), fs.statSync(own.file('hub/decisions.md'))];
+      succeeded(await other.ctx(step));
+      succeeded(await own.ctx(['sync']));
+      const after = copies();
+      assert.notDeepEqual(after, before, step.join(' '));
+      if (step[0] === 'add') assert.equal(fs.statSync(own.file('hub/decisions.md')).ino, ino, 'it is not written anew');
+      fs.rmSync(path.dirname(own.file('hub/decisions.md')), { recursive: true });
+      succeeded(await own.ctx(['sync']));
+      assert.deepEqual(after, copies(), step.join(' '));
+    }
+  });
+});
