@@ -139,10 +139,13 @@ async function buildCommandLine(outdir, { minify, ...options }, plugins) {
     supported: { 'dynamic-import': false, 'template-literal': false },
     plugins: [...plugins, LIGHT_MODULES],
   });
-  // A single one would make the whole file slower to read, and twice as large in memory.
+  // `loadCompiled` reads ASCII only: one other character would make the file twice as large in memory.
   const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  for (const file of ['commands.js', 'mcp.js'].map((name) => path.join(outdir, name)))
-    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll(/[\x80-\uFFFF]/g, escaped));
+  for (const file of ['commands.js', 'mcp.js'].map((name) => path.join(outdir, name))) {
+    const code = fs.readFileSync(file, 'utf8');
+    if (/\\[\x80-\uFFFF]/.test(code)) throw new Error(`${file} has a backslash before a character beyond ASCII`);
+    fs.writeFileSync(file, code.replaceAll(/[\x80-\uFFFF]/g, escaped));
+  }
   return metafile.inputs;
 }
 

@@ -15,7 +15,7 @@ const DIGEST_BYTES = 32;
 const digestOf = (build: string, code: Buffer | string): Buffer =>
   createHash('sha256').update(build).update(code).digest();
 
-/** V8 would run damaged code, and that of any other source of the same length. */
+/** V8 only checks the length of the source, so we check a digest of the build and the code. */
 function read(file: string, build: string): Buffer | undefined {
   try {
     const { uid, mode } = fs.statSync(file);
@@ -31,9 +31,9 @@ function read(file: string, build: string): Buffer | undefined {
 function write(file: string, build: string, script: vm.Script): void {
   const folder = path.dirname(file);
   try {
-    // Somebody who only reads a project does not get a user folder for this.
+    // Not recursive: without a user folder this fails, and nothing is kept.
     if (!fs.existsSync(folder)) fs.mkdirSync(folder, PRIVATE_DIR_MODE);
-    for (const old of fs.readdirSync(folder).filter((name) => name.endsWith('.v8'))) {
+    for (const old of fs.readdirSync(folder).filter((name) => /^[a-z]+-[\da-f]{16}\.v8$/.test(name))) {
       if (fs.statSync(path.join(folder, old)).mtimeMs < Date.now() - KEPT_MS) fs.rmSync(path.join(folder, old));
     }
     const code = script.createCachedData();
@@ -54,7 +54,7 @@ export function loadCompiled(filename: string, word = ''): unknown {
   const build = [filename, ino, size, ctimeMs, process.execPath, process.version].join();
   const folder = process.env['CTX_CODE_CACHE'] ?? path.join(ctxHome(process.env), 'compiled');
   // An agent's server changes settings of V8, and no new process takes what is compiled after that.
-  const isKept = folder !== '' && /^(?!mcp$)[a-z]{1,20}$/.test(word);
+  const isKept = path.isAbsolute(folder) && /^(?!mcp$)[a-z]{1,20}$/.test(word);
   const file = path.join(folder, `${word}-${digestOf(build, '').toString('hex', 0, 8)}.v8`);
   const cachedData = isKept ? read(file, build) : undefined;
   const source = `(function (module, require, __filename, __dirname) {${fs.readFileSync(filename, 'latin1')}\n})`;

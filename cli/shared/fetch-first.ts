@@ -49,14 +49,13 @@ export async function fetchFirst(project: ProjectPaths, io: Io, deadlineMs = PAT
   const file = `${receivedFile(io.env, connection)}-away`;
   let why = isRecent(file, AWAY_MS) ? fs.readFileSync(file, 'utf8') : undefined;
   if (why === undefined) {
-    // The session says what is wrong, if anything is.
+    // Its errors are ignored, because the session reports them.
     const last = await lastSession(hubFolder(paths, io.env), io.env, connection, noticeTo(io)).catch(() => undefined);
     if (await last?.isEnough(deadlineMs / 4).catch(() => false)) return paths;
     const began = performance.now();
     const end = await (await import('./with-hub')).receiveIfPossible(paths.root, io, deadlineMs);
     const tookMs = performance.now() - began;
-    // A hub that is far away would not answer the short question in time.
-    await last?.keep(tookMs < deadlineMs / 2 ? end.snapshot : undefined).catch(() => undefined);
+    await last?.keep(end.snapshot, tookMs).catch(() => undefined);
     ({ why } = end);
     if (why === undefined) return paths;
     // A refusal that comes at once delays nobody.

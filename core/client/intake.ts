@@ -20,7 +20,7 @@ import type { HubSession, Wanted } from './hub-session';
 import type { Journal } from './journal';
 import type { Outbox } from './outbox';
 import { refuseTracked } from './project/git';
-import { copiedTo, writeCopies } from './readable-copies';
+import { copiedTo, placeAt, writeCopies } from './readable-copies';
 import { openReceived, type ProjectReceived, receivedOf, viewOf } from './received';
 
 export interface Listener {
@@ -243,7 +243,7 @@ export class Intake {
   }
 
   get #place(): string {
-    return `${this.#reading?.epoch ?? ''} ${sequenceOf(this.#seen)}`;
+    return placeAt(this.#reading?.epoch, this.#seen);
   }
 
   #copySoon(types: readonly EntryType[]): void {

@@ -5,9 +5,8 @@
 import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../errors';
 import { parseHubAddress } from '../hub-address';
-import { unlessAborted, within } from '../machine/deadline';
+import { unlessAborted } from '../machine/deadline';
 import { type Env, PRIVATE_FILE_MODE } from '../machine/files/platform';
 import { sha256Hex } from '../machine/files/sha256';
 import { openTls } from '../machine/hub-proof';
@@ -16,12 +15,15 @@ import type { SyncSnapshot } from '../sync/state';
 import type { Connection } from './connection-file';
 import { stampOf } from './file-watch';
 import type { HubFolder } from './hub-folder/hub-folder';
-import { copiedTo } from './readable-copies';
+import { copiedTo, placeAt } from './readable-copies';
 import { receivedOf } from './received';
 
+/** A hub that needs longer for a session, or is behind a proxy, would not answer the question in time. */
+const NEAR_MS = 250;
+
 /** Node's client for HTTP takes longer to load than all of this. */
-async function isUnchanged(text: string, etag: string, { trust, token }: Connection, signal: AbortSignal) {
-  const address = parseHubAddress(text);
+async function isUnchanged({ hub_addr, trust, token }: Connection, etag: string, signal: AbortSignal) {
+  const address = parseHubAddress(hub_addr);
   const socket = await openTls(address, trust, signal);
   try {
     const headers = [`host: ${address.text}`, `authorization: Bearer ${token}`, `if-none-match: "${etag}"`];
@@ -43,24 +45,24 @@ export async function lastSession(folder: HubFolder, env: Env, connection: Conne
   const copied = copiedTo(folder.project);
   const files = [folder.connection, folder.outbox, folder.ledger, folder.rejected, folder.mirrorState];
   const here = sha256Hex(JSON.stringify([{ ...reading, at: '' }, copied, files.map(({ file }) => stampOf(file))]));
-  // In the user folder, so that no repository chooses where the token goes.
   const file = path.join(folder.keptDir, 'last-session');
   return {
-    /** Rejects if there was no such session, or the hub does not answer. */
+    /** Rejects if there is no record of a session, or the hub does not answer. */
     async isEnough(withinMs: number): Promise<boolean> {
-      const [then, address = '', etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
-      const late = (): HubError => new HubError('timeout', 'The hub did not answer.');
-      const ask = (signal: AbortSignal): Promise<boolean> => isUnchanged(address, etag, connection, signal);
-      if (then !== here || !(await within(withinMs, late, undefined, ask))) return false;
+      const [then, etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
+      const signal = AbortSignal.timeout(Math.min(withinMs, NEAR_MS));
+      if (then !== here || !(await isUnchanged(connection, etag, signal))) return false;
       if (!isNoted(reading)) await entries.begin(undefined, true);
       return true;
     },
     /** @param end of a session that has read everything; without one, the next command does not ask first */
-    async keep(end?: SyncSnapshot): Promise<void> {
-      const { address, etag, outbox, waitsForApproval } = end ?? {};
-      const isDone = etag !== undefined && outbox === 0 && waitsForApproval !== true && copied !== undefined;
-      if (isDone) await fs.promises.writeFile(file, [here, address, etag].join(' '), { mode: PRIVATE_FILE_MODE });
-      else await fs.promises.rm(file, { force: true });
+    async keep(end: SyncSnapshot | undefined, tookMs: number): Promise<void> {
+      const isDone =
+        end?.outbox === 0 && end.waitsForApproval !== true && copied === placeAt(reading?.epoch, reading?.cursor);
+      // Another node only stands in, and may be cut off from the others.
+      const isNear = tookMs < NEAR_MS && end?.address === connection.hub_addr;
+      if (!isDone || !isNear || end.etag === undefined) await fs.promises.rm(file, { force: true });
+      else await fs.promises.writeFile(file, `${here} ${end.etag}`, { mode: PRIVATE_FILE_MODE });
     },
   };
 }

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { ENTRY_TYPES, entryKey, type EntryType } from '../entry';
 import { typeFacts } from '../entry-types';
 import { foreignEntry, type ForeignEntry } from '../foreign-text';
+import type { Cursor } from '../line';
 import { writeFileAtomic } from '../machine/files/atomic-file';
 import { fileError } from '../machine/files/file-errors';
 import { withLock } from '../machine/files/file-lock';
@@ -29,9 +30,11 @@ function written(paths: ProjectPaths) {
   const file = placeFile(paths);
   const found = fs.lstatSync(file, { throwIfNoEntry: false });
   if (found?.isFile() !== true || found.size > MAX_PLACE_BYTES) return undefined;
-  const [place, stamps, contents] = fs.readFileSync(file, 'utf8').split('\n');
-  return stamps === stampsOf(paths) ? { place, contents: JSON.parse(contents ?? '{}') as Contents } : undefined;
+  const [place, stamps, contents = ''] = fs.readFileSync(file, 'utf8').split('\n');
+  return stamps === stampsOf(paths, contents) ? { place, contents: JSON.parse(contents) as Contents } : undefined;
 }
+
+export const placeAt = (epoch = '', cursor?: Cursor): string => `${epoch} ${cursor?.sequence ?? 0}`;
 
 /** How much of what was received the copies have: a process of another project may have received more. */
 export const copiedTo = (paths: ProjectPaths): string | undefined => written(paths)?.place;
@@ -42,9 +45,11 @@ export const copyFile = (paths: ProjectPaths, type: EntryType): string =>
 
 const markdownFile = (paths: ProjectPaths, type: EntryType): string => copyFile(paths, type).replace(/jsonl$/, 'md');
 
-/** Changes when any copy does. */
-const stampsOf = (paths: ProjectPaths): string =>
-  sha256Hex(ENTRY_TYPES.flatMap((type) => [copyFile(paths, type), markdownFile(paths, type)].map(stampOf)).join());
+/** Changes when any copy does, or what is noted about them. */
+const stampsOf = (paths: ProjectPaths, noted: string): string =>
+  sha256Hex(
+    noted + ENTRY_TYPES.flatMap((type) => [copyFile(paths, type), markdownFile(paths, type)].map(stampOf)).join(),
+  );
 
 /** For an entry's text in the Markdown file; a longer text would fill an agent's context window. */
 const MAX_TEXT_BYTES = 16 * 1024;
@@ -89,7 +94,8 @@ export async function writeCopies(
     const now = { ...contents };
     for (const type of contents === undefined ? ENTRY_TYPES : types)
       now[type] = await writeCopy(paths, type, received, view, now[type]);
-    await replaceCopy(placeFile(paths), Buffer.from([place, stampsOf(paths), JSON.stringify(now)].join('\n')));
+    const noted = JSON.stringify(now);
+    await replaceCopy(placeFile(paths), Buffer.from([place, stampsOf(paths, noted), noted].join('\n')));
   });
 }
 

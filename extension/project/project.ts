@@ -5,6 +5,7 @@ import { type Connection, earlierFolder, readConnection, writeConnection } from 
 import { takeAlong } from '../../core/client/earlier-folders';
 import { watchFiles } from '../../core/client/file-watch';
 import { findHubFolder, hubFolder, type HubFolder } from '../../core/client/hub-folder/hub-folder';
+import { keyFile } from '../../core/client/hub-folder/sealed-file';
 import { Knowledge } from '../../core/client/knowledge';
 import { refuseTracked } from '../../core/client/project/git';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
@@ -57,7 +58,7 @@ export class OpenProject {
   #work: Promise<void> = Promise.resolve();
   /** What arrives while the received entries are read may not be among them, so it is told afterwards. */
   #late: News[] | undefined;
-  #unwatch: (() => void) | undefined;
+  #watched: { readonly file: string; readonly end: () => void } | undefined;
   #closed = false;
   /** Whether the user was asked about an earlier connection. */
   #asked = false;
@@ -118,7 +119,7 @@ export class OpenProject {
 
   close(): Promise<void> {
     this.#closed = true;
-    this.#unwatch?.();
+    this.#watched?.end();
     vscode.Disposable.from(...this.#watchers.splice(0)).dispose();
     return this.#queue(() => this.#disconnect());
   }
@@ -251,9 +252,13 @@ export class OpenProject {
   }
 
   async #readShares(): Promise<void> {
-    const folder = this.#closed ? undefined : findHubFolder(this.paths, env);
+    const folder = findHubFolder(this.paths, env);
     // The editor's reports of changed files get lost when it is busy, and people turn them off.
-    this.#unwatch ??= folder && watchFiles([folder.connection.file], () => void this.refresh());
+    const file = folder?.connection.file ?? keyFile(env);
+    if (!this.#closed && this.#watched?.file !== file) {
+      this.#watched?.end();
+      this.#watched = { file, end: watchFiles([file], () => void this.refresh()) };
+    }
     this.shares = folder === undefined ? { pending: 0, states: {}, times: {} } : await readShares(folder);
     if (!this.#closed) this.services.changed(this);
   }

@@ -1,4 +1,4 @@
-/** HTTP routes: health for everyone, status and metrics with a token, control from the hub's own machine. */
+/** HTTP routes: health for everyone, greeting, status and metrics with a token, control from the hub's own machine. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Hello, StatusInfo } from '../../core/wire';
 import { MAX_CONTROL_BODY_BYTES } from '../config/limits';
@@ -52,7 +52,7 @@ async function answer(routes: Routes, request: IncomingMessage, response: Server
   const [, action] = KNOWN_PATH.exec(path) ?? [];
   const isOperator = identity.kind === 'control' && isFromThisMachine(gate.guard, request);
   const isNode = identity.kind === 'control' && identity.isNode === true;
-  if (isNode ? action !== FOR_NODES : !mayDo(identity, 'figures')) return 403;
+  if (isNode ? action !== FOR_NODES : !mayDo(identity, path === '/v1/hello' ? 'status' : 'figures')) return 403;
   if (action !== undefined) return isNode || isOperator ? control(routes.control.get(action), request) : 403;
   if (request.method !== 'GET') return 405;
   if (path === '/readyz') {

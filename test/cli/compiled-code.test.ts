@@ -68,17 +68,20 @@ describe('compiled code', function () {
     fs.cpSync(path.dirname(CTX), copy, { recursive: true, filter: (file) => !file.endsWith('.map') });
     const [program, bundle] = [path.join(copy, 'ctx.js'), path.join(copy, 'commands.js')];
     await searches(asUser(), program);
+    fs.writeFileSync(path.join(folder, 'other.v8'), '');
     for (const file of files()) fs.utimesSync(file, new Date(0), new Date(0));
     fs.writeFileSync(bundle, fs.readFileSync(bundle, 'utf8').replaceAll('Nothing found', 'Nothing known'));
     const { stderr } = await ctx(['search', 'zebras'], { cwd: shop.dir, env: asUser(), program });
     assert.match(stderr, /Nothing known/);
+    fs.rmSync(path.join(folder, 'other.v8'));
     assert.equal(files().length, 1);
   });
 
   it('is not kept for mistakes, without a user folder, or if the user says so', async () => {
     fs.rmSync(folder, { recursive: true });
     assert.equal((await ctx(['serach', 'timestamps'], { cwd: shop.dir, env: asUser() })).code, 64);
-    await searches(asUser({ CTX_CODE_CACHE: '' }));
+    for (const off of ['', '0']) await searches(asUser({ CTX_CODE_CACHE: off }));
+    assert.deepEqual(fs.readdirSync(shop.dir), ['.context']);
     assert.equal(fs.existsSync(folder), false);
     const home = tempDir();
     await searches(asUser({ HOME: home, USERPROFILE: home }));

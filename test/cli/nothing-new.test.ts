@@ -1,8 +1,9 @@
 /** A command opens no session if it would do nothing, and always one if it would. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { clientIdOf, requireConnection } from '../../core/client/connection-file';
+import { clientIdOf, requireConnection, writeConnection } from '../../core/client/connection-file';
 import { hubFolder } from '../../core/client/hub-folder/hub-folder';
 import { Outbox } from '../../core/client/outbox';
 import { projectPaths } from '../../core/client/project/project-directory';
@@ -10,9 +11,10 @@ import { httpRequest } from '../../core/machine/local-hub/local-control';
 import { splitTrust } from '../../core/token';
 import { hubCommand } from '../support/hub-log';
 import { startHub, type HubProcess } from '../support/hub-process';
-import { removeTempDirs, until } from '../support/processes';
+import { hasGit, removeTempDirs, until } from '../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../support/projects';
 import { shared } from '../support/shared-entry';
+import { TcpProxy } from '../support/tcp-proxy';
 
 describe('when nothing was new at the last search', function () {
   this.timeout(120_000);
@@ -74,6 +76,40 @@ describe('when nothing was new at the last search', function () {
     await search();
     fs.rmSync(path.join(own.env['HOME'] ?? '', '.ctx', 'received'), { recursive: true });
     assert.match((await search()).stdout, /Timestamps are in UTC/);
+  });
+
+  it('the next one writes the copies again if the note about them is damaged', async () => {
+    const note = path.join(path.dirname(own.file('hub/decisions.md')), 'copied-to');
+    fs.truncateSync(note, fs.statSync(note).size - 5);
+    await share('Notes get damaged');
+    assert.match((await search('damaged')).stdout, /Notes get damaged/);
+    assert.match(own.read('hub/decisions.md'), /Notes get damaged/);
+  });
+
+  it('copies that could not be written are tried again by every search', async function () {
+    if (!hasGit) this.skip();
+    const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: own.dir, stdio: 'pipe' });
+    git('init', '-q');
+    git('add', '-f', own.file('hub/decisions.md'));
+    await share('Copies come late');
+    for (let round = 0; round < 4; round++) assert.match((await search()).stderr, /Git tracks/);
+    git('rm', '-qf', '--cached', own.file('hub/decisions.md'));
+    await search();
+    assert.match(own.read('hub/decisions.md'), /Copies come late/);
+  });
+
+  it('an address that only stood in for the first one is not asked instead of it', async () => {
+    const [first, second] = [await TcpProxy.listen(hub.port), await TcpProxy.listen(hub.port)];
+    const paths = projectPaths(own.dir);
+    const known = await requireConnection(paths, own.env);
+    await writeConnection(paths, own.env, { ...known, hub_addr: first.address, peers: [second.address] });
+    await first.close();
+    for (let round = 0; round < 4; round++) {
+      const before = await requests();
+      await search();
+      assert.notEqual(await requests(), before);
+    }
+    await second.close();
   });
 
   it('the next one forgets what the client may no longer read', async () => {
