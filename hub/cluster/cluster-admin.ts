@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { HubError, onFault } from '../../core/errors';
 import { MAX_NODES } from '../config/cluster-config';
+import { ELECTION_TIMEOUT_MS } from './election-timeout';
 import type { MemberDirectory } from './member-directory';
 import { type Member, type NodeInfo, parseNodeInfo } from './members';
 import { PeerLink } from './peers/peer-link';
@@ -174,16 +175,25 @@ export class ClusterAdmin {
     return this.handingOver;
   }
 
+  /** Other voters that are connected, the most advanced first. */
+  private successors() {
+    const { followers, configuration } = this.replica.status();
+    return [...followers]
+      .filter(
+        ([id]) => id !== this.directory.identity.node && configuration.voters.includes(id) && this.directory.isOpen(id),
+      )
+      .sort(([, a], [, b]) => b.match - a.match);
+  }
+
   private async transferLeadership(): Promise<boolean> {
     const own = this.directory.identity.node;
     if (this.replica.role !== 'leader') return true;
-    const { followers, configuration } = this.replica.status();
-    const candidates = [...followers]
-      .filter(([id, { recentlyActive }]) => id !== own && recentlyActive && configuration.voters.includes(id))
-      .filter(([id]) => this.directory.isOpen(id))
-      .sort(([, a], [, b]) => b.match - a.match);
+    const active = () => this.successors().filter(([, { recentlyActive }]) => recentlyActive);
+    // Once in each election timeout, a leader forgets who has answered, until the next heartbeat.
+    const heardBy = performance.now() + ELECTION_TIMEOUT_MS;
+    while (active().length === 0 && this.successors().length > 0 && performance.now() < heardBy) await delay(POLL_MS);
     const deadline = performance.now() + TRANSFER_TIMEOUT_MS;
-    for (const [id] of candidates) {
+    for (const [id] of active()) {
       this.replica.act((core) => core.transferLeadership(id));
       const until = Math.min(deadline, performance.now() + TRANSFER_TIMEOUT_MS / 2);
       while (performance.now() < until) {
