@@ -15,6 +15,15 @@ const DIGEST_BYTES = 32;
 const digestOf = (build: string, code: Buffer | string): Buffer =>
   createHash('sha256').update(build).update(code).digest();
 
+function keptFolder(): string {
+  try {
+    return process.env['CTX_CODE_CACHE'] ?? path.join(ctxHome(process.env), 'compiled');
+  } catch {
+    // The user of a container may have no home.
+    return '';
+  }
+}
+
 /** V8 only checks the length of the source, so we check a digest of the build and the code. */
 function read(file: string, build: string): Buffer | undefined {
   try {
@@ -52,7 +61,7 @@ function write(file: string, build: string, script: vm.Script): void {
 export function loadCompiled(filename: string, word = ''): unknown {
   const { ino, size, ctimeMs } = fs.statSync(filename);
   const build = [filename, ino, size, ctimeMs, process.execPath, process.version].join();
-  const folder = process.env['CTX_CODE_CACHE'] ?? path.join(ctxHome(process.env), 'compiled');
+  const folder = keptFolder();
   // An agent's server changes settings of V8, and no new process takes what is compiled after that.
   const isKept = path.isAbsolute(folder) && /^(?!mcp$)[a-z]{1,20}$/.test(word);
   const file = path.join(folder, `${word}-${digestOf(build, '').toString('hex', 0, 8)}.v8`);
