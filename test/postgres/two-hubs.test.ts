@@ -75,7 +75,11 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
   });
 
   it('status and doctor name the database and how many hubs share it, and never its password', async () => {
-    const shown = await hubCommand(first, 'status');
+    // A hub counts the others every few seconds.
+    const shown = await until('it knows of the other one', async () => {
+      const status = await hubCommand(first, 'status');
+      return !status.stdout.includes('; 1 hub process') && status;
+    });
     assert.match(shown.stdout, /^Version: .*engine postgres$/m);
     const place = new RegExp(
       `^Database: +PostgreSQL \\S+.* at 127\\.0\\.0\\.1:${server.port}/postgres, no synchronous standby; \\d hub processes$`,
