@@ -3,7 +3,7 @@
  * check these rules before they send an entry, and hubs before they store it.
  */
 import { ENTRY_TYPES, type EntryType } from './entry-types';
-import { HubError } from './errors';
+import { HubError, messageOf } from './errors';
 import {
   MAX_CLIENT_LENGTH,
   MAX_CONTENT_BYTES,
@@ -264,7 +264,7 @@ function entryOf(line: Record<string, unknown>, origin: string, where: string): 
     if (!isEntryType(type)) throw new HubError('bad_data', `"${String(type)}" is not an entry type.`);
     checkPublishedEntry(entry);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     throw new HubError('bad_data', `${where} is not an entry that can be published: ${why}`, { cause: error });
   }
   return entry;

@@ -127,6 +127,9 @@ export class HubError extends Error {
   }
 }
 
+/** The text of whatever was thrown. */
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
 /** For `catch`: handles operating faults, or only those with these codes. Everything else is thrown again. */
 export const onFault =
   <T>(handle: (fault: HubError) => T, ...codes: readonly ErrorCode[]) =>

@@ -1,6 +1,7 @@
 /** Activates the extension: creates its parts and connects them. */
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { messageOf } from '../core/errors';
 import { AgentServers, firstOffers } from './commands/agents';
 import type { App } from './commands/app';
 import { commandTable } from './commands/commands';
@@ -14,7 +15,7 @@ import type { Project } from './project/project';
 import { Projects } from './project/projects';
 import { StatusBar } from './project/status-bar';
 import { Sharing } from './share/sharing';
-import { describeError, registerCommands, setContext } from './shared/editor';
+import { registerCommands, setContext } from './shared/editor';
 
 declare const CTX_VERSION: string;
 
@@ -60,7 +61,7 @@ async function wakeLocalHub({ hub, projects, log }: App): Promise<void> {
     if (running !== undefined) void hub.offerRestart(running);
     else if ((await hub.startOnDemand()) !== undefined) await projects.refreshAll();
   } catch (error) {
-    log.error(`the local hub was not started: ${describeError(error)}`);
+    log.error(`the local hub was not started: ${messageOf(error)}`);
   }
 }
 

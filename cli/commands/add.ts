@@ -10,7 +10,7 @@ import type { AddedEntry } from '../../core/context/add-drafts';
 import { checkDraft, cleanDraft, localDate } from '../../core/context/draft';
 import { withNotes } from '../../core/context/notes';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry';
-import { CODE_FACTS } from '../../core/errors';
+import { CODE_FACTS, messageOf } from '../../core/errors';
 import { oneLine } from '../../core/foreign-text';
 import type { ProgramIo } from '../../core/program';
 import { referenceTo } from '../../core/review/findings';
@@ -30,7 +30,7 @@ async function share({ id, entry: { type, content } }: AddedEntry, root: string,
     const outcome = await shareAdded(root, options.allowSecret === true ? { ...entry, allow_secret: true } : entry, io);
     return { exit: reportShares([outcome], io, options.json), json: shareJson(outcome) };
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const next = `Run "ctx connection publish --id ${id}" later.`;
     io.stderr(`ctx: warning: saved locally, not shared: ${reason}\n${next}\n`);
     return { exit: CODE_FACTS.not_shared.exit, json: { id, state: 'not_shared', reason } };

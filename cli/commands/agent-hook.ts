@@ -25,6 +25,7 @@ import { NO_OTHERS } from '../../core/search/search';
 import { standingOf } from '../../core/standing';
 import { fetchFirst } from '../shared/fetch-first';
 import { shown } from '../shared/output';
+import { messageOf } from '../../core/errors';
 
 export type HookFormat = 'claude' | 'copilot' | 'cursor' | 'antigravity' | 'cline' | 'text';
 
@@ -197,8 +198,7 @@ async function promptNews(input: ReturnType<typeof parseInput>, paths: ProjectPa
 }
 
 export async function answerHook(options: HookOptions, io: ProgramIo): Promise<void> {
-  const note = (error: unknown): void =>
-    io.stderr(`ctx: ${shown(error instanceof Error ? error.message : String(error))}\n`);
+  const note = (error: unknown): void => io.stderr(`ctx: ${shown(messageOf(error))}\n`);
   let event = 'SessionStart';
   let text = '';
   try {

@@ -8,7 +8,7 @@ import { hidingProblems } from '../../core/context/diagnose';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry';
 import { HubError } from '../../core/errors';
 import { isKnownPlace, isOtherText, isReadable } from '../../core/import/places';
-import { errnoOf, fileError } from '../../core/machine/files/file-errors';
+import { cannot, errnoOf, fileError } from '../../core/machine/files/file-errors';
 
 interface FoundFile {
   readonly file: string;
@@ -48,9 +48,7 @@ async function behindLinks(named: string, root: string): Promise<string> {
 }
 
 async function filesOf(named: string, root: string): Promise<readonly FoundFile[]> {
-  const stats = await fsp.stat(named).catch((error: unknown) => {
-    throw fileError(error, 'read', named);
-  });
+  const stats = await fsp.stat(named).catch(cannot('read', named));
   if (!stats.isDirectory()) return [{ file: await behindLinks(named, root), isNamed: true }];
   const all = await filesIn(named, /^(?:\..*|node_modules)$/);
   if (!all.some(isReadable)) throw new HubError('bad_data', `${named} contains no Markdown files.`);

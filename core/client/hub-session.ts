@@ -1,7 +1,7 @@
 /** One session with a hub: requests with deadlines, one listen, a watch for silence. It never reconnects. */
 import { WebSocket } from 'ws';
 import type { PublishedEntry } from '../entry';
-import { type ConnectStep, HubError } from '../errors';
+import { type ConnectStep, HubError, messageOf } from '../errors';
 import { visibleLine } from '../foreign-text';
 import { parseHubAddress } from '../hub-address';
 import { REQUEST_TIMEOUT_MS } from '../limits';
@@ -74,8 +74,7 @@ export async function openSession(options: SessionOptions): Promise<HubSession> 
     });
   } catch (error) {
     if (error instanceof HubError) throw error;
-    const why = error instanceof Error ? error.message : String(error);
-    const what = `Connecting to the hub at ${address.text} was cancelled: ${why}.`;
+    const what = `Connecting to the hub at ${address.text} was cancelled: ${messageOf(error)}.`;
     throw new HubError('unreachable', what, { cause: error });
   }
 }

@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { EntryType, PublishedEntry } from '../entry';
-import { fileError } from '../machine/files/file-errors';
+import { onFile } from '../machine/files/file-errors';
 import { sha256Hex } from '../machine/files/sha256';
 import { type HubFolder, keptName } from './hub-folder/hub-folder';
 
@@ -66,10 +66,8 @@ export const asideLedger = ({ hub_id, project }: EarlierName): string =>
 export function setLedgerAside(folder: HubFolder, before: EarlierName): void {
   const { dir, ledger } = folder;
   if (!fs.existsSync(ledger.file)) return;
-  try {
+  onFile('rename', ledger.file, () => {
     fs.rmSync(keptName(folder, ledger), { force: true });
     fs.renameSync(ledger.file, path.join(dir, asideLedger(before)));
-  } catch (error) {
-    throw fileError(error, 'rename', ledger.file);
-  }
+  });
 }

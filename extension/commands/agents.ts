@@ -4,7 +4,8 @@ import { plural } from '../../core/quantity';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import type { Projects } from '../project/projects';
-import { describeError, inform, offer, tick } from '../shared/editor';
+import { inform, offer, tick } from '../shared/editor';
+import { messageOf } from '../../core/errors';
 import type { App } from './app';
 
 /** Folders of the projects for which the user was asked. */
@@ -59,7 +60,7 @@ export async function firstOffers(app: App, project: Project): Promise<void> {
     const setUp = offer('Set Up AI Agents', 'ctxHub.setUpAgents', project.id);
     await inform(`${question} This changes ${namesOf(changed)}.`, setUp);
   } catch (error) {
-    app.log.error(`${project.name}: could not check what to offer: ${describeError(error)}`);
+    app.log.error(`${project.name}: could not check what to offer: ${messageOf(error)}`);
   }
 }
 

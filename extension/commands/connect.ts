@@ -13,11 +13,11 @@ import {
   type Registration,
 } from '../../core/client/registration';
 import { isProjectName, titleOf } from '../../core/entry';
-import { HubError } from '../../core/errors';
+import { HubError, messageOf } from '../../core/errors';
 import { parseHubAddress } from '../../core/hub-address';
 import { parseInvitation } from '../../core/invitation';
 import type { Project } from '../project/project';
-import { confirm, describeError, inform, setting, tick } from '../shared/editor';
+import { confirm, inform, setting, tick } from '../shared/editor';
 import { oneLine } from '../shared/one-line';
 import { type App, requireProject, requireTrust } from './app';
 
@@ -128,7 +128,7 @@ function addressProblem(text: string): string | undefined {
     else parseHubAddress(text);
     return undefined;
   } catch (error) {
-    return describeError(error);
+    return messageOf(error);
   }
 }
 

@@ -1,9 +1,9 @@
 /** Runs the local hub with the editor's settings, and remembers whether the user wants it to run. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { HubError } from '../../core/errors';
+import { HubError, messageOf } from '../../core/errors';
 import { ctxHome } from '../../core/machine/files/platform';
-import { describeError, inform, setContext, setting, warn } from '../shared/editor';
+import { inform, setContext, setting, warn } from '../shared/editor';
 import { type BundleCopy, copyBundles, removeOldCopies } from './bundle-copy';
 import {
   ensureLocalHub,
@@ -88,7 +88,7 @@ export class HubService {
       await this.start();
       return true;
     } catch (error) {
-      this.log.error(`the local hub was not started: ${describeError(error)}`);
+      this.log.error(`the local hub was not started: ${messageOf(error)}`);
       return false;
     } finally {
       const file = vscode.Uri.file(path.join(this.dataDir, 'hub.log'));

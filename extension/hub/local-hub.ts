@@ -5,7 +5,7 @@ import net from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CODE_FACTS, HubError } from '../../core/errors';
-import { errnoOf } from '../../core/machine/files/file-errors';
+import { ignoring } from '../../core/machine/files/file-errors';
 import { type HubFile, readHubFile } from '../../core/machine/local-hub/hub-file';
 import { findLocalHub } from '../../core/machine/local-hub/local-control';
 import { copyBundles, noteStarted } from './bundle-copy';
@@ -98,12 +98,7 @@ export async function stopLocalHub({ dataDir, distDir, home, version }: LocalHub
 
 /** The hub's id, or its admin token, which this user may read; `undefined` when the hub keeps none. */
 export async function readHubText(dataDir: string, name: 'hub.id' | 'admin.token'): Promise<string | undefined> {
-  try {
-    return (await fs.readFile(path.join(dataDir, name), 'utf8')).trim();
-  } catch (error) {
-    if (errnoOf(error) === 'ENOENT') return undefined;
-    throw error;
-  }
+  return (await fs.readFile(path.join(dataDir, name), 'utf8').catch(ignoring('ENOENT')))?.trim();
 }
 
 /** By `major.minor.patch`; a preview (`1.2.0-beta`) comes before its release. */

@@ -12,14 +12,14 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { readReceived } from '../../core/client/received';
 import { identityOf, SyncClient } from '../../core/client/sync-client';
 import { ENTRY_TYPES, entryKey, type EntryName, type FlaggedEntry, type StoredEntry } from '../../core/entry';
-import { HubError } from '../../core/errors';
+import { HubError, messageOf } from '../../core/errors';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { entriesNamed, fairlyNewest, type View } from '../../core/machine/received/find-entries';
 import { flagsIn } from '../../core/machine/received/received-entries';
 import { type Flags, withMarks } from '../../core/sync/flags';
 import type { PlacedMark } from '../../core/sync/intake';
 import type { HubService } from '../hub/hub-service';
-import { describeError, inform } from '../shared/editor';
+import { inform } from '../shared/editor';
 import { readShares, type Shares } from './shares';
 import { type ConnectionFacts, MAX_FEED_ENTRIES, type ProjectStatus } from './status';
 
@@ -137,7 +137,7 @@ export class OpenProject {
 
   #queue(work: () => Promise<void>): Promise<void> {
     this.#work = this.#work.then(work).catch((error: unknown) => {
-      this.services.log.error(`${this.name}: ${describeError(error)}`);
+      this.services.log.error(`${this.name}: ${messageOf(error)}`);
     });
     return this.#work;
   }

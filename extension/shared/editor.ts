@@ -1,6 +1,6 @@
 /** What all parts use of the editor: messages, settings, conditions of menus, commands. */
 import * as vscode from 'vscode';
-import { HubError } from '../../core/errors';
+import { HubError, messageOf } from '../../core/errors';
 import { oneLine, withoutIcons } from './one-line';
 
 const MAX_MESSAGE_LENGTH = 500;
@@ -59,8 +59,6 @@ export function setting<N extends keyof Settings>(name: N): Settings[N] {
 export const setContext = (key: `ctxHub.${string}`, value: unknown): void =>
   void vscode.commands.executeCommand('setContext', key, value);
 
-export const describeError = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
 export type Handler = (...args: unknown[]) => unknown;
 
 /** If a command fails, the user sees why. What is no HubError is a bug, and the log has its stack. */
@@ -73,9 +71,9 @@ export function registerCommands(
       try {
         return await handler(...args);
       } catch (error) {
-        log.error(`${name}: ${describeError(error)}`);
+        log.error(`${name}: ${messageOf(error)}`);
         if (!(error instanceof HubError) && error instanceof Error) log.error(error.stack ?? '');
-        void complain(describeError(error), { title: 'Show Log', run: () => log.show() });
+        void complain(messageOf(error), { title: 'Show Log', run: () => log.show() });
         return undefined;
       }
     }),

@@ -8,10 +8,10 @@ import { once } from 'node:events';
 import http, { type RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError, onFault } from '../../core/errors';
+import { HubError, messageOf, onFault } from '../../core/errors';
 import { addTls, type HubKey } from '../config/certificate';
 import type { ClusterConfig } from '../config/cluster-config';
-import { because, type Disk } from '../data/disk';
+import type { Disk } from '../data/disk';
 import { type Member, type NodeInfo, parseNodeInfo } from './members';
 import { PeerLink } from './peers/peer-link';
 import { isPeerPath, PeerServer } from './peers/peer-server';
@@ -152,7 +152,7 @@ export async function openFormationServer(options: JoinOptions, info: FormingNod
     else stream.destroy();
   });
   await once(server.listen({ host, port }), 'listening').catch((error: unknown) => {
-    throw new HubError('cannot_create', `Cannot listen on ${host}:${port}: ${because(error)}.`, { cause: error });
+    throw new HubError('cannot_create', `Cannot listen on ${host}:${port}: ${messageOf(error)}.`, { cause: error });
   });
   return async () => {
     peerServer.close();

@@ -7,10 +7,10 @@ import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import * as z from 'zod';
 import { entryKey, type StampedEntry } from '../../core/entry';
-import { HubError, onFault } from '../../core/errors';
+import { HubError, messageOf, onFault } from '../../core/errors';
 import { shapeFault } from '../../core/schema';
 import { dataFiles, RepairableError } from '../data/data-directory';
-import { because, type Disk } from '../data/disk';
+import type { Disk } from '../data/disk';
 import { encodeJson, readMeta } from '../data/meta';
 import { readWhole, replaceWhole } from '../data/whole-file';
 import { cutToWatermark, lastBehindWatermark } from '../store/check/watermark';
@@ -98,7 +98,7 @@ export async function recordLostEntries(disk: Disk, folder: string, error: LostE
     if (node !== undefined) await writeNodeFile(disk, folder, { ...node, lost });
     return result;
   } catch (cause) {
-    const message = `${result.message} ctx could not record this (${because(cause)}): do not start it again.`;
+    const message = `${result.message} ctx could not record this (${messageOf(cause)}): do not start it again.`;
     return new HubError(result.code, message, { cause });
   }
 }

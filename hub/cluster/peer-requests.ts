@@ -2,10 +2,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { checkPublishedEntry, type PublishedEntry } from '../../core/entry';
-import { HubError } from '../../core/errors';
+import { HubError, messageOf } from '../../core/errors';
 import { type Cursor, isBlank } from '../../core/line';
 import { parsedAs } from '../../core/schema';
-import { because } from '../data/disk';
 import type { LogLine } from '../state/hub-state';
 import { ChainChecker } from '../store/check/chain';
 import { StoredLine } from '../store/log-reader';
@@ -108,7 +107,7 @@ function checkedLines(range: readonly Uint8Array[], after: Cursor): readonly Log
       if (line.type !== 'mark' && !isBlank(bytes, verdict))
         checkPublishedEntry(JSON.parse(Buffer.from(bytes).toString('utf8')) as PublishedEntry);
     } catch (error) {
-      throw wrong(because(error));
+      throw wrong(messageOf(error));
     }
     previous = line;
     return line;

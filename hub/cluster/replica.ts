@@ -1,7 +1,7 @@
 /** Drives the consensus core of one node. It knows entries and messages, but not commands. */
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
-import { type HubError, onFault } from '../../core/errors';
+import { type HubError, messageOf, onFault } from '../../core/errors';
 import type { CommandResult } from '../state/commands';
 import { ApplyQueue, type ApplyQueueParts } from './apply-queue';
 import { DiskFullRetry } from './disk-full-retry';
@@ -215,7 +215,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     if (this.isClosed()) return;
     this.end.abort();
     if (!this.stopping) return this.parts.crash(error);
-    this.parts.warn(`Not finished at the stop: ${error instanceof Error ? error.message : String(error)}`);
+    this.parts.warn(`Not finished at the stop: ${messageOf(error)}`);
   }
 
   async close(): Promise<void> {

@@ -2,7 +2,7 @@
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../core/errors';
-import { errnoOf, fileError } from '../../core/machine/files/file-errors';
+import { cannot, ignoring } from '../../core/machine/files/file-errors';
 import { personIn } from '../../core/people';
 import type { AuditLine } from '../../core/wire';
 import { type Failed, LOG_FILES, RotatingFile } from './log';
@@ -75,11 +75,8 @@ export async function readAudit(
   let found: readonly AuditLine[] = [];
   for (let age = 0; age < LOG_FILES && found.length < most; age++) {
     const file = age === 0 ? auditPath(dataDir) : `${auditPath(dataDir)}.${age}`;
-    const text = await fsp.readFile(file, 'utf8').catch((error: unknown) => {
-      if (errnoOf(error) === 'ENOENT') return '';
-      throw fileError(error, 'read', file);
-    });
-    const lines = parseAudit(text);
+    const text = await fsp.readFile(file, 'utf8').catch(ignoring('ENOENT')).catch(cannot('read', file));
+    const lines = parseAudit(text ?? '');
     const wanted = lines.filter((each) => each.at >= since && (person === undefined || isAbout(each, person)));
     found = [...wanted, ...found];
     if ((lines[0]?.at ?? '') < since) break;

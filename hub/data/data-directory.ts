@@ -1,12 +1,12 @@
 /** The hub's data directory (PROTOCOL.md, section "Data directory"): file names, permissions, lock, and the hub's id. */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
-import { HubError } from '../../core/errors';
-import { errnoOf } from '../../core/machine/files/file-errors';
+import { HubError, messageOf } from '../../core/errors';
+import { ignoring } from '../../core/machine/files/file-errors';
 import { acquireLock, copiedFrom, type FileLock } from '../../core/machine/files/file-lock';
 import { isOpenToOthers } from '../../core/machine/files/platform';
 import { hubLockPath } from '../../core/machine/local-hub/hub-file';
-import { because, type Disk } from './disk';
+import type { Disk } from './disk';
 import { readWhole, replaceWhole } from './whole-file';
 
 export type DataFiles = Readonly<ReturnType<typeof dataFiles>>;
@@ -58,9 +58,7 @@ async function makeFolders(disk: Disk, folder: string): Promise<void> {
   if ((await disk.facts(folder)) !== undefined) return;
   const parent = path.dirname(folder);
   if (parent !== folder) await makeFolders(disk, parent);
-  await disk.makeFolder(folder).catch((error: unknown) => {
-    if (errnoOf(error) !== 'EEXIST') throw error;
-  });
+  await disk.makeFolder(folder).catch(ignoring('EEXIST'));
   await disk.syncFolder(parent);
 }
 
@@ -90,7 +88,7 @@ export async function refuseOriginal(disk: Disk, files: DataFiles): Promise<void
 export async function prepareDataDirectory(disk: Disk, folder: string): Promise<DataFiles> {
   const files = dataFiles(folder);
   await makeFolders(disk, folder).catch((error: unknown) => {
-    const what = `The data directory ${folder} cannot be created: ${because(error)}`;
+    const what = `The data directory ${folder} cannot be created: ${messageOf(error)}`;
     throw new HubError('cannot_create', what, { cause: error });
   });
   if ((await disk.facts(folder))?.kind !== 'folder') {

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { promisify } from 'node:util';
 import { HubError } from '../../core/errors';
-import { errnoOf } from '../../core/machine/files/file-errors';
+import { errnoOf, ignoring } from '../../core/machine/files/file-errors';
 import {
   NO_FOLLOW,
   NO_WAIT,
@@ -51,14 +51,7 @@ export interface Disk {
   readonly syncFolder: (folder: string) => Promise<void>;
 }
 
-export const because = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
-export function ifThere<T>(work: Promise<T>): Promise<T | undefined> {
-  return work.catch((error: unknown) => {
-    if (errnoOf(error) === 'ENOENT') return undefined;
-    throw error;
-  });
-}
+export const ifThere = <T>(work: Promise<T>): Promise<T | undefined> => work.catch(ignoring('ENOENT'));
 
 /** Whether there is no room for more bytes, which is the only write error that can pass by itself. */
 export function isDiskFull(error: unknown): boolean {

@@ -1,11 +1,11 @@
 /** `meta.json`: which hub it is, how much of the log is certainly on disk, and which gaps are known. */
 import path from 'node:path';
 import * as z from 'zod';
-import { HubError } from '../../core/errors';
+import { HubError, messageOf } from '../../core/errors';
 import { cursorSchema, shapeFault } from '../../core/schema';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { type DataFiles, readHubId, refuseOriginal, RepairableError } from './data-directory';
-import { because, type Disk } from './disk';
+import type { Disk } from './disk';
 import { readWhole, replaceWhole } from './whole-file';
 
 export const DATA_FORMAT = 2;
@@ -116,7 +116,7 @@ export function parseJson(bytes: Uint8Array, damaged: (why: string, cause: unkno
   try {
     return JSON.parse(text.replace(/^\ufeff/, '')); // Some editors add a byte order mark.
   } catch (error) {
-    const why = because(error);
+    const why = messageOf(error);
     const quoted = why.search(/,? ?(?:\.\.\.)?"/);
     throw damaged(why.endsWith(NO_JSON) && quoted !== -1 ? (why.slice(0, quoted) + NO_JSON).trim() : why, error);
   }

@@ -1,7 +1,8 @@
 /** Reads and writes whole files, so that what is new is durable before it takes the place of what is old. */
 import path from 'node:path';
 import { errnoOf } from '../../core/machine/files/file-errors';
-import { because, type Disk, type DiskFile, ifThere } from './disk';
+import { messageOf } from '../../core/errors';
+import { type Disk, type DiskFile, ifThere } from './disk';
 
 /** @throws the disk's error if it accepts no more bytes */
 export async function writeFully(file: DiskFile, bytes: Uint8Array, position: number): Promise<void> {
@@ -84,7 +85,7 @@ export class ReplaceError extends Error {
     readonly stage: 'before' | 'after',
     cause: unknown,
   ) {
-    super(`${file} could not be replaced: ${because(cause)}`, { cause });
+    super(`${file} could not be replaced: ${messageOf(cause)}`, { cause });
     this.code = errnoOf(cause);
   }
 }

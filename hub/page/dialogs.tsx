@@ -3,10 +3,9 @@ import { useSignal } from '@preact/signals';
 import type { ComponentChildren, JSX, RenderableProps, TargetedSubmitEvent } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { WholeEntry } from '../../core/page';
+import { messageOf } from '../../core/errors';
 import { entriesIn, Icon } from './parts';
 import * as state from './state';
-
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 export function Dialog({ title, children }: RenderableProps<{ readonly title: string }>): JSX.Element {
   const self = useRef<HTMLDialogElement>(null);

@@ -4,7 +4,8 @@ import type { JSX } from 'preact';
 import { invitationLink } from '../../core/invitation';
 import type { HubOverview, PersonRow } from '../../core/page';
 import { DAY_MS, HOUR_MS } from '../../core/quantity';
-import { messageOf, Question } from './dialogs';
+import { messageOf } from '../../core/errors';
+import { Question } from './dialogs';
 import { entriesIn, Icon, longDate, number, plural, shortDate } from './parts';
 import * as state from './state';
 

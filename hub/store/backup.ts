@@ -1,10 +1,10 @@
 /** Copies a hub's data up to one point of its log, while it runs. meta.json comes last, after a check. */
 import path from 'node:path';
-import { HubError } from '../../core/errors';
+import { HubError, messageOf } from '../../core/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { checkClients, encodeClients, withoutAppliedIndex } from '../data/clients';
 import { dataFiles, type DataFiles, writeHubId } from '../data/data-directory';
-import { because, type Disk, type DiskFile, isDiskFull } from '../data/disk';
+import { type Disk, type DiskFile, isDiskFull } from '../data/disk';
 import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data/meta';
 import { closeAfter, copyRange, createFile, readWhole, writeFully, writeNew } from '../data/whole-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
@@ -77,7 +77,7 @@ async function backUp(
     for (const name of left) await disk.remove(path.join(target, name)).catch(() => undefined);
     if (error instanceof HubError) throw error;
     const code = isDiskFull(error) ? 'disk_full' : 'io_failed';
-    const what = `The backup to ${target} failed: ${because(error)}. It left no files behind.`;
+    const what = `The backup to ${target} failed: ${messageOf(error)}. It left no files behind.`;
     throw new HubError(code, what, { cause: error });
   }
 }

@@ -11,12 +11,12 @@ import {
   projectNameFrom,
   type StampedEntry,
 } from '../../core/entry';
-import { HubError } from '../../core/errors';
+import { HubError, messageOf } from '../../core/errors';
 import { LF } from '../../core/line';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { metaSchema, stampedMembers } from '../../core/requests';
 import { shapeFault } from '../../core/schema';
-import { because, nodeDisk } from '../data/disk';
+import { nodeDisk } from '../data/disk';
 import { MAX_LINE_BYTES, stretchesIn, tooLong } from './check/scan';
 import { marksIn } from './log-reader';
 
@@ -36,7 +36,7 @@ function entryOf(text: string, original: OriginalEntries): StampedEntry | string
   try {
     value = JSON.parse(text);
   } catch (error) {
-    return because(error);
+    return messageOf(error);
   }
   if (emptySchema.safeParse(value).success) return 'it has no text: there is nothing to import';
   // The original hub recorded no client.

@@ -2,15 +2,15 @@
  * `entries.jsonl` while the hub runs: appends each batch completely or not at all. After a failed fsync nobody knows what
  * is on disk, so nothing is appended until the next start has read the file.
  */
-import { HubError } from '../../core/errors';
+import { HubError, messageOf } from '../../core/errors';
 import { type Fault, faultOf, TROUBLES } from '../config/troubles';
-import { because, isDiskFull, type DiskFile } from '../data/disk';
+import { isDiskFull, type DiskFile } from '../data/disk';
 import { readFully, writeFully } from '../data/whole-file';
 
 const TRIAL_BYTES = 64 * 1024;
 
 export function fullDisk(cause: unknown): HubError {
-  const what = `The hub's disk is full (${because(cause)}): nothing was stored.`;
+  const what = `The hub's disk is full (${messageOf(cause)}): nothing was stored.`;
   return new HubError('disk_full', what, { cause, advice: TROUBLES.disk_full });
 }
 
@@ -58,7 +58,7 @@ export class LogFile {
     } catch (error) {
       await this.rollBack(error);
       if (isDiskFull(error)) throw (this.full = fullDisk(error));
-      const what = `The hub could not write ${this.path} (${because(error)}): nothing was stored.`;
+      const what = `The hub could not write ${this.path} (${messageOf(error)}): nothing was stored.`;
       throw new HubError('store_failed', what, { cause: error });
     }
     this.full = undefined;
@@ -122,20 +122,20 @@ export class LogFile {
       await this.file.truncate(this.length);
       await this.file.sync();
     } catch (error) {
-      throw this.fail(`a failed write (${because(reason)}) could not be undone`, error);
+      throw this.fail(`a failed write (${messageOf(reason)}) could not be undone`, error);
     }
   }
 
   /** Marks the store as failed. Only a restart, which reads the file, can find out what is on disk. */
   fail(what: string, cause: unknown): HubError {
-    const fact = `${this.path}: ${what} (${because(cause)}). Writing has stopped.`;
+    const fact = `${this.path}: ${what} (${messageOf(cause)}). Writing has stopped.`;
     const options = { cause, outcome: 'unknown', advice: TROUBLES.write_failed } as const;
     return (this.fault = new HubError('store_failed', fact, options));
   }
 
   async read(from: number, to: number): Promise<Uint8Array> {
     const bytes = await readFully(this.file, from, to - from).catch((cause: unknown) => {
-      throw new HubError('store_failed', `${this.path} cannot be read at byte ${from}: ${because(cause)}`, { cause });
+      throw new HubError('store_failed', `${this.path} cannot be read at byte ${from}: ${messageOf(cause)}`, { cause });
     });
     if (bytes.length === to - from) return bytes;
     throw new HubError('store_failed', `${this.path} ends at byte ${from + bytes.length}, before byte ${to}.`);

@@ -25,7 +25,7 @@ import {
 } from '../../../core/entry';
 import { CODE_FACTS, HubError, onFault } from '../../../core/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/limits';
-import { fileError } from '../../../core/machine/files/file-errors';
+import { cannot } from '../../../core/machine/files/file-errors';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../../core/program';
 import { doubtIn, standingOf } from '../../../core/standing';
@@ -265,9 +265,7 @@ async function entryById(wanted: string, replace: boolean, { paths, project, io 
 /** @returns this project's entry on each line of the file, or why there is none */
 async function linesOfFile(file: string, { project, io }: Place): Promise<readonly (PublishedEntry | HubError)[]> {
   const full = path.resolve(io.cwd, file);
-  const text = await fsp.readFile(full, 'utf8').catch((error: unknown) => {
-    throw fileError(error, 'read', full);
-  });
+  const text = await fsp.readFile(full, 'utf8').catch(cannot('read', full));
   const lines = entryLines(text, full, project);
   const found = lines.filter((line) => line !== 'foreign');
   const foreign = lines.length - found.length;

@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { ctxHome, type Env, PRIVATE_DIR_MODE } from '../../machine/files/platform';
-import { fileError } from '../../machine/files/file-errors';
+import { onFile } from '../../machine/files/file-errors';
 import { makeIgnoredDir } from '../project/git';
 import type { ProjectPaths } from '../project/project-directory';
 import { readOrMakeUserKey, readUserKey, Seal, SealedFile } from './sealed-file';
@@ -16,13 +16,7 @@ export const OUTBOX_FILE = 'outbox.jsonl';
 
 export type HubFolder = Readonly<ReturnType<typeof folderAt>>;
 
-function placeOf({ root }: ProjectPaths): string {
-  try {
-    return fs.realpathSync.native(root);
-  } catch (error) {
-    throw fileError(error, 'read', root);
-  }
-}
+const placeOf = ({ root }: ProjectPaths): string => onFile('read', root, () => fs.realpathSync.native(root));
 
 /** One answer needs the folder of its project ten times. */
 const seals = new Map<string, Seal>();

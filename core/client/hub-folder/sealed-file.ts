@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { appendLines, linesIn } from '../../machine/files/append-file';
 import { createOnce, writeFileAtomic } from '../../machine/files/atomic-file';
-import { fileError } from '../../machine/files/file-errors';
+import { onFile } from '../../machine/files/file-errors';
 import { parsedOnce, readPlainFile } from '../../machine/files/plain-file';
 import {
   ctxHome,
@@ -138,11 +138,7 @@ const isDamaged = (file: string): boolean =>
 /** @returns `undefined` when the key is missing or damaged; in both cases it has sealed nothing here */
 export function readUserKey(env: Env): Buffer | undefined {
   const file = keyFile(env);
-  try {
-    return isDamaged(file) || !fs.existsSync(file) ? undefined : fs.readFileSync(file);
-  } catch (error) {
-    throw fileError(error, 'read', file);
-  }
+  return onFile('read', file, () => (isDamaged(file) || !fs.existsSync(file) ? undefined : fs.readFileSync(file)));
 }
 
 /** For callers that are about to seal something. A damaged key is kept under another name. */
@@ -150,7 +146,7 @@ export function readOrMakeUserKey(env: Env): Buffer {
   const existing = readUserKey(env);
   if (existing !== undefined) return existing;
   const file = keyFile(env);
-  try {
+  return onFile('write', file, () => {
     const folder = path.dirname(file);
     fs.mkdirSync(folder, { recursive: true, mode: PRIVATE_DIR_MODE });
     if (!isWindows) fs.chmodSync(folder, PRIVATE_DIR_MODE);
@@ -158,7 +154,5 @@ export function readOrMakeUserKey(env: Env): Buffer {
     // Of two processes at the same time, the second one uses the first one's key.
     if (createOnce(file, randomBytes(KEY_BYTES), true)) syncDirectoryNow(folder);
     return fs.readFileSync(file);
-  } catch (error) {
-    throw fileError(error, 'write', file);
-  }
+  });
 }

@@ -6,7 +6,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { HubError } from '../../errors';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { errnoOf, fileError } from '../../machine/files/file-errors';
+import { cannot, fileError, ignoring } from '../../machine/files/file-errors';
 import { readPlainFile } from '../../machine/files/plain-file';
 import { isWindows, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { CONTEXT_DIR, type ProjectPaths, repositoryOf } from './project-directory';
@@ -135,9 +135,7 @@ export async function makeHubDir({ contextDir, hubDir }: ProjectPaths): Promise<
     await fsp.mkdir(hubDir, { recursive: true });
     const files = { '.gitignore': IGNORE_ALL, '.ignore': SEARCH_COPIES };
     for (const [name, text] of Object.entries(files)) {
-      await fsp.writeFile(path.join(hubDir, name), text, { flag: 'wx' }).catch((error: unknown) => {
-        if (errnoOf(error) !== 'EEXIST') throw error;
-      });
+      await fsp.writeFile(path.join(hubDir, name), text, { flag: 'wx' }).catch(ignoring('EEXIST'));
     }
   } catch (error) {
     throw fileError(error, 'create', hubDir);
@@ -155,11 +153,7 @@ export async function makeIgnoredDir(paths: ProjectPaths, dir: string): Promise<
   refuseLinkedFolder(dir);
   if ((await isIgnored(paths.hubDir)) && (await isIgnored(dir))) return;
   await refuseTracked(paths);
-  try {
-    await fsp.mkdir(dir, { recursive: true, mode: PRIVATE_DIR_MODE });
-  } catch (error) {
-    throw fileError(error, 'create', dir);
-  }
+  await fsp.mkdir(dir, { recursive: true, mode: PRIVATE_DIR_MODE }).catch(cannot('create', dir));
   // The existing ignore file above keeps its mode, because other users of this working tree read it too.
   const mode = PRIVATE_FILE_MODE;
   for (const each of [dir, paths.hubDir]) await writeFileAtomic(path.join(each, '.gitignore'), IGNORE_ALL, { mode });

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { byType, typeFacts } from '../../entry-types';
 import { projectNameFrom, type EntryType } from '../../entry';
 import { HubError } from '../../errors';
-import { fileError } from '../../machine/files/file-errors';
+import { onFile } from '../../machine/files/file-errors';
 
 export const CONTEXT_DIR = '.context';
 
@@ -27,12 +27,8 @@ export function projectPaths(root: string): ProjectPaths {
 }
 
 function isDirectory(file: string): boolean {
-  try {
-    return fs.statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
-  } catch (error) {
-    // For example a link to itself, or another user's folder.
-    throw fileError(error, 'read', file);
-  }
+  // It fails for example for a link to itself, or another user's folder.
+  return onFile('read', file, () => fs.statSync(file, { throwIfNoEntry: false })?.isDirectory() === true);
 }
 
 function* withParents(dir: string): Generator<string> {

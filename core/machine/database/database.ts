@@ -11,7 +11,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../errors';
-import { errnoOf, fileError } from '../files/file-errors';
+import { cannot, errnoOf, fileError, onFile } from '../files/file-errors';
 import { withLock } from '../files/file-lock';
 import { makePrivateDir, PRIVATE_FILE_MODE } from '../files/platform';
 import { type BuildName, loadSqlite, openSqlite, type Sqlite } from './sqlite';
@@ -77,9 +77,7 @@ export class Database {
    */
   async write<T>(work: (sql: Sqlite) => T): Promise<T> {
     const { file } = this.#options;
-    await makePrivateDir(path.dirname(file)).catch((error: unknown) => {
-      throw fileError(error, 'create', path.dirname(file));
-    });
+    await makePrivateDir(path.dirname(file)).catch(cannot('create', path.dirname(file)));
     return this.#inTurn(() => this.#withLock(() => this.#transaction(work)));
   }
 
@@ -178,11 +176,7 @@ export class Database {
   /** A copy that stayed could have texts that are taken back later. */
   #discard(): void {
     const { file, onDamaged } = this.#options;
-    try {
-      for (const each of [file, `${file}-journal`]) fs.rmSync(each, { force: true });
-    } catch (error) {
-      throw fileError(error, 'delete', file);
-    }
+    for (const each of [file, `${file}-journal`]) onFile('delete', file, () => fs.rmSync(each, { force: true }));
     onDamaged?.();
   }
 }

@@ -1,38 +1,24 @@
 /** Converts errors of the file system to a {@link HubError} that says what failed, for which file, and what to do. */
 import os from 'node:os';
-import { type ErrorCode, HubError } from '../../errors';
+import { type ErrorCode, HubError, messageOf } from '../../errors';
 
-const TEXTS: Readonly<Partial<Record<ErrorCode, Readonly<Record<string, string>>>>> = {
-  cannot_create: {
-    EACCES: 'permission denied. Check who owns it and its mode',
-    EPERM: 'not permitted. Check who owns it and its mode',
-    EROFS: 'the file system is read-only',
-    EISDIR: 'a folder is in the way. Move it',
-    EEXIST: 'something else is in its place. Move it',
-    ENOTDIR: 'a part of the path is a file, not a folder',
-    ELOOP: 'it is a symbolic link. Put a real file in its place',
-    ERR_FS_EISDIR: 'a folder is in the way. Move it',
-    ENAMETOOLONG: 'the path is too long',
-  },
-  disk_full: {
-    ENOSPC: 'no space left on the device. Free some and try again',
-    EDQUOT: 'your disk quota is used up. Free some space and try again',
-    EFBIG: 'a limit on the size of files leaves no more space. Raise it (ulimit -f) and try again',
-  },
-  io_failed: {
-    ENOENT: 'no such file or folder',
-    EMFILE: 'too many open files',
-    ENFILE: 'too many open files on this machine',
-  },
+const EXPLAINED: Readonly<Record<string, readonly [ErrorCode, string]>> = {
+  EACCES: ['cannot_create', 'permission denied. Check who owns it and its mode'],
+  EPERM: ['cannot_create', 'not permitted. Check who owns it and its mode'],
+  EROFS: ['cannot_create', 'the file system is read-only'],
+  EISDIR: ['cannot_create', 'a folder is in the way. Move it'],
+  EEXIST: ['cannot_create', 'something else is in its place. Move it'],
+  ENOTDIR: ['cannot_create', 'a part of the path is a file, not a folder'],
+  ELOOP: ['cannot_create', 'it is a symbolic link. Put a real file in its place'],
+  ERR_FS_EISDIR: ['cannot_create', 'a folder is in the way. Move it'],
+  ENAMETOOLONG: ['cannot_create', 'the path is too long'],
+  ENOSPC: ['disk_full', 'no space left on the device. Free some and try again'],
+  EDQUOT: ['disk_full', 'your disk quota is used up. Free some space and try again'],
+  EFBIG: ['disk_full', 'a limit on the size of files leaves no more space. Raise it (ulimit -f) and try again'],
+  ENOENT: ['io_failed', 'no such file or folder'],
+  EMFILE: ['io_failed', 'too many open files'],
+  ENFILE: ['io_failed', 'too many open files on this machine'],
 };
-
-function explained(errno: string): readonly [ErrorCode, string] | undefined {
-  for (const [code, texts] of Object.entries(TEXTS)) {
-    const text = texts[errno];
-    if (text !== undefined) return [code as ErrorCode, text];
-  }
-  return undefined;
-}
 
 /** Node has no name for this error. It says "Unknown system error" and the number, which is negative there. */
 const QUOTA = -os.constants.errno.EDQUOT;
@@ -47,14 +33,35 @@ export function errnoOf(error: unknown): string | undefined {
 /** @param doing a verb such as `write`, for "Cannot write /a/b: …" */
 export function fileError(error: unknown, doing: string, file: string): HubError {
   if (error instanceof HubError) return error;
-  const errno = errnoOf(error);
-  const unknown = ['io_failed', error instanceof Error ? error.message : String(error)] as const;
-  const [code, text] = (errno === undefined ? undefined : explained(errno)) ?? unknown;
+  const [code, text] = EXPLAINED[errnoOf(error) ?? ''] ?? ['io_failed', messageOf(error)];
   return new HubError(code, `Cannot ${doing} ${file}: ${text}.`, { cause: error });
+}
+
+/** For `catch`: throws the {@link fileError}. */
+export function cannot(doing: string, file: string): (error: unknown) => never {
+  return (error) => {
+    throw fileError(error, doing, file);
+  };
+}
+
+/** The same for work that blocks. */
+export function onFile<T>(doing: string, file: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    throw fileError(error, doing, file);
+  }
+}
+
+/** For `catch`: this error, such as `ENOENT`, is no failure. Everything else is thrown again. */
+export function ignoring(errno: string): (error: unknown) => undefined {
+  return (error) => {
+    if (errnoOf(error) !== errno) throw error;
+  };
 }
 
 /** The only kind of error that we show to people. Any other is a bug, which the code `internal` shows. */
 export function asHubError(error: unknown): HubError {
   if (error instanceof HubError) return error;
-  return new HubError('internal', error instanceof Error ? error.message : String(error), { cause: error });
+  return new HubError('internal', messageOf(error), { cause: error });
 }

@@ -5,7 +5,7 @@
 import fs, { type Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
 import { HubError } from '../../errors';
-import { errnoOf, fileError } from './file-errors';
+import { cannot, ignoring, onFile } from './file-errors';
 import { NO_FOLLOW, NO_WAIT } from './platform';
 
 /** Limits memory. Nobody writes files of this size by hand. */
@@ -35,11 +35,11 @@ export async function openPlainFile(
 }
 
 /** Blocks, because most files are small: handing four calls to other threads takes longer than making them. */
-function readChecked(file: string, flags: number, check: (stats: Stats) => void) {
+export function readChecked(file: string, flags = 0, check?: (stats: Stats) => void) {
   const fd = fs.openSync(file, fs.constants.O_RDONLY | NO_WAIT | flags);
   try {
     const stats = fs.fstatSync(fd);
-    check(stats);
+    check?.(stats);
     return { stats, bytes: fs.readFileSync(fd) };
   } finally {
     fs.closeSync(fd);
@@ -54,10 +54,7 @@ export function readPlainFile(file: string) {
     if (stats.size > MAX_WHOLE_BYTES) throw new HubError('too_large', `${what}. Shorten it.`);
   };
   const read = Promise.resolve().then(() => readChecked(file, NO_FOLLOW, check));
-  return read.catch((error: unknown) => {
-    if (errnoOf(error) === 'ENOENT') return undefined;
-    throw fileError(error, 'read', file);
-  });
+  return read.catch(ignoring('ENOENT')).catch(cannot('read', file));
 }
 
 /** For files that one answer needs several times: their bytes are compared, and parsed only when they have changed. */
@@ -74,14 +71,11 @@ const MAX_SMALL_BYTES = 1024 * 1024;
 
 /** Reads a small file that a flag names, such as a token. Links are followed, a pipe or device is refused. */
 export function readSmallFile(file: string): string {
-  try {
-    return readChecked(file, 0, (stats) => {
-      if (stats.isFile() && stats.size <= MAX_SMALL_BYTES) return;
-      const large = `it has ${stats.size} bytes, more than the limit of ${MAX_SMALL_BYTES}`;
-      const why = stats.isFile() ? large : 'it is not a regular file';
-      throw new HubError('io_failed', `Cannot read ${file}: ${why}. Name another one.`);
-    }).bytes.toString('utf8');
-  } catch (error) {
-    throw fileError(error, 'read', file);
-  }
+  const check = (stats: Stats): void => {
+    if (stats.isFile() && stats.size <= MAX_SMALL_BYTES) return;
+    const large = `it has ${stats.size} bytes, more than the limit of ${MAX_SMALL_BYTES}`;
+    const why = stats.isFile() ? large : 'it is not a regular file';
+    throw new HubError('io_failed', `Cannot read ${file}: ${why}. Name another one.`);
+  };
+  return onFile('read', file, () => readChecked(file, 0, check).bytes.toString('utf8'));
 }

@@ -6,7 +6,8 @@ import * as z from 'zod';
 import { isTrust } from '../../token';
 import { writeFileAtomic } from '../files/atomic-file';
 import { errnoOf, fileError } from '../files/file-errors';
-import { NO_WAIT, PRIVATE_FILE_MODE } from '../files/platform';
+import { PRIVATE_FILE_MODE } from '../files/platform';
+import { readChecked } from '../files/plain-file';
 
 const schema = z.object({
   pid: z.int().min(1),
@@ -32,20 +33,11 @@ export async function writeHubFile(dataDir: string, value: HubFile): Promise<voi
   await writeFileAtomic(hubFilePath(dataDir), text, { mode: PRIVATE_FILE_MODE, forceMode: true });
 }
 
-function readText(file: string): string {
-  const fd = fs.openSync(file, fs.constants.O_RDONLY | NO_WAIT);
-  try {
-    return fs.readFileSync(fd, 'utf8');
-  } finally {
-    fs.closeSync(fd);
-  }
-}
-
 /** @returns undefined when there is none, or it is not valid (a hub was killed while writing it) */
 export function readHubFile(dataDir: string): HubFile | undefined {
   let text: string;
   try {
-    text = readText(hubFilePath(dataDir));
+    text = readChecked(hubFilePath(dataDir)).bytes.toString('utf8');
   } catch (error) {
     const errno = errnoOf(error);
     if (errno === 'ENOENT' || errno === 'ENOTDIR') return undefined;

@@ -2,7 +2,7 @@
 import type readline from 'node:readline';
 import { Writable } from 'node:stream';
 import type { ProgramIo } from '../../program';
-import { fileError } from '../files/file-errors';
+import { fileError, onFile } from '../files/file-errors';
 
 async function readAll(deadlineMs?: number): Promise<string> {
   const parts: Buffer[] = [];
@@ -42,11 +42,7 @@ export function processIo(): ProgramIo {
     readStdin: readAll,
     env: process.env,
     get cwd() {
-      try {
-        return process.cwd();
-      } catch (error) {
-        throw fileError(error, 'read', 'the current folder');
-      }
+      return onFile('read', 'the current folder', () => process.cwd());
     },
     // Read only when needed, because the streams cost start-up time.
     get stdinIsTty() {

@@ -1,7 +1,7 @@
 /** Recovers the log at a start (PROTOCOL.md, section "Recovery"): cuts off a torn tail, and refuses other faults. */
-import { HubError } from '../../../core/errors';
+import { HubError, messageOf } from '../../../core/errors';
 import { type DataFiles, RepairableError } from '../../data/data-directory';
-import { because, type Disk, type DiskFile, isDiskFull } from '../../data/disk';
+import { type Disk, type DiskFile, isDiskFull } from '../../data/disk';
 import type { Meta } from '../../data/meta';
 import { copyRange, createFile } from '../../data/whole-file';
 import type { LogEnd } from './chain';
@@ -60,7 +60,7 @@ async function cutTail(options: RecoverOptions, file: DiskFile, found: Examined,
     throw new HubError(
       full ? 'disk_full' : 'io_failed',
       `${files.entries} ends with ${length} bytes that were never acknowledged, at byte ${from}, and they ` +
-        `cannot be saved: ${because(error)}. ${full ? `Free at least ${length} bytes` : 'Check the disk'} and start again.`,
+        `cannot be saved: ${messageOf(error)}. ${full ? `Free at least ${length} bytes` : 'Check the disk'} and start again.`,
       { cause: error },
     );
   }
