@@ -11,6 +11,7 @@ import {
   MAX_META_VALUE_BYTES,
   MAX_PROJECT_LENGTH,
 } from './limits';
+import { jsonIn } from './json-in';
 
 export { ENTRY_TYPES, type EntryType };
 
@@ -239,14 +240,6 @@ export type EntryLine = PublishedEntry | 'foreign' | HubError;
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
 
-function parse(line: string, where: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch (error) {
-    throw new HubError('bad_data', `${where} is not valid JSON.`, { cause: error });
-  }
-}
-
 /** The entry is either the whole line or its member `entry`. */
 function entryOf(line: Record<string, unknown>, origin: string, where: string): PublishedEntry | 'foreign' {
   const inner = isObject(line['entry']) ? line['entry'] : line;
@@ -281,7 +274,8 @@ export function entryLines(text: string, file: string, origin: string): readonly
     if (line.trim() === '') continue;
     const where = `${file}, line ${index + 1},`;
     try {
-      const value = parse(line, where);
+      const value = jsonIn(line);
+      if (value === undefined) throw new HubError('bad_data', `${where} is not valid JSON.`);
       if (!isObject(value)) throw new HubError('bad_data', `${where} is not an entry.`);
       if (typeof value['settled'] === 'string') found.delete(value['settled']);
       // A ledger's line about an entry that another machine sent has neither of these members.

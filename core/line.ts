@@ -4,6 +4,7 @@
  */
 import { entryKey, type Mark, type StoredEntry } from './entry';
 import { MAX_ID_LENGTH } from './limits';
+import { jsonIn } from './json-in';
 
 export const LF = 0x0a;
 /** Replaces each byte of a text that was taken back. */
@@ -74,12 +75,8 @@ export const jsonBytes = (text: string): Uint8Array => utf8.encode(JSON.stringif
 /** @returns the text; undefined unless {@link jsonBytes} writes it exactly like this */
 export function textOfJson(bytes: Uint8Array): string | undefined {
   const quoted = `"${decoder.decode(bytes)}"`;
-  try {
-    const text = JSON.parse(quoted) as string;
-    return text.isWellFormed() && JSON.stringify(text) === quoted ? text : undefined;
-  } catch {
-    return undefined; // Not a JSON string at all.
-  }
+  const text = jsonIn(quoted) as string | undefined;
+  return text?.isWellFormed() === true && JSON.stringify(text) === quoted ? text : undefined;
 }
 
 export const contentHashOf = (sha256: Sha256, content: Uint8Array): string => sha256('base64url', content);

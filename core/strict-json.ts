@@ -5,6 +5,7 @@
  */
 import { BACKSLASH, COMMA, QUOTE } from './line';
 import { HubError } from './errors';
+import { jsonIn } from './json-in';
 
 const MAX_JSON_DEPTH = 8;
 /** In one object. */
@@ -39,11 +40,7 @@ function endOfString(text: string, from: number): number {
 
 function keyText(raw: string): string {
   if (!raw.includes('\\')) return raw;
-  try {
-    return JSON.parse(`"${raw}"`) as string;
-  } catch {
-    return refuse('a key is malformed');
-  }
+  return (jsonIn(`"${raw}"`) as string | undefined) ?? refuse('a key is malformed');
 }
 
 function addKey(keys: Set<string> | undefined, raw: string): void {
@@ -105,12 +102,8 @@ const SURROGATE_ESCAPE = /\\u[dD][89a-fA-F]/;
 /** @throws HubError `invalid`, which says which rule the text breaks, but never repeats the text */
 export function parseStrictJson(text: string): unknown {
   scan(text);
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return refuse('it cannot be parsed');
-  }
+  const value = jsonIn(text);
+  if (value === undefined) refuse('it cannot be parsed');
   if (SURROGATE_ESCAPE.test(text) || !text.isWellFormed()) JSON.parse(text, requireUnicode);
   return value;
 }

@@ -8,6 +8,7 @@ import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { errnoOf, fileError } from '../../core/machine/files/file-errors';
 import { readPlainFile } from '../../core/machine/files/plain-file';
 import { ctxHome, type Env, makePrivateDir, userHome } from '../../core/machine/files/platform';
+import { jsonIn } from '../../core/json-in';
 import type { Edit } from './edit';
 import { editOf, type Target } from './targets';
 
@@ -20,11 +21,8 @@ const OWNERS = z.record(z.string(), z.array(z.string()));
 const ownersFile = (env: Env): string => path.join(ctxHome(env), 'agent-setup.json');
 
 async function readOwners(env: Env): Promise<z.infer<typeof OWNERS>> {
-  try {
-    return OWNERS.parse(JSON.parse(await fsp.readFile(ownersFile(env), 'utf8')));
-  } catch {
-    return {}; // Then it is like a colleague's machine.
-  }
+  const text = await fsp.readFile(ownersFile(env), 'utf8').catch(() => '');
+  return OWNERS.safeParse(jsonIn(text)).data ?? {}; // Without it, this is like a colleague's machine.
 }
 
 /** @param owners `undefined` forgets the place */

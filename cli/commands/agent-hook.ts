@@ -26,6 +26,7 @@ import { standingOf } from '../../core/standing';
 import { fetchFirst } from '../shared/fetch-first';
 import { shown } from '../shared/output';
 import { messageOf } from '../../core/errors';
+import { jsonIn } from '../../core/json-in';
 
 export type HookFormat = 'claude' | 'copilot' | 'cursor' | 'antigravity' | 'cline' | 'text';
 
@@ -94,11 +95,7 @@ function memoryOf(what: 'agent-sessions' | 'agent-prompts', root: string, env: E
   const file = path.join(ctxHome(env), what, `${sha256Hex(root).slice(0, 16)}.json`);
   return {
     /** @returns `undefined` when there is none: then everything is new, which is not a reason to fail */
-    read: (): Promise<unknown> =>
-      fsp
-        .readFile(file, 'utf8')
-        .then((text) => JSON.parse(text) as unknown)
-        .catch(() => undefined),
+    read: (): Promise<unknown> => fsp.readFile(file, 'utf8').then(jsonIn, () => undefined),
     async write(value: object): Promise<void> {
       await makePrivateDir(ctxHome(env));
       await fsp.mkdir(path.dirname(file), { recursive: true });

@@ -22,6 +22,7 @@ import { isIndexFile } from '../../core/import/places';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { readPlainFile } from '../../core/machine/files/plain-file';
 import { sha256 } from '../../core/machine/files/sha256';
+import { jsonIn } from '../../core/json-in';
 import type { LeftOut, Read, Remark, Wanted } from './read-sources';
 import { compare, type SourceFile } from './source-files';
 
@@ -52,12 +53,8 @@ const listFile = ({ contextDir }: ProjectPaths): string => path.join(contextDir,
 
 /** Lines that a merge has broken count as forgotten. */
 function parsed(text: string): readonly (readonly [id: string, ImportedLine])[] {
-  try {
-    const line = lineSchema.parse(JSON.parse(text));
-    return [[line.id, line]];
-  } catch {
-    return [];
-  }
+  const line = lineSchema.safeParse(jsonIn(text)).data;
+  return line === undefined ? [] : [[line.id, line]];
 }
 
 /** Gives drafts the ids of their earlier entries if their file was renamed: the old one is gone, the title the same. */

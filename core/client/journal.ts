@@ -18,6 +18,7 @@ import { fileError } from '../machine/files/file-errors';
 import { acquireLock, type FileLock } from '../machine/files/file-lock';
 import { openPlainFile } from '../machine/files/plain-file';
 import { PRIVATE_FILE_MODE } from '../machine/files/platform';
+import { jsonIn } from '../json-in';
 
 /**
  * Stored beside the journal when its last line does not show how far it has read. Either some types were held back, or
@@ -49,21 +50,14 @@ async function lastLine(file: string): Promise<{ readonly line: string; readonly
 }
 
 function cursorIn(line: string, file: string): Cursor {
-  try {
-    const { sequence, digest } = cursorSchema.loose().extend({ id: z.string() }).parse(JSON.parse(line));
-    return { sequence, digest };
-  } catch (cause) {
-    const what = `${file} is not a journal: its last line is not an entry. Name another file.`;
-    throw new HubError('bad_data', what, { cause });
-  }
+  const entry = cursorSchema.extend({ id: z.string() }).safeParse(jsonIn(line)).data;
+  if (entry !== undefined) return { sequence: entry.sequence, digest: entry.digest };
+  throw new HubError('bad_data', `${file} is not a journal: its last line is not an entry. Name another file.`);
 }
 
+/** If there is none, or it is damaged, the last line counts, and entries that arrive again are recognized. */
 async function readPlace(file: string): Promise<Place | undefined> {
-  try {
-    return placeSchema.parse(JSON.parse(await fsp.readFile(file, 'utf8')));
-  } catch {
-    return undefined; // None, or damaged: the last line counts, and entries that arrive again are recognized.
-  }
+  return placeSchema.safeParse(jsonIn(await fsp.readFile(file, 'utf8').catch(() => ''))).data;
 }
 
 export class Journal {

@@ -4,6 +4,7 @@ import { ownEntries } from '../../core/client/known-entries';
 import { type EntryName, type FlaggedEntry, isEntryType } from '../../core/entry';
 import type { Projects } from '../project/projects';
 import { oneLine } from '../shared/one-line';
+import { jsonIn } from '../../core/json-in';
 import { entryDocument, entryText } from './entry-document';
 import type { FeedRow, SourceId } from './feed-model';
 
@@ -30,13 +31,9 @@ export function entryUri(
 
 /** @returns `undefined` if the address is not one of ours */
 export function entryAddress(uri: vscode.Uri): EntryAddress | undefined {
-  try {
-    const { source, type, origin, id } = JSON.parse(uri.query) as Readonly<Record<string, unknown>>;
-    const isNamed = typeof source === 'string' && typeof origin === 'string' && typeof id === 'string';
-    return isNamed && typeof type === 'string' && isEntryType(type) ? { source, type, origin, id } : undefined;
-  } catch {
-    return undefined;
-  }
+  const { source, type, origin, id } = (jsonIn(uri.query) ?? {}) as Readonly<Record<string, unknown>>;
+  const isNamed = typeof source === 'string' && typeof origin === 'string' && typeof id === 'string';
+  return isNamed && typeof type === 'string' && isEntryType(type) ? { source, type, origin, id } : undefined;
 }
 
 export function provideDocuments(projects: Projects): vscode.Disposable {

@@ -5,6 +5,7 @@ import { HubError } from '../../core/errors';
 import { cannot, ignoring } from '../../core/machine/files/file-errors';
 import { personIn } from '../../core/people';
 import type { AuditLine } from '../../core/wire';
+import { jsonIn } from '../../core/json-in';
 import { type Failed, LOG_FILES, RotatingFile } from './log';
 
 type AuditFacts = Readonly<Record<string, string | number>>;
@@ -57,13 +58,7 @@ function isAbout(entry: AuditLine, person: string): boolean {
 
 /** Skips incomplete lines, which a crash may have left. */
 export function parseAudit(text: string): readonly AuditLine[] {
-  return text.split('\n').flatMap((each) => {
-    try {
-      return [JSON.parse(each) as AuditLine];
-    } catch {
-      return [];
-    }
-  });
+  return text.split('\n').flatMap((each) => (jsonIn(each) as AuditLine | undefined) ?? []);
 }
 
 /** The newest lines, oldest first. Reads only as many files as needed. */

@@ -3,6 +3,7 @@ import { isMark, type LineType, type Mark, type StoredEntry } from '../../core/e
 import { HubError } from '../../core/errors';
 import { type Cursor, LF, type LineParts, nameAt, splitLine } from '../../core/line';
 import type { LogLine } from '../state/hub-state';
+import { jsonIn } from '../../core/json-in';
 import { digestText, typeAt } from './check/chain';
 
 export type { LogLine };
@@ -65,12 +66,9 @@ export function marksIn(lines: Buffer): readonly Mark[] {
   const found: Mark[] = [];
   for (let at = lines.indexOf(MARK); at !== -1; at = lines.indexOf(MARK, at + 1)) {
     const line = lines.toString('utf8', lines.lastIndexOf(LF, at) + 1, lines.indexOf(LF, at));
-    try {
-      const { mark } = JSON.parse(line) as { readonly mark?: unknown };
-      if (isMark(mark)) found.push(mark);
-    } catch {
-      // Not JSON: whoever checks the line tells that.
-    }
+    // If it is not JSON, whoever checks the line tells that.
+    const { mark } = (jsonIn(line) ?? {}) as { readonly mark?: unknown };
+    if (isMark(mark)) found.push(mark);
   }
   return found;
 }

@@ -6,6 +6,7 @@ import type { FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import fs from 'node:fs';
 import { LF } from '../../line';
+import { jsonIn } from '../../json-in';
 import { fileError } from './file-errors';
 import { openPlainFile, readPlainFile } from './plain-file';
 import { PRIVATE_FILE_MODE, syncDirectory } from './platform';
@@ -68,11 +69,6 @@ export function linesIn(bytes: Buffer | undefined): readonly string[] {
 }
 
 export async function readValues(file: string): Promise<readonly unknown[]> {
-  return linesIn((await readPlainFile(file))?.bytes).flatMap((line) => {
-    try {
-      return [JSON.parse(line) as unknown];
-    } catch {
-      return [];
-    }
-  });
+  const values = linesIn((await readPlainFile(file))?.bytes).map(jsonIn);
+  return values.filter((value) => value !== undefined);
 }

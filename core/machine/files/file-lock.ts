@@ -13,6 +13,7 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../errors';
+import { jsonIn } from '../../json-in';
 import { createOnce } from './atomic-file';
 import { errnoOf, fileError } from './file-errors';
 import { isProcessAlive, isSuspended, machineId, NO_FOLLOW, NO_WAIT, processStartTime } from './platform';
@@ -65,16 +66,13 @@ function createExclusive(file: string, nonce: string, flush = false): boolean {
 }
 
 function parseHolder(text: string, modifiedMs: number): Holder {
-  try {
-    const { nonce, pid, started, machine = '', place } = JSON.parse(text) as Partial<Record<keyof Holder, unknown>>;
-    if (typeof nonce === 'string' && /^[0-9a-f]{1,64}$/.test(nonce) && typeof pid === 'number') {
-      const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
-      return { nonce, pid, started: textOf(started), machine: String(machine), place: textOf(place), modifiedMs };
-    }
-  } catch {
-    // Half written, or not ours.
+  const { nonce, pid, started, machine, place } = (jsonIn(text) ?? {}) as Partial<Record<keyof Holder, unknown>>;
+  if (typeof nonce === 'string' && /^[0-9a-f]{1,64}$/.test(nonce) && typeof pid === 'number') {
+    const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
+    return { nonce, pid, started: textOf(started), machine: textOf(machine) ?? '', place: textOf(place), modifiedMs };
   }
-  // There is no process to check, so only silence shows that the holder is dead. The time replaces a nonce.
+  // Half written, or not ours. There is no process to check, so only silence shows that the holder is dead. The time
+  // replaces a nonce.
   return { nonce: Math.trunc(modifiedMs).toString(16), pid: 0, machine: '', modifiedMs };
 }
 

@@ -8,6 +8,7 @@ import { writeFileAtomic } from '../files/atomic-file';
 import { errnoOf, fileError } from '../files/file-errors';
 import { PRIVATE_FILE_MODE } from '../files/platform';
 import { readChecked } from '../files/plain-file';
+import { jsonIn } from '../../json-in';
 
 const schema = z.object({
   pid: z.int().min(1),
@@ -35,18 +36,14 @@ export async function writeHubFile(dataDir: string, value: HubFile): Promise<voi
 
 /** @returns undefined when there is none, or it is not valid (a hub was killed while writing it) */
 export function readHubFile(dataDir: string): HubFile | undefined {
-  let text: string;
   try {
-    text = readChecked(hubFilePath(dataDir)).bytes.toString('utf8');
+    const text = readChecked(hubFilePath(dataDir)).bytes.toString('utf8');
+    // If it is not ours, or incomplete, the caller says that no hub is running.
+    return schema.safeParse(jsonIn(text)).data;
   } catch (error) {
     const errno = errnoOf(error);
     if (errno === 'ENOENT' || errno === 'ENOTDIR') return undefined;
     throw fileError(error, 'read', hubFilePath(dataDir));
-  }
-  try {
-    return schema.parse(JSON.parse(text));
-  } catch {
-    return undefined; // Not ours, or incomplete: the caller says that no hub is running.
   }
 }
 

@@ -14,6 +14,7 @@ import { NEVER_OPENED, openTls } from '../hub-proof';
 import { errnoOf } from '../files/file-errors';
 import { copiedFrom } from '../files/file-lock';
 import { ctxHome, type Env, isProcessAlive, processStartTime } from '../files/platform';
+import { jsonIn } from '../../json-in';
 import { type HubFile, hubLockPath, instanceOf, readHubFile } from './hub-file';
 
 /** The data directory of this user's hub, unless a command names another. */
@@ -29,13 +30,7 @@ export type LocalHub =
 
 const healthSchema = z.object({ ok: z.boolean(), degraded: z.boolean(), instance: z.string() });
 
-export function parseHealth(text: string): z.infer<typeof healthSchema> | undefined {
-  try {
-    return healthSchema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
-}
+export const parseHealth = (text: string) => healthSchema.safeParse(jsonIn(text)).data;
 
 /** The hub at that address belongs to this data directory only if it knows the nonce. */
 export async function findLocalHub(dataDir: string): Promise<LocalHub> {

@@ -4,6 +4,7 @@ import { HubError } from '../../../core/errors';
 import { decodeEntry, encodeEntry } from '../raft-log/record';
 import type { Configuration } from '../raft/configuration';
 import type { Message } from '../raft/message';
+import { jsonIn } from '../../../core/json-in';
 
 export interface Frame {
   readonly head: unknown;
@@ -36,13 +37,10 @@ export function decodeFrame(bytes: Buffer): Frame {
     pieces.push(bytes.subarray(start, end));
     at = end;
   }
-  const [head, ...parts] = pieces;
+  const [first, ...parts] = pieces;
+  const head = first && jsonIn(first.toString('utf8'));
   if (head === undefined) throw broken();
-  try {
-    return { head: JSON.parse(head.toString('utf8')) as unknown, parts };
-  } catch {
-    throw broken();
-  }
+  return { head, parts };
 }
 
 /** For one Raft append or one range of the log. A single entry of 1 MiB may take twice that in JSON. */

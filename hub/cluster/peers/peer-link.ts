@@ -8,6 +8,7 @@ import { unlessAborted, within } from '../../../core/machine/deadline';
 import { NO_AUTHORITIES, presentedTrust } from '../../../core/machine/hub-proof';
 import type { Trust } from '../../../core/token';
 import { fromWireError, type WireError } from '../../../core/wire';
+import { jsonIn } from '../../../core/json-in';
 import {
   decodeFrame,
   encodeFrame,
@@ -173,12 +174,8 @@ export class PeerLink {
   }
 
   private checkAnswer(ws: WebSocket, data: Buffer, common: Omit<ProofOf, 'side' | 'identity'>): void {
-    let answer: z.infer<typeof acceptSchema>;
-    try {
-      answer = acceptSchema.parse(JSON.parse(data.toString('utf8')));
-    } catch {
-      return this.giveUp(ws, NO_NODE);
-    }
+    const answer = acceptSchema.safeParse(jsonIn(data.toString('utf8'))).data;
+    if (answer === undefined) return this.giveUp(ws, NO_NODE);
     const { mac, identity, refused } = answer;
     if (mac === undefined || identity === undefined) return this.giveUp(ws, refused ?? 'it refuses');
     if (!isProof(mac, this.options.secret, { ...common, side: 'accept', identity })) {

@@ -8,6 +8,7 @@ import type { DataFiles } from '../../data/data-directory';
 import type { Disk } from '../../data/disk';
 import type { Meta } from '../../data/meta';
 import { closeAfter } from '../../data/whole-file';
+import { jsonIn } from '../../../core/json-in';
 import { ChainChecker, digestText, emptyLog, type LogEnd, typeAt } from './chain';
 import { type Stretch, stretchesOf } from './scan';
 import { openFinished } from './unfinished';
@@ -189,12 +190,7 @@ class Surveyor {
     const { mark } = this;
     if (typeAt(line, parts) === undefined) return false;
     if (mark !== undefined && offset < mark.length && parts.sequence > mark.sequence) return false;
-    try {
-      JSON.parse(Buffer.from(line).toString('utf8'));
-      return true;
-    } catch {
-      return false;
-    }
+    return jsonIn(Buffer.from(line).toString('utf8')) !== undefined;
   }
 
   /** Ends the region before its unproven line, if that is certainly not the rest of a torn write. */
