@@ -1,5 +1,4 @@
 /** The tools with which agents check whether what a project has written down still holds. */
-import type { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
 import { noteIn, type Notes, withoutQuestions } from '../../core/context/notes';
 import { sharedContent } from '../../core/context/parse';
@@ -17,7 +16,8 @@ import { confirmed, retired } from '../../core/review/verdicts';
 import { changeOwn, type OwnChange, type OwnEdit, type OwnPlace, today } from '../shared/change-own';
 import { changedLines } from '../shared/output';
 import { fenced } from '../../core/agent/answers';
-import { answering, type Asked, type DefaultFolder, requireEntry, takes } from './tool';
+import { READ_ONLY } from '../../core/agent/reading-tools';
+import { type Asked, requireEntry } from './tool';
 
 /** Leaves an agent room to look at the code. */
 const MAX_BYTES = 20_000;
@@ -28,12 +28,14 @@ entries: names, versions, numbers, dates that have passed. Then call update_team
 for doubt that proved wrong. An entry that holds needs nothing else: leave it as it is. "questions" hands over only entries that lack the \
 questions they answer.`;
 
-const REVIEW_INPUT = {
+export const REVIEW_TOOL = { title: "Check this project's entries", description: REVIEW_HELP, annotations: READ_ONLY };
+
+export const REVIEW_INPUT = {
   questions: z.boolean().default(false).describe('only entries without questions'),
   after: z.int().min(0).default(0).describe('continue after this many entries'),
 };
 
-async function review(
+export async function review(
   { questions, after, folder }: Asked<typeof REVIEW_INPUT>,
   knowledge: Knowledge,
   io: ProgramIo,
@@ -72,7 +74,14 @@ async function review(
 
 export const QUESTIONS = z.array(z.string().min(1).max(300)).max(5);
 
-const UPDATE_INPUT = {
+export const UPDATE_TOOL = {
+  title: "Keep this project's entries true",
+  description: `Change an entry of this project: finish a task, correct its text, or say that it was checked and still holds, that it no longer \
+holds, which entry replaces it, or which questions it answers. Check the facts first, for example in the code. The answer shows what changed.`,
+  annotations: { readOnlyHint: false, destructiveHint: false, idempotentHint: true, openWorldHint: true },
+};
+
+export const UPDATE_INPUT = {
   id: z.string().min(1).max(200).describe('the id that the other tools return'),
   state: z.enum(['done', 'skipped', 'open']).optional().describe('of a task'),
   old_text: z.string().min(1).max(100_000).optional().describe('a part of its text that is not right'),
@@ -106,7 +115,7 @@ async function editFor(asked: UpdateAsked, entry: KnownEntry, knowledge: Knowled
   return { notes, state, ...(part === undefined || text === undefined ? {} : { correction: { part, text } }) };
 }
 
-async function update(asked: UpdateAsked, knowledge: Knowledge, io: ProgramIo): Promise<string> {
+export async function update(asked: UpdateAsked, knowledge: Knowledge, io: ProgramIo): Promise<string> {
   const place = await knowledge.place(asked.folder);
   const entry = await requireEntry(knowledge, asked.id, asked.folder);
   const edit = await editFor(asked, entry, knowledge);
@@ -133,28 +142,4 @@ export async function toldChange(
   if (!changed) return `${file}:${line} says so already.${readers}`;
   const fence = fenceFor(lines);
   return `Updated: ${file}:${line}, id ${id}.${readers}\n\n${fence}diff\n${lines}\n${fence}`;
-}
-
-export function addReviewing(server: McpServer, knowledge: Knowledge, folderOf: DefaultFolder, io: ProgramIo): void {
-  server.registerTool(
-    'review_team_knowledge',
-    {
-      title: "Check this project's entries",
-      description: REVIEW_HELP,
-      annotations: { readOnlyHint: true, openWorldHint: false },
-      inputSchema: takes(knowledge, REVIEW_INPUT),
-    },
-    answering(folderOf, (asked) => review(asked, knowledge, io)),
-  );
-  server.registerTool(
-    'update_team_entry',
-    {
-      title: "Keep this project's entries true",
-      description: `Change an entry of this project: finish a task, correct its text, or say that it was checked and still holds, that it no longer \
-holds, which entry replaces it, or which questions it answers. Check the facts first, for example in the code. The answer shows what changed.`,
-      annotations: { readOnlyHint: false, destructiveHint: false, idempotentHint: true, openWorldHint: true },
-      inputSchema: takes(knowledge, UPDATE_INPUT),
-    },
-    answering(folderOf, (asked) => update(asked, knowledge, io)),
-  );
 }

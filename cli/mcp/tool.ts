@@ -1,34 +1,33 @@
 /** What every tool for agents has: its arguments, and errors of operation as answers. */
-import type { CallToolResult, StandardSchemaWithJSON } from '@modelcontextprotocol/server';
+import type { McpServer, StandardSchemaWithJSON, ToolAnnotations } from '@modelcontextprotocol/server';
 import * as z from 'zod';
 import { toolAnswer } from '../../core/agent/answers';
 import { inputOf } from '../../core/agent/reading-tools';
 import { HubError } from '../../core/errors';
 import type { Knowledge } from '../../core/client/knowledge';
 import type { KnownEntry } from '../../core/client/known-entries';
+import type { ProgramIo } from '../../core/program';
 
 /** What an agent says: the arguments of a tool, and perhaps where it works. */
 export type Asked<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>> & { readonly folder?: string | undefined };
 
-/** Where to look when a question names no folder. */
-export type DefaultFolder = () => Promise<string>;
-
-export const answering =
-  <A extends { readonly folder?: string | undefined }>(
-    defaultFolder: DefaultFolder,
-    work: (asked: A) => Promise<string>,
-  ) =>
-  (asked: A): Promise<CallToolResult> =>
-    toolAnswer(async () => work({ ...asked, folder: asked.folder ?? (await defaultFolder()) }));
-
 const FOLDER = z.string().max(4_096).optional().describe('absolute path of the project that you work in');
 
-/** The arguments of a tool, with the project's folder if the server was not started in one, as by a plugin. */
-export function takes<Shape extends z.ZodRawShape>(
-  knowledge: Knowledge,
-  shape: Shape,
-): StandardSchemaWithJSON<unknown, Asked<Shape>> {
-  return inputOf(knowledge.isInProject ? shape : { ...shape, folder: FOLDER });
+/** @param defaultFolder where to look when a question names no folder @returns adds a tool to the server */
+export function toolsOf(server: McpServer, defaultFolder: () => Promise<string>, knowledge: Knowledge, io: ProgramIo) {
+  return <Shape extends z.ZodRawShape>(
+    name: string,
+    about: { readonly title: string; readonly description: string; readonly annotations: ToolAnnotations },
+    shape: Shape,
+    work: (asked: Asked<Shape>, knowledge: Knowledge, io: ProgramIo) => Promise<string>,
+  ): void => {
+    // With the project's folder if the server was not started in one, as by a plugin.
+    const members = knowledge.isInProject ? shape : { ...shape, folder: FOLDER };
+    const inputSchema: StandardSchemaWithJSON<unknown, Asked<Shape>> = inputOf(members);
+    server.registerTool(name, { ...about, inputSchema }, (asked) =>
+      toolAnswer(async () => work({ ...asked, folder: asked.folder ?? (await defaultFolder()) }, knowledge, io)),
+    );
+  };
 }
 
 /** @throws HubError `bad_data` */
