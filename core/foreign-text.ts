@@ -102,8 +102,8 @@ export const plainTitle = (title: string, maxLength?: number): string =>
   oneLine(title.replaceAll(CODE, '$1').replaceAll(EMPHASIS, '$2'), maxLength);
 
 /** `Decision 12 · shop · ada@laptop · 2026-12-17`. Characters that are not allowed in names are replaced. */
-function provenance(entry: ForeignEntry, quote = ''): string {
-  const names = [entry.origin, entry.client].map((name) => quote + name.replaceAll(/[^a-z0-9._@-]/g, '-') + quote);
+function provenance(entry: ForeignEntry): string {
+  const names = [entry.origin, entry.client].map((name) => `\`${name.replaceAll(/[^a-z0-9._@-]/g, '-')}\``);
   const day = /^\d{4}-\d{2}-\d{2}/.exec(entry.timestamp)?.[0] ?? 'no date';
   const doubts = [
     ...(doubtIn(entry.content) === undefined ? [] : ['not confirmed']),
@@ -118,6 +118,11 @@ export function fenceFor(text: string): string {
   return '`'.repeat(runs.reduce((longest, run) => Math.max(longest, run.length + 1), MIN_FENCE_LENGTH));
 }
 
+export function fenced(text: string, language = 'text'): string {
+  const fence = fenceFor(text);
+  return `${fence}${language}\n${text}\n${fence}`;
+}
+
 const kibBeyond = (text: string, shown: string): number => Math.ceil((utf8Length(text) - utf8Length(shown)) / KIB);
 
 /**
@@ -129,9 +134,8 @@ export function fencedEntry(heading: string, content: string, id: string | numbe
   // A UTF-16 code unit has at most three bytes in UTF-8.
   const fits = maxBytes === undefined || text.length * 3 <= maxBytes || utf8Length(text) <= maxBytes;
   const shown = fits ? text : beginning(text, new TextEncoder().encodeInto(text, new Uint8Array(maxBytes)).read);
-  const fence = fenceFor(shown);
   const more = fits ? [] : [`${kibBeyond(text, shown)} KiB more: \`ctx show ${id}\``, ''];
-  return [`## ${heading}`, '', `${fence}text`, shown, fence, '', ...more, ''].join('\n');
+  return [`## ${heading}`, '', fenced(shown), '', ...more, ''].join('\n');
 }
 
 /** It changes neither the entry's rank nor its standing: otherwise every project could put others' entries away. */
@@ -145,5 +149,5 @@ export const flagText = ({ kind, client, reason }: Flag): string =>
 export function foreignEntry(entry: ForeignEntry, maxBytes?: number): string {
   const { flag, content, sequence } = entry;
   const text = flag === undefined ? content : `${flagText(flag)}\n\n${content}`;
-  return fencedEntry(provenance(entry, '`'), text, sequence, maxBytes);
+  return fencedEntry(provenance(entry), text, sequence, maxBytes);
 }

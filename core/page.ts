@@ -12,13 +12,8 @@ export const PAGE_HOST = 'ctx-hub.localhost';
 /** A text in parts: every second one is a word of the question. */
 export type MarkedText = readonly string[];
 
-export interface EntryRow {
-  readonly sequence: number;
-  readonly type: EntryType;
+export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly origin: string;
-  /** RFC 3339, like all times. */
-  readonly received_at: string;
-  readonly written_at: string;
   /** By the entry's own words. */
   readonly standing: Standing;
   readonly title: MarkedText;
@@ -30,6 +25,7 @@ export interface EntryLink {
   readonly sequence: number;
   readonly type: EntryType;
   readonly title: string;
+  /** RFC 3339, like all times. */
   readonly received_at: string;
   readonly written_at: string;
 }

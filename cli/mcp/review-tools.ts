@@ -4,7 +4,7 @@ import { noteIn, type Notes, withoutQuestions } from '../../core/context/notes';
 import { sharedContent } from '../../core/context/parse';
 import { utf8Length } from '../../core/entry';
 import { HubError } from '../../core/errors';
-import { fencedEntry, fenceFor, oneLine } from '../../core/foreign-text';
+import { fenced, fencedEntry, oneLine } from '../../core/foreign-text';
 import type { KnownEntry } from '../../core/client/known-entries';
 import { entryWith, localEntries } from '../../core/client/project/local-entries';
 import type { Knowledge } from '../../core/client/knowledge';
@@ -15,7 +15,6 @@ import { standingOf } from '../../core/standing';
 import { confirmed, retired } from '../../core/review/verdicts';
 import { changeOwn, type OwnChange, type OwnEdit, type OwnPlace, today } from '../shared/change-own';
 import { changedLines } from '../shared/output';
-import { fenced } from '../../core/agent/answers';
 import { READ_ONLY } from '../../core/agent/reading-tools';
 import { type Asked, requireEntry } from './tool';
 
@@ -140,6 +139,5 @@ export async function toldChange(
   const told = outcome === undefined ? '' : ' Its readers get the change.';
   const readers = outcome?.kind === 'refused' ? ` Not shared: ${refusalOf(outcome.error, after)}` : told;
   if (!changed) return `${file}:${line} says so already.${readers}`;
-  const fence = fenceFor(lines);
-  return `Updated: ${file}:${line}, id ${id}.${readers}\n\n${fence}diff\n${lines}\n${fence}`;
+  return `Updated: ${file}:${line}, id ${id}.${readers}\n\n${fenced(lines, 'diff')}`;
 }

@@ -5,17 +5,11 @@
 import { utf8Length } from '../entry';
 import { HubError } from '../errors';
 import { withoutQuestions } from '../context/notes';
-import { fencedEntry, fenceFor, flagText, foreignEntry, oneLine, replacedText } from '../foreign-text';
-import type { Searchable } from '../search/search';
+import { fenced, fencedEntry, flagText, foreignEntry, oneLine, replacedText } from '../foreign-text';
 import { doubtIn, standingOf } from '../standing';
+import type { PacketEntry } from './packet';
 
-interface AnswerEntry extends Searchable {
-  /** With its project, if another entry has the same id. */
-  readonly name?: string | undefined;
-  readonly title: string;
-  /** Absent for entries of the agent's own project, as is the next member. */
-  readonly client?: string | undefined;
-  readonly sequence?: number | undefined;
+interface AnswerEntry extends PacketEntry {
   readonly replaced_for?: readonly { readonly project: string; readonly date: string }[];
 }
 
@@ -49,11 +43,6 @@ function fitting(parts: readonly string[]): readonly string[] {
   let room = MAX_ENTRIES_BYTES;
   const end = parts.findIndex((part) => (room -= utf8Length(part)) < 0);
   return end === -1 ? parts : parts.slice(0, end);
-}
-
-export function fenced(text: string): string {
-  const fence = fenceFor(text);
-  return `${fence}text\n${text}\n${fence}`;
 }
 
 function summary(entry: AnswerEntry, line: string): string {

@@ -1,6 +1,6 @@
 /** Chooses the entries that clearly fit what somebody asks an agent for, and names them in a few words. Pure. */
 import { utf8Length } from '../entry';
-import { fenceFor, oneLine } from '../foreign-text';
+import { fenced, oneLine } from '../foreign-text';
 import { type Others, parseQuestion, partsOf, type Question, termsOf, weightOf, wordsOf } from '../search/search';
 
 /** A prompt can contain a whole log. What somebody wants is at its beginning. */
@@ -76,9 +76,8 @@ export type Named = readonly [place: string, title: string];
 /** Longer titles are cut, so that the text stays short. */
 export function fittingText(entries: readonly Named[]): string {
   for (let length = TITLE_LENGTH; ; length -= 5) {
-    const lines = entries.map(([place, title]) => `${place}  ${oneLine(title, length)}\n`).join('');
-    const fence = fenceFor(lines);
-    const text = `${HEAD}\n${fence}text\n${lines}${fence}\n`;
+    const lines = entries.map(([place, title]) => `${place}  ${oneLine(title, length)}`);
+    const text = `${HEAD}\n${fenced(lines.join('\n'))}\n`;
     if (length <= 10 || utf8Length(text) <= MAX_BYTES) return text;
   }
 }

@@ -5,7 +5,7 @@
 import { ENTRY_TYPES, typeFacts } from '../entry-types';
 import { scanBlocks } from '../context/blocks';
 import { type EntryType, utf8Length } from '../entry';
-import { fenceFor, foreignEntry, oneLine, visibleText } from '../foreign-text';
+import { fenced, fenceFor, foreignEntry, oneLine, visibleText } from '../foreign-text';
 import { DAY_MS } from '../quantity';
 import type { Searchable } from '../search/search';
 
@@ -43,9 +43,7 @@ const TURNS = ENTRY_TYPES.toSorted((a, b) => typeFacts(b).weight - typeFacts(a).
 /** An unclosed fence or comment would swallow the text after the entry, so a fence encloses the whole entry. */
 function closed(text: string): string {
   const open = scanBlocks(text).some((block) => (block.kind === 'code' || block.kind === 'html') && !block.closed);
-  if (!open) return text;
-  const fence = fenceFor(text);
-  return `${fence}markdown\n${text}\n${fence}`;
+  return open ? fenced(text, 'markdown') : text;
 }
 
 function renderLocal(entry: PacketEntry): string {

@@ -7,7 +7,7 @@ import { Lexer, type Token, type Tokens } from 'marked';
 import { type FlaggedEntry, type StoredEntry, titleOf } from '../../core/entry';
 import { typeFacts } from '../../core/entry-types';
 import { decoded, linkTarget, MAX_DEPTH } from '../../core/foreign-markdown';
-import { fenceFor, flagText, visibleLine, visibleText } from '../../core/foreign-text';
+import { fenced, flagText, visibleLine, visibleText } from '../../core/foreign-text';
 import { personIn } from '../../core/people';
 import { standingOf } from '../../core/standing';
 
@@ -79,11 +79,10 @@ const indented = (text: string, first: string, others: string): string =>
     .join('\n');
 
 function codeOf(text: string, language = ''): string {
-  const fence = fenceFor(text);
   // The editor draws some languages instead of showing them.
   const known = /^[a-z][a-z\d+#-]{0,19}$/i.test(language) && !/^(?:math|mermaid)$/i.test(language);
   const said = language === '' || known ? [] : [asText(language), ''];
-  return [...said, `${fence}${known ? language : 'text'}`, text, fence].join('\n');
+  return [...said, fenced(text, known ? language : 'text')].join('\n');
 }
 
 function tableOf({ header, rows }: Tokens.Table, depth: number): string {

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { accessSchema, projectSchema } from '../../core/schema';
 import { isClientName } from '../../core/entry';
 import { isPersonName, repositoryClient, ROLES } from '../../core/people';
+import type { Sent } from '../../core/wire';
 
 /** Public part of a token. */
 const tokenId = z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hex digits');
@@ -81,9 +82,8 @@ export const personSchema = z.looseObject({
   removed_at: z.string().exactOptional(),
 });
 
-type Frozen<T> = T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T;
 /** The members that this version knows. */
-type Known<T extends z.ZodObject> = Frozen<z.infer<z.ZodObject<T['shape']>>>;
+type Known<T extends z.ZodObject> = Sent<z.infer<z.ZodObject<T['shape']>>>;
 
 export type ClientRecord = Known<typeof record>;
 export type MachineRecord = Known<typeof machineSchema>;

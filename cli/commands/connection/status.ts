@@ -45,22 +45,14 @@ export function listed(entries: readonly Shown[]): string[] {
   return entries.length > MAX_NAMED ? [...lines, `  and ${entries.length - MAX_NAMED} more`] : lines;
 }
 
-const section = (heading: string, entries: readonly Shown[]): string[] =>
+const section = (heading: string, entries: readonly Shown[] = []): string[] =>
   entries.length === 0 ? [] : ['', heading, ...listed(entries)];
 
 const withCure = (title: string, cure: string): string => `${title.padEnd(46)}  ${cure}`;
 
 /** One section for each kind of difference, with the command that settles it. */
 export function changeLines(changes: Partial<OwnChanges>): string[] {
-  const {
-    changed = [],
-    contested = [],
-    removed = [],
-    behind = [],
-    unshared = [],
-    takenBack = [],
-    conflicts = [],
-  } = changes;
+  const { changed, contested, removed, takenBack, behind = [], unshared = [], conflicts = [] } = changes;
   const older = `${plural(behind.length, 'entry has', 'entries have')} a newer version on another branch or machine`;
   const own = `${plural(unshared.length, 'entry was', 'entries were')} never shared`;
   return [
