@@ -14,19 +14,6 @@ export interface ProgramIo {
   readonly signal: AbortSignal;
 }
 
-/** Without input or output, for inspecting a program's commands without running one. */
-export const QUIET_IO: ProgramIo = {
-  stdout: () => undefined,
-  stderr: () => undefined,
-  readStdin: () => Promise.resolve(''),
-  env: {},
-  cwd: '/',
-  stdinIsTty: false,
-  stdoutIsTty: false,
-  stderrIsTty: false,
-  signal: new AbortController().signal,
-};
-
 /** @returns the exit code; never throws for operating faults. */
 export type Program = (argv: readonly string[], io: ProgramIo) => Promise<number>;
 

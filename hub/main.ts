@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { explainFailure, newProgram } from '../core/command-line/program';
 import { processIo } from '../core/machine/terminal/process-io';
-import { type ProgramIo, QUIET_IO } from '../core/program';
+import type { ProgramIo } from '../core/program';
 import type { CommandContext } from './commands/context';
 import { addBackupCommand } from './commands/backup';
 import { addClientCommands } from './commands/client';
@@ -71,5 +71,5 @@ export async function program(argv: readonly string[], io: ProgramIo = processIo
 }
 
 /** The commands of `ctx hub`, for completion. */
-export const commands = (): Command =>
-  buildProgram({ io: QUIET_IO, version: CTX_VERSION, argv: [], exit: { code: 0 } });
+export const commands = (io: ProgramIo): Command =>
+  buildProgram({ io, version: CTX_VERSION, argv: [], exit: { code: 0 } });

@@ -10,7 +10,7 @@ import { invitationToken, parseInvitation } from '../../core/invitation';
 import { openSession } from '../../core/client/hub-session';
 import { joinedHubs } from '../../core/client/joined-hubs';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { QUIET_IO } from '../../core/program';
+import { QUIET_IO } from '../support/quiet-io';
 import { crc32Hex, formatToken, requireToken } from '../../core/token';
 import { hubCommand, published } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';

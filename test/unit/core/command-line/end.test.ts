@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { explainFailure, jsonAnswer } from '../../../../core/command-line/program';
 import { HubError } from '../../../../core/errors';
-import { QUIET_IO } from '../../../../core/program';
+import { QUIET_IO } from '../../../support/quiet-io';
 
 function ended(error: unknown, signal = QUIET_IO.signal): { exit: number; said: string } {
   let said = '';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
 import { Command } from 'commander';
-import { QUIET_IO } from '../../../../core/program';
+import { QUIET_IO } from '../../../support/quiet-io';
 import { addStatusCommand } from '../../../../hub/commands/status';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
 

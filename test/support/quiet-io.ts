@@ -1,0 +1,14 @@
+import type { ProgramIo } from '../../core/program';
+
+/** Without input or output. */
+export const QUIET_IO: ProgramIo = {
+  stdout: () => undefined,
+  stderr: () => undefined,
+  readStdin: () => Promise.resolve(''),
+  env: {},
+  cwd: '/',
+  stdinIsTty: false,
+  stdoutIsTty: false,
+  stderrIsTty: false,
+  signal: new AbortController().signal,
+};
