@@ -156,7 +156,7 @@ export function addTo(program: Command, context: CommandContext): void {
       const short = connection.commands.filter((each) => wordsOf(each.name()) !== undefined);
       const others = [
         ['connection', connection],
-        ['hub', hubBundle().commands()],
+        ['hub', hubBundle().commands(context.io)],
       ] as const;
       const whole = new Map([...others, ...short.map((each) => [each.name(), each] as const)]);
       context.io.stdout(`${script(placesOf(program, '', whole)).join('\n')}\n`);

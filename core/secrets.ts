@@ -254,12 +254,6 @@ function value(text: string): Finding | undefined {
   return found;
 }
 
-function lineAt(text: string, at: number): number {
-  let line = 1;
-  for (let end = text.indexOf('\n'); end !== -1 && end < at; end = text.indexOf('\n', end + 1)) line++;
-  return line;
-}
-
 /** @returns one of the secrets; those that nobody may allow come first */
 export function findSecret(text: string): FoundSecret | undefined {
   const plain = withoutAnyInvisible(text);
@@ -271,7 +265,7 @@ function findIn(text: string): FoundSecret | undefined {
   const found = ownToken(text) ?? privateKey(text) ?? urlPassword(text) ?? value(text);
   if (found === undefined) return undefined;
   const { kind, at } = found;
-  return { kind, line: lineAt(text, at), isOwnToken: kind === OWN_TOKEN || kind === INVITATION };
+  return { kind, line: text.slice(0, at).split('\n').length, isOwnToken: kind === OWN_TOKEN || kind === INVITATION };
 }
 
 /**

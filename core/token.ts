@@ -23,22 +23,13 @@ const TOKEN = /^ctx_(cli|mac|inv|adm|ctl)_([0-9a-f]{16})_([0-9a-f]{64})_([0-9a-f
 export const TOKEN_LENGTH = 'ctx_cli_'.length + 16 + 1 + 64 + 1 + 8;
 const POLYNOMIAL = 0xedb88320;
 
-function crcTable(): Uint32Array {
-  const table = new Uint32Array(256);
-  for (let byte = 0; byte < 256; byte++) {
-    let value = byte;
-    for (let bit = 0; bit < 8; bit++) value = value & 1 ? (value >>> 1) ^ POLYNOMIAL : value >>> 1;
-    table[byte] = value;
-  }
-  return table;
-}
-
-const TABLE = crcTable();
-
 /** CRC-32 (ISO-HDLC) of ASCII text, as 8 hex digits. */
 export function crc32Hex(text: string): string {
   let crc = 0xffffffff;
-  for (let at = 0; at < text.length; at++) crc = (crc >>> 8) ^ (TABLE[(crc ^ text.charCodeAt(at)) & 0xff] ?? 0);
+  for (let at = 0; at < text.length; at++) {
+    crc ^= text.charCodeAt(at) & 0xff;
+    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1;
+  }
   return ((crc ^ 0xffffffff) >>> 0).toString(16).padStart(8, '0');
 }
 

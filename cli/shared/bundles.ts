@@ -12,7 +12,7 @@ function load(name: 'hub' | 'language-server' | 'mcp'): unknown {
 export const hubBundle = () =>
   load('hub') as {
     readonly program: (argv: readonly string[], io?: ProgramIo) => Promise<number>;
-    readonly commands: () => Command;
+    readonly commands: (io: ProgramIo) => Command;
   };
 
 /** Runs the language server on the standard streams. The process ends when the editor ends or asks for it. */

@@ -61,7 +61,7 @@ const SENDING_MS = 10_000;
 export async function retractEntry(projectDir: string, id: string, options: MarkOptions) {
   const outbox = new Outbox(hubFolder(projectPaths(projectDir), options.env));
   const alone = { deadlineMs: SENDING_MS, what: 'the outbox' };
-  const waited = await withLock(outbox.drainLock, alone, () => outbox.withhold(id));
+  const waited = await withLock(outbox.folder.drainLock, alone, () => outbox.withhold(id));
   try {
     const report = await ask(projectDir, { mark: 'redacted', reason: '', of: { id } }, options);
     await outbox.forget(report.entries.map((entry) => entry.id));

@@ -28,7 +28,7 @@ export async function drainOutbox(
   let single = 0;
   for (;;) {
     signal.throwIfAborted();
-    const outcome = await withLock(outbox.drainLock, wait, async () => {
+    const outcome = await withLock(outbox.folder.drainLock, wait, async () => {
       const waiting = await outbox.waiting();
       if (waiting.length === 0) return undefined;
       const batch = single > 0 ? waiting.slice(0, 1) : nextBatch(waiting, limits);

@@ -69,13 +69,9 @@ export class Outbox {
   #cache: { readonly stamp: string; readonly contents: Contents } | undefined;
 
   constructor(
-    private readonly folder: HubFolder,
+    readonly folder: HubFolder,
     private readonly options: OutboxOptions = {},
   ) {}
-
-  get drainLock(): string {
-    return this.folder.drainLock;
-  }
 
   /** Durable when it resolves. An entry replaces one that already waits under the same id. */
   add(entries: readonly PublishedEntry[]): Promise<void> {

@@ -1,16 +1,16 @@
 /** The hub's key, by which clients recognize it, its own certificate, and for everybody else the operator's. */
 import crypto, { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
-import fsp from 'node:fs/promises';
+import path from 'node:path';
 import type http from 'node:http';
 import type { Socket } from 'node:net';
 import tls from 'node:tls';
 import { HubError } from '../../core/errors';
 import { MIN_TLS_VERSION, NO_AUTHORITIES, trustOfKey } from '../../core/machine/hub-proof';
-import { writeFileAtomic } from '../../core/machine/files/atomic-file';
-import { errnoOf, fileError } from '../../core/machine/files/file-errors';
+import { createOnce, writeFileAtomic } from '../../core/machine/files/atomic-file';
+import { cannot, errnoOf, fileError, onFile } from '../../core/machine/files/file-errors';
 import { readSmallFile } from '../../core/machine/files/plain-file';
-import { PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
+import { PRIVATE_FILE_MODE, syncDirectory } from '../../core/machine/files/platform';
 import type { Trust } from '../../core/token';
 import { UPGRADE_TIMEOUT_MS } from './limits';
 import { DAY_MS } from '../../core/quantity';
@@ -40,15 +40,8 @@ export const writeSecret = (file: string, text: string): Promise<void> =>
 
 /** Writes a file that several hubs may share, unless another hub has already written it. */
 export async function createSecret(file: string, text: string): Promise<void> {
-  const own = `${file}.${crypto.randomBytes(6).toString('hex')}`;
-  await writeSecret(own, text);
-  try {
-    await fsp.link(own, file);
-  } catch (error) {
-    if (errnoOf(error) !== 'EEXIST') throw fileError(error, 'write', file);
-  } finally {
-    await fsp.unlink(own);
-  }
+  const isNew = onFile('write', file, () => createOnce(file, text, true));
+  if (isNew) await syncDirectory(path.dirname(file)).catch(cannot('write', file));
 }
 
 /** Reads such a file, or creates it at the first start. */

@@ -38,16 +38,9 @@ export class Reserve {
   keep(): void {
     if (this.isLent) return;
     try {
-      const fd = fs.openSync(this.file, 'a', PRIVATE_FILE_MODE);
-      try {
-        const missing = RESERVE_BYTES - fs.fstatSync(fd).size;
-        if (missing <= 0) return;
-        // Random, because some file systems need no space for zeros. Synced, because some find out only then.
-        fs.writeFileSync(fd, randomBytes(missing));
-        fs.fsyncSync(fd);
-      } finally {
-        fs.closeSync(fd);
-      }
+      const missing = RESERVE_BYTES - (fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0);
+      // Random, because some file systems need no space for zeros. Synced, because some find out only then.
+      if (missing > 0) fs.appendFileSync(this.file, randomBytes(missing), { mode: PRIVATE_FILE_MODE, flush: true });
     } catch (error) {
       // The disk is full, or does not answer, which others report.
       if (errnoOf(error) === undefined) throw error;

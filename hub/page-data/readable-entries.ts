@@ -17,6 +17,7 @@ import {
 import { DAY_MS } from '../../core/quantity';
 import { findingsOf } from '../../core/review/findings';
 import { standingOf } from '../../core/standing';
+import { groupBy } from '../../core/group-by';
 
 /** They have all that lists and counts need, so that these read no texts. */
 export const INDEXES = `
@@ -133,9 +134,7 @@ const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 /** Those that wrote last come first. */
 export function projectRows(counted: readonly Counted[], nowMs: number): readonly Omit<ProjectRow, 'people'>[] {
-  const byProject = new Map<string, Counted[]>(counted.map(({ origin }) => [origin, []]));
-  for (const each of counted) byProject.get(each.origin)?.push(each);
-  const rows = [...byProject].map(([project, entries]) => {
+  const rows = [...groupBy(counted, originOf)].map(([project, entries]) => {
     const weeks = new Array<number>(PROJECT_WEEKS).fill(0);
     for (const { day, count } of entries) {
       const at = PROJECT_WEEKS - 1 - weekOf(nowMs) + weekOf(Date.parse(day));

@@ -17,6 +17,7 @@ import { done } from '../engine/log-engine';
 import { isClientOf } from '../engine/mark-entries';
 import { guestsOf, type Leaver } from '../state/people';
 import type { ClientRecord, MachineRecord, PersonRecord } from '../state/records';
+import { groupBy } from '../../core/group-by';
 import { type Identity, nameOf } from './authenticator';
 import type { ClientAdmin } from './client-admin';
 import { EntryMarker } from './entry-marker';
@@ -266,12 +267,10 @@ export class PeopleAdmin {
   everybody(): readonly PersonInfo[] {
     const { clients } = this.parts.engine;
     const people = new Map(clients.table.people.map((person) => [person.name, person]));
-    const owned = new Map<string, ClientRecord[]>();
+    const ownerOf = ({ person, client }: ClientRecord): string => person ?? personIn(client);
+    const owned = groupBy(clients.list(), ownerOf);
     for (const each of clients.list()) {
-      const name = each.person ?? personIn(each.client);
-      const known = owned.get(name);
-      if (known === undefined) owned.set(name, [each]);
-      else known.push(each);
+      const name = ownerOf(each);
       // Whoever runs the hub connects projects without an invitation, as a writer.
       if (isActive(each) && isPersonName(name) && !people.has(name)) {
         people.set(name, { name, role: 'writer', created_at: each.created_at, machines: [], invitations: [] });

@@ -1,6 +1,7 @@
 /** Opens a link with a secret in the user's browser. If there is no browser, tells the user what to do. */
 import { spawn } from 'node:child_process';
 import path from 'node:path';
+import { once } from 'node:events';
 import type { ProgramIo } from '../../program';
 import { writeFileAtomic } from '../files/atomic-file';
 import { ctxHome, PRIVATE_FILE_MODE } from '../files/platform';
@@ -10,13 +11,11 @@ const STARTERS: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win
 function startBrowser(file: string, env: ProgramIo['env']): Promise<boolean> {
   const starter = STARTERS[process.platform] ?? 'xdg-open';
   const child = spawn(starter, [file], { detached: true, stdio: 'ignore', env });
-  return new Promise((resolve) => {
-    child.once('error', () => resolve(false));
-    child.once('spawn', () => {
-      child.unref();
-      resolve(true);
-    });
-  });
+  child.unref();
+  return once(child, 'spawn').then(
+    () => true,
+    () => false,
+  );
 }
 
 /** Every user can read the arguments of a process, so the browser gets a private file that redirects to the link. */
