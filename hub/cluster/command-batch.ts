@@ -4,7 +4,7 @@
  * in the same form.
  */
 import * as z from 'zod';
-import { accessSchema, parsedAs } from '../../core/schema';
+import { parsedAs } from '../../core/schema';
 import { isTimestamp } from '../../core/entry';
 import { HubError, toWireCode } from '../../core/errors';
 import { LF, textOfJson } from '../../core/line';
@@ -16,8 +16,8 @@ import {
   type CommandResult,
   commandSchema,
   commandSince,
+  resultSchema,
 } from '../state/commands';
-import { personSchema, recordSchema } from '../state/records';
 
 export interface CommandBatch {
   /** RFC 3339; every line of the batch gets this time. */
@@ -92,25 +92,12 @@ export function encodeResult(result: ForwardedResult): unknown {
   return { kind: 'published', entries: result.entries.map(withWireError) };
 }
 
-const error = wireError.transform(fromWireError);
-const entryResult = z.discriminatedUnion('kind', [
-  z.object({ kind: z.enum(['stored', 'duplicate']), id: z.string(), sequence: z.int() }),
-  z.object({ kind: z.literal('refused'), id: z.string(), error }),
-]);
-const resultSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('published'), entries: z.array(entryResult) }),
-  z.object({ kind: z.literal('marked'), sequence: z.int() }),
-  z.object({ kind: z.literal('registered'), record: recordSchema }),
-  z.object({ kind: z.literal('revoked'), clientId: z.string() }),
-  z.object({ kind: z.literal('granted'), access: accessSchema.optional() }),
-  z.object({ kind: z.literal('person'), person: personSchema }),
-  z.object({ kind: z.literal('seen') }),
-  z.object({ kind: z.literal('refused'), error }),
-  z.object({ kind: z.literal('failed'), error }),
-]);
+const forwardedSchema = resultSchema.or(
+  z.object({ kind: z.literal('failed'), error: wireError.transform(fromWireError) }),
+);
 
 export function decodeResult(value: unknown): ForwardedResult {
-  const { data: result } = resultSchema.safeParse(value);
+  const { data: result } = forwardedSchema.safeParse(value);
   if (result === undefined) {
     throw new HubError('invalid', 'A peer sent an answer that is not understood.', { outcome: 'unknown' });
   }

@@ -1,20 +1,11 @@
 /** The commands that change a hub, and their results. A command has all stamps that a replica needs to apply it. */
 import * as z from 'zod';
-import type { ClientAccess } from '../../core/access';
-import { limitsSchema } from '../../core/schema';
+import { accessSchema, limitsSchema } from '../../core/schema';
 import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry';
-import type { HubError } from '../../core/errors';
 import { ROLES } from '../../core/people';
 import { stampedMarkSchema, stampedMembers } from '../../core/requests';
-import type { Sent } from '../../core/wire';
-import {
-  type ClientRecord,
-  invitationSchema,
-  machineSchema,
-  type PersonRecord,
-  personSchema,
-  recordSchema,
-} from './records';
+import { fromWireError, type Sent, wireError } from '../../core/wire';
+import { invitationSchema, machineSchema, personSchema, recordSchema } from './records';
 
 const id = z.string().refine(isEntryId, 'is not a valid id');
 const time = z.string().refine(isTimestamp, 'is not a valid time');
@@ -83,19 +74,24 @@ export const keysIn = (commands: readonly Command[]): readonly string[] =>
     return [entryKey(command.mark), ...ids.map((id) => entryKey({ origin, id }))];
   });
 
-/** One per published entry, in order. The error is `id_conflict`, `invalid` or `too_large`, with the outcome `refused`. */
-export type EntryResult =
-  | { readonly kind: 'stored'; readonly id: string; readonly sequence: number }
-  | { readonly kind: 'duplicate'; readonly id: string; readonly sequence: number }
-  | { readonly kind: 'refused'; readonly id: string; readonly error: HubError };
+const error = wireError.transform(fromWireError);
 
-export type CommandResult =
-  | { readonly kind: 'published'; readonly entries: readonly EntryResult[] }
-  | { readonly kind: 'marked'; readonly sequence: number }
-  | { readonly kind: 'registered'; readonly record: ClientRecord }
-  | { readonly kind: 'revoked'; readonly clientId: string }
-  | { readonly kind: 'granted'; readonly access?: ClientAccess | undefined }
+/** One per published entry, in order. The error is `id_conflict`, `invalid` or `too_large`, with the outcome `refused`. */
+const entryResult = z.discriminatedUnion('kind', [
+  z.object({ kind: z.enum(['stored', 'duplicate']), id: z.string(), sequence: z.int() }),
+  z.object({ kind: z.literal('refused'), id: z.string(), error }),
+]);
+export type EntryResult = Sent<z.infer<typeof entryResult>>;
+
+export const resultSchema = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('published'), entries: z.array(entryResult) }),
+  z.object({ kind: z.literal('marked'), sequence: z.int() }),
+  z.object({ kind: z.literal('registered'), record: recordSchema }),
+  z.object({ kind: z.literal('revoked'), clientId: z.string() }),
+  z.object({ kind: z.literal('granted'), access: accessSchema.optional() }),
   /** The person after `invite`, `join`, `role` or `remove`. */
-  | { readonly kind: 'person'; readonly person: PersonRecord }
-  | { readonly kind: 'seen' }
-  | { readonly kind: 'refused'; readonly error: HubError };
+  z.object({ kind: z.literal('person'), person: personSchema }),
+  z.object({ kind: z.literal('seen') }),
+  z.object({ kind: z.literal('refused'), error }),
+]);
+export type CommandResult = Sent<z.infer<typeof resultSchema>>;
