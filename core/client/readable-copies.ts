@@ -30,7 +30,7 @@ function written(paths: ProjectPaths) {
   const file = placeFile(paths);
   const found = fs.lstatSync(file, { throwIfNoEntry: false });
   if (found?.isFile() !== true || found.size > MAX_PLACE_BYTES) return undefined;
-  const [place, stamps, contents = ''] = fs.readFileSync(file, 'utf8').split('\n');
+  const [place, stamps, contents = '{}'] = fs.readFileSync(file, 'utf8').split('\n');
   return stamps === stampsOf(paths, contents) ? { place, contents: JSON.parse(contents) as Contents } : undefined;
 }
 

@@ -4,9 +4,11 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { clientIdOf, requireConnection, writeConnection } from '../../core/client/connection-file';
+import { stampOf } from '../../core/client/file-watch';
 import { hubFolder } from '../../core/client/hub-folder/hub-folder';
 import { Outbox } from '../../core/client/outbox';
 import { projectPaths } from '../../core/client/project/project-directory';
+import { sha256Hex } from '../../core/machine/files/sha256';
 import { httpRequest } from '../../core/machine/local-hub/local-control';
 import { splitTrust } from '../../core/token';
 import { hubCommand } from '../support/hub-log';
@@ -84,6 +86,13 @@ describe('when nothing was new at the last search', function () {
     await share('Notes get damaged');
     assert.match((await search('damaged')).stdout, /Notes get damaged/);
     assert.match(own.read('hub/decisions.md'), /Notes get damaged/);
+  });
+
+  it('a note about the copies that has only their place and stamps is written again', async () => {
+    const names = ['decisions', 'learnings', 'conventions', 'tasks'].flatMap((name) => [`${name}.jsonl`, `${name}.md`]);
+    const stamps = sha256Hex(names.map((name) => stampOf(own.file(`hub/${name}`))).join());
+    fs.writeFileSync(path.join(path.dirname(own.file('hub/decisions.md')), 'copied-to'), `earlier 1\n${stamps}`);
+    succeeded(await own.ctx(['sync']));
   });
 
   it('copies that could not be written are tried again by every search', async function () {
