@@ -66,8 +66,9 @@ function report(all: readonly Finding<KnownEntry>[], limit: number, flags: JsonF
     return;
   }
   for (const { entry, why } of found) {
-    io.stdout(`${entry.id}  ${entry.type}  ${shown(entry.title)}\n    ${placeOf(entry, context)}\n`);
-    for (const reason of why) io.stdout(`    ${shown(reason)}\n`);
+    const from = entry.origin === undefined ? '' : `${entry.origin}  `;
+    io.stdout(`${entry.id}  ${entry.type}  ${from}${shown(entry.title)}\n    ${placeOf(entry, context)}\n`);
+    for (const reason of why) if (reason !== '') io.stdout(`    ${shown(reason)}\n`);
   }
   if (found.length === 0) io.stderr('Nothing needs a second look.\n');
   else if (all.length > found.length) io.stderr(`${all.length - found.length} more; --limit shows them.\n`);

@@ -1,4 +1,5 @@
 /** Finds the project that an agent works in. Agents start servers in many places: in the project, at home, or in `/`. */
+import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { McpServer } from '@modelcontextprotocol/server';
@@ -49,7 +50,11 @@ export function agentsFolder(
   const askRoots = rootsOf(server);
   const isProject = (dir: string): boolean => path.isAbsolute(dir) && findProject(dir, userHome(env)) !== undefined;
   return async () => {
-    if (given !== undefined) return path.resolve(cwd, given);
+    if (given !== undefined) {
+      const chosen = path.resolve(cwd, given);
+      if (fs.existsSync(chosen)) return chosen;
+      throw new HubError('config', `There is no folder ${chosen}. Correct --project where this server is set up.`);
+    }
     const named = env['CLAUDE_PROJECT_DIR'];
     if (named !== undefined && isProject(named)) return named;
     const roots = (await askRoots()).flatMap(folderOfUri);

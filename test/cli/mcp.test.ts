@@ -215,6 +215,12 @@ describe('ctx mcp', function () {
     assert.match(await agent.refusal('search_team_knowledge', { query: 'anything', folder: hub.dataDir }), /ctx init/);
   });
 
+  it('says that the folder of --project is not there', async () => {
+    const agent = await startAgent(billing, undefined, { args: ['--project', path.join(billing.dir, 'biling')] });
+    agents.push(agent);
+    assert.match(await agent.refusal('search_team_knowledge', { query: 'timestamps' }), /no folder .*biling/);
+  });
+
   it('speaks the bare protocol, one message a line, and ends with its client, also with one that is killed', async () => {
     const script = `
       const server = require('node:child_process').spawn(process.execPath, [${JSON.stringify(CTX)}, 'mcp'], { stdio: ['pipe', 'inherit', 'inherit'] });

@@ -338,7 +338,7 @@ describe('entries that follow their file', function () {
     git(shop, 'clean', '-fdxq');
     hub = await startHub({ dataDir: hub.dataDir });
     await connect(shop, hub, ['--client', `ada@${number}`]);
-    assert.match(await status(shop), /^Waiting for the hub: .*\n.* Wait for the hub$/m);
+    assert.match(await status(shop), /^Waiting for the hub: +ctx sync\n.* Wait for the hub$/m);
     succeeded(await shop.ctx(['sync']));
     assert.equal(shared().at(-1), 'Wait for the hub');
   });

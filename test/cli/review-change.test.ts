@@ -128,6 +128,9 @@ describe('ctx review --diff', function () {
     const named = Array.from((await comment()).matchAll(/^- .*$/gm), ([line]) => line);
     assert.equal(named.length, 1);
     assert.match(named[0] ?? '', /^- `billing` has the convention `Cron jobs name their owner`/);
+    const { stdout } = succeeded(await shop.ctx(['review', '--diff', 'main']));
+    assert.match(stdout, /^\S+ {2}convention {2}billing {2}Cron jobs name their owner\n/);
+    assert.doesNotMatch(stdout, /^ +$/m);
     change('Print the jobs', () => write('jobs/print.yaml', 'owner: shop\n'));
     assert.equal(await comment(), '', 'one word in common may be chance');
   });

@@ -214,7 +214,7 @@ function asBriefText({ connection, changes, waiting, rejected, hub }: State): st
     `${project} at ${isAway ? hub_addr : hub.address}, as ${client}: ${state}`,
     ...why,
     ...changeLines(changes),
-    ...section(withCure('Waiting for the hub:', 'sent by itself'), sent),
+    ...section(withCure('Waiting for the hub:', 'ctx sync'), sent),
     ...rejected.flatMap(({ entry, error }) => ['', `Refused: ${entry.id}: ${error.message}`]),
   ];
 }

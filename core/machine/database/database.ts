@@ -89,9 +89,10 @@ export class Database {
       try {
         return await this.#withLock(() => (fs.existsSync(file) ? this.#transaction(work) : undefined));
       } catch (error) {
-        // On a full or read-only disk there can be no lock, but what is there can be read, unless it is half written.
-        const isLockless = error instanceof HubError && error.message.startsWith('Cannot lock');
-        if (!isLockless || fs.existsSync(`${file}-journal`)) throw error;
+        // What nobody can lock or change now, as on a full or read-only disk, can be read, unless it is half written.
+        const isFixed =
+          error instanceof HubError && (error.code === 'cannot_create' || error.message.startsWith('Cannot lock'));
+        if (!isFixed || fs.existsSync(`${file}-journal`)) throw error;
         return this.#open(true, work);
       }
     });
