@@ -14,7 +14,7 @@ export const SUBPROTOCOL = 'ctx-hub.v1';
 export const PROTOCOL_VERSION = 1;
 
 /** A message never changes, whoever made it. */
-export type Sent<T> = T extends object ? { readonly [Key in keyof T]: Sent<T[Key]> } : T;
+export type Sent<T> = T extends Error ? T : T extends object ? { readonly [Key in keyof T]: Sent<T[Key]> } : T;
 
 const requestId = z.int().min(0);
 

@@ -131,6 +131,23 @@ if (asked === 'add') {
       await assert.rejects(totals(notesIn(at)), (error) => error instanceof HubError && error.code === 'config');
     });
 
+    it('reads a file that this user may not change', async () => {
+      const file = path.join(tempDir(), 'notes.db');
+      await notesIn(file).write(add);
+      // Modes do not stop root.
+      const { openSync } = fs;
+      mock.method(fs, 'openSync', (...given: Parameters<typeof openSync>) => {
+        if (given[0] === file && given[1] === 'a') throw Object.assign(new Error('denied'), { code: 'EACCES' });
+        return openSync(...given);
+      });
+      try {
+        assert.deepEqual(await totals(notesIn(file)), [1, 1]);
+        await assert.rejects(notesIn(file).write(add), /permission denied/);
+      } finally {
+        mock.restoreAll();
+      }
+    });
+
     it('deletes a damaged file and goes on with an empty one', async () => {
       for (const each of BUILDS) {
         const at = path.join(tempDir(), 'notes.db');
@@ -268,21 +285,3 @@ if (asked === 'add') {
     });
   });
 }
-
-describe('a database that this user may not change', () => {
-  afterEach(() => mock.restoreAll());
-  after(removeTempDirs);
-
-  it('is read all the same', async () => {
-    const file = path.join(tempDir(), 'notes.db');
-    await notesIn(file).write(add);
-    // Modes do not stop root.
-    const { openSync } = fs;
-    mock.method(fs, 'openSync', (...given: Parameters<typeof openSync>) => {
-      if (given[0] === file && given[1] === 'a') throw Object.assign(new Error('denied'), { code: 'EACCES' });
-      return openSync(...given);
-    });
-    assert.deepEqual(await totals(notesIn(file)), [1, 1]);
-    await assert.rejects(notesIn(file).write(add), /permission denied/);
-  });
-});
