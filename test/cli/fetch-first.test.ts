@@ -150,14 +150,13 @@ describe('what is new comes first', function () {
 
   it('a hub that does not answer delays nobody for long, and the next one not at all; then it says how old the answer is', async () => {
     proxy.mute = true;
-    let before = 0;
+    const before = proxy.accepted;
     for (let round = 0; round < 2; round++) {
-      before = proxy.accepted;
       const { stdout, stderr } = succeeded(await own.ctx(['search', 'callbacks']));
       assert.match(stdout, /Callbacks arrive twice/);
       assert.match(stderr, /received by \d{4}-\d\d-\d\d \d\d:\d\d UTC.*within 1 s/);
     }
-    assert.equal(proxy.accepted, before);
+    assert.equal(proxy.accepted, before + 1);
     proxy.mute = false;
   });
 
