@@ -7,9 +7,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import vm from 'node:vm';
 import { ctxHome, isOpenToOthers, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../core/machine/files/platform';
+import { DAY_MS } from '../core/quantity';
 
 /** Files of earlier versions must go some day, and the others are soon made again. */
-const KEPT_MS = 7 * 24 * 60 * 60_000;
+const KEPT_MS = 7 * DAY_MS;
 const DIGEST_BYTES = 32;
 
 const digestOf = (build: string, code: Buffer | string): Buffer =>

@@ -6,7 +6,7 @@ import { typeFacts } from '../entry-types';
 import { foreignEntry, type ForeignEntry } from '../foreign-text';
 import type { Cursor } from '../line';
 import { writeFileAtomic } from '../machine/files/atomic-file';
-import { fileError } from '../machine/files/file-errors';
+import { cannot } from '../machine/files/file-errors';
 import { withLock } from '../machine/files/file-lock';
 import { PRIVATE_FILE_MODE } from '../machine/files/platform';
 import { sha256Hex } from '../machine/files/sha256';
@@ -77,7 +77,7 @@ async function replaceCopy(file: string, bytes: Buffer): Promise<void> {
 
 /** If it is cut short, the stamps no longer fit, and everything is written again. */
 const appendCopy = (file: string, bytes: Buffer): Promise<void> =>
-  fs.promises.appendFile(file, bytes).catch((error: unknown) => Promise.reject(fileError(error, 'write', file)));
+  fs.promises.appendFile(file, bytes).catch(cannot('write', file));
 
 export async function writeCopies(
   folder: HubFolder,
@@ -110,7 +110,8 @@ async function writeCopy(
   // Others wait meanwhile, so everything else happens later.
   const found = await received.read((sql) => {
     const [all, flags] = [view.types.includes(type) ? copiedSequences(sql, view, type) : [], flagsIn(sql)];
-    const hashOf = (some: readonly number[]): string => sha256Hex(JSON.stringify([readingIn(sql)?.epoch, flags, some]));
+    const epoch = readingIn(sql)?.epoch;
+    const hashOf = (some: readonly number[]): string => sha256Hex(JSON.stringify([epoch, flags, some]));
     const kept = hashOf(all.slice(0, count)) === hash ? count : 0;
     return { flags, kept, lines: linesOf(sql, all.slice(kept)), now: [all.length, hashOf(all)] as const };
   });

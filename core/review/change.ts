@@ -90,14 +90,16 @@ export function about<E extends Searchable>(subject: Subject, entries: readonly 
     const section = title.filter((term) => !guide.includes(term));
     const common = weightIn(new Set(wordsOf(content).flatMap(termsOf))) / sumOf(weights);
     // Usual words such as "error" and "response" meet in many senses, and rare ones mostly in one.
-    const fit = weightIn(new Set(title)) * Math.min(partOf(title), partOf(section)) * common;
-    return fit / (type === 'decision' || subject.isProse ? 3 : 1);
+    const plain = weightIn(new Set(title)) * Math.min(partOf(title), partOf(section)) * common;
+    return plain / (type === 'decision' || subject.isProse ? 3 : 1);
   };
-  const fitting = entries.filter((entry) => fitOf(entry) >= MIN_FIT);
-  const hits = searchAmong(subject, fitting, { floor: 0 }, others).toSorted((a, b) => fitOf(b.entry) - fitOf(a.entry));
+  const fits = new Map(entries.map((entry) => [entry, fitOf(entry)]));
+  const fit = (entry: E): number => fits.get(entry) ?? 0;
+  const fitting = entries.filter((entry) => fit(entry) >= MIN_FIT);
+  const hits = searchAmong(subject, fitting, { floor: 0 }, others).toSorted((a, b) => fit(b.entry) - fit(a.entry));
   // What comes after the best one mostly has only the same words.
-  const enough = Math.max(2 * MIN_FIT, ...hits.map(({ entry }) => (fitOf(entry) * 2) / 3));
-  return hits.filter(({ entry }, at) => at === 0 || fitOf(entry) >= enough);
+  const enough = Math.max(2 * MIN_FIT, ...hits.map(({ entry }) => (fit(entry) * 2) / 3));
+  return hits.filter(({ entry }, at) => at === 0 || fit(entry) >= enough);
 }
 
 /** An entry, and what to say of it. */
