@@ -47,7 +47,7 @@ export async function lastSession(folder: HubFolder, env: Env, connection: Conne
   const here = sha256Hex(JSON.stringify([{ ...reading, at: '' }, copied, files.map(({ file }) => stampOf(file))]));
   const file = path.join(folder.keptDir, 'last-session');
   return {
-    /** Rejects if there is no record of a session, or the hub does not answer. */
+    /** Rejects if no session was recorded, or if the hub does not answer. */
     async isEnough(withinMs: number): Promise<boolean> {
       const [then, etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
       const signal = AbortSignal.timeout(Math.min(withinMs, NEAR_MS));
@@ -59,7 +59,7 @@ export async function lastSession(folder: HubFolder, env: Env, connection: Conne
     async keep(end: SyncSnapshot | undefined, tookMs: number): Promise<void> {
       const isDone =
         end?.outbox === 0 && end.waitsForApproval !== true && copied === placeAt(reading?.epoch, reading?.cursor);
-      // Another node only stands in, and may be cut off from the others.
+      // A fallback node may be cut off from its cluster.
       const isNear = tookMs < NEAR_MS && end?.address === connection.hub_addr;
       if (!isDone || !isNear || end.etag === undefined) await fs.promises.rm(file, { force: true });
       else await fs.promises.writeFile(file, `${here} ${end.etag}`, { mode: PRIVATE_FILE_MODE });

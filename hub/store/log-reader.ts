@@ -66,7 +66,7 @@ export function marksIn(lines: Buffer): readonly Mark[] {
   const found: Mark[] = [];
   for (let at = lines.indexOf(MARK); at !== -1; at = lines.indexOf(MARK, at + 1)) {
     const line = lines.toString('utf8', lines.lastIndexOf(LF, at) + 1, lines.indexOf(LF, at));
-    // If it is not JSON, whoever checks the line tells that.
+    // The check of the line reports invalid JSON.
     const { mark } = (jsonIn(line) ?? {}) as { readonly mark?: unknown };
     if (isMark(mark)) found.push(mark);
   }

@@ -152,7 +152,8 @@ describe('when nothing was new at the last search', function () {
       succeeded(await own.ctx(['sync']));
       const after = copies();
       assert.notDeepEqual(after, before, step.join(' '));
-      if (step[0] === 'add') assert.equal(fs.statSync(own.file('hub/decisions.md')).ino, ino, 'it is not written anew');
+      if (step[0] === 'add')
+        assert.equal(fs.statSync(own.file('hub/decisions.md')).ino, ino, 'ctx appends to the file');
       fs.rmSync(path.dirname(own.file('hub/decisions.md')), { recursive: true });
       succeeded(await own.ctx(['sync']));
       assert.deepEqual(after, copies(), step.join(' '));

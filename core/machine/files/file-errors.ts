@@ -53,7 +53,7 @@ export function onFile<T>(doing: string, file: string, work: () => T): T {
   }
 }
 
-/** For `catch`: this error, such as `ENOENT`, is no failure. Everything else is thrown again. */
+/** For `catch`: ignores one error, such as `ENOENT`, and rethrows all others. */
 export function ignoring(errno: string): (error: unknown) => undefined {
   return (error) => {
     if (errnoOf(error) !== errno) throw error;

@@ -71,7 +71,7 @@ function parseHolder(text: string, modifiedMs: number): Holder {
     const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
     return { nonce, pid, started: textOf(started), machine: textOf(machine) ?? '', place: textOf(place), modifiedMs };
   }
-  // Half written, or not ours. There is no process to check, so only silence shows that the holder is dead. The time
+  // The file is half written or not ours, and names no process: only silence shows that its holder is dead. The time
   // replaces a nonce.
   return { nonce: Math.trunc(modifiedMs).toString(16), pid: 0, machine: '', modifiedMs };
 }

@@ -8,7 +8,7 @@ export interface Configuration {
   readonly voters: readonly NodeId[];
   /** They receive the log, but do not vote (thesis §4.2.1). */
   readonly learners: readonly NodeId[];
-  // There is no joint consensus (thesis §4.3), but ctx 0.1.0 requires its members in `meta.json` and in snapshots.
+  // We do not use joint consensus (thesis §4.3), but ctx 0.1.0 requires these members in `meta.json` and in snapshots.
   readonly outgoing: readonly [];
   readonly learnersNext: readonly [];
   readonly autoLeave: false;
