@@ -5,7 +5,14 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { publishAnywhere, rejectedFile, sameLogs, takenInVain, whoLeads } from '../support/cluster-clients';
+import {
+  publishAnywhere,
+  rejectedFile,
+  rejectedIds,
+  sameLogs,
+  takenInVain,
+  whoLeads,
+} from '../support/cluster-clients';
 import {
   freePorts,
   logOf,
@@ -39,7 +46,8 @@ describe('a cluster that loses nodes', function () {
     await publishAnywhere(cluster.nodes, token, published('kept-1'));
     const leader = await takenInVain(cluster.nodes, token, 'lost-1');
     await leader.restart();
-    await until('it is noted as rejected', () => fs.existsSync(rejectedFile(leader)), 60_000);
+    // The hub creates the file before it writes to it.
+    await until('it is noted as rejected', () => rejectedIds(leader).length > 0, 60_000);
     const listed = await hubCommand(leader.dataDir, 'rejected', '--json');
     const { entries } = JSON.parse(listed.stdout) as { entries: { id: string; origin: string; reason: string }[] };
     assert.deepEqual(
