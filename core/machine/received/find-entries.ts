@@ -4,7 +4,7 @@ import type { Cursor } from '../../line';
 import type { Standing } from '../../standing';
 import type { Filter, Others, Question } from '../../search/search';
 import type { Row, Sqlite, Value } from '../database/sqlite';
-import { matchText, quoted } from './index-text';
+import { anyOf, matchText, quoted } from './index-text';
 import { entryIn } from './received-entries';
 import { REPLACING } from './schema';
 
@@ -176,20 +176,32 @@ const RANKED = 1_000;
 /** How often a project that fills the answer is left out, to find what others have. */
 const ROUNDS = 3;
 
-/** The rarest terms, as many as are needed to find enough entries: common ones alone make no good hit. */
-function telling(terms: readonly string[], holding: readonly number[]): readonly string[] {
+/**
+ * What entries must match to be ranked, the strictest first. Common terms alone make no good hit, so an entry needs one
+ * of the rarest. Unless that one is very rare, it needs a second term, too, which then counts for its rank.
+ */
+function matchesFor(terms: readonly string[], holding: readonly number[]): readonly string[] {
   const known = terms.map((term, at) => ({ term, held: holding[at] ?? 0 })).filter(({ held }) => held > 0);
-  let sum = 0;
-  return known
-    .toSorted((a, b) => a.held - b.held)
-    .filter(({ held }, at) => (sum += held) <= MANY || at === 0)
-    .map(({ term }) => term);
+  known.sort((a, b) => a.held - b.held);
+  /** The next terms that so many entries have together, but at least one. */
+  const rarest = (most: number, from = 0): string[] => {
+    let sum = 0;
+    const some = known.slice(from).filter(({ held }, at) => ((sum += held) <= most && held < MANY) || at === 0);
+    return some.map(({ term }) => quoted(term));
+  };
+  const telling = rarest(MANY);
+  const common = rarest(2 * MANY, telling.length);
+  if (common.length === 0) return telling.length === 0 ? [] : [anyOf(telling)];
+  const rare = (known[0]?.held ?? 0) > MANY / 5 ? [] : rarest(MANY / 5);
+  const [first = '', ...later] = telling.slice(rare.length);
+  const pairs = later.length === 0 ? [] : [`(${first} AND ${anyOf(later)})`];
+  return [`${anyOf(telling)} AND ${anyOf([...rare, ...pairs, ...common])}`, anyOf(telling)];
 }
 
-/** The best sequences for these terms, as JSON. To rank all entries that contain one takes most of the time of a search. */
-function rank(sql: Sqlite, terms: readonly string[], filter: Filter, { own }: View, without: string[], most: number) {
+/** The best sequences for this match, as JSON. To rank all entries that have it takes most of the time of a search. */
+function rank(sql: Sqlite, match: string, filter: Filter, { own }: View, without: string[], most: number) {
   const { since, until } = filter;
-  const values: Value[] = [matchText(terms, filter, without)];
+  const values: Value[] = [matchText(match, filter, without)];
   let which = 'words match ?';
   if (own.length > 0) {
     which += ' and rowid not in (select value from json_each(?))';
@@ -209,17 +221,15 @@ const FIRST_OF = `select sequence, origin from json_each(?) cross join entries o
   where origin not in (select value from json_each(?)) limit ?`;
 
 /** The best entries, and as many again of other projects when a few fill them. */
-function fairlyBest(sql: Sqlite, terms: readonly string[], filter: Filter, view: View, room: number): Set<number> {
+function addFairlyBest(found: Set<number>, sql: Sqlite, match: string, filter: Filter, view: View, room: number): void {
   const most = Math.max(room, RANKED);
-  const found = new Set<number>();
-  if (terms.length === 0) return found;
   const without: string[] = [];
-  let ranked = rank(sql, terms, filter, view, without, most);
+  let ranked = rank(sql, match, filter, view, without, most);
   for (let round = 0; round < ROUNDS; round++) {
     const others = (): readonly Row[] => sql.all(FIRST_OF, ranked.sequences, JSON.stringify(without), room);
     let best = others();
     if (best.length < room && !ranked.isAll) {
-      ranked = rank(sql, terms, filter, view, without, most);
+      ranked = rank(sql, match, filter, view, without, most);
       best = others();
     }
     const counts = new Map<string, number>();
@@ -231,7 +241,6 @@ function fairlyBest(sql: Sqlite, terms: readonly string[], filter: Filter, view:
     if (best.length < room || busy.length === 0) break;
     without.push(...busy);
   }
-  return found;
 }
 
 /** Entries that contain every part of the phrases, perhaps within a word. Reads all texts, so it comes last. */
@@ -254,9 +263,11 @@ export function candidatesFor(sql: Sqlite, question: Question, filter: Filter, v
   const wanted = { ...filter, types: filter.types?.filter((type) => view.types.includes(type)) ?? view.types };
   const { limit = Infinity } = filter;
   const room = Math.min(Math.max(MIN_SCORED, limit * SCORED_FOR_A_HIT), Number.MAX_SAFE_INTEGER);
-  const best = JSON.stringify([...fairlyBest(sql, telling(terms, holding), wanted, view, room)]);
+  const best = new Set<number>();
+  for (const match of matchesFor(terms, holding))
+    if (best.size < room) addFairlyBest(best, sql, match, wanted, view, room);
   const found = sql
-    .all(`select ${FOUND} from entries where sequence in (select value from json_each(?))`, best)
+    .all(`select ${FOUND} from entries where sequence in (select value from json_each(?))`, JSON.stringify([...best]))
     .map(foundIn);
   const isWritten = ({ entry }: FoundEntry): boolean => phrases.every((phrase) => phrase.test(entry.content));
   if (phrases.length > 0 && found.filter(isWritten).length < limit) {

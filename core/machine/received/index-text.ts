@@ -1,6 +1,6 @@
 /** What the full-text index stores for an entry, and what it is asked: the terms of `core/search`, separated by spaces. */
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry';
-import { type Filter, partsOf, type Question, termsOf, wordsOf } from '../../search/search';
+import { type Filter, partsOf, termsOf, wordsOf } from '../../search/search';
 
 /** The columns of the index. */
 export type IndexText = readonly [telling: string, rest: string, labels: string];
@@ -22,21 +22,17 @@ export function indexText({ type, origin, content }: StoredEntry): IndexText {
 }
 
 export const quoted = (term: string): string => `"${term}"`;
-const anyOf = (terms: readonly string[]): string => terms.map(quoted).join(' OR ');
+export const anyOf = (matches: readonly string[]): string => `(${matches.join(' OR ')})`;
+const labelled = (terms: readonly string[]): string => anyOf(terms.map(quoted));
 
 /** @param without projects that are left out */
-export function matchText(
-  terms: readonly Question['terms'][number][],
-  { types, project, origins }: Filter,
-  without: readonly string[],
-): string {
+export function matchText(match: string, { types, project, origins }: Filter, without: readonly string[]): string {
   const from = project === undefined ? origins && [...origins] : [project];
-  const parts = [
-    anyOf(terms),
+  const all = [
+    match,
     // To ask for every type would read the places of all entries.
-    ...(types && types.length < ENTRY_TYPES.length ? [anyOf(types.map(typeTerm))] : []),
-    ...(from ? [anyOf(from.map(originTerm))] : []),
-  ];
-  const all = parts.map((part) => `(${part})`).join(' AND ');
-  return without.length === 0 ? all : `(${all}) NOT (${anyOf(without.map(originTerm))})`;
+    ...(types && types.length < ENTRY_TYPES.length ? [labelled(types.map(typeTerm))] : []),
+    ...(from ? [labelled(from.map(originTerm))] : []),
+  ].join(' AND ');
+  return without.length === 0 ? all : `(${all}) NOT ${labelled(without.map(originTerm))}`;
 }
