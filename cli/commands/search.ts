@@ -81,9 +81,7 @@ async function search(text: string, options: SearchOptions, context: CommandCont
   }
   const all = hits.map(({ entry }) => entry);
   const lines = entryLines(all, types.length > 1);
-  for (const [index, { line }] of hits.entries()) {
-    io.stdout(`${lines[index] ?? ''}${line === '' ? '' : `    ${oneLine(line)}\n`}`);
-  }
+  io.stdout(hits.map(({ line }, at) => `${lines[at] ?? ''}${line === '' ? '' : `    ${oneLine(line)}\n`}`).join(''));
   const where = wanted === undefined ? '' : ` in the project "${shown(wanted)}"`;
   if (hits.length === 0) io.stderr(`Nothing found${where}. Try other words: synonyms, names of technologies.\n`);
   else if (found.length > limit) io.stderr(`The best ${plural(limit, 'hit')}; --limit shows more.\n`);

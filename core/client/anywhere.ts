@@ -1,6 +1,5 @@
 /** Whoever has joined a hub reads it in every folder, through a project in the user folder whose token cannot share. */
 import fs from 'node:fs';
-import path from 'node:path';
 import { ctxHome, type Env, PRIVATE_DIR_MODE, userHome } from '../machine/files/platform';
 import { readConnection, writeConnection } from './connection-file';
 import { joinedHubs } from './joined-hubs';
@@ -12,7 +11,7 @@ async function machineProject(env: Env): Promise<ProjectPaths | undefined> {
   if (hub === undefined) return undefined;
   const { addresses, token, client, hub_id, trust } = hub;
   const [hub_addr = '', ...peers] = addresses;
-  const paths = projectPaths(path.join(ctxHome(env), 'anywhere'));
+  const paths = projectPaths(ctxHome(env, 'anywhere'));
   const known = await readConnection(paths, env).catch(() => undefined);
   if (known?.token !== token) {
     fs.mkdirSync(paths.contextDir, { recursive: true, mode: PRIVATE_DIR_MODE });

@@ -1,5 +1,4 @@
 /** The hubs that this user has joined from this machine. With one of them, projects connect without another secret. */
-import path from 'node:path';
 import { HubError } from '../errors';
 import { parseHubAddress } from '../hub-address';
 import { isTrust } from '../token';
@@ -21,7 +20,7 @@ export interface KnownHub {
 }
 export type JoinedHub = KnownHub & { readonly hub_id: string; readonly client: string };
 
-export const joinedHubsPath = (env: Env): string => path.join(ctxHome(env), 'hubs.json');
+export const joinedHubsPath = (env: Env): string => ctxHome(env, 'hubs.json');
 
 const sealOf = (env: Env): Seal => new Seal(readOrMakeUserKey(env), 'joined hubs');
 

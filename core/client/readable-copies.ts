@@ -1,6 +1,5 @@
 /** The newest received entries as files for people, agents and their tools. ctx never reads them. */
 import fs from 'node:fs';
-import path from 'node:path';
 import { ENTRY_TYPES, entryKey, type EntryType } from '../entry';
 import { typeFacts } from '../entry-types';
 import { foreignEntry, type ForeignEntry } from '../foreign-text';
@@ -8,7 +7,7 @@ import type { Cursor } from '../line';
 import { writeFileAtomic } from '../machine/files/atomic-file';
 import { cannot } from '../machine/files/file-errors';
 import { withLock } from '../machine/files/file-lock';
-import { PRIVATE_FILE_MODE } from '../machine/files/platform';
+import { inside, PRIVATE_FILE_MODE } from '../machine/files/platform';
 import { sha256Hex } from '../machine/files/sha256';
 import { copiedSequences, linesOf, type View } from '../machine/received/find-entries';
 import { entryIn, flagsIn, readingIn, type ReceivedEntries } from '../machine/received/received-entries';
@@ -18,8 +17,8 @@ import { makeIgnoredDir } from './project/git';
 import type { ProjectPaths } from './project/project-directory';
 import { type ProjectReceived, viewOf } from './received';
 
-const copiesDir = ({ hubDir }: ProjectPaths): string => path.join(hubDir, 'received');
-const placeFile = (paths: ProjectPaths): string => path.join(copiesDir(paths), 'copied-to');
+const copiesDir = ({ hubDir }: ProjectPaths): string => inside(hubDir, 'received');
+const placeFile = (paths: ProjectPaths): string => inside(copiesDir(paths), 'copied-to');
 const MAX_PLACE_BYTES = 1_000;
 
 /** Of each type: how many entries its copies have, and a hash of which ones, with their flags. */
@@ -41,7 +40,7 @@ export const copiedTo = (paths: ProjectPaths): string | undefined => written(pat
 
 /** Whole entries, as lines of JSON. The same name with `.md` is for people. */
 export const copyFile = (paths: ProjectPaths, type: EntryType): string =>
-  path.join(copiesDir(paths), `${typeFacts(type).plural.toLowerCase()}.jsonl`);
+  inside(copiesDir(paths), `${typeFacts(type).plural.toLowerCase()}.jsonl`);
 
 const markdownFile = (paths: ProjectPaths, type: EntryType): string => copyFile(paths, type).replace(/jsonl$/, 'md');
 
@@ -89,7 +88,7 @@ export async function writeCopies(
   const view = await viewOf(folder, connection, received);
   await makeIgnoredDir(paths, copiesDir(paths));
   // Every command that receives entries writes them, perhaps at the same moment.
-  await withLock(path.join(copiesDir(paths), '.lock'), { what: 'the received entries' }, async () => {
+  await withLock(inside(copiesDir(paths), '.lock'), { what: 'the received entries' }, async () => {
     const { contents } = written(paths) ?? {};
     const now = { ...contents };
     for (const type of contents === undefined ? ENTRY_TYPES : types)

@@ -1,6 +1,5 @@
 /** Where this machine has the entries that a project receives. Projects that may read the same ones share a file. */
 import fs from 'node:fs';
-import path from 'node:path';
 import { accessKey } from '../access';
 import type { Cursor } from '../line';
 import { onFault } from '../errors';
@@ -36,7 +35,7 @@ export function receivedFile(env: Env, connection: Omit<Connection, 'token' | 'c
     days,
     isLimited && project,
   ];
-  return path.join(ctxHome(env), 'received', `${sha256Hex(JSON.stringify(key)).slice(0, 16)}.db`);
+  return ctxHome(env, 'received', `${sha256Hex(JSON.stringify(key)).slice(0, 16)}.db`);
 }
 
 /** Exists while a process of this machine hears of every new entry at once, and is written every few seconds. */

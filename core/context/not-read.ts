@@ -63,8 +63,8 @@ function looseTexts({ type, entries }: ContextDocument, text: string, { blocks, 
     const isHidden = block.kind === 'html' || (block.kind === 'code' && !block.closed);
     if (block.depth > 0 || isHidden || isInside(block.start, managed)) continue;
     const said = text.slice(block.start, block.end);
-    // The second pattern is slow to make.
-    if (!/[a-z\d]/i.test(said) && !/[\p{L}\p{N}]/u.test(said)) continue;
+    // The last pattern is slow to make.
+    if (!/[a-z\d]/i.test(said) && (/^[\0-\x7F]*$/.test(said) || !/[\p{L}\p{N}]/u.test(said))) continue;
     const isHeading = block.kind === 'heading' && !block.setext;
     // A list below a paragraph explains something. Other lists beside tasks are tasks.
     const isApart = type === 'task' && open?.first.kind === 'item' && block.kind !== 'item';

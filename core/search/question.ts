@@ -123,11 +123,14 @@ export function termFinder(terms: readonly string[]): TermFinder {
   const signs = [...starts].filter((start) => IS_ASCII.test(start)).concat(String.raw`[^\0-\x7F${SIGNS}]`);
   const around = new RegExp(`(?:${signs.join('|')})${letter}*(?<=(${letter}+))`, 'gi');
   const wanted = new Set(terms);
+  const termsOfRun = new Map<string, readonly string[]>();
   return (text) => {
     const found: string[] = [];
-    for (let run = around.exec(text); run !== null; run = around.exec(text)) {
-      for (const word of wordsOf(run[1] ?? ''))
-        for (const term of termsOf(word)) if (wanted.has(term)) found.push(term);
+    for (let match = around.exec(text); match !== null; match = around.exec(text)) {
+      const run = match[1] ?? '';
+      let own = termsOfRun.get(run);
+      if (own === undefined) termsOfRun.set(run, (own = wordsOf(run).flatMap(termsOf)));
+      for (const term of own) if (wanted.has(term)) found.push(term);
     }
     return found;
   };

@@ -5,7 +5,7 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { ctxHome, type Env, PRIVATE_DIR_MODE } from '../../machine/files/platform';
+import { ctxHome, type Env, inside, PRIVATE_DIR_MODE } from '../../machine/files/platform';
 import { onFile } from '../../machine/files/file-errors';
 import { makeIgnoredDir } from '../project/git';
 import type { ProjectPaths } from '../project/project-directory';
@@ -26,9 +26,8 @@ export function folderAt(project: ProjectPaths, env: Env, key: Uint8Array, place
   const whose = `${key.join()} ${place}`;
   const seal = seals.get(whose) ?? new Seal(key, place);
   seals.set(whose, seal);
-  const dir = path.join(project.hubDir, seal.id);
-  const inside = (name: string): string => dir + path.sep + name;
-  const sealed = (name: string): SealedFile => new SealedFile(inside(name), seal);
+  const dir = inside(project.hubDir, seal.id);
+  const sealed = (name: string): SealedFile => new SealedFile(inside(dir, name), seal);
   // Another project may take this place later, but not as the same folder.
   const { ino = 0n, birthtimeMs = 0n } = fs.statSync(project.root, { bigint: true, throwIfNoEntry: false }) ?? {};
   return {
@@ -46,14 +45,14 @@ export function folderAt(project: ProjectPaths, env: Env, key: Uint8Array, place
     seen: sealed('seen.jsonl'),
     /** Where older versions recorded what the project had received. */
     mirrorState: sealed('mirror.jsonl'),
-    mirrorLock: inside('.mirror.lock'),
-    asideDir: inside('set-aside'),
+    mirrorLock: inside(dir, '.mirror.lock'),
+    asideDir: inside(dir, 'set-aside'),
     /** Held briefly, while the outbox, the rejected list or the ledger changes. */
-    outboxLock: inside('.outbox.lock'),
+    outboxLock: inside(dir, '.outbox.lock'),
     /** Held while a batch of the outbox is being sent to the hub. */
-    drainLock: inside('.drain.lock'),
+    drainLock: inside(dir, '.drain.lock'),
     /** In the user folder, with a second name for the first four files. Git deletes ignored files. */
-    keptDir: path.join(ctxHome(env), 'projects', `${seal.id}-${ino.toString(36)}-${birthtimeMs.toString(36)}`),
+    keptDir: ctxHome(env, 'projects', `${seal.id}-${ino.toString(36)}-${birthtimeMs.toString(36)}`),
   };
 }
 

@@ -130,7 +130,7 @@ export class Seal {
 /** This user's key, `~/.ctx/.ctx.key`. It seals what ctx stores in projects, and is never stored in one. */
 export const KEY_BYTES = 32;
 
-export const keyFile = (env: Env): string => path.join(ctxHome(env), '.ctx.key');
+export const keyFile = (env: Env): string => ctxHome(env, '.ctx.key');
 
 const isDamaged = (file: string): boolean =>
   (fs.statSync(file, { throwIfNoEntry: false })?.size ?? KEY_BYTES) !== KEY_BYTES;

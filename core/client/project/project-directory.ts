@@ -84,11 +84,9 @@ export function mainRootOf(root: string): string {
   }
 }
 
-const OTHER_SCRIPT = /[^\p{Script=Latin}\p{Script=Common}\p{Script=Inherited}]/u;
-
 /** Writes names of other scripts with Latin letters, so that two of them stay different and can be read. */
 function latin(name: string): string {
-  if (!OTHER_SCRIPT.test(name)) return name;
+  if (!/[^\p{Script=Latin}\p{Script=Common}\p{Script=Inherited}]/u.test(name)) return name;
   // It has a large table, which few projects need.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return (require('any-ascii') as { readonly default: (text: string) => string }).default(name);

@@ -136,11 +136,17 @@ function procStat(pid: number): string[] | undefined {
 
 export type Env = Readonly<Record<string, string | undefined>>;
 
-/** `$CTX_HOME`, or `.ctx` in the user's home folder. */
-export function ctxHome(env: Env): string {
-  const own = env['CTX_HOME'];
-  if (own !== undefined && own !== '') return path.resolve(own);
-  return path.join(userHome(env), '.ctx');
+/** For a normalized folder. A command names many files, and `path.join` would read the whole path for each. */
+export const inside = (...parts: readonly string[]): string => parts.join(path.sep);
+
+let home: { readonly given: string; readonly resolved: string } | undefined;
+
+/** `$CTX_HOME`, or `.ctx` in the user's home folder; or a file in it. */
+export function ctxHome(env: Env, ...names: readonly string[]): string {
+  const { CTX_HOME: own = '' } = env;
+  const given = own === '' ? inside(userHome(env), '.ctx') : own;
+  if (home?.given !== given) home = { given, resolved: path.resolve(given) };
+  return inside(home.resolved, ...names);
 }
 
 /** The user's home folder, from the environment so that a test or a service can have its own. */

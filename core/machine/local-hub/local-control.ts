@@ -1,7 +1,6 @@
 /** Finds the running hub of a data directory through its hub.json, and sends it requests. Never sends signals. */
 import { once } from 'node:events';
 import http from 'node:http';
-import path from 'node:path';
 import * as z from 'zod';
 import { type ErrorCode, HubError } from '../../errors';
 import { hubAddress, parseHubAddress } from '../../hub-address';
@@ -18,7 +17,7 @@ import { jsonIn } from '../../json-in';
 import { type HubFile, hubLockPath, instanceOf, readHubFile } from './hub-file';
 
 /** The data directory of this user's hub, unless a command names another. */
-export const ownDataDir = (env: Env): string => env['CTX_HUB_DATA_DIR'] ?? path.join(ctxHome(env), 'hub-data');
+export const ownDataDir = (env: Env): string => env['CTX_HUB_DATA_DIR'] ?? ctxHome(env, 'hub-data');
 
 export type LocalHub =
   | { readonly kind: 'running'; readonly file: HubFile; readonly degraded: boolean }

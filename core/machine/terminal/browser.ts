@@ -1,6 +1,5 @@
 /** Opens a link with a secret in the user's browser. If there is no browser, tells the user what to do. */
 import { spawn } from 'node:child_process';
-import path from 'node:path';
 import { once } from 'node:events';
 import type { ProgramIo } from '../../program';
 import { writeFileAtomic } from '../files/atomic-file';
@@ -26,7 +25,7 @@ export async function openPage(
 ): Promise<void> {
   const { address, code, link } = page;
   io.stdout(`${address}\n`);
-  const file = path.join(ctxHome(io.env), 'open-page.html');
+  const file = ctxHome(io.env, 'open-page.html');
   const text = `<!doctype html><meta charset="utf-8"><title>ctx Hub</title><meta http-equiv="refresh" content="0;url=${link}">\n`;
   let isStarted = false;
   if (start) {
