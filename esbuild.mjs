@@ -4,6 +4,7 @@ import * as esbuild from 'esbuild';
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { inAscii, writeCommands } from './scripts/command-modules.mjs';
 
 const version = JSON.parse(fs.readFileSync('package.json', 'utf8')).version;
 
@@ -124,29 +125,31 @@ async function buildPage() {
 }
 
 /** Every command pays for its start. @returns the files that it contains */
-async function buildCommandLine(outdir, { minify, ...options }, plugins) {
-  const { metafile } = await esbuild.build({
-    ...options,
-    entryPoints: { ctx: 'cli/main.ts', commands: 'cli/run.ts', mcp: 'cli/mcp/main.ts' },
-    outdir,
+async function buildCommandLine(outdir, { minify, ...given }, plugins) {
+  const options = {
+    ...given,
     // Every file would ask for the hub's page.
-    define: { ...options.define, CTX_PAGE: 'undefined' },
+    define: { ...given.define, CTX_PAGE: 'undefined' },
     // Functions keep their own names, because giving them back takes time.
     keepNames: false,
     minifyWhitespace: minify,
     minifySyntax: minify,
-    // Kept code cannot import. Without templates, esbuild leaves characters beyond ASCII only in patterns.
-    supported: { 'dynamic-import': false, 'template-literal': false },
+    // Without templates, esbuild leaves characters beyond ASCII only in patterns.
+    supported: { 'template-literal': false },
     plugins: [...plugins, LIGHT_MODULES],
+  };
+  const { metafile } = await esbuild.build({
+    ...options,
+    entryPoints: { ctx: 'cli/main.ts', mcp: 'cli/mcp/main.ts' },
+    outdir,
+    supported: { ...options.supported, 'dynamic-import': false },
   });
-  // `loadCompiled` reads ASCII only: one other character would make the file twice as large in memory.
-  const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  for (const file of ['commands.js', 'mcp.js'].map((name) => path.join(outdir, name))) {
-    const code = fs.readFileSync(file, 'utf8');
-    if (/\\[\x80-\uFFFF]/.test(code)) throw new Error(`${file} has a backslash before a character beyond ASCII`);
-    fs.writeFileSync(file, code.replaceAll(/[\x80-\uFFFF]/g, escaped));
-  }
-  return metafile.inputs;
+  const mcp = path.join(outdir, 'mcp.js');
+  fs.writeFileSync(mcp, inAscii(fs.readFileSync(mcp, 'utf8')));
+  const modules = { format: 'esm', splitting: true, sourcemap: false, write: false };
+  const commands = await esbuild.build({ ...options, ...modules, entryPoints: { commands: 'cli/run.ts' }, outdir });
+  writeCommands(outdir, commands);
+  return { ...metafile.inputs, ...commands.metafile.inputs };
 }
 
 /** Builds the shipped bundles in a folder. `plugins` may change the sources, and `define` the built-in constants. */

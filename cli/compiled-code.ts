@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import vm from 'node:vm';
+import { lazy } from '../core/lazy';
 import { ctxHome, isOpenToOthers, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../core/machine/files/platform';
 import { DAY_MS } from '../core/quantity';
 
@@ -18,7 +19,7 @@ const digestOf = (build: string, code: Buffer | string): Buffer =>
 
 function keptFolder(): string {
   try {
-    return process.env['CTX_CODE_CACHE'] ?? path.join(ctxHome(process.env), 'compiled');
+    return process.env['CTX_CODE_CACHE'] ?? ctxHome(process.env, 'compiled');
   } catch {
     // The user of a container may have no home.
     return '';
@@ -54,12 +55,10 @@ function write(file: string, build: string, script: vm.Script): void {
   }
 }
 
-/**
- * @param filename of a bundle in ASCII
- * @param word of the command, because each runs other functions; without one, nothing is kept
- * @returns its exports
- */
-export function loadCompiled(filename: string, word = ''): unknown {
+type Modules = Partial<Record<string, (...given: unknown[]) => unknown>>;
+
+/** @param word of the command, because each runs other functions; without one, nothing is kept */
+function loadCompiled(filename: string, word: string): Modules {
   const { ino, size, ctimeMs } = fs.statSync(filename);
   const build = [filename, ino, size, ctimeMs, process.execPath, process.version].join();
   const folder = keptFolder();
@@ -67,12 +66,21 @@ export function loadCompiled(filename: string, word = ''): unknown {
   const isKept = path.isAbsolute(folder) && /^(?!mcp$)[a-z]{1,20}$/.test(word);
   const file = path.join(folder, `${word}-${digestOf(build, '').toString('hex', 0, 8)}.v8`);
   const cachedData = isKept ? read(file, build) : undefined;
-  const source = `(function (module, require, __filename, __dirname) {${fs.readFileSync(filename, 'latin1')}\n})`;
-  const script = new vm.Script(source, { filename, cachedData });
-  const bundle = { exports: {} };
-  (script.runInThisContext() as (...given: unknown[]) => void)(bundle, require, filename, path.dirname(filename));
+  const script = new vm.Script(fs.readFileSync(filename, 'latin1'), { filename, cachedData });
   const isMissing = isKept && (cachedData === undefined || script.cachedDataRejected === true);
   // A command that has failed has not run the usual functions.
   if (isMissing) process.once('exit', (code) => code === 0 && write(file, build, script));
-  return bundle.exports;
+  return script.runInThisContext() as Modules;
+}
+
+/** Loads the modules that `scripts/command-modules.mjs` has written. @returns the exports of `cli/run.ts` */
+export function loadCommands(word = ''): unknown {
+  const quick = loadCompiled(path.join(__dirname, 'commands.js'), word);
+  const more = lazy(() => loadCompiled(path.join(__dirname, 'more-commands.js'), word));
+  const loaded = new Map<string, unknown>();
+  const load = (name: string): unknown => {
+    if (!loaded.has(name)) loaded.set(name, (quick[name] ?? more()[name])?.(load, require, __dirname));
+    return loaded.get(name);
+  };
+  return load('commands.js');
 }

@@ -1,14 +1,13 @@
 #!/usr/bin/env node
 /** The `ctx` process. It is small, because Node compiles it at every start. */
-import path from 'node:path';
 import type { Program } from '../core/program';
-import { loadCompiled } from './compiled-code';
+import { loadCommands } from './compiled-code';
 import type * as Commands from './run';
 import { hubBundle, serveAgents } from './shared/bundles';
 
 declare const CTX_VERSION: string;
 
-const commands = (word?: string) => loadCompiled(path.join(__dirname, 'commands.js'), word) as typeof Commands;
+const commands = (word?: string) => loadCommands(word) as typeof Commands;
 
 let loaded: typeof Commands | undefined;
 /** For tests, which load this file instead of starting it. */

@@ -6,6 +6,9 @@ import { startHub } from '../support/hub-process';
 import { CTX, ctx, removeTempDirs, tempDir } from '../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../support/projects';
 
+/** A search that opens a session needs `more-commands.js`, too. */
+const TABLES = 2;
+
 describe('compiled code', function () {
   this.timeout(120_000);
   let shop: CliProject;
@@ -23,8 +26,7 @@ describe('compiled code', function () {
     assert.match(stdout, /Store timestamps in UTC/);
   }
   const files = (): string[] => fs.readdirSync(folder).map((name) => path.join(folder, name));
-  const only = (): string => (files().length === 1 ? files()[0] : undefined) ?? assert.fail(files().join());
-  const changedAt = (): bigint => fs.statSync(only(), { bigint: true }).ctimeNs;
+  const changedAt = (): bigint[] => files().map((file) => fs.statSync(file, { bigint: true }).ctimeNs);
 
   before(async () => {
     const hub = await startHub();
@@ -44,8 +46,9 @@ describe('compiled code', function () {
 
   it('is written once, and then used', async () => {
     const before = changedAt();
+    assert.equal(before.length, TABLES);
     await searches();
-    assert.equal(changedAt(), before);
+    assert.deepEqual(changedAt(), before);
   });
 
   const harms: Readonly<Record<string, (file: string) => void>> = {
@@ -56,10 +59,10 @@ describe('compiled code', function () {
   };
   for (const [what, harm] of Object.entries(harms)) {
     it(`is made again if it ${what}`, async () => {
-      harm(only());
+      for (const file of files()) harm(file);
       const before = changedAt();
       await searches();
-      assert.notEqual(changedAt(), before);
+      assert.equal(changedAt().filter((at) => !before.includes(at)).length, TABLES);
     });
   }
 
@@ -74,7 +77,7 @@ describe('compiled code', function () {
     const { stderr } = await ctx(['search', 'zebras'], { cwd: shop.dir, env: asUser(), program });
     assert.match(stderr, /Nothing known/);
     fs.rmSync(path.join(folder, 'other.v8'));
-    assert.equal(files().length, 1);
+    assert.equal(files().length, TABLES);
   });
 
   it('is not kept for mistakes, without a user folder, or if the user says so', async () => {
