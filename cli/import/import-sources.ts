@@ -7,11 +7,11 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { addEntries, readContextFile } from '../../core/client/project/context-file';
+import { addEntries, type ChangeOptions, readContextFile } from '../../core/client/project/context-file';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { AddedEntry } from '../../core/context/add-drafts';
 import { lineNumberAt } from '../../core/context/blocks';
-import { fieldKey } from '../../core/context/fields';
+import { compare, fieldKey } from '../../core/context/fields';
 import type { ContextEntry, Draft } from '../../core/context/model';
 import { parseContext } from '../../core/context/parse';
 import { renderDraft } from '../../core/context/render';
@@ -24,7 +24,7 @@ import { readPlainFile } from '../../core/machine/files/plain-file';
 import { sha256 } from '../../core/machine/files/sha256';
 import { jsonIn } from '../../core/json-in';
 import type { LeftOut, Read, Remark, Wanted } from './read-sources';
-import { compare, type SourceFile } from './source-files';
+import type { SourceFile } from './source-files';
 
 export interface ImportedEntry extends Wanted {
   readonly added: AddedEntry;
@@ -36,13 +36,6 @@ export interface Imported {
   readonly remarks: readonly Remark[];
   /** Those of them that an earlier import has told, or that need nobody's attention. */
   readonly old: ReadonlySet<LeftOut | Remark>;
-}
-
-export interface ImportOptions {
-  /** For entries without a date, `YYYY-MM-DD-HHMMSS`. */
-  readonly now: string;
-  readonly dryRun: boolean;
-  readonly signal: AbortSignal;
 }
 
 /** With the content as it was written, as the first 32 hex digits of its hash. */
@@ -85,7 +78,7 @@ const contentOf = (draft: Draft): string => parseContext(draft.type, renderDraft
 
 interface Run {
   readonly paths: ProjectPaths;
-  readonly options: ImportOptions;
+  readonly options: ChangeOptions;
   /** Files that a person has named, which bring back what was deleted here. */
   readonly named: ReadonlySet<string>;
   readonly known: ReadonlyMap<string, ImportedLine>;
@@ -172,7 +165,7 @@ export async function importSources(
   paths: ProjectPaths,
   files: readonly SourceFile[],
   read: Read,
-  options: ImportOptions,
+  options: ChangeOptions,
 ): Promise<Imported> {
   const { wanted } = read;
   const [left, remarks] = [[...read.left], [...read.remarks]];

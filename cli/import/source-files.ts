@@ -5,6 +5,7 @@ import { filesInGit } from '../../core/client/project/git-history';
 import { readContextFile } from '../../core/client/project/context-file';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { hidingProblems } from '../../core/context/diagnose';
+import { compare } from '../../core/context/fields';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry';
 import { HubError } from '../../core/errors';
 import { isKnownPlace, isOtherText, isReadable } from '../../core/import/places';
@@ -23,8 +24,6 @@ export interface SourceFile extends FoundFile {
    */
   readonly source: string;
 }
-
-export const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** All files in a folder and its subfolders, with `/` between folders. */
 async function filesIn(root: string, skipped: RegExp, most = Infinity, folder = ''): Promise<string[]> {

@@ -2,6 +2,7 @@
 import { isCalendarDay } from '../entry';
 import { lazy } from '../lazy';
 import { NO_BREAK_SPACES } from './blocks';
+import { withoutAccents } from './fields';
 
 export interface FoundDate {
   /** `YYYY-MM-DD` or `YYYY-MM-DD-HHMMSS`. */
@@ -19,11 +20,7 @@ export interface FoundDate {
 const LANGUAGES = ['en', 'de', 'de-AT', 'fr', 'es', 'pt', 'it', 'nl', 'pl'];
 
 /** Without accents and final dots, in lower case. */
-const plainWord = (word: string): string =>
-  word
-    .normalize('NFD')
-    .replaceAll(/[\p{M}.]/gu, '')
-    .toLowerCase();
+const plainWord = (word: string): string => withoutAccents(word).replaceAll('.', '').toLowerCase();
 
 /** The numbers of months by their names, long and short, alone and after a day. */
 function monthNames(): ReadonlyMap<string, number> {

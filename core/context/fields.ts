@@ -7,6 +7,11 @@ export const capitalized = (text: string): string => text.charAt(0).toUpperCase(
 
 export const toLf = (text: string): string => text.replaceAll(/\r\n?/g, '\n');
 
+/** For sorting by code units, which gives the same order on every machine. */
+export const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+
+export const withoutAccents = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '');
+
 /** Lower case and singular, because people also write `Consequences`. */
 export function fieldKey(name: string): string {
   const key = name.trim().toLowerCase();

@@ -9,6 +9,7 @@ import { groupBy } from '../group-by';
 import { type Block, type HeadingBlock, type ItemBlock, lineNumberAt } from './blocks';
 import { conflictsIn } from './conflicts';
 import { entryHeadings } from './entry-headings';
+import { compare } from './fields';
 import type { ContextEntry, Draft, Splice, TaskState } from './model';
 import { firstFrom, headingText, isIndexSection, isInside, isOpaque, type Outline, outlineOf, within } from './outline';
 import { endWithoutSeparator, hasHeadingEntries } from './parse';
@@ -78,7 +79,7 @@ function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Dr
   const entries = entryHeadings(text, type, outline).filter(({ heading }) => heading.level === 2);
   const last = entries.at(-1)?.heading;
   // Entries are in order of their dates, newest first. Of those with the same date, the one added last comes first.
-  const newestFirst = drafts.toSorted((a, b) => (a.date < b.date ? -1 : a.date > b.date ? 1 : 0)).reverse();
+  const newestFirst = drafts.toSorted((a, b) => compare(a.date, b.date)).reverse();
   let at = 0;
   const places = groupBy(newestFirst, (draft) => {
     for (let next = entries[at]; next !== undefined; next = entries[++at]) {

@@ -7,6 +7,7 @@ import {
   scanBlocks,
   withPlainSpaces,
 } from './blocks';
+import { withoutAccents } from './fields';
 import type { ContextSection, Span } from './model';
 
 export interface Outline {
@@ -87,12 +88,8 @@ const ABOUT_FILE =
 
 /** Sections about the file itself, such as `3. Template`. */
 export function isAboutFile(title: string): boolean {
-  const words = title
-    .normalize('NFD')
-    .replaceAll(/\p{M}/gu, '')
-    .toLowerCase()
-    .split(/[^a-z]+/);
-  return title.length <= 80 && ABOUT_FILE.test(words.join(' ').trim());
+  const letters = withoutAccents(title).toLowerCase();
+  return title.length <= 80 && ABOUT_FILE.test(letters.replaceAll(/[^a-z]+/g, ' ').trim());
 }
 
 /** With plain spaces where {@link withPlainSpaces} has found the heading. */

@@ -1,5 +1,6 @@
 /** `#name` and `#name:value` words of a task. They stay in the local file and are not published. */
 import { codeSpans } from './code-spans';
+import { isInside } from './outline';
 
 export interface Untagged {
   readonly text: string;
@@ -12,13 +13,8 @@ const TAG = /^#[A-Za-z][A-Za-z0-9_-]*(?::\S*)?$/;
 
 /** Replaces every `#` in code spans; offsets and lines stay the same. */
 function maskCode(text: string): string {
-  let masked = '';
-  let at = 0;
-  for (const { start, end } of codeSpans(text)) {
-    masked += text.slice(at, start) + text.slice(start, end).replaceAll('#', 'x');
-    at = end;
-  }
-  return masked + text.slice(at);
+  const code = codeSpans(text);
+  return text.replaceAll('#', (mark, at: number) => (isInside(at, code) ? 'x' : mark));
 }
 
 interface Word {
