@@ -1,11 +1,13 @@
 /** Reads instructions for people and agents (AGENTS.md, CLAUDE.md, rules of Cursor and others) as conventions. Pure. */
 import { type Block, type ItemBlock, scanBlocks } from '../context/blocks';
 import { textOfContent } from '../context/draft';
+import { applySplices } from '../context/insert';
 import { namesRules } from '../context/not-read';
 import { isIndexSection } from '../context/outline';
 import { parseContext } from '../context/parse';
 import type { FoundEntries, FoundEntry, LeftText } from './found';
 import { isTableRule, type Part } from './labels';
+import { folderOfRules, isGuide, isRuleFile } from './places';
 import { linesIn, type Section, sectionTree } from './section-tree';
 import { leadOf } from './titles';
 
@@ -125,16 +127,12 @@ function listApart(text: string, theme: string) {
 /** Gives a text without headings those that its author meant. */
 function withHeadings(text: string): string {
   const blocks = scanBlocks(text).filter(({ depth }) => depth === 0);
-  let headed = '';
-  let at = 0;
-  for (const [index, { kind, start, end }] of blocks.entries()) {
+  const splices = blocks.flatMap(({ kind, start, end }, index) => {
     const isAbove = kind === 'paragraph' && blocks[index + 1]?.kind === 'item';
     const [, title] = (isAbove ? LEAD.exec(text.slice(start, end)) : undefined) ?? [];
-    if (title === undefined) continue;
-    headed += `${text.slice(at, start)}## ${title}\n\n`;
-    at = end;
-  }
-  return headed + text.slice(at);
+    return title === undefined ? [] : [{ span: { start, end }, text: `## ${title}\n\n` }];
+  });
+  return applySplices(text, splices);
 }
 
 /** Whether a setting says which files the rules are for. */
@@ -164,26 +162,18 @@ const LINK = /^(?:[-*+]|\d+[.)])\s+\[[^\]]*\]\(#[^)]*\)$/;
 const isContents = (text: string): boolean =>
   text.split('\n').every((line) => line.trim() === '' || LINK.test(line.trim()));
 
-interface Origin {
-  /** Of the file: the title of a text that has none. */
-  readonly name: string;
-  /** Whose files the rules are for, unless that is the whole project. */
-  readonly folder: string | undefined;
-  /** Whether every word is meant for agents, so that the file has no introduction for people. */
-  readonly isRule: boolean;
-  /** Whether its name is that of rules, such as `CONVENTIONS.md`, so that several paragraphs are no introduction. */
-  readonly isGuide: boolean;
-}
-
-/** @param text with LF line ends, without front matter and comments */
-export function readGuidelines(text: string, settings: readonly Part[], origin: Origin): FoundEntries {
+/**
+ * @param text with LF line ends, without front matter and comments
+ * @param fileName the title of a text that has none
+ */
+export function readGuidelines(text: string, settings: readonly Part[], file: string, fileName: string): FoundEntries {
   const entries: FoundEntry[] = [];
   const left: LeftText[] = [];
   const titles = new Set<string>();
-  const scope = scopeOf(settings, origin.folder);
+  const scope = scopeOf(settings, folderOfRules(file));
 
   const add = (key: string, entry: Pick<FoundEntry, 'id' | 'title' | 'body' | 'section'>): void => {
-    const title = entry.title === '' ? (leadOf(entry.body ?? '') ?? origin.name) : entry.title;
+    const title = entry.title === '' ? (leadOf(entry.body ?? '') ?? fileName) : entry.title;
     // A title that was found in the text stays there too, unless it is all.
     const said = entry.body?.replace(/[.:]$/, '') === title ? undefined : entry.body;
     const body = [said, scope].filter((part) => part !== undefined).join('\n\n') || undefined;
@@ -241,12 +231,14 @@ export function readGuidelines(text: string, settings: readonly Part[], origin: 
   const titled = root.sections.length === 1 && first !== undefined && first.sections.length > 0 ? first : undefined;
   for (const { title, text: own } of titled === undefined ? [root] : [root, titled]) {
     const said = own.trim();
-    if (origin.isRule || root.sections.length === 0) {
+    // Where every word is meant for agents, there is no introduction for people.
+    if (isRuleFile(file) || root.sections.length === 0) {
       take(said, title);
       continue;
     }
     const { list, texts, introduction } = listApart(said, title);
-    const isRule = texts.length === 0 || (origin.isGuide && asList(texts) !== undefined);
+    // In a file with the name of rules, such as `CONVENTIONS.md`, several paragraphs are no introduction.
+    const isRule = texts.length === 0 || (isGuide(file) && asList(texts) !== undefined);
     take(isRule ? said : list, title);
     const rest = [introduction, ...texts.map(({ whole }) => whole)].join('\n\n').trim();
     if (!isRule) left.push({ what: 'the text above its first section', text: rest });

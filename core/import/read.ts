@@ -13,7 +13,7 @@ import { isScope, readGuidelines } from './guidelines';
 import type { Part } from './labels';
 import { asMarkdown } from './markup';
 import { withPartHeadings } from './meant-headings';
-import { folderOfRules, isGuide, isGuidelines, isIndexFile, isNumbered, isRuleFile, namesDecisions } from './places';
+import { isGuidelines, isIndexFile, isNumbered, namesDecisions } from './places';
 import { decisionOf, isNavigation, isTemplate, isTemplateName, ownParts, partsOfRecord } from './record';
 
 const NONE: FoundEntries = { entries: [], left: [] };
@@ -95,9 +95,8 @@ export function readForeignFile(file: string, text: string): FoundEntries {
   if (own.entries.length > 0) return own;
   const { settings, text: main } = readFrontMatter(plain);
   const { text: said, comments } = withoutComments(main, true);
-  const origin = { name, folder: folderOfRules(file), isRule: isRuleFile(file), isGuide: isGuide(file) };
   const { entries, left } = isGuidelines(file)
-    ? readGuidelines(said, settings, origin)
+    ? readGuidelines(said, settings, file, name)
     : readDecisions(said, settings, name, folder);
   const rules = isGuidelines(file) ? settingsLeft(settings.filter((each) => !isScope(each))) : [];
   return { entries: withOwnKeys(entries), left: [...left, ...rules, ...hiddenIn(comments)] };
