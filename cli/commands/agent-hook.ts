@@ -190,7 +190,7 @@ async function promptNews(input: ReturnType<typeof parseInput>, paths: ProjectPa
   const keys = [...before, ...found.map(({ key }) => key), ...(isNews ? [CORRECTED] : [])];
   const rest = told.filter((each) => each.conversation !== conversation);
   await memory.write([{ conversation, keys }, ...rest].slice(0, MOST));
-  const named = found.length === 0 ? '' : fittingText(found.map(({ place, title }) => [place, title]));
+  const named = found.length === 0 ? '' : fittingText(found);
   return named + (isNews ? KEEP_CORRECTION : '');
 }
 

@@ -32,11 +32,7 @@ export interface PacketOptions extends JsonFlag {
   readonly diff?: string | true;
 }
 
-const forPacket = (entry: KnownEntry): PacketEntry => {
-  const { id, name, type, title, date, origin, client, sequence, received_at: receivedAt, flag } = entry;
-  const content = withoutQuestions(entry.content);
-  return { id, name, type, title, content, date, origin, client, sequence, receivedAt, flag };
-};
+const forPacket = (entry: KnownEntry): PacketEntry => ({ ...entry, content: withoutQuestions(entry.content) });
 
 function membersOf({ text, local, shared, titles, leftOut }: Packet): object {
   const named = ({ id, type, title, content, date, origin, client, sequence, flag }: PacketEntry): object => ({

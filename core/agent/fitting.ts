@@ -70,13 +70,10 @@ export function fitting<E extends { readonly content: string }>(
     .map(({ entry }) => entry);
 }
 
-/** A title, and the words before it that say where to read the entry. */
-export type Named = readonly [place: string, title: string];
-
-/** Longer titles are cut, so that the text stays short. */
-export function fittingText(entries: readonly Named[]): string {
+/** Longer titles are cut, so that the text stays short. @param entries whose `place` says where to read them */
+export function fittingText(entries: readonly { readonly place: string; readonly title: string }[]): string {
   for (let length = TITLE_LENGTH; ; length -= 5) {
-    const lines = entries.map(([place, title]) => `${place}  ${oneLine(title, length)}`);
+    const lines = entries.map(({ place, title }) => `${place}  ${oneLine(title, length)}`);
     const text = `${HEAD}\n${fenced(lines.join('\n'))}\n`;
     if (length <= 10 || utf8Length(text) <= MAX_BYTES) return text;
   }

@@ -4,8 +4,9 @@
  */
 import { ENTRY_TYPES, typeFacts } from '../entry-types';
 import { scanBlocks } from '../context/blocks';
+import { compare } from '../context/fields';
 import { type EntryType, utf8Length } from '../entry';
-import { fenced, fenceFor, foreignEntry, oneLine, visibleText } from '../foreign-text';
+import { fenced, foreignEntry, oneLine, visibleText } from '../foreign-text';
 import { DAY_MS } from '../quantity';
 import type { Searchable } from '../search/search';
 
@@ -16,7 +17,7 @@ export interface PacketEntry extends Searchable {
   /** Only shared entries have this and the members below. */
   readonly client?: string | undefined;
   readonly sequence?: number | undefined;
-  readonly receivedAt?: string | undefined;
+  readonly received_at?: string | undefined;
 }
 
 /** A rough estimate that needs no model: most tokenizers make about one token of four bytes of English. */
@@ -109,9 +110,7 @@ function titleLine({ entry: { id, name = id, type, origin = '', date = '', title
 
 function titlesPart(found: readonly ScoredEntry[]): string {
   if (found.length === 0) return '';
-  const lines = found.map(titleLine).join('');
-  const fence = fenceFor(lines);
-  return `${TITLES_HEAD}${fence}text\n${lines}${fence}\n\n`;
+  return `${TITLES_HEAD}${fenced(found.map(titleLine).join('').slice(0, -1))}\n\n`;
 }
 
 /** Takes items, best first, and skips those that no longer fit. @returns the items, and the room that is left */
@@ -193,16 +192,11 @@ const HALF_LIFE_DAYS = 30;
 const RELATED_WEIGHT = 1.5;
 
 /** Newest first. Entries without a date come last, in the order of the file. */
-function newestFirst(entries: readonly PacketEntry[]): PacketEntry[] {
-  return entries.toSorted((a, b) => {
-    const [one, other] = [a.date ?? '', b.date ?? ''];
-    return one === other ? 0 : one < other ? 1 : -1;
-  });
-}
+const newestFirst = (a: PacketEntry, b: PacketEntry): number => compare(b.date ?? '', a.date ?? '');
 
 /** Ranks own entries, best first. */
 export function rankLocal(entries: readonly PacketEntry[]): PacketEntry[] {
-  const queues = TURNS.map((type) => newestFirst(entries.filter((entry) => entry.type === type)));
+  const queues = TURNS.map((type) => entries.filter((entry) => entry.type === type).sort(newestFirst));
   const ranked: PacketEntry[] = [];
   for (let turn = 0; ranked.length < entries.length; turn++) {
     ranked.push(...queues.flatMap((queue) => queue.slice(turn, turn + 1)));
@@ -223,7 +217,7 @@ const wordsIn = (entries: readonly PacketEntry[]): ReadonlySet<string> =>
   new Set(entries.flatMap(({ content }) => content.toLowerCase().match(WORD) ?? []));
 
 function ageFactor(entry: PacketEntry, nowMs: number): number {
-  const at = Date.parse(entry.receivedAt ?? '');
+  const at = Date.parse(entry.received_at ?? '');
   // If the hub's clock is ahead of ours, the entry only counts as new.
   const days = Number.isNaN(at) ? Infinity : Math.max(0, (nowMs - at) / DAY_MS);
   return 2 ** (-days / HALF_LIFE_DAYS);

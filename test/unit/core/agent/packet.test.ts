@@ -21,7 +21,7 @@ function entry(content: string, more: Partial<PacketEntry> = {}): PacketEntry {
   return { id: `e-${++sequence}`, type: 'decision', title: titleOf(content), content, date: '2026-01-31', ...more };
 }
 function sharedEntry(content: string, more: Partial<PacketEntry> = {}): PacketEntry {
-  const from = { origin: 'beta', client: 'bob@desk', receivedAt: daysAgo(1) };
+  const from = { origin: 'beta', client: 'bob@desk', received_at: daysAgo(1) };
   const made = entry(content, { ...from, ...more });
   return { ...made, sequence };
 }
@@ -196,9 +196,9 @@ describe("what is worth an agent's attention", () => {
 
   it('newer before older, decisions before tasks', () => {
     const shared = [
-      sharedEntry('old', { receivedAt: daysAgo(90) }),
-      sharedEntry('new', { receivedAt: daysAgo(1) }),
-      sharedEntry('task', { receivedAt: daysAgo(1), type: 'task' }),
+      sharedEntry('old', { received_at: daysAgo(90) }),
+      sharedEntry('new', { received_at: daysAgo(1) }),
+      sharedEntry('task', { received_at: daysAgo(1), type: 'task' }),
     ];
     assert.deepEqual(order(shared), ['new', 'task', 'old']);
   });
@@ -213,15 +213,15 @@ describe("what is worth an agent's attention", () => {
 
   it('one project that writes a lot does not crowd the others out', () => {
     const flood = Array.from({ length: 30 }, (_, i) =>
-      sharedEntry(`flood ${i}`, { origin: 'loud', receivedAt: daysAgo(0) }),
+      sharedEntry(`flood ${i}`, { origin: 'loud', received_at: daysAgo(0) }),
     );
-    const quiet = sharedEntry('quiet', { origin: 'quiet', receivedAt: daysAgo(10) });
+    const quiet = sharedEntry('quiet', { origin: 'quiet', received_at: daysAgo(10) });
     assert.ok(order([...flood, quiet]).indexOf('quiet') < 2);
   });
 
   it('a clock in the future or a broken time gives no advantage', () => {
     const ranked = rankShared(
-      [sharedEntry('future', { receivedAt: daysAgo(-400) }), sharedEntry('none', { receivedAt: 'x' })],
+      [sharedEntry('future', { received_at: daysAgo(-400) }), sharedEntry('none', { received_at: 'x' })],
       [],
       NOW,
     );
