@@ -8,16 +8,11 @@ import { withoutAnyInvisible } from './foreign-text';
 import { INVITATION_CODE } from './invitation';
 import { parseToken, TOKEN_LENGTH } from './token';
 
-interface SecretFormat {
-  /** With its article, for messages. */
-  readonly kind: string;
-  readonly pattern: string;
-}
-
 /** Prefixes that also end ordinary words (`task-…`) count only at the start of a word. */
 const WORD_START = '(?<![A-Za-z0-9])';
 
-const FORMATS: readonly SecretFormat[] = [
+/** Each kind has its article, for messages. */
+const FORMATS = [
   { kind: 'an AWS access key', pattern: '(?<![A-Z0-9])(?:A3T[A-Z0-9]|AKIA|ASIA|ABIA|ACCA)[A-Z0-9]{16}' },
   { kind: 'an AWS access key', pattern: 'ABSK[A-Za-z0-9+/]{40}' },
   { kind: 'a GitHub token', pattern: 'gh[pousr]_[A-Za-z0-9]{30}|github_pat_\\w{30}' },
@@ -122,20 +117,6 @@ function changesIn(kinds: Uint8Array, start: number, end: number): number {
     last = kind;
   }
   return changes;
-}
-
-/** @param next called with each text between white space, quotes, brackets and assignment signs, except short words */
-function eachValue(text: string, next: (value: Value) => void): void {
-  const kinds = kindsIn(text);
-  let start = 0;
-  for (let at = 0; at <= kinds.length; at++) {
-    if (at < kinds.length && kinds[at] !== 0) continue;
-    if (at - start >= MIN_LENGTH) {
-      const changes = changesIn(kinds, start, at);
-      if (changes > 0 || at - start >= 2 * MIN_LENGTH) next({ text: text.slice(start, at), at: start, changes });
-    }
-    start = at + 1;
-  }
 }
 
 /** Placeholders that people write instead of a secret. */
@@ -245,13 +226,21 @@ function urlPassword(text: string): Finding | undefined {
   return undefined;
 }
 
+/** Judges each text between white space, quotes, brackets and assignment signs, except short words. */
 function value(text: string): Finding | undefined {
-  let found: Finding | undefined;
-  eachValue(text, (each) => {
-    const kind = found === undefined ? (knownSecret(each.text) ?? secretValue(each, text)) : undefined;
-    if (kind !== undefined) found = { kind, at: each.at };
-  });
-  return found;
+  const kinds = kindsIn(text);
+  let start = 0;
+  for (let at = 0; at <= kinds.length; at++) {
+    if (at < kinds.length && kinds[at] !== 0) continue;
+    const changes = at - start >= MIN_LENGTH ? changesIn(kinds, start, at) : 0;
+    if (changes > 0 || at - start >= 2 * MIN_LENGTH) {
+      const each = { text: text.slice(start, at), at: start, changes };
+      const kind = knownSecret(each.text) ?? secretValue(each, text);
+      if (kind !== undefined) return { kind, at: start };
+    }
+    start = at + 1;
+  }
+  return undefined;
 }
 
 /** @returns one of the secrets; those that nobody may allow come first */
