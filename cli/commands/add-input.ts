@@ -5,7 +5,7 @@ import { textOfContent } from '../../core/context/draft';
 import type { Draft } from '../../core/context/model';
 import type { EntryType } from '../../core/entry';
 import { typeFacts } from '../../core/entry-types';
-import { HubError } from '../../core/errors';
+import { HubError, messageOf } from '../../core/errors';
 import { fileError } from '../../core/machine/files/file-errors';
 import type { ProgramIo } from '../../core/program';
 import { type JsonFlag, shown } from '../shared/output';
@@ -53,8 +53,7 @@ function parseJson(text: string, source: string): object {
   try {
     value = JSON.parse(text.replace(/^\uFEFF/, ''));
   } catch (error) {
-    const why = error instanceof Error ? shown(error.message) : '';
-    throw new HubError('bad_data', `${source} is not valid JSON: ${why}`, { cause: error });
+    throw new HubError('bad_data', `${source} is not valid JSON: ${shown(messageOf(error))}`, { cause: error });
   }
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value;
   throw new HubError('bad_data', `${source} must contain one JSON object, such as {"title": "…"}.`);

@@ -7,15 +7,14 @@ import { newJson, onOneLine } from '../agent-setup/json-edit';
 import { setUpAgents, type Change } from '../agent-setup/setup';
 import { newToml } from '../agent-setup/toml-edit';
 import { configTargets, findClients, instructionTargets, POINTER, updating } from '../agent-setup/targets';
-import { changedLines, jsonAnswer, shown } from '../shared/output';
+import { changedLines, jsonAnswer, type JsonFlag, shown } from '../shared/output';
 import { projectOf, type CommandContext } from './context';
 
-export interface SetupOptions {
+export interface SetupOptions extends JsonFlag {
   readonly install?: boolean;
   readonly uninstall?: boolean;
   readonly client?: readonly AgentName[];
   readonly dryRun?: boolean;
-  readonly json?: boolean;
 }
 
 /** Files are edited with one character per byte. */

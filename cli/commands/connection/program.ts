@@ -149,13 +149,6 @@ Examples:
   $ ctx connection listen --journal /srv/ctx/journal.jsonl      keep a copy, for "ctx hub import"
 `;
 
-function addListenCommand(connection: Command, context: CommandContext): void {
-  addCommand(connection, 'listen', 'receive and send entries until you stop it', LISTEN_HELP)
-    .option('--json', 'print one line of JSON per entry')
-    .option('--journal <file>', 'also append every entry, of any type and project, to this file')
-    .action((flags: ListenFlags) => listen(flags, context));
-}
-
 const SYNC_HELP = `
 Exit code 75: ctx received all entries, but could not send yours, because the hub accepts none at the moment.
 
@@ -174,7 +167,10 @@ export function connectionProgram(context: CommandContext): Command {
   addSubscribeCommands(connection, context);
   addPublishCommand(connection, context);
   addSimple('sync', 'receive new entries and send yours, once', SYNC_HELP, sync);
-  addListenCommand(connection, context);
+  addCommand(connection, 'listen', 'receive and send entries until you stop it', LISTEN_HELP)
+    .option('--json', 'print one line of JSON per entry')
+    .option('--journal <file>', 'also append every entry, of any type and project, to this file')
+    .action((flags: ListenFlags) => listen(flags, context));
   addStatusCommand(connection, context);
   const moving = '\nExample:\n  $ mv shop store && cd store && ctx connection move\n';
   addSimple('move', "keep the connection after you moved or copied the project's folder", moving, move);

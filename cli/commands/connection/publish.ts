@@ -86,8 +86,7 @@ async function drainAll(outbox: Outbox, { paths, io }: Omit<Place, 'project'>) {
 }
 
 /** @param entries that are not in the outbox yet @returns the exit code */
-async function publishPending(entries: readonly PublishedEntry[], flags: Flags, { io }: CommandContext) {
-  const paths = projectOf({ io });
+async function publishPending(entries: readonly PublishedEntry[], flags: Flags, { paths, io }: Omit<Place, 'project'>) {
   const outbox = new Outbox(hubFolder(paths, io.env), { onNotice: noticeTo(io) });
   const unsafe = await addToOutbox(outbox, entries);
   const isEmpty = (await outbox.count()) === 0;
@@ -169,7 +168,7 @@ const lineOf = ({ id, type, content }: PublishedEntry): string =>
 const RECEIVE_MS = 60_000;
 
 /** For CI jobs: others get what the files of this branch hold, and learn what is gone. @returns the exit code */
-async function publishMerged(flags: Flags, place: Place, context: CommandContext): Promise<number> {
+async function publishMerged(flags: Flags, place: Place): Promise<number> {
   const { why } = await receiveIfPossible(place.paths.root, place.io, RECEIVE_MS);
   if (why !== undefined) throw new HubError('unreachable', why);
   const { changed, contested, removed, unshared, ...left } = await changesWithDoubts(flags, place);
@@ -178,7 +177,7 @@ async function publishMerged(flags: Flags, place: Place, context: CommandContext
   const code = left.conflicts.length > 0 ? CODE_FACTS.bad_data.exit : 0;
   const others = [...contested, ...removed, ...unshared, ...left.behind].flatMap(({ merged }) => merged ?? []);
   const entries = [...changed.map(({ next }) => next), ...others];
-  if (flags.dryRun !== true) return (await publishPending(entries, flags, context)) || code;
+  if (flags.dryRun !== true) return (await publishPending(entries, flags, place)) || code;
   const named = entries.map((entry) => ({ id: entry.id, type: entry.type, standing: standingOf(entry) }));
   const lines = entries.map((entry) => `${lineOf(entry)}${stateText(entry)}\n`);
   answer(flags, place.io, 'shared', { entries: named }, lines.join(''));
@@ -203,11 +202,11 @@ async function publish(type: string | undefined, content: string | undefined, fl
   const { id, from, changed, merged, replace = false } = flags;
   const { io } = context;
   const paths = projectOf(context);
-  if ((type ?? id ?? from ?? changed ?? merged) === undefined) return publishPending([], flags, context);
+  if ((type ?? id ?? from ?? changed ?? merged) === undefined) return publishPending([], flags, { paths, io });
   const { project } = await requireConnection(paths, io.env);
   const place = { paths, project, io };
   if (changed === true) return publishChanged(flags, place);
-  if (merged === true) return publishMerged(flags, place, context);
+  if (merged === true) return publishMerged(flags, place);
   if (from === undefined) {
     const entry = id === undefined ? await entryOf(type ?? '', content, io) : await entryById(id, replace, place);
     return share([entry], flags, place);
@@ -218,7 +217,7 @@ async function publish(type: string | undefined, content: string | undefined, fl
       if (line instanceof HubError) throw line;
       return line;
     });
-    return publishPending(allowed(entries, flags), flags, context);
+    return publishPending(allowed(entries, flags), flags, place);
   }
   for (const line of found) io.stdout(`${line instanceof HubError ? shown(line.message) : lineOf(line)}\n`);
   return 0;
