@@ -22,11 +22,14 @@ import { typeFacts } from '../../core/entry-types';
 import { capitalized } from '../../core/context/fields';
 import { renderDraft } from '../../core/context/render';
 import { noteIn, type Notes, setNotes } from '../../core/context/notes';
+import { sharedContent } from '../../core/context/parse';
+import { localIdOf } from '../../core/client/project/local-entries';
+import { sha256Hex } from '../../core/machine/files/sha256';
 import { confirmed, retired } from '../../core/review/verdicts';
 import { findSecret } from '../../core/secrets';
 import { standingOf } from '../../core/standing';
-import type { ContextDocument, ContextEntry, Problem, ProblemCode, Span } from '../../core/context/model';
-import type { LocalShareState } from './share-states';
+import type { ContextDocument, Problem, ProblemCode, Span } from '../../core/context/model';
+import { lensTitle, type ProjectShares } from './share-states';
 import { emptyDraft, emptyField, missingFields, missingIn, plainOf, snippetOf } from './skeleton';
 
 const SYMBOL_KINDS: Readonly<Record<EntryType, SymbolKind>> = {
@@ -104,12 +107,6 @@ export function secretsOf(text: TextDocument, { entries }: ContextDocument): Dia
   });
 }
 
-/** What the client can do with tab stops. */
-export interface SnippetSupport {
-  readonly completion: boolean;
-  readonly edit: boolean;
-}
-
 const quickFix = (
   { uri, version }: TextDocument,
   title: string,
@@ -125,7 +122,7 @@ export function fixesOf(
   text: TextDocument,
   { entries, type }: ContextDocument,
   range: Range,
-  { edit: hasSnippets }: SnippetSupport,
+  hasSnippets: boolean,
 ): CodeAction[] {
   const [from, to] = [text.offsetAt(range.start), text.offsetAt(range.end)];
   const within = entries.filter(({ span }) => span.start <= to && from <= span.end).map(missingFields);
@@ -167,7 +164,7 @@ export function completionsOf(
   text: TextDocument,
   { entries, type }: ContextDocument,
   position: Position,
-  { completion: hasSnippets }: SnippetSupport,
+  hasSnippets: boolean,
   own: { readonly id: string; readonly date: string },
 ): CompletionItem[] {
   const start = { line: position.line, character: 0 };
@@ -194,36 +191,17 @@ export function completionsOf(
   ];
 }
 
-function lensTitle(state: LocalShareState): string {
-  switch (state.kind) {
-    case 'local':
-      return 'Share';
-    case 'shared':
-      return `Shared as #${state.sequence}`;
-    case 'pending':
-      return 'Pending';
-    case 'changed':
-      return `Share again · changed since #${state.sequence}`;
-    case 'refused':
-      return 'Share again · refused';
-  }
-}
-
 /** A click passes the file and the offset of the entry to the command. */
-export function lensesOf(
-  text: TextDocument,
-  document: ContextDocument,
-  stateOf: (entry: ContextEntry) => LocalShareState,
-): CodeLens[] {
+export function lensesOf(text: TextDocument, document: ContextDocument, shares: ProjectShares): CodeLens[] {
   return document.entries.map((entry) => {
-    const state = stateOf(entry);
-    const title = lensTitle(state);
+    const state = shares.states[localIdOf(entry, shares.project)];
+    const title = lensTitle(state, sha256Hex(sharedContent(entry)));
     const place = { uri: text.uri, offset: entry.span.start };
     return {
       range: rangeOf(text, { start: entry.span.start, end: entry.span.start }),
       command: {
         title,
-        tooltip: state.kind === 'refused' ? state.reason : title,
+        tooltip: state?.kind === 'refused' ? state.reason : title,
         command: 'ctxHub.shareEntry',
         arguments: [place],
       },

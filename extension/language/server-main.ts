@@ -8,35 +8,23 @@ import {
   ProposedFeatures,
   TextDocuments,
   TextDocumentSyncKind,
-  type CodeLens,
   type InitializeResult,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { diagnose } from '../../core/context/diagnose';
 import { localDate } from '../../core/context/draft';
 import type { ContextDocument } from '../../core/context/model';
-import { parseContext, sharedContent } from '../../core/context/parse';
-import { localIdOf } from '../../core/client/project/local-entries';
-import { sha256Hex } from '../../core/machine/files/sha256';
+import { parseContext } from '../../core/context/parse';
 import { contextFile, scannedAs, type ContextFile } from './context-file';
-import {
-  completionsOf,
-  diagnosticsOf,
-  fixesOf,
-  foldsOf,
-  lensesOf,
-  reviewsOf,
-  secretsOf,
-  type SnippetSupport,
-  symbolsOf,
-} from './features';
-import { localState, SHARES_NOTIFICATION, type ProjectShares } from './share-states';
+import { completionsOf, diagnosticsOf, fixesOf, foldsOf, lensesOf, reviewsOf, secretsOf, symbolsOf } from './features';
+import { SHARES_NOTIFICATION, type ProjectShares } from './share-states';
 
 const connection = createConnection(ProposedFeatures.all);
 const documents = new TextDocuments(TextDocument);
 const shares = new Map<string, ProjectShares>();
 let canRefreshLenses = false;
-let snippets: SnippetSupport = { completion: false, edit: false };
+/** What the client can do with tab stops. */
+let snippets = { completion: false, edit: false };
 
 interface Scanned {
   readonly text: TextDocument;
@@ -63,15 +51,6 @@ function scan(uri: string): Scanned | undefined {
 function scanOwn(uri: string): Scanned | undefined {
   const scanned = scan(uri);
   return scanned?.file.role === 'truth' ? scanned : undefined;
-}
-
-function lenses(uri: string): CodeLens[] {
-  const own = scanOwn(uri);
-  const project = own && shares.get(own.file.root);
-  if (own === undefined || project === undefined) return [];
-  return lensesOf(own.text, own.document, (entry) =>
-    localState(project.states[localIdOf(entry, project.project)], sha256Hex(sharedContent(entry))),
-  );
 }
 
 function publishDiagnostics(text: TextDocument): void {
@@ -113,14 +92,18 @@ connection.onCodeAction(({ textDocument, range }) => {
   const own = scanOwn(textDocument.uri);
   if (own === undefined) return undefined;
   const today = localDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
-  return [...fixesOf(own.text, own.document, range, snippets), ...reviewsOf(own.text, own.document, range, today)];
+  return [...fixesOf(own.text, own.document, range, snippets.edit), ...reviewsOf(own.text, own.document, range, today)];
 });
 connection.onCompletion(({ textDocument, position }) => {
   const own = scanOwn(textDocument.uri);
   const fresh = { id: uuid(), date: localDate(new Date()) };
-  return own && completionsOf(own.text, own.document, position, snippets, fresh);
+  return own && completionsOf(own.text, own.document, position, snippets.completion, fresh);
 });
-connection.onCodeLens(({ textDocument }) => lenses(textDocument.uri));
+connection.onCodeLens(({ textDocument }) => {
+  const own = scanOwn(textDocument.uri);
+  const project = own && shares.get(own.file.root);
+  return own === undefined || project === undefined ? [] : lensesOf(own.text, own.document, project);
+});
 connection.onNotification(SHARES_NOTIFICATION, (project: ProjectShares) => {
   shares.set(project.root.replaceAll('\\', '/'), project);
   if (canRefreshLenses) void connection.sendRequest(CodeLensRefreshRequest.type);

@@ -17,15 +17,10 @@ export interface ProjectShares {
 
 export const SHARES_NOTIFICATION = 'ctxHub/shares';
 
-export type LocalShareState =
-  | { readonly kind: 'local' }
-  | ShareState
-  /** Shared once, and edited since. */
-  | { readonly kind: 'changed'; readonly sequence: number };
-
-/** The state of a local entry, which may have been edited since it was shared. */
-export function localState(state: ShareState | undefined, sha256: string): LocalShareState {
-  if (state === undefined) return { kind: 'local' };
-  if (state.kind === 'shared' && state.sha256 !== sha256) return { kind: 'changed', sequence: state.sequence };
-  return state;
+/** @param sha256 of the local entry, which may have been edited since it was shared */
+export function lensTitle(state: ShareState | undefined, sha256: string): string {
+  if (state === undefined) return 'Share';
+  if (state.kind === 'pending') return 'Pending';
+  if (state.kind === 'refused') return 'Share again · refused';
+  return state.sha256 === sha256 ? `Shared as #${state.sequence}` : `Share again · changed since #${state.sequence}`;
 }

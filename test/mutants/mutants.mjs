@@ -535,7 +535,7 @@ export const mutants = [
   {
     name: 'lens: an edited entry counts as shared',
     tests: EXTENSION,
-    edits: [['localState', "state.kind === 'shared' && state.sha256 !== sha256", 'false']],
+    edits: [['lensTitle', 'state.sha256 === sha256', 'true']],
   },
   {
     name: 'takes an append for done that came second in a shared log',

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { HubError } from '../../../core/errors';
 import type { SyncPhase, SyncSnapshot } from '../../../core/sync/state';
 import { contextFile } from '../../../extension/language/context-file';
-import { localState } from '../../../extension/language/share-states';
+import { lensTitle } from '../../../extension/language/share-states';
 import {
   cachedNote,
   FEED_STATES,
@@ -106,9 +106,11 @@ describe('status item', () => {
 describe('state of a local entry', () => {
   it('follows the text: what was edited since is not what was shared', () => {
     const shared = { kind: 'shared', id: 'a', sequence: 12, sha256: 'aa' } as const;
-    assert.deepEqual(localState(undefined, 'aa'), { kind: 'local' });
-    assert.deepEqual(localState(shared, 'aa'), shared);
-    assert.deepEqual(localState(shared, 'bb'), { kind: 'changed', sequence: 12 });
+    assert.equal(lensTitle(undefined, 'aa'), 'Share');
+    assert.equal(lensTitle(shared, 'aa'), 'Shared as #12');
+    assert.equal(lensTitle(shared, 'bb'), 'Share again · changed since #12');
+    assert.equal(lensTitle({ kind: 'pending', sha256: 'aa' }, 'bb'), 'Pending');
+    assert.equal(lensTitle({ kind: 'refused', reason: 'too large' }, 'aa'), 'Share again · refused');
   });
 });
 
