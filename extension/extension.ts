@@ -5,9 +5,8 @@ import { messageOf } from '../core/errors';
 import { AgentServers, firstOffers } from './commands/agents';
 import type { App } from './commands/app';
 import { commandTable } from './commands/commands';
-import { hoverOf, provideDocuments } from './feed/entry-documents';
+import { provideDocuments } from './feed/entry-documents';
 import { FeedController } from './feed/feed-controller';
-import { FeedModel } from './feed/feed-model';
 import { FeedView } from './feed/feed-view';
 import { HubService } from './hub/hub-service';
 import { LanguageService } from './language/client';
@@ -15,7 +14,7 @@ import type { Project } from './project/project';
 import { Projects } from './project/projects';
 import { StatusBar } from './project/status-bar';
 import { Sharing } from './share/sharing';
-import { registerCommands, setContext } from './shared/editor';
+import { registerCommands, setContext, watch } from './shared/editor';
 
 declare const CTX_VERSION: string;
 
@@ -37,13 +36,10 @@ function setConditions({ all }: Projects): void {
 
 /** Connects when another window or a terminal has started the local hub, and restarts the hub after a crash. */
 function followLocalHub({ context, hub, projects }: App): void {
-  const file = new vscode.RelativePattern(vscode.Uri.file(hub.dataDir), 'hub.json');
-  const watcher = vscode.workspace.createFileSystemWatcher(file);
   const look = async (): Promise<void> => {
     if ((await hub.find()) !== undefined) await projects.refreshAll();
   };
-  const events = [watcher.onDidCreate(look), watcher.onDidChange(look), watcher.onDidDelete(look)];
-  context.subscriptions.push(watcher, ...events);
+  context.subscriptions.push(watch(hub.dataDir, 'hub.json', look));
   projects.onDidChange((project) => {
     const { status } = project ?? {};
     const isLocal = status?.kind === 'connected' && status.connection.isLocal;
@@ -72,11 +68,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const projects = new Projects(log, hub);
   const sharing = new Sharing(hub, workspaceState, log, projects);
   const statusBar = new StatusBar(projects);
-  const view = new FeedView(
-    new FeedModel(),
-    (row) => hoverOf(projects, row),
-    (count) => statusBar.showNew(count),
-  );
+  const view = new FeedView(projects, (count) => statusBar.showNew(count));
   const feed = new FeedController(view, projects, workspaceState);
   const app: App = { context, log, projects, view, feed, hub, sharing };
   const language = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);

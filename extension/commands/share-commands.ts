@@ -12,6 +12,7 @@ import { checkFits, cleanDraft, localDate } from '../../core/context/draft';
 import { isPlaceholder } from '../../core/context/fields';
 import { insertEntry } from '../../core/context/insert';
 import type { ContextEntry } from '../../core/context/model';
+import { hasHeadingEntries } from '../../core/context/parse';
 import { ENTRY_TYPES, type EntryType, type PublishedEntry, titleOf } from '../../core/entry';
 import { typeFacts } from '../../core/entry-types';
 import { HubError } from '../../core/errors';
@@ -24,7 +25,7 @@ import type { Project } from '../project/project';
 import { addLocally, publishable, savedEntryAt } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
 import { confirm, inform, tick } from '../shared/editor';
-import { FIELD_STEPS, fieldForSelection } from '../shared/fields';
+import { FIELD_STEPS } from '../shared/fields';
 import { listed } from '../shared/one-line';
 import { type App, requireProject } from './app';
 
@@ -35,7 +36,7 @@ export async function create(app: App, type: EntryType, given: Values): Promise<
   const project = await requireProject(app);
   if (project === undefined) return undefined;
   const isComplete = FIELD_STEPS[type].every(([name]) => (given[name] ?? '') !== '');
-  if (!isComplete && typeFacts(type).form === 'heading') return writeInFile(project, type, given);
+  if (!isComplete && hasHeadingEntries(type)) return writeInFile(project, type, given);
   const { workspaceState } = app.context;
   const keep = (text?: string): void => void workspaceState.update(`title.${type}`, text);
   const title = isComplete ? given['title'] : await askTitle(type, workspaceState.get(`title.${type}`, ''), keep);
@@ -102,18 +103,12 @@ export async function shareSelection(app: App): Promise<unknown> {
   const options = { title: 'Share Selection', placeHolder: 'What do you want to share it as?' };
   const type = (await vscode.window.showQuickPick(items, options))?.type;
   if (type === undefined) return undefined;
-  const field = fieldForSelection(type);
-  // A title has only one line.
-  return create(app, type, { [field]: field === 'title' ? text.replaceAll(/\s+/g, ' ') : text });
-}
-
-interface Place {
-  readonly uri: vscode.Uri;
-  readonly offset: number;
+  // Items have only a title, and a title has only one line.
+  return create(app, type, hasHeadingEntries(type) ? { context: text } : { title: text.replaceAll(/\s+/g, ' ') });
 }
 
 /** The place that the code lens passes, otherwise the cursor. */
-function placeOf(argument: unknown): Place | undefined {
+function placeOf(argument: unknown): { readonly uri: vscode.Uri; readonly offset: number } | undefined {
   if (typeof argument === 'object' && argument !== null && 'uri' in argument && 'offset' in argument) {
     const { uri, offset } = argument;
     if (typeof uri === 'string' && typeof offset === 'number') return { uri: vscode.Uri.parse(uri, true), offset };

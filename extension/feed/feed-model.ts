@@ -66,10 +66,6 @@ class Source {
   beyond = new Set<string>();
   flags: Flags = {};
 
-  get newest(): number {
-    return newestOf([...this.shown, ...this.held]);
-  }
-
   isUnread(entry: FeedEntry): boolean {
     return entry.sequence > this.upTo && !this.beyond.has(entryKey(entry));
   }
@@ -206,7 +202,7 @@ export class FeedModel {
 
   markAllRead(id: SourceId): void {
     const source = this.#change(id);
-    source.upTo = Math.max(source.upTo, source.newest);
+    source.upTo = Math.max(source.upTo, newestOf(source.shown), newestOf(source.held));
     source.beyond.clear();
   }
 

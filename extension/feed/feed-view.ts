@@ -7,10 +7,12 @@ import { typeFacts } from '../../core/entry-types';
 import { oneLine, plainTitle, visibleLine } from '../../core/foreign-text';
 import { DAY_MS } from '../../core/quantity';
 import type { Finding } from '../../core/review/findings';
+import type { Projects } from '../project/projects';
 import type { FeedState } from '../project/status';
 import { setContext, setting } from '../shared/editor';
+import { hoverOf } from './entry-documents';
 import { type Arrangement, arrange, type FeedGroup, isFiltering, SHOW_ALL } from './feed-groups';
-import type { FeedModel, FeedRow } from './feed-model';
+import { FeedModel, type FeedRow } from './feed-model';
 import { gather, relativeTime, shortAge } from './feed-times';
 
 /** The editor redraws a tree at most every 200 ms. */
@@ -137,6 +139,7 @@ function doubtedItem({ entry, why }: Doubted): vscode.TreeItem {
 }
 
 export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Disposable {
+  readonly model = new FeedModel();
   readonly #changed = new vscode.EventEmitter<FeedNode | undefined>();
   readonly onDidChangeTreeData = this.#changed.event;
   readonly #tree = vscode.window.createTreeView<FeedNode>('ctxHub.feed', { treeDataProvider: this });
@@ -155,8 +158,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   readonly #subscriptions: vscode.Disposable;
 
   constructor(
-    readonly model: FeedModel,
-    private readonly hoverOf: (row: FeedRow) => Promise<vscode.MarkdownString | undefined>,
+    private readonly projects: Projects,
     /** Gets how many entries arrived since the user last looked. */
     private readonly tellNew: (count: number) => void,
   ) {
@@ -240,7 +242,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
 
   async resolveTreeItem(item: vscode.TreeItem, node: FeedNode): Promise<vscode.TreeItem> {
     // A title is plain text, so that it cannot contain Markdown.
-    if (node.kind === 'entry') item.tooltip = (await this.hoverOf(node)) ?? oneLine(node.entry.title, 400);
+    if (node.kind === 'entry') item.tooltip = (await hoverOf(this.projects, node)) ?? oneLine(node.entry.title, 400);
     return item;
   }
 

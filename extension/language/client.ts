@@ -88,15 +88,11 @@ export class LanguageService implements vscode.Disposable {
     );
   }
 
-  start(): Promise<void> {
+  async tell(shares: ProjectShares): Promise<void> {
     this.#started ??= this.#client.start().catch((error: unknown) => {
       this.log.error(`the language server did not start: ${String(error)}`);
     });
-    return this.#started;
-  }
-
-  async tell(shares: ProjectShares): Promise<void> {
-    await this.start();
+    await this.#started;
     if (this.#client.isRunning()) await this.#client.sendNotification(SHARES_NOTIFICATION, shares);
   }
 

@@ -19,7 +19,7 @@ import { flagsIn } from '../../core/machine/received/received-entries';
 import { type Flags, withMarks } from '../../core/sync/flags';
 import type { PlacedMark } from '../../core/sync/intake';
 import type { HubService } from '../hub/hub-service';
-import { inform } from '../shared/editor';
+import { inform, watch } from '../shared/editor';
 import { readShares, type Shares } from './shares';
 import { type ConnectionFacts, MAX_FEED_ENTRIES, type ProjectStatus } from './status';
 
@@ -52,7 +52,7 @@ export class OpenProject {
   readonly id: string;
   /** Every entry that the project has on this machine. */
   readonly knowledge: Knowledge;
-  readonly #watchers: vscode.Disposable[] = [];
+  readonly #watchers: vscode.Disposable[];
   readonly #note: (message: string) => void;
   #link: { readonly client: SyncClient; readonly key: string } | undefined;
   #work: Promise<void> = Promise.resolve();
@@ -71,9 +71,11 @@ export class OpenProject {
     this.id = paths.root;
     this.#note = (message) => services.log.info(`${name}: ${message}`);
     this.knowledge = new Knowledge({ cwd: paths.root, env, note: this.#note });
-    this.#watch(paths.contextDir, '*.md', () => this.refresh());
-    this.#watch(paths.hubDir, '*/connection.jsonl', () => this.refresh());
-    this.#watch(paths.hubDir, '*/{outbox,shared,rejected}.jsonl', () => this.refreshShares());
+    this.#watchers = [
+      watch(paths.contextDir, '*.md', () => this.refresh()),
+      watch(paths.hubDir, '*/connection.jsonl', () => this.refresh()),
+      watch(paths.hubDir, '*/{outbox,shared,rejected}.jsonl', () => this.refreshShares()),
+    ];
   }
 
   /** Where this user's ctx keeps the connection and received entries. */
@@ -126,13 +128,6 @@ export class OpenProject {
 
   #readReceived<T>(work: (sql: Sqlite, view: View) => T): Promise<T | undefined> {
     return readReceived(this.paths, env, this.#note, work);
-  }
-
-  #watch(dir: string, pattern: string, changed: () => unknown): void {
-    const watched = new vscode.RelativePattern(vscode.Uri.file(dir), pattern);
-    const watcher = vscode.workspace.createFileSystemWatcher(watched);
-    const events = [watcher.onDidCreate, watcher.onDidChange, watcher.onDidDelete];
-    this.#watchers.push(watcher, ...events.map((on) => on(changed)));
   }
 
   #queue(work: () => Promise<void>): Promise<void> {

@@ -59,6 +59,13 @@ export function setting<N extends keyof Settings>(name: N): Settings[N] {
 export const setContext = (key: `ctxHub.${string}`, value: unknown): void =>
   void vscode.commands.executeCommand('setContext', key, value);
 
+/** Tells when a file in the folder is created, changed or deleted. */
+export function watch(dir: string, pattern: string, changed: () => unknown): vscode.Disposable {
+  const watcher = vscode.workspace.createFileSystemWatcher(new vscode.RelativePattern(vscode.Uri.file(dir), pattern));
+  const events = [watcher.onDidCreate, watcher.onDidChange, watcher.onDidDelete];
+  return vscode.Disposable.from(watcher, ...events.map((on) => on(changed)));
+}
+
 export type Handler = (...args: unknown[]) => unknown;
 
 /** If a command fails, the user sees why. What is no HubError is a bug, and the log has its stack. */

@@ -1,5 +1,4 @@
 /** The questions for each type of entry, in order. Pure. */
-import { typeFacts } from '../../core/entry-types';
 import type { EntryType } from '../../core/entry';
 
 /** The name is `title`, or that of a field in the file in lower case. */
@@ -22,10 +21,6 @@ export const FIELD_STEPS: Readonly<Record<EntryType, readonly FieldStep[]>> = {
   convention: [['title', 'What is the convention?', 'Error messages say what to do next']],
   task: [['title', 'What is there to do?', 'Write the upgrade guide']],
 };
-
-/** The field for the selected text, which may have several lines. Items have only a title. */
-export const fieldForSelection = (type: EntryType): string =>
-  typeFacts(type).form === 'heading' ? 'context' : 'title';
 
 /** Reads the values that a keybinding or another extension passes to the command. Ignores everything else. */
 export function givenValues(type: EntryType, argument: unknown): Readonly<Record<string, string>> {
