@@ -68,8 +68,9 @@ function loadCompiled(filename: string, word: string): Modules {
   const cachedData = isKept ? read(file, build) : undefined;
   const script = new vm.Script(fs.readFileSync(filename, 'latin1'), { filename, cachedData });
   const isMissing = isKept && (cachedData === undefined || script.cachedDataRejected === true);
-  // A command that has failed has not run the usual functions.
-  if (isMissing) process.once('exit', (code) => code === 0 && write(file, build, script));
+  // A command that has failed has not run the usual functions. The last one that was loaded is written first, and so
+  // under the settings of V8 that it was loaded with: `sqlite.ts` may change them, and undoes that in the same order.
+  if (isMissing) process.prependOnceListener('exit', (code) => code === 0 && write(file, build, script));
   return script.runInThisContext() as Modules;
 }
 

@@ -54,7 +54,7 @@ describe('compiled code', function () {
   const harms: Readonly<Record<string, (file: string) => void>> = {
     'is cut short': (file) => fs.truncateSync(file, 100_000),
     'is empty': (file) => fs.truncateSync(file),
-    'has other bytes': (file) => fs.writeFileSync(file, fs.readFileSync(file).fill(7, 50_000, 300_000)),
+    'has other bytes': (file) => fs.writeFileSync(file, fs.readFileSync(file).fill(7, 50_000, 100_000)),
     ...(process.platform !== 'win32' && { 'can be changed by others': (file) => fs.chmodSync(file, 0o666) }),
   };
   for (const [what, harm] of Object.entries(harms)) {
