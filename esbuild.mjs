@@ -63,8 +63,8 @@ const WITHOUT_CLOUDFLARE = {
 };
 
 /**
- * esbuild would copy all members of Node's modules for each file that imports them. Few commands start a program, so
- * the module for that is loaded when one does.
+ * esbuild would copy all members of Node's modules for each file that imports them. Few commands start a program, and
+ * a search waits for no file, so the modules for that are loaded when they are used.
  */
 const LIGHT_MODULES = {
   name: 'light-modules',
@@ -81,7 +81,7 @@ const LIGHT_MODULES = {
         Object.defineProperty(exports, name, { enumerable: true, get: () => require('child_process')[name] });`,
     }));
     build.onLoad({ filter: /./, namespace: 'once' }, ({ path: name }) => ({
-      contents: `export default require('${name}');`,
+      contents: `export default ${name === 'node:fs/promises' ? `new Proxy({}, { get: (_, key) => require('${name}')[key] })` : `require('${name}')`};`,
     }));
   },
 };

@@ -77,7 +77,7 @@ describe('compiled code', function () {
     const { stderr } = await ctx(['search', 'zebras'], { cwd: shop.dir, env: asUser(), program });
     assert.match(stderr, /Nothing known/);
     fs.rmSync(path.join(folder, 'other.v8'));
-    assert.equal(files().length, TABLES);
+    assert.equal(files().length, 1);
   });
 
   it('is not kept for mistakes, without a user folder, or if the user says so', async () => {

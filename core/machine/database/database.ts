@@ -11,6 +11,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../errors';
+import { nowMs } from '../deadline';
 import { cannot, errnoOf, fileError, onFile } from '../files/file-errors';
 import { withLock } from '../files/file-lock';
 import { makePrivateDir, PRIVATE_FILE_MODE } from '../files/platform';
@@ -106,12 +107,12 @@ export class Database {
 
   async #inTurn<T>(work: () => Promise<T>): Promise<T> {
     const { file } = this.#options;
-    const mine = turns.get(file) ?? { last: Promise.resolve(), began: performance.now() };
+    const mine = turns.get(file) ?? { last: Promise.resolve(), began: nowMs() };
     turns.set(file, mine);
     const turn = mine.last.then(async () => {
-      if (performance.now() - mine.began > BURST_MS) {
+      if (nowMs() - mine.began > BURST_MS) {
         await delay(2 * PAUSE_MS);
-        mine.began = performance.now();
+        mine.began = nowMs();
       }
       return work();
     });

@@ -14,6 +14,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../errors';
 import { jsonIn } from '../../json-in';
+import { nowMs } from '../deadline';
 import { createOnce } from './atomic-file';
 import { errnoOf, fileError } from './file-errors';
 import { isProcessAlive, isSuspended, machineId, NO_FOLLOW, NO_WAIT, processStartTime } from './platform';
@@ -130,7 +131,7 @@ function silenceWatch(watchMs: number): (holder: Holder) => number {
   return (holder) => {
     const [host] = machineId().split('/');
     if (lives || holder.machine === machineId() || holder.machine.split('/')[0] !== host) return Infinity;
-    if (watched?.holder.nonce !== holder.nonce) watched = { holder, since: performance.now() };
+    if (watched?.holder.nonce !== holder.nonce) watched = { holder, since: nowMs() };
     lives = watched.holder.modifiedMs !== holder.modifiedMs;
     return lives ? Infinity : watched.since + watchMs;
   };
@@ -156,12 +157,12 @@ async function removeDead(file: string, dead: Holder, clock: FileClock): Promise
 }
 
 /** Removes files that killed processes left beside the lock. Nobody waits for them. */
-async function sweep(file: string, nowMs: number): Promise<void> {
+async function sweep(file: string, fileMs: number): Promise<void> {
   const dir = path.dirname(file);
   for (const name of await fsp.readdir(dir)) {
     if (!name.startsWith(`${path.basename(file)}.`)) continue;
-    const { mtimeMs } = (await fsp.stat(path.join(dir, name)).catch(() => undefined)) ?? { mtimeMs: nowMs };
-    if (nowMs - mtimeMs > SILENCE_IS_DEATH_MS) await fsp.rm(path.join(dir, name), { force: true });
+    const { mtimeMs } = (await fsp.stat(path.join(dir, name)).catch(() => undefined)) ?? { mtimeMs: fileMs };
+    if (fileMs - mtimeMs > SILENCE_IS_DEATH_MS) await fsp.rm(path.join(dir, name), { force: true });
   }
 }
 
@@ -220,7 +221,7 @@ function lockedError(file: string, holder: Holder, what = file): HubError {
 /** @throws HubError `locked` after the deadline, `cannot_create` or `io_failed` when there can be no lock file */
 export async function acquireLock(file: string, options: LockOptions = {}): Promise<FileLock> {
   const { deadlineMs = DEFAULT_DEADLINE_MS, pauseMs = DEFAULT_PAUSE_MS, signal, what, onLost } = options;
-  const began = performance.now();
+  const began = nowMs();
   const nonce = randomBytes(8).toString('hex');
   const silentAt = silenceWatch(options.watchMs ?? 3 * TOUCH_INTERVAL_MS);
   const clock = clockOf(file);
@@ -233,7 +234,7 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
       if (holder === undefined) continue;
       const deadAt = silentAt(holder);
       // One time for both questions: whoever may take the lock over must have tried that before it gives up.
-      const now = performance.now();
+      const now = nowMs();
       if ((now >= deadAt || (await isDead(holder, clock))) && (await removeDead(file, holder, clock))) {
         await sweep(file, await clock());
         continue;
@@ -241,9 +242,9 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
       const end = deadAt === Infinity ? began + deadlineMs : Math.max(began + deadlineMs, deadAt);
       if (now >= end || (now >= began + SUSPENDED_MS && isHeldUp(holder))) throw lockedError(file, holder, what);
       // Looking whether the file is there costs much less than another attempt, so only that happens often.
-      const next = performance.now() + DEFAULT_PAUSE_MS;
+      const next = nowMs() + DEFAULT_PAUSE_MS;
       do await delay(1 + Math.random() * pauseMs, undefined, { signal });
-      while (performance.now() < next && fs.existsSync(file));
+      while (nowMs() < next && fs.existsSync(file));
     }
   } catch (error) {
     if (signal?.aborted === true) throw error;

@@ -169,7 +169,7 @@ export function entriesOf(sql: Sqlite, origin: string, without: ReadonlySet<stri
 const MIN_SCORED = 50;
 /** For each wanted hit. Some of them are superseded, or from a project that has had its share. */
 const SCORED_FOR_A_HIT = 3;
-/** A term in more entries than this says little. Counting on would only take time. */
+/** A term in more entries than this says little, and ranking them takes long. */
 const MANY = 20_000;
 /** So many are ranked for a question, from which those of each project are chosen. */
 const RANKED = 1_000;
@@ -256,10 +256,8 @@ function withPhrases(sql: Sqlite, { phrases }: Question, view: View, room: numbe
 /** The entries that are worth scoring for a question, and how rare its terms are among all. */
 export function candidatesFor(sql: Sqlite, question: Question, filter: Filter, view: View) {
   const { terms, phrases } = question;
-  const holding = terms.map((term) => {
-    const held = `select 1 from words where words match ? limit ${MANY}`;
-    return Number(sql.all(`select count(*) n from (${held})`, quoted(term))[0]?.['n']);
-  });
+  sql.exec('create virtual table if not exists temp.terms using fts5vocab (main, words, row)');
+  const holding = terms.map((term) => Number(sql.all('select doc from terms where term = ?', term)[0]?.['doc'] ?? 0));
   const wanted = { ...filter, types: filter.types?.filter((type) => view.types.includes(type)) ?? view.types };
   const { limit = Infinity } = filter;
   const room = Math.min(Math.max(MIN_SCORED, limit * SCORED_FOR_A_HIT), Number.MAX_SAFE_INTEGER);
