@@ -55,7 +55,7 @@ const marker =
       flags.in === undefined
         ? await askToMark(run, order)
         : await new Run(run, { dataDir: flags.in }).stopped(instead, (engine) =>
-            markEntries(engine, { has: () => false }, order, OPERATOR),
+            markEntries(engine, new Set(), order, OPERATOR),
           );
     const rest = mark === 'redacted' ? NOT_REACHED : '';
     run.answer('hub_marked', { mark, count, entries }, `${DONE[mark]} ${plural(count, 'entry', 'entries')}.\n${rest}`);

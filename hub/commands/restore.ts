@@ -70,7 +70,7 @@ async function withdraw({ io, dataDir, opened }: RestoreRun, audit: readonly Aud
       io.stderr(`Taken back or hidden since the backup, and so again: ${plural(marked, 'entry', 'entries')}.\n`);
     for (const order of orders) {
       // The backup may not have the entry.
-      await markEntries(engine, { has: () => false }, order, OPERATOR).catch(onFault(() => undefined, 'invalid'));
+      await markEntries(engine, new Set(), order, OPERATOR).catch(onFault(() => undefined, 'invalid'));
     }
   });
 }

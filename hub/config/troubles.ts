@@ -45,8 +45,9 @@ export class Troubles {
   private readonly reported = new Map<string, Fault>();
   private readonly sources: (() => readonly Fault[])[] = [];
   private known: ReadonlyMap<TroubleName, Trouble> = new Map();
-  private log: Logger | undefined;
   private readonly timer = setInterval(() => this.list(), LOOK_MS).unref();
+
+  constructor(private readonly log: Logger) {}
 
   /** @param subject each has at most one fault; `undefined` ends it */
   report(subject: string, fault: Fault | undefined): void {
@@ -56,10 +57,6 @@ export class Troubles {
 
   follow(source: () => readonly Fault[]): void {
     this.sources.push(source);
-  }
-
-  tell(log: Logger): void {
-    this.log = log;
   }
 
   list(): readonly Trouble[] {
@@ -75,10 +72,10 @@ export class Troubles {
     this.known = now;
     for (const trouble of now.values()) {
       if (before.get(trouble.name)?.next !== trouble.next)
-        this.log?.warn({ trouble: trouble.name }, troubleText(trouble));
+        this.log.warn({ trouble: trouble.name }, troubleText(trouble));
     }
     for (const { name, what, since } of before.values()) {
-      if (!now.has(name)) this.log?.info({ trouble: name, since }, `over: ${what}`);
+      if (!now.has(name)) this.log.info({ trouble: name, since }, `over: ${what}`);
     }
     return [...now.values()];
   }

@@ -12,7 +12,7 @@ import type { LogEngine } from './log-engine';
 const MAX_REFUSED = 10_000;
 
 export class HiddenEntries {
-  private readonly sequences = new Set<number>();
+  readonly sequences = new Set<number>();
   /** Redacted entries can never be shown again. */
   private readonly redacted = new Set<number>();
   /** When the text of each entry was taken back, by the entry's key; ms. */
@@ -32,14 +32,6 @@ export class HiddenEntries {
     const last = marks.at(-1)?.sequence ?? 0;
     hidden.take([...marks, ...early.filter(({ sequence }) => sequence > last)]);
     return hidden;
-  }
-
-  get size(): number {
-    return this.sequences.size;
-  }
-
-  has(sequence: number): boolean {
-    return this.sequences.has(sequence);
   }
 
   /**

@@ -11,7 +11,6 @@ import type { MarkedEntry, MarkReport } from '../../core/wire';
 import { unknownEntry } from '../state/hub-state';
 import type { Withdrawn } from '../store/import';
 import { type LogLine, pagesOf, StoredLine, tailOf } from '../store/log-reader';
-import type { HiddenEntries } from './hidden-entries';
 import { done, type LogEngine } from './log-engine';
 import { LogSummary } from './log-summary';
 
@@ -164,7 +163,7 @@ const named = (entries: readonly FoundEntry[]): readonly MarkedEntry[] =>
 /** Skips entries that already have the mark, so that a request can be repeated. @throws HubError */
 export async function markEntries(
   engine: LogEngine,
-  hidden: Pick<HiddenEntries, 'has'>,
+  hidden: ReadonlySet<number>,
   order: MarkOrder,
   marker: Marker,
   summary = new LogSummary(engine),

@@ -13,7 +13,6 @@ import type { Cursor } from '../../core/line';
 import type { EntryList, EntryQuestion, Overview, ProjectRow, WholeEntry } from '../../core/page';
 import { isShown } from '../../core/sync/intake';
 import { freeBytes } from '../data/disk';
-import type { HiddenEntries } from '../engine/hidden-entries';
 import { joined, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentSearch } from './entry-index';
 import { IndexThread } from './index-thread';
@@ -38,7 +37,7 @@ interface IndexParts {
   /** Where the index is. Others of the same name with an ending belong to it. */
   readonly file: string;
   readonly log: LogReader;
-  readonly hidden: Pick<HiddenEntries, 'has'>;
+  readonly hidden: ReadonlySet<number>;
   /** The page shows less than it should; the hub goes on. */
   readonly warn: (error: unknown) => void;
 }

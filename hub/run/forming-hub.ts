@@ -19,12 +19,8 @@ interface FormingHubParts extends Pick<RunningHubParts, GivenParts> {
 
 export function formingHub(parts: FormingHubParts): FormingView {
   const { config, nonce, control, audit, log, writeFile, onWaiting, stop, crash } = parts;
-  const gate = new Gate(
-    config.guard,
-    new Authenticator(new ClientDirectory(NO_CLIENTS), undefined, control),
-    audit,
-    log,
-  );
+  const auth = new Authenticator(new ClientDirectory(NO_CLIENTS), () => undefined, control);
+  const gate = new Gate(config.guard, auth, audit, log);
   let writing: Promise<void> = Promise.resolve();
   return {
     answer: httpRoutes({

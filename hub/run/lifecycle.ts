@@ -83,12 +83,13 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
   await prepareDataDirectory(nodeDisk, dataDir);
   const lock = await lockDataDirectory(dataDir, crash);
   atEnd(lock.release);
-  const troubles = new Troubles();
-  atEnd(() => troubles.close());
-  const unwritten = (what: string) => (error: Error | undefined) =>
-    troubles.report(what, error && { name: 'hub_log', what: `${what} cannot be written: ${error.message}.` });
+  const unwritten =
+    (what: string) =>
+    (error: Error | undefined): void =>
+      troubles.report(what, error && { name: 'hub_log', what: `${what} cannot be written: ${error.message}.` });
   const log = options.openLog(unwritten("The hub's log"));
-  troubles.tell(log);
+  const troubles = new Troubles(log);
+  atEnd(() => troubles.close());
   const audit = config.auditToStdout ? auditToStdout() : openAudit(dataDir, unwritten('audit.jsonl'));
   atEnd(audit.close);
   // Done before the log is read, which may take a while, so that a wrong certificate is reported at once.

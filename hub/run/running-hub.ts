@@ -4,6 +4,7 @@ import { hubAddress, parseHubAddress } from '../../core/hub-address';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { HEARTBEAT_INTERVAL_MS, MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES, MAX_FRAME_BYTES } from '../../core/limits';
 import { instanceOf } from '../../core/machine/local-hub/hub-file';
+import type { HubOverview } from '../../core/page';
 import { CERTIFICATE_AUTHORITY } from '../../core/token';
 import { type Hello, PROTOCOL_VERSION, type StatusInfo } from '../../core/wire';
 import type { Audit } from '../config/audit';
@@ -19,6 +20,7 @@ import { auditOfNodes, nodesToken } from './audit-of-nodes';
 import { controlActions } from './control';
 import type { OpenedEngine } from './open-engine';
 import { HubSamples, type NodeNow, nodesIn, peopleOf } from '../page-data/hub-samples';
+import { PageIndex } from '../page-data/page-index';
 import { Authenticator, isSecret, type Identity, type KeptToken, type SessionIdentity } from '../server/authenticator';
 import { ClientAdmin } from '../server/client-admin';
 import { DailyBytes } from '../server/daily-bytes';
@@ -72,8 +74,6 @@ function publicPart(identity: SessionIdentity): Hello['identity'] {
   }
 }
 
-type SharedParts = ReturnType<RunningHub['sharedParts']>;
-
 export class RunningHub {
   private readonly metrics = new Metrics();
   private readonly startedAt = rfc3339();
@@ -94,45 +94,49 @@ export class RunningHub {
   address = '';
 
   constructor(private readonly given: RunningHubParts) {
-    const { audit, log, config, crash, key, troubles, opened } = given;
+    const { log, config, crash, key, troubles, opened } = given;
     const { engine, hidden } = opened;
     this.instance = instanceOf(given.nonce);
     this.admin = given.admin;
-    const auth = (this.auth = new Authenticator(engine.clients, given.admin, given.control, nodesToken(key)));
-    const feed = (this.feed = new Feed(engine, hidden));
-    const sessions = (this.sessions = this.openSessions());
-    const summary = new LogSummary(engine);
-    const parts = this.sharedParts({
-      engine,
-      hidden,
-      audit,
+    this.auth = new Authenticator(engine.clients, () => this.admin, given.control, nodesToken(key));
+    this.feed = new Feed(engine, hidden.sequences);
+    const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
+    engine.onClients(() => sessions.recheck());
+    const samples = new HubSamples(
+      { nodes: () => this.nodes(), head: () => engine.head().sequence, listeners: () => this.feed.counts().listeners },
       crash,
-      auth,
-      summary,
-      needsApproval: config.approveRegistrations,
+    );
+    const context = this.openContext(samples);
+    const index = new PageIndex({
+      file: dataFiles(config.dataDir).pageIndex,
+      log: engine,
+      hidden: hidden.sequences,
+      warn: (err) => log.error({ err }, 'the thread of the page has failed; the next question starts it again'),
     });
-    const { gate, lastSeen, quota, samples } = parts;
-    const page = this.openPage(parts);
     this.server = new HubServer({
-      gate,
       sessions,
       limits: config.limits,
       log,
       troubles,
-      context: this.sessionContext(parts),
+      context,
       ownCertificate: key,
       peers: opened.cluster?.peerServer,
-      routes: this.routes(parts, page),
+      routes: this.routes(context, new PageRoutes(context, index, () => this.overview(context, samples))),
     });
-    this.parts = [gate, lastSeen, quota, page, samples, feed];
+    const { gate, lastSeen, quota } = context;
+    this.parts = [gate, lastSeen, quota, index, samples, this.feed];
     this.followFigures(gate);
     troubles.follow(() => this.sessionTroubles());
   }
 
   /** What sessions, the page and local control all work with. */
-  private sharedParts(context: HubContext) {
-    const { audit, log, config, crash, key } = this.given;
-    const { engine, auth } = context;
+  private openContext(samples: HubSamples): SessionContext {
+    const { audit, log, config, crash, key, opened } = this.given;
+    const { engine, hidden } = opened;
+    const { auth, feed, metrics } = this;
+    const summary = new LogSummary(engine);
+    const needsApproval = config.approveRegistrations;
+    const context: HubContext = { engine, hidden, summary, audit, auth, needsApproval, crash };
     const clients = new ClientAdmin(context);
     const people = new PeopleAdmin({
       ...context,
@@ -146,66 +150,36 @@ export class RunningHub {
       auditElsewhere: (query) => auditOfNodes(engine.otherAddresses(), query, key),
     });
     const signIn = new PageSignIn(auth, engine.hubId, key.key);
-    const gate = new Gate(config.guard, auth, audit, log, signIn, engine.refreshClients);
     const { publishBurst, publishPerSecond, publishBytesPerDay } = config.limits;
-    const rate = new Rate(publishBurst, publishPerSecond);
-    const quota = publishBurst === 0 ? undefined : new DailyBytes(engine, publishBytesPerDay);
-    const samples = new HubSamples(
-      { nodes: () => this.nodes(), head: () => engine.head().sequence, listeners: () => this.feed.counts().listeners },
-      crash,
-    );
-    return { ...context, clients, people, signIn, gate, rate, quota, samples, lastSeen: new LastSeen(engine) };
-  }
-
-  private openPage(parts: SharedParts): PageRoutes {
-    const { log, config, troubles } = this.given;
-    const { engine, samples, people } = parts;
-    return new PageRoutes({
-      ...parts,
-      indexFile: dataFiles(config.dataDir).pageIndex,
-      warn: (err) => log.error({ err }, 'the thread of the page has failed; the next question starts it again'),
-      overview: async () => ({
-        ...(await samples.overview()),
-        database: engine.status().database,
-        problems: troubles.list().map(troubleText),
-        people: peopleOf(people.everybody(), (name) => engine.clients.person(name) !== undefined),
-      }),
-    });
-  }
-
-  private sessionContext({ engine, clients, gate, signIn, samples, ...parts }: SharedParts): SessionContext {
     return {
-      ...parts,
-      feed: this.feed,
-      admin: clients,
-      refused: gate.refused,
-      engine: { ...engine, propose: this.metrics.timed(engine.propose, samples.published) },
+      ...context,
+      engine: { ...engine, propose: metrics.timed(engine.propose, samples.published) },
+      feed,
+      clients,
+      people,
+      signIn,
+      gate: new Gate(config.guard, auth, audit, log, signIn, engine.refreshClients),
+      rate: new Rate(publishBurst, publishPerSecond),
+      quota: publishBurst === 0 ? undefined : new DailyBytes(engine, publishBytesPerDay),
+      lastSeen: new LastSeen(engine),
       clock: { now: () => Date.now(), monotonic: () => performance.now() },
       hello: (identity) => this.hello(identity),
       status: (identity) => this.status(identity),
-      pageCode: (identity) => signIn.newCode(identity),
       isStopping: () => this.stopping,
-      count: this.metrics.count,
+      count: metrics.count,
     };
   }
 
-  private openSessions(): SessionTable {
-    const { log, opened } = this.given;
-    const sessions = new SessionTable(
-      (session, why) => {
-        log.info({ client_id: session.identity.id, why }, 'session cut');
-        session.socket.terminate();
-      },
-      () => {
-        this.feed.sendCursors();
-        sessions.noteSeen();
-      },
-    );
-    opened.engine.onClients(() => sessions.recheck());
-    return sessions;
+  private async overview({ engine, people }: SessionContext, samples: HubSamples): Promise<HubOverview> {
+    return {
+      ...(await samples.overview()),
+      database: engine.status().database,
+      problems: this.given.troubles.list().map(troubleText),
+      people: peopleOf(people.everybody(), (name) => engine.clients.person(name) !== undefined),
+    };
   }
 
-  private routes({ gate, people, clients, signIn, lastSeen }: SharedParts, page: PageRoutes): Routes {
+  private routes({ gate, people, clients, signIn, lastSeen }: SessionContext, page: PageRoutes): Routes {
     const { config, troubles, opened, crash, audit, stop } = this.given;
     // The operator on the hub's own machine can also read the admin token.
     const pageCode = () => ({
@@ -280,7 +254,6 @@ export class RunningHub {
 
   /** Ends sessions with the old operator's token. */
   replaceAdmin(admin: KeptToken): void {
-    this.auth.replaceAdmin(admin);
     this.admin = admin;
     this.sessions.recheck();
   }
@@ -355,7 +328,7 @@ export class RunningHub {
     metrics.follow('listeners', 'Sessions that listen.', () => feed.counts().listeners);
     metrics.follow('lagging_listeners', 'Listeners that are behind.', () => feed.counts().lagging);
     metrics.follow('feed_frames_total', 'Frames written to listeners.', () => feed.counts().frames);
-    metrics.follow('unauthenticated_connections', 'Connections without a valid token.', () => server.unauthenticated);
+    metrics.follow('unauthenticated_connections', 'Connections without a valid token.', () => server.connections.count);
     metrics.follow('auth_failures_total', 'Requests without a valid token.', () => gate.failures);
     metrics.follow('clients', 'Registered clients.', () => this.activeClients());
     metrics.follow('log_sequence', 'Entries in the log.', () => engine.head().sequence);

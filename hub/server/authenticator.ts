@@ -67,14 +67,11 @@ const KINDS = { client: 'cli', machine: 'mac', invitation: 'inv', admin: 'adm' }
 export class Authenticator {
   constructor(
     private readonly clients: ClientDirectory,
-    private admin: KeptToken | undefined,
+    /** It can be replaced while the hub runs. */
+    private readonly admin: () => KeptToken | undefined,
     private readonly control: KeptToken,
     private readonly nodes?: KeptToken,
   ) {}
-
-  replaceAdmin(admin: KeptToken): void {
-    this.admin = admin;
-  }
 
   /** @returns undefined for an invalid token, whatever the reason */
   authenticate(authorization: string | undefined): Identity | undefined {
@@ -139,9 +136,10 @@ export class Authenticator {
           found && { kind: 'invitation', id, digest: found.token_digest, person: found.person.name, role: 'reader' }
         );
       }
-      case 'adm':
-        if (id !== this.admin?.id) return undefined;
-        return { kind: 'admin', ...this.admin, person: undefined, role: 'operator' };
+      case 'adm': {
+        const admin = this.admin();
+        return id === admin?.id ? { kind: 'admin', ...admin, person: undefined, role: 'operator' } : undefined;
+      }
       case 'ctl': {
         const kept = [this.control, this.nodes].find((each) => each?.id === id);
         const isNode = kept === this.nodes;

@@ -26,7 +26,7 @@ export class EntryMarker {
     const { engine, hidden, summary, audit } = this.context;
     checkReason(order.reason);
     const by = nameOf(identity);
-    const apply = (): Promise<MarkReport> => markEntries(engine, hidden, order, this.markerOf(identity), summary);
+    const apply = () => markEntries(engine, hidden.sequences, order, this.markerOf(identity), summary);
     const report = await (changesFlag(order.mark) ? apply() : this.turns.run(by, apply));
     const { origin, id, person, since } = order.of;
     const about = Object.entries({ origin, entry_id: id, person, since }).filter(([, value]) => value !== undefined);

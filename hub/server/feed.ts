@@ -17,15 +17,16 @@ import { type Hidden, isEverything, type LineFilter, partOf, toldCursor } from '
 import { LineReader } from './line-reader';
 import { entriesFrame, type SessionSocket } from './session-socket';
 
+export type FeedSocket = Pick<SessionSocket, 'send' | 'offer' | 'drainedTo' | 'isOpen'>;
+
 export interface Listener {
-  readonly socket: SessionSocket;
+  readonly socket: FeedSocket;
   readonly owner: string;
   filter: LineFilter;
   /** Sequence of the last line scanned for it. */
   position: number;
   /** Sequence of the last cursor sent to it. It is older than `position` while the filter removes everything. */
   lastSentSequence: number;
-  state: 'live' | 'lagging' | 'ended';
   /** Ends the session, because the log after this listener's cursor cannot be read. */
   readonly fail: (error: unknown) => void;
 }
@@ -54,7 +55,7 @@ export class Feed {
   readonly lines: LineReader;
   private readonly live = new Map<string, Group>();
   private readonly lagging = new Set<Listener>();
-  private readonly unsubscribe: () => void;
+  readonly close: () => void;
   /** Live listeners have everything up to here; newer lines wait in `fresh` for the next turn of the event loop. */
   private flushed: Cursor;
   private fresh: LogLine[] = [];
@@ -63,7 +64,7 @@ export class Feed {
   constructor(log: LogReader, hidden: Hidden) {
     this.lines = new LineReader(log, hidden);
     this.flushed = log.head();
-    this.unsubscribe = log.onCommit((lines) => {
+    this.close = log.onCommit((lines) => {
       // Let the acknowledgements of this batch go out first. Batches committed until then share a frame.
       if (this.fresh.length === 0) setImmediate(() => this.flush());
       this.fresh.push(...lines);
@@ -72,23 +73,17 @@ export class Feed {
 
   /** @throws HubError `diverged` if the cursor is not of this log */
   async listen(
-    socket: SessionSocket,
+    socket: FeedSocket,
     wanted: LineFilter,
     cursor: Cursor | undefined,
     fail: (error: unknown) => void,
     owner = '',
   ): Promise<Listener> {
     const { position, filter } = await this.lines.startingAt(cursor, wanted);
-    return { socket, owner, filter, position, lastSentSequence: position, state: 'lagging', fail };
-  }
-
-  /** Starts sending. Call it after `listening` was answered. */
-  run(listener: Listener): void {
-    if (listener.state !== 'ended') this.lag(listener);
+    return { socket, owner, filter, position, lastSentSequence: position, fail };
   }
 
   end(listener: Listener): void {
-    listener.state = 'ended';
     this.lagging.delete(listener);
     this.leave(listener);
   }
@@ -111,10 +106,6 @@ export class Feed {
     return { listeners, lagging: this.lagging.size, frames: this.frames };
   }
 
-  close(): void {
-    this.unsubscribe();
-  }
-
   private flush(): void {
     const lines = this.fresh;
     this.fresh = [];
@@ -133,7 +124,7 @@ export class Feed {
     for (const listener of listeners) {
       if (frame === undefined) listener.position = end.sequence;
       else if (listener.socket.offer(frame, MAX_UNSENT_FEED_BYTES)) this.sent(listener, end);
-      else this.lag(listener);
+      else this.run(listener);
     }
   }
 
@@ -156,9 +147,9 @@ export class Feed {
     if (group?.listeners.size === 0) this.live.delete(key);
   }
 
-  private lag(listener: Listener): void {
+  /** Sends from the log until the listener has caught up. For a new one, call it after `listening` was answered. */
+  run(listener: Listener): void {
     this.leave(listener);
-    listener.state = 'lagging';
     this.lagging.add(listener);
     this.pump(listener).catch((error: unknown) => {
       this.end(listener);
@@ -168,7 +159,7 @@ export class Feed {
 
   /** Sends one range after the other, each when the previous one is almost sent, until the listener is live. */
   private async pump(listener: Listener): Promise<void> {
-    const isLagging = (): boolean => listener.state === 'lagging' && listener.socket.isOpen();
+    const isLagging = (): boolean => this.lagging.has(listener) && listener.socket.isOpen();
     for (;;) {
       const share = Math.floor(MAX_UNSENT_FEED_BYTES_TOTAL / Math.max(1, this.lagging.size));
       const bound = Math.max(MIN_UNSENT_FEED_BYTES, Math.min(MAX_UNSENT_FEED_BYTES, share));
@@ -197,7 +188,6 @@ export class Feed {
   private join(listener: Listener): void {
     const { filter } = listener;
     this.lagging.delete(listener);
-    listener.state = 'live';
     const group = this.live.get(filter.key) ?? { filter, listeners: new Set() };
     group.listeners.add(listener);
     this.live.set(filter.key, group);

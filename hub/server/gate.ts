@@ -23,7 +23,7 @@ export class Gate {
    */
   private readonly guesses = new Rate(FREE_AUTH_FAILURES_PER_MINUTE, FREE_AUTH_FAILURES_PER_MINUTE / 60);
   /** Combines equal refusals into one log line, so that many refusals cannot fill the disk. */
-  private readonly refusals: Refusals;
+  readonly refusals: Refusals;
 
   constructor(
     readonly guard: WebGuard,
@@ -43,10 +43,6 @@ export class Gate {
   close(): void {
     this.refusals.close();
   }
-
-  /** Notes that a request was refused after the token was accepted. */
-  readonly refused = (address: string, why: string, facts: Readonly<Record<string, string>>): void =>
-    this.refusals.note(address, why, facts);
 
   /** Protects against web pages in a browser, and against readers on the network. */
   passesGuard(request: IncomingMessage): boolean {

@@ -21,15 +21,13 @@ import {
 } from '../config/limits';
 import { isPeerPath, type PeerServer } from '../cluster/peers/peer-server';
 import type { SessionIdentity } from './authenticator';
-import type { Gate } from './gate';
 import { type RefusalStatus, refuseUpgrade } from './http-answers';
 import { httpRoutes, type Routes } from './http-routes';
 import { Session, type SessionContext } from './session';
-import { StreamSocket } from './session-socket';
+import { SessionSocket } from './session-socket';
 import type { SessionTable } from './session-table';
 
 interface HubServerParts {
-  readonly gate: Gate;
   readonly routes: Routes;
   readonly limits: ServerLimits;
   readonly sessions: SessionTable;
@@ -67,8 +65,7 @@ export class HubServer {
   private readonly http: http.Server;
   readonly useCertificate: (certificate: Certificate) => void;
   private readonly ws: WebSocketServer;
-  private readonly connections: Connections;
-  private stopping = false;
+  readonly connections: Connections;
 
   constructor(private readonly parts: HubServerParts) {
     this.connections = new Connections(parts.limits.maxSessions);
@@ -88,10 +85,6 @@ export class HubServer {
     this.http.on('checkContinue', (request: IncomingMessage) => request.socket.destroy());
   }
 
-  get unauthenticated(): number {
-    return this.connections.count;
-  }
-
   async listen(host: string, port: number): Promise<number> {
     await once(this.http.listen({ host, port, backlog: 511 }), 'listening').catch((error: unknown) => {
       throw listenError(error as NodeJS.ErrnoException, host, port);
@@ -99,9 +92,8 @@ export class HubServer {
     return (this.http.address() as AddressInfo).port;
   }
 
-  /** Accepts no new connections, and ends each session after its current requests. */
+  /** Accepts no new connections, and ends each session after its current requests. The hub is stopping by now. */
   async close(message: string): Promise<void> {
-    this.stopping = true;
     const closed = new Promise((resolve) => this.http.close(resolve));
     this.connections.destroyAll();
     await this.parts.sessions.drain(message);
@@ -112,9 +104,9 @@ export class HubServer {
 
   private upgrade(request: IncomingMessage, stream: Duplex, head: Buffer): void {
     stream.on('error', () => stream.destroy());
-    const { gate, peers, context } = this.parts;
+    const { peers, context } = this.parts;
     const { url = '/' } = request;
-    if (!gate.passesGuard(request)) return refuseUpgrade(stream, 403);
+    if (!context.gate.passesGuard(request)) return refuseUpgrade(stream, 403);
     if (peers !== undefined && isPeerPath(url)) {
       return peers.upgrade(request, stream, head, () => this.connections.admitted(request.socket));
     }
@@ -126,7 +118,7 @@ export class HubServer {
   }
 
   private async identify(request: IncomingMessage): Promise<SessionIdentity | RefusalStatus> {
-    const { gate } = this.parts;
+    const { gate } = this.parts.context;
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
     if (identity === undefined || identity.kind === 'control') return gate.failed(request);
@@ -141,27 +133,26 @@ export class HubServer {
     stream: Duplex,
     head: Buffer,
   ): void {
-    const { gate, sessions, limits } = this.parts;
+    const { context, sessions, limits } = this.parts;
     if (typeof identity === 'number') return refuseUpgrade(stream, identity);
-    if (this.stopping || sessions.size >= limits.maxSessions) return refuseUpgrade(stream, 503, this.whyBusy());
+    if (context.isStopping() || sessions.size >= limits.maxSessions) return refuseUpgrade(stream, 503, this.whyBusy());
     if (sessions.isFull(identity, limits.maxSessionsPerToken)) return refuseUpgrade(stream, 429);
     this.connections.admitted(request.socket);
-    const from = senderOf(gate.guard, request);
+    const from = senderOf(context.gate.guard, request);
     this.ws.handleUpgrade(request, stream, head, (ws) => this.open(ws, stream, identity, from));
   }
 
   /** For somebody who has shown a valid token. */
   private whyBusy(): string {
-    if (this.stopping) return 'The hub is stopping. Try again in a moment.';
+    if (this.parts.context.isStopping()) return 'The hub is stopping. Try again in a moment.';
     const full = this.parts.troubles.list().find(({ name }) => name === 'sessions');
     return `The hub has no free session. Try again later${full === undefined ? '' : `, or tell its operator: ${troubleText(full)}`}`;
   }
 
   private open(ws: WebSocket, stream: Duplex, identity: SessionIdentity, from: string): void {
     const { sessions, context, log } = this.parts;
-    const socket = new StreamSocket(ws, stream);
-    const session = new Session(context, socket, identity, from);
-    sessions.add(session, socket);
+    const session = new Session(context, new SessionSocket(ws, stream), identity, from);
+    sessions.add(session);
     log.info({ session: identity.kind, client_id: identity.id, sessions: sessions.size }, 'session opened');
     ws.on('message', (data: Buffer, isBinary: boolean) => {
       if (isBinary) session.endWith(new HubError('invalid', 'Binary frames are not supported. Send JSON as text.'));

@@ -58,7 +58,7 @@ export function letsThrough({ wanted, granted }: LineFilter, line: LogLine): boo
 }
 
 /** Sequences that no reader gets. */
-export type Hidden = Pick<ReadonlySet<number>, 'size' | 'has'>;
+export type Hidden = ReadonlySet<number>;
 
 export function filtered(filter: LineFilter, lines: readonly LogLine[], hidden: Hidden): readonly LogLine[] {
   const shown = hidden.size === 0 ? lines : lines.filter(({ sequence }) => !hidden.has(sequence));

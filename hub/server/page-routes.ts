@@ -9,33 +9,17 @@ import { type EntryQuestion, type HubOverview, PAGE_HOST, type ProjectRow, type 
 import { personIn } from '../../core/people';
 import { parseRequest } from '../../core/requests';
 import { isSharedName, senderOf } from '../config/web-guard';
-import { PageIndex, type PageReader } from '../page-data/page-index';
+import type { PageIndex, PageReader } from '../page-data/page-index';
 import type { AgentQuestion } from '../agents/agent-route';
 import type { SessionIdentity } from './authenticator';
-import type { Gate } from './gate';
 import { parametersIn, refuse, type Reply, reply } from './http-answers';
-import type { HubContext } from './hub-context';
 import { InTurn } from '../config/in-turn';
-import type { LastSeen } from './last-seen';
-import type { PageSignIn } from './page-sign-in';
-import { isOrder, type PeopleAdmin } from './people-admin';
-import type { Rate } from './rate';
+import { isOrder } from './people-admin';
 import { costOf, mayDo, requireRight } from './rights';
+import type { SessionContext } from './session';
 
 /** Built from `hub/page` (esbuild.mjs): text by path, each file with a hash in its name, and the shell at `/`. */
 declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonly text: string }>>;
-
-interface PageParts extends HubContext {
-  readonly gate: Gate;
-  readonly signIn: PageSignIn;
-  readonly people: PeopleAdmin;
-  readonly rate: Rate;
-  readonly lastSeen: LastSeen;
-  readonly indexFile: string;
-  /** The page shows less than it should; the hub goes on. */
-  readonly warn: (error: unknown) => void;
-  readonly overview: () => Promise<HubOverview>;
-}
 
 /** These paths all return the shell, which then reads its address. */
 const SHELL = /^\/(?:e\/\d{1,16}|overview|projects|hub|join)?$/;
@@ -90,13 +74,13 @@ function questionOf(given: URLSearchParams): EntryQuestion | undefined {
 }
 
 export class PageRoutes {
-  private readonly index: PageIndex;
   private readonly turns = new InTurn(MAX_WAITING);
 
-  constructor(private readonly parts: PageParts) {
-    const { engine: log, hidden, indexFile: file, warn } = parts;
-    this.index = new PageIndex({ file, log, hidden, warn });
-  }
+  constructor(
+    private readonly parts: SessionContext,
+    private readonly index: PageIndex,
+    private readonly overview: () => Promise<HubOverview>,
+  ) {}
 
   /** @returns whether the page has this address */
   answer(request: IncomingMessage, response: ServerResponse): boolean {
@@ -107,10 +91,6 @@ export class PageRoutes {
     else if (path.startsWith('/page/')) answerFile(path, request, response);
     else return false;
     return true;
-  }
-
-  close(): Promise<void> {
-    return this.index.close();
   }
 
   private answerShell(request: IncomingMessage, response: ServerResponse): void {
@@ -134,7 +114,7 @@ export class PageRoutes {
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<Reply> {
-    const { gate, engine, signIn, auth, overview } = this.parts;
+    const { gate, engine, signIn, auth } = this.parts;
     const isOrder = path === '/v1/hub' && request.method === 'POST';
     if (request.method !== 'GET' && !isOrder) return 405;
     const identity = await gate.identify(request);
@@ -146,7 +126,7 @@ export class PageRoutes {
     if (renewed !== undefined) response.setHeader('set-cookie', renewed);
     if (path === SIGN_IN) return this.signedIn(identity);
     const isOperator = mayDo(identity, 'page_hub');
-    if (path === '/v1/hub') return !isOperator ? 404 : isOrder ? this.follow(identity, request) : overview();
+    if (path === '/v1/hub') return !isOperator ? 404 : isOrder ? this.follow(identity, request) : this.overview();
     if (!mayDo(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
     // What somebody may read can change while the question waits.
     const find = (): Promise<Reply> => this.find(path, query, { ...auth.readable(identity), isOperator });

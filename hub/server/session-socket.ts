@@ -5,20 +5,17 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
-import type { Cursor } from '../../core/line';
+import { COMMA, type Cursor } from '../../core/line';
 import { HEARTBEAT_TIMEOUT_MS } from '../../core/limits';
 import { STALLED_LISTENER_MS } from '../config/limits';
 import type { LogLine } from '../store/log-reader';
-
-/** What a session and the feed need of it. */
-export type SessionSocket = Omit<StreamSocket, 'trouble' | 'ping'>;
 
 /** Below this number of unsent bytes, no caller has to wait. */
 const SMALL_FRAME_BYTES = 32 * 1024;
 const MAX_REASON_BYTES = 123;
 
 /** A class instead of closures, so that a thousand listeners need little memory. */
-export class StreamSocket {
+export class SessionSocket {
   private waiters: { readonly bytes: number; readonly done: () => void }[] = [];
   /** The answers of this turn. They go out before any other frame. */
   private answers: Uint8Array[] = [];
@@ -28,7 +25,8 @@ export class StreamSocket {
   private sentAt = performance.now();
 
   constructor(
-    private readonly ws: WebSocket,
+    /** Frames and the closing handshake go through this class, which keeps them in order. */
+    readonly ws: WebSocket,
     private readonly stream: Duplex & Partial<Pick<Socket, 'bytesWritten'>>,
   ) {
     stream.on('drain', this.wake);
@@ -45,10 +43,6 @@ export class StreamSocket {
     // A ping cannot get through a full socket. Then the session counts as alive as long as bytes are sent.
     if (this.unsentBytes() > 0) return now - this.sentAt > STALLED_LISTENER_MS ? 'stalled' : undefined;
     return now - this.heardAt > HEARTBEAT_TIMEOUT_MS - checkMs ? 'silent' : undefined;
-  }
-
-  ping(): void {
-    this.ws.ping();
   }
 
   /** Does nothing when the session is closing. */
@@ -89,21 +83,9 @@ export class StreamSocket {
     return this.ws.readyState === WebSocket.OPEN && this.stream.writable;
   }
 
-  pause(): void {
-    this.ws.pause();
-  }
-
-  resume(): void {
-    this.ws.resume();
-  }
-
   close(code: number, reason: string): void {
     this.flush();
     this.ws.close(code, cut(reason));
-  }
-
-  terminate(): void {
-    this.ws.terminate();
   }
 
   private write(frame: Uint8Array): void {
@@ -139,7 +121,6 @@ function cut(reason: string): string {
 // lines are copied into them exactly as they are on disk.
 
 const FINAL_TEXT = 0x81;
-const COMMA = 0x2c;
 
 /** A frame with space for `length` bytes of payload, beginning at `at`. */
 function emptyFrame(length: number): { frame: Buffer; at: number } {

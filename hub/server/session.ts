@@ -14,9 +14,11 @@ import { type ClientIdentity, nameOf, type SessionIdentity } from './authenticat
 import type { ClientAdmin } from './client-admin';
 import type { DailyBytes } from './daily-bytes';
 import type { Feed, Listener } from './feed';
+import type { Gate } from './gate';
 import type { HubContext } from './hub-context';
 import type { LastSeen } from './last-seen';
 import { filterOf, lastBefore, type LineFilter } from './line-filter';
+import type { PageSignIn } from './page-sign-in';
 import { isOrder, type Order, type PeopleAdmin } from './people-admin';
 import { publish } from './publish';
 import type { Rate } from './rate';
@@ -25,19 +27,17 @@ import { entriesFrame, pageFrame, type SessionSocket, textFrame } from './sessio
 
 export interface SessionContext extends HubContext {
   readonly feed: Feed;
-  readonly admin: ClientAdmin;
+  readonly clients: ClientAdmin;
   readonly people: PeopleAdmin;
   readonly lastSeen: LastSeen;
-  /** Combines equal refusals into one line of the audit log. */
-  readonly refused: (address: string, why: string, facts: Readonly<Record<string, string>>) => void;
+  readonly gate: Gate;
+  readonly signIn: PageSignIn;
   readonly rate: Rate;
   /** Undefined without limits. */
   readonly quota: DailyBytes | undefined;
   readonly clock: Clock;
   readonly hello: (identity: SessionIdentity) => Hello;
   readonly status: (identity: SessionIdentity) => StatusInfo;
-  /** Creates a code that signs a browser in to the hub's page once. */
-  readonly pageCode: (identity: ClientIdentity) => string;
   readonly isStopping: () => boolean;
   readonly count: (event: 'request' | 'error' | 'refused entry', code?: ErrorCode) => void;
 }
@@ -182,8 +182,8 @@ export class Session {
     const wanted = isBusy || full;
     if (wanted === this.paused) return;
     this.paused = wanted;
-    if (wanted) this.socket.pause();
-    else this.socket.resume();
+    if (wanted) this.socket.ws.pause();
+    else this.socket.ws.resume();
   }
 
   private async handle(request: Request): Promise<void> {
@@ -201,7 +201,7 @@ export class Session {
         this.answer({ kind: 'status', request: request.request, status: context.status(identity) });
         break;
       case 'page_code':
-        this.answer({ kind: 'page_code', request: request.request, code: context.pageCode(this.asClient()) });
+        this.answer({ kind: 'page_code', request: request.request, code: context.signIn.newCode(this.asClient()) });
         break;
       case 'register':
         return this.register(request);
@@ -306,12 +306,12 @@ export class Session {
   }
 
   private async register({ request, project, repository, client = '', client_id }: Asked<'register'>): Promise<void> {
-    const { admin, engine } = this.context;
+    const { clients, engine } = this.context;
     const wanted = { project, repository };
     const { clientId, token, ...others } =
       this.identity.kind === 'machine'
-        ? await admin.registerFrom(this.identity, wanted, client_id)
-        : await admin.register(wanted, client);
+        ? await clients.registerFrom(this.identity, wanted, client_id)
+        : await clients.register(wanted, client);
     this.answer({ kind: 'registered', request, token, client_id: clientId, hub: engine.hubId, ...others });
   }
 
@@ -326,7 +326,7 @@ export class Session {
     }
     this.context.count('error', error.code);
     if (error.code === 'forbidden') {
-      this.context.refused(this.from, `forbidden to ${nameOf(this.identity)}`, { message: error.message });
+      this.context.gate.refusals.note(this.from, `forbidden to ${nameOf(this.identity)}`, { message: error.message });
     }
     this.answer({ kind: 'error', request, error: toWireError(error, toWireCode(error.code)) });
     return error;

@@ -403,7 +403,7 @@ export const mutants = [
     name: 'T09 a person who was removed keeps an open connection',
     tests: PEOPLE,
     grep: 'one node T09',
-    edits: [['RunningHub.openSessions', 'opened.engine.onClients(() => sessions.recheck());', '']],
+    edits: [['RunningHub.constructor', 'engine.onClients(() => sessions.recheck());', '']],
   },
   {
     name: 'T09 somebody who was invited stays when everybody is to go',
@@ -592,7 +592,7 @@ export const mutants = [
     name: 'a trouble without a line in the log',
     tests: ['test/failure-modes/FM-67-alarms.test.ts'],
     grep: 'certificate',
-    edits: [['Troubles.list', 'this.log?.warn(', 'void (']],
+    edits: [['Troubles.list', 'this.log.warn(', 'void (']],
   },
   {
     name: 'a full disk that has space again is not noticed',

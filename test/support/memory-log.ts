@@ -1,7 +1,7 @@
 /** A log in memory and sockets without a network, so that a test controls everything that the feed uses. */
 import { ENTRY_TYPES } from '../../core/entry';
 import { type Cursor, emptyLogDigest } from '../../core/line';
-import type { SessionSocket } from '../../hub/server/session-socket';
+import type { FeedSocket } from '../../hub/server/feed';
 import { type LogLine, type LogReader, StoredLine } from '../../hub/store/log-reader';
 import { lineText } from './line-text';
 import { sha256 } from './sha256';
@@ -102,7 +102,7 @@ export function payloadOf(frame: Uint8Array): string {
 }
 
 /** A connection whose other side reads only when the test says so. */
-export class FakeSocket implements SessionSocket {
+export class FakeSocket implements FeedSocket {
   readonly received: unknown[] = [];
   private waiting: Uint8Array[] = [];
   private waiters: { readonly bytes: number; readonly done: () => void }[] = [];
@@ -114,7 +114,6 @@ export class FakeSocket implements SessionSocket {
     this.waiting.push(frame);
     this.mostUnsent = Math.max(this.mostUnsent, this.unsentBytes());
   };
-  readonly sendSoon = this.send;
   readonly offer = (frame: Uint8Array, mostUnsent: number): boolean => {
     if (this.unsentBytes() > mostUnsent) return false;
     this.send(frame);
@@ -127,9 +126,6 @@ export class FakeSocket implements SessionSocket {
       this.wake();
     });
   readonly isOpen = (): boolean => this.open;
-  readonly pause = (): void => undefined;
-  readonly resume = (): void => undefined;
-  readonly close = (): void => this.terminate();
   readonly terminate = (): void => {
     this.open = false;
     this.wake();

@@ -18,7 +18,7 @@ const clientOf = (person: string, access?: ClientAccess): Marker => ({
 
 describe('who may mark entries', () => {
   let engine: LogEngine;
-  let hidden: HiddenEntries;
+  let hidden: ReadonlySet<number>;
 
   const mark = async (marker: Marker, kind: MarkOrder['mark'], of: MarkOrder['of']): Promise<MarkReport | string> => {
     try {
@@ -35,7 +35,7 @@ describe('who may mark entries', () => {
 
   beforeEach(async () => {
     engine = await openOn(diskWith(new Map()));
-    hidden = await HiddenEntries.follow(engine);
+    hidden = (await HiddenEntries.follow(engine)).sequences;
     await engine.propose(
       publish(
         entry('first'),

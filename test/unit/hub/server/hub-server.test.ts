@@ -23,18 +23,20 @@ async function statusesWith(limits: Partial<ServerLimits>): Promise<readonly num
       if (waiting.push(resolve) === CONNECTIONS) for (const each of waiting) each(IDENTITY);
     });
   const nothing = (): undefined => undefined;
+  const log = pino({ enabled: false });
   const server = new HubServer({
-    gate: { guard: { proxies: new BlockList() }, passesGuard: () => true, identify },
     limits: { ...DEFAULT_LIMITS, ...limits },
-    sessions: new SessionTable(nothing, nothing),
+    sessions: new SessionTable(log, nothing),
     context: {
+      gate: { guard: { proxies: new BlockList() }, passesGuard: () => true, identify },
+      isStopping: () => false,
       auth: { access: nothing, role: () => 'writer', isCurrent: () => true },
       engine: { tokensUntrustedBecause: nothing, otherAddresses: () => [] },
       lastSeen: { note: nothing },
       hello: () => ({ kind: 'hello' }),
       crash: assert.ifError,
     },
-    log: pino({ enabled: false }),
+    log,
     troubles: { list: () => [] },
     ownCertificate: TEST_KEY,
   } as unknown as ConstructorParameters<typeof HubServer>[0]);
