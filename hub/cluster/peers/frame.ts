@@ -1,4 +1,5 @@
 /** A frame between peers: a JSON head and binary parts, each after its length. */
+import type { WebSocket } from 'ws';
 import * as z from 'zod';
 import { HubError } from '../../../core/errors';
 import { decodeEntry, encodeEntry } from '../raft-log/record';
@@ -45,11 +46,22 @@ export function decodeFrame(bytes: Buffer): Frame {
 
 /** For one Raft append or one range of the log. A single entry of 1 MiB may take twice that in JSON. */
 export const MAX_PEER_FRAME_BYTES = 64 * 1024 * 1024;
-/** Limit until a peer has proved that it knows the secret, for which it needs far less. */
-export const MAX_PROOF_BYTES = 16 * 1024;
 export const PEER_HANDSHAKE_MS = 5_000;
 /** Either side closes a connection that was silent for this long. After a partition, a new one recovers faster. */
 export const PEER_SILENCE_MS = 3_000;
+const PING_MS = 1_000;
+
+/** The dialling side pings, so that both sides hear each other while they have nothing to say. */
+export function watchSilence(ws: WebSocket, side: 'dial' | 'accept', silent: () => void): void {
+  let heard = performance.now();
+  const hear = (): void => void (heard = performance.now());
+  const beat = setInterval(() => {
+    if (performance.now() - heard > PEER_SILENCE_MS) silent();
+    else if (side === 'dial') ws.ping();
+  }, PING_MS);
+  ws.on('message', hear).on(side === 'dial' ? 'pong' : 'ping', hear);
+  ws.once('close', () => clearInterval(beat));
+}
 
 const count = z.int().min(0);
 const position = z.object({ term: count, index: count });

@@ -9,14 +9,7 @@ import { NO_AUTHORITIES, presentedTrust } from '../../../core/machine/hub-proof'
 import type { Trust } from '../../../core/token';
 import { fromWireError, type WireError } from '../../../core/wire';
 import { jsonIn } from '../../../core/json-in';
-import {
-  decodeFrame,
-  encodeFrame,
-  type Frame,
-  MAX_PEER_FRAME_BYTES,
-  PEER_HANDSHAKE_MS,
-  PEER_SILENCE_MS,
-} from './frame';
+import { decodeFrame, encodeFrame, type Frame, MAX_PEER_FRAME_BYTES, PEER_HANDSHAKE_MS, watchSilence } from './frame';
 import {
   acceptSchema,
   challengeSchema,
@@ -31,7 +24,6 @@ import {
   type ProofOf,
 } from './proof';
 
-const PING_MS = 1_000;
 const RECONNECT_MIN_MS = 50;
 const RECONNECT_MAX_MS = 500;
 /** Above this number of unsent bytes, Raft messages are dropped. The consensus core sends them again. */
@@ -195,17 +187,8 @@ export class PeerLink {
   private up(ws: WebSocket): void {
     this.ready = ws;
     this.delayMs = RECONNECT_MIN_MS;
-    let heard = performance.now();
-    const beat = setInterval(() => {
-      if (performance.now() - heard > PEER_SILENCE_MS) this.giveUp(ws, 'it stopped answering');
-      else ws.ping();
-    }, PING_MS);
-    ws.on('pong', () => (heard = performance.now()));
-    ws.once('close', () => clearInterval(beat));
-    ws.on('message', (data: Buffer) => {
-      heard = performance.now();
-      this.takeAnswer(ws, data);
-    });
+    watchSilence(ws, 'dial', () => this.giveUp(ws, 'it stopped answering'));
+    ws.on('message', (data: Buffer) => this.takeAnswer(ws, data));
     this.options.opened?.();
   }
 

@@ -14,7 +14,7 @@ import {
   type Frame,
   MAX_PEER_FRAME_BYTES,
   PEER_HANDSHAKE_MS,
-  PEER_SILENCE_MS,
+  watchSilence,
 } from './frame';
 import {
   dialSchema,
@@ -62,11 +62,9 @@ export class PeerServer {
     noServer: true,
     perMessageDeflate: false,
     maxPayload: MAX_PEER_FRAME_BYTES,
-    clientTracking: false,
     handleProtocols: (offered) => (offered.has(PEER_SUBPROTOCOL) ? PEER_SUBPROTOCOL : false),
   });
 
-  private readonly open = new Set<WebSocket>();
   private readonly refusals: Refusals;
   private closing = false;
 
@@ -78,7 +76,7 @@ export class PeerServer {
 
   close(): void {
     this.closing = true;
-    for (const ws of this.open) ws.terminate();
+    for (const ws of this.server.clients) ws.terminate();
     this.refusals.close();
   }
 
@@ -91,8 +89,6 @@ export class PeerServer {
     }
     const from = request.socket.remoteAddress ?? '';
     this.server.handleUpgrade(request, stream, head, (ws) => {
-      this.open.add(ws);
-      ws.on('close', () => this.open.delete(ws));
       ws.on('error', () => ws.terminate());
       const refuse = (why: string): void => {
         this.refusals.note(from, why);
@@ -138,17 +134,9 @@ export class PeerServer {
   }
 
   private serve(ws: WebSocket, channel: PeerChannel, peer: PeerIdentity): void {
-    let heard = performance.now();
-    const silence = setInterval(() => {
-      if (performance.now() - heard > PEER_SILENCE_MS) ws.terminate();
-    }, PEER_SILENCE_MS / 3);
-    ws.on('ping', () => (heard = performance.now()));
-    ws.on('message', (data: Buffer) => {
-      heard = performance.now();
-      this.take(ws, data, peer);
-    });
+    watchSilence(ws, 'accept', () => ws.terminate());
+    ws.on('message', (data: Buffer) => this.take(ws, data, peer));
     ws.on('close', () => {
-      clearInterval(silence);
       if (channel === 'control' && !this.closing) this.parts.closed(peer);
     });
   }

@@ -6,7 +6,6 @@ import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import * as z from 'zod';
 import type { Trust } from '../../../core/token';
-import { MAX_PROOF_BYTES } from './frame';
 
 export const PEER_SUBPROTOCOL = 'ctx-peer.v1';
 export const PEER_PATHS = { control: '/peer/control', bulk: '/peer/bulk' } as const;
@@ -58,6 +57,9 @@ export function proofOf(secret: string, { side, channel, dialNonce, acceptNonce,
 export function isProof(presented: string, secret: string, of: ProofOf): boolean {
   return timingSafeEqual(Buffer.from(presented, 'hex'), Buffer.from(proofOf(secret, of), 'hex'));
 }
+
+/** Limit until a peer has proved that it knows the secret, for which it needs far less. */
+const MAX_PROOF_BYTES = 16 * 1024;
 
 /** Limits how much a peer may send before its proof. @returns a function that ends the limit */
 export function holdToProof(stream: Duplex, tooMuch: () => void): () => void {
