@@ -1,9 +1,11 @@
 /** Narrows the list of entries to a type or a project: beside the list, or above it on small screens. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { typeFacts } from '../../core/entry-types';
+import { type EntryType, typeFacts } from '../../core/entry-types';
 import { Icon, Link, number } from './parts';
 import * as state from './state';
+
+type Facet = 'type' | 'project';
 
 /** Further projects are behind a button. */
 const FEW = 11;
@@ -14,10 +16,11 @@ export function Facets(): JSX.Element {
   const chosen = state.filters.value;
   if (!found || state.screen.value !== 'entries') return <></>;
   const few = found.projects.slice(0, all.value ? undefined : FEW);
-  const choice = (key: 'type' | 'project', value: string, count: number, name: JSX.Element): JSX.Element => (
+  const choice = (key: Facet, value: string, count: number, name: string, icon?: EntryType): JSX.Element => (
     <li key={value}>
       <Link href={state.listHref({ [key]: value === chosen[key] ? undefined : value })} current={value === chosen[key]}>
-        {name}
+        {icon && <Icon name={icon} />}
+        <span>{name}</span>
         <small>{number(count)}</small>
       </Link>
     </li>
@@ -25,22 +28,10 @@ export function Facets(): JSX.Element {
   return (
     <div class="facets">
       <h2>Type</h2>
-      <ul>
-        {found.types.map(([type, count]) =>
-          choice(
-            'type',
-            type,
-            count,
-            <>
-              <Icon name={type} />
-              <span>{typeFacts(type).plural}</span>
-            </>,
-          ),
-        )}
-      </ul>
+      <ul>{found.types.map(([type, count]) => choice('type', type, count, typeFacts(type).plural, type))}</ul>
       <h2>Project</h2>
       <ul>
-        {few.map(([project, count]) => choice('project', project, count, <span>{project}</span>))}
+        {few.map(([project, count]) => choice('project', project, count, project))}
         {found.projects.length > few.length ? (
           <li>
             <button type="button" onClick={() => (all.value = true)}>

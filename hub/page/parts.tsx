@@ -79,10 +79,7 @@ export const Brief = <E extends EntryLink>({ entries, factsOf }: BriefProps<E>):
 /** A day without a time would be taken for UTC, and so for the day before in America. */
 const dateOf = (text: string): Date => new Date(text.includes('T') ? text : `${text}T00:00`);
 
-const format = (options: Intl.DateTimeFormatOptions): ((at: Date) => string) => {
-  const made = new Intl.DateTimeFormat('en-GB', options);
-  return (at) => made.format(at);
-};
+const format = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => new Intl.DateTimeFormat('en-GB', options);
 const clock = format({ hour: '2-digit', minute: '2-digit' });
 const shortDay = format({ day: 'numeric', month: 'short' });
 const month = format({ month: 'short' });
@@ -93,17 +90,17 @@ const weekday = format({ weekday: 'long', day: 'numeric', month: 'long' });
 /** Half a year. For older dates, the year says more than the day. */
 const LONG_MS = 182 * DAY_MS;
 
-export const timeOf = (at: string | number): string => clock(new Date(at));
+export const timeOf = (at: string | number): string => clock.format(new Date(at));
 
 /** `15:33` or `today`, then `16 Dec`, then `Mar 2025`. */
 export function shortDate(text: string): string {
   const at = dateOf(text);
-  if (at.toDateString() === new Date().toDateString()) return text.includes('T') ? clock(at) : 'today';
-  return Date.now() - at.getTime() < LONG_MS ? shortDay(at) : monthAndYear(at);
+  if (at.toDateString() === new Date().toDateString()) return text.includes('T') ? clock.format(at) : 'today';
+  return Date.now() - at.getTime() < LONG_MS ? shortDay.format(at) : monthAndYear.format(at);
 }
 
-export const monthOf = (text: string): string => month(dateOf(text));
-export const wholeDay = (text: string): string => dayAndYear(dateOf(text));
+export const monthOf = (text: string): string => month.format(dateOf(text));
+export const wholeDay = (text: string): string => dayAndYear.format(dateOf(text));
 export const longDate = (text: string): string => `${wholeDay(text)}, ${timeOf(text)}`;
 
 export function dayName(text: string): string {
@@ -111,7 +108,7 @@ export function dayName(text: string): string {
   const ago = (days: number): string => new Date(Date.now() - days * DAY_MS).toDateString();
   if (at.toDateString() === ago(0)) return 'Today';
   if (at.toDateString() === ago(1)) return 'Yesterday';
-  return Date.now() - at.getTime() < LONG_MS ? weekday(at) : wholeDay(text);
+  return Date.now() - at.getTime() < LONG_MS ? weekday.format(at) : wholeDay(text);
 }
 
 export const number = (value: number): string => value.toLocaleString('en-GB');
