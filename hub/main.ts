@@ -9,9 +9,9 @@ import { addClientCommands } from './commands/client';
 import { addImportCommand, addRejectedCommand } from './commands/import';
 import { addMarkCommands } from './commands/marks';
 import { addMoveCommand } from './commands/move';
-import { addPeerCommands, addRecoverCommand } from './commands/peer';
+import { addPeerCommands } from './commands/peer';
 import { addPeopleCommands } from './commands/people';
-import { addRepairCommand, addVerifyCommand } from './commands/repair';
+import { addRepairCommands } from './commands/repair';
 import { addRestoreCommand } from './commands/restore';
 import { addStartCommand, addStopCommand } from './commands/start';
 import { addStatusCommand } from './commands/status';
@@ -38,15 +38,13 @@ const COMMANDS: readonly ((hub: Command, context: CommandContext) => void)[] = [
   addOpenCommand,
   addClientCommands,
   addTokenCommands,
-  addVerifyCommand,
-  addRepairCommand,
+  addRepairCommands,
   addMarkCommands,
   addBackupCommand,
   addRestoreCommand,
   addMoveCommand,
   addImportCommand,
   addPeerCommands,
-  addRecoverCommand,
   addRejectedCommand,
 ];
 

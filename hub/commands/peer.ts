@@ -42,6 +42,29 @@ async function change({ dataDir, answer }: Run, action: string, parameters: obje
   answer('cluster_changed', { message }, `${message}\n`);
 }
 
+function warning(dataDir: string, { file, raft, sequence }: DataExtent): string {
+  const lost = file.lost === undefined ? '' : `\n${file.lost}: use it only if there is no other.`;
+  return `Node ${file.joined.node} (${file.address}), ${dataDir}:
+its Raft log ends at term ${raft.term}, index ${raft.index}; its entries.jsonl ends at sequence ${sequence}.${lost}
+To choose one of the remaining nodes, stop them all and run this command on each. Recover the node with the highest term; if several
+have it, the one with the highest index. It has the most acknowledged entries, even if another node has a higher sequence.
+With --force, this node becomes a cluster of its own. Anything that only the lost nodes had is lost: entries, registered clients and
+revoked tokens. Nodes of the old cluster cannot rejoin: empty their data directories and add them again.
+To recover this node: ctx hub recover --force --data-dir ${dataDir}`;
+}
+
+const recover = ({ io, flags, dataDir, answer, locked }: Run<Flags<never, 'force'>>): Promise<void> =>
+  locked(async () => {
+    if (flags.force !== true) throw new HubError('usage', warning(dataDir, await readDataExtent(nodeDisk, dataDir)));
+    const done = await recoverCluster(dataDir, (message) => io.stderr(`ctx: ${message}\n`), new Date());
+    const text =
+      `Node ${done.node} (${done.address}) is now a cluster of its own. Its log ends at sequence ${done.sequence}; ` +
+      `${done.rescued} of these entries were not known to be committed.\n` +
+      `A copy of the earlier state is in ${done.copy}.\n` +
+      'Start it as before, then add nodes with empty data directories: ctx hub peer add <address>\n';
+    answer('cluster_recovered', done, text);
+  });
+
 const HELP = {
   list: '\nExample:\n  $ ctx hub peer list\n',
   add: '\nExample:\n  $ ctx hub peer add 10.0.0.4:9900    start the node there first\n',
@@ -67,32 +90,6 @@ export function addPeerCommands(hub: Command, context: CommandContext): void {
   addCommand(hub, context, 'stepdown', 'let another node lead the cluster', HELP.stepdown, (run) =>
     change(run, 'stepdown', {}),
   );
-}
-
-function warning(dataDir: string, { file, raft, sequence }: DataExtent): string {
-  const lost = file.lost === undefined ? '' : `\n${file.lost}: use it only if there is no other.`;
-  return `Node ${file.joined.node} (${file.address}), ${dataDir}:
-its Raft log ends at term ${raft.term}, index ${raft.index}; its entries.jsonl ends at sequence ${sequence}.${lost}
-To choose one of the remaining nodes, stop them all and run this command on each. Recover the node with the highest term; if several
-have it, the one with the highest index. It has the most acknowledged entries, even if another node has a higher sequence.
-With --force, this node becomes a cluster of its own. Anything that only the lost nodes had is lost: entries, registered clients and
-revoked tokens. Nodes of the old cluster cannot rejoin: empty their data directories and add them again.
-To recover this node: ctx hub recover --force --data-dir ${dataDir}`;
-}
-
-const recover = ({ io, flags, dataDir, answer, locked }: Run<Flags<never, 'force'>>): Promise<void> =>
-  locked(async () => {
-    if (flags.force !== true) throw new HubError('usage', warning(dataDir, await readDataExtent(nodeDisk, dataDir)));
-    const done = await recoverCluster(dataDir, (message) => io.stderr(`ctx: ${message}\n`), new Date());
-    const text =
-      `Node ${done.node} (${done.address}) is now a cluster of its own. Its log ends at sequence ${done.sequence}; ` +
-      `${done.rescued} of these entries were not known to be committed.\n` +
-      `A copy of the earlier state is in ${done.copy}.\n` +
-      'Start it as before, then add nodes with empty data directories: ctx hub peer add <address>\n';
-    answer('cluster_recovered', done, text);
-  });
-
-export function addRecoverCommand(hub: Command, context: CommandContext): void {
   const what = 'after the loss of a majority, continue with this node alone';
   addCommand(hub, context, 'recover', what, HELP.recover, recover).option(
     '--force',

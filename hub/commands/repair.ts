@@ -71,11 +71,6 @@ Example:
   $ ctx hub verify --data-dir /srv/ctx
 `;
 
-export function addVerifyCommand(hub: Command, context: CommandContext): void {
-  const what = 'check everything that the hub has stored, without changing it';
-  addCommand(hub, context, 'verify', what, VERIFY_HELP, verify);
-}
-
 function regionText({ lineNumber, offset, length, lines, reason, lost, nextIsProven }: BadRegion): string {
   const what =
     length === 0
@@ -151,7 +146,9 @@ Examples:
   $ ctx hub repair --rebuild-meta           rebuilds meta.json from entries.jsonl and hub.id
 `;
 
-export function addRepairCommand(hub: Command, context: CommandContext): void {
+export function addRepairCommands(hub: Command, context: CommandContext): void {
+  const what = 'check everything that the hub has stored, without changing it';
+  addCommand(hub, context, 'verify', what, VERIFY_HELP, verify);
   addCommand(hub, context, 'repair', 'repair the data of a stopped hub, and say what was lost', REPAIR_HELP, repair)
     .option('--quarantine', 'move bad lines to entries.jsonl.quarantine and record the gap')
     .option('--accept-gap', 'record that entries are missing')
