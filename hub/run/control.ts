@@ -6,22 +6,18 @@ import { HubError } from '../../core/errors';
 import { parseRequest } from '../../core/requests';
 import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';
-import type { Audit } from '../config/audit';
 import { importEntries, importSchema } from '../engine/propose-entries';
-import type { ClientAdmin } from '../server/client-admin';
 import type { ControlAction } from '../server/http-routes';
-import { type Order, ORDERS, type PeopleAdmin } from '../server/people-admin';
+import { type Order, ORDERS } from '../server/people-admin';
+import type { SessionContext } from '../server/session';
 import type { AccessChange } from '../state/commands';
 import type { OpenedEngine } from './open-engine';
 
 const client = z.object({ client_id: z.string() });
 const query = z.object({ since: z.string().optional(), person: z.string().optional() });
 
-export interface ControlParts {
-  readonly people: PeopleAdmin;
-  readonly clients: ClientAdmin;
+export interface ControlParts extends Pick<SessionContext, 'people' | 'clients' | 'audit'> {
   readonly opened: OpenedEngine;
-  readonly audit: Audit;
   /** Starts to stop the hub; the answer is sent before it ends. */
   readonly stop: () => void;
   readonly rotateAdmin: () => Promise<{ readonly token: string; readonly file: string }>;

@@ -179,8 +179,9 @@ export class RunningHub {
     };
   }
 
-  private routes({ gate, people, clients, signIn, lastSeen }: SessionContext, page: PageRoutes): Routes {
-    const { config, troubles, opened, crash, audit, stop } = this.given;
+  private routes(context: SessionContext, page: PageRoutes): Routes {
+    const { gate, signIn, lastSeen } = context;
+    const { config, troubles, opened, crash, stop } = this.given;
     // The operator on the hub's own machine can also read the admin token.
     const pageCode = () => ({
       code: signIn.newCode({ kind: 'admin', id: this.admin.id }),
@@ -190,15 +191,7 @@ export class RunningHub {
       gate,
       page,
       crash,
-      control: controlActions({
-        people,
-        clients,
-        opened,
-        audit,
-        stop,
-        pageCode,
-        rotateAdmin: () => this.rotateAdmin(),
-      }),
+      control: controlActions({ ...context, opened, stop, pageCode, rotateAdmin: () => this.rotateAdmin() }),
       health: () => {
         const names = troubles.list().map(({ name }) => name);
         return { ok: true, degraded: names.length > 0, instance: this.instance, troubles: names };

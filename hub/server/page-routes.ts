@@ -85,8 +85,9 @@ export class PageRoutes {
   /** @returns whether the page has this address */
   answer(request: IncomingMessage, response: ServerResponse): boolean {
     const [path = '', query = ''] = (request.url ?? '').split('?', 2);
-    if (path === '/mcp') reply(this.answerAgent(request, response), request, response, this.parts.crash);
-    else if (DATA.test(path)) this.answerData(path, new URLSearchParams(query), request, response);
+    const send = (work: Promise<Reply>): void => reply(work, request, response, this.parts.crash);
+    if (path === '/mcp') send(this.answerAgent(request, response));
+    else if (DATA.test(path)) send(this.answerData(path, new URLSearchParams(query), request, response));
     else if (SHELL.test(path)) this.answerShell(request, response);
     else if (path.startsWith('/page/')) answerFile(path, request, response);
     else return false;
@@ -101,20 +102,15 @@ export class PageRoutes {
     response.writeHead(302, { ...SECURITY_HEADERS, location, 'cache-control': 'no-store' }).end();
   }
 
-  private answerData(path: string, query: URLSearchParams, request: IncomingMessage, response: ServerResponse): void {
-    const signsInOrOut = path === SIGN_IN && request.method !== 'GET';
-    const answer = signsInOrOut ? this.signInOrOut(request, response) : this.known(path, query, request, response);
-    reply(answer, request, response, this.parts.crash);
-  }
-
-  /** Answers somebody who is signed in. */
-  private async known(
+  /** Everything but signing in and out is for somebody who is signed in. */
+  private async answerData(
     path: string,
     query: URLSearchParams,
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<Reply> {
     const { gate, engine, signIn, auth } = this.parts;
+    if (path === SIGN_IN && request.method !== 'GET') return this.signInOrOut(request, response);
     const isOrder = path === '/v1/hub' && request.method === 'POST';
     if (request.method !== 'GET' && !isOrder) return 405;
     const identity = await gate.identify(request);
