@@ -3,12 +3,12 @@
  * and node numbers. A node that finds an existing cluster waits to be added to it. No node votes before that, and an
  * emptied data directory gets a new uid, so no node can vote twice.
  */
-import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import http, { type RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, messageOf, onFault } from '../../core/errors';
+import { sha256Hex } from '../../core/machine/files/sha256';
 import { addTls, type HubKey } from '../config/certificate';
 import type { ClusterConfig } from '../config/cluster-config';
 import type { Disk } from '../data/disk';
@@ -58,8 +58,7 @@ const POLL_MS = 100;
 
 /** Formatted like a UUID; the same for the same nodes. */
 function clusterIdOf(members: readonly Member[]): string {
-  const text = JSON.stringify(members.map(({ uid, address }) => [uid, address]));
-  const hex = createHash('sha256').update(text).digest('hex');
+  const hex = sha256Hex(JSON.stringify(members.map(({ uid, address }) => [uid, address])));
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20, 32)].join('-');
 }
 
@@ -87,7 +86,7 @@ function decide(info: FormingNode, answers: readonly NodeInfo[]): Formation | { 
 
 const identityOf = ({ uid, address }: FormingNode): PeerIdentity => ({ cluster: '', node: 0, uid, address });
 
-export async function form({ config, signal }: JoinOptions, info: FormingNode, report: (message: string) => void) {
+export async function form({ config, signal, warn, forming }: JoinOptions, info: FormingNode) {
   const { secret } = config;
   const identity = identityOf(info);
   const links = info.peers
@@ -101,7 +100,10 @@ export async function form({ config, signal }: JoinOptions, info: FormingNode, r
       if ('cluster' in decided) return decided;
       const why = links.find((link) => !link.isOpen)?.downReason;
       const message = `Waiting for ${decided.waitFor}${why === undefined ? '' : ` (${why})`}`;
-      if (message !== reported) report(message);
+      if (message !== reported) {
+        warn(message);
+        forming?.waiting(message);
+      }
       reported = message;
       await delay(POLL_MS);
     }

@@ -47,9 +47,9 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
     throw new HubError('usage', why);
   }
   const files = dataFiles(folder);
-  const meta = await readMeta(disk, files);
-  const hasGaps = meta.kind === 'meta' && meta.meta.gaps.length > 0;
-  const isWritten = meta.kind === 'meta' && meta.meta.watermark.sequence > 0;
+  const meta = (await readMeta(disk, files))?.meta;
+  const hasGaps = meta !== undefined && meta.gaps.length > 0;
+  const isWritten = meta !== undefined && meta.watermark.sequence > 0;
   if (!hasGaps && !isWritten && !(await holdsAnything(disk, files))) {
     // The directory is new, or left from an interrupted founding.
     return becomeMember(options, found?.address === advertise ? found : newNodeFile(advertise));
@@ -84,18 +84,14 @@ const joinedNode = (
 ): JoinedNode => ({ identity: { cluster, node, uid, address }, contacts });
 
 async function becomeMember(options: JoinOptions, node: NodeFile): Promise<JoinedNode> {
-  const { disk, folder, config, warn, forming } = options;
+  const { disk, folder, config, forming } = options;
   const { uid, address } = node;
   await writeNodeFile(disk, folder, node);
   const info = { state: 'forming' as const, uid, address, peers: [...config.peers], hub_key: options.key().key };
   const close = await openFormationServer(options, info);
-  const report = (message: string): void => {
-    warn(message);
-    forming?.waiting(message);
-  };
   let formation: Formation;
   try {
-    formation = await form(options, info, report);
+    formation = await form(options, info);
   } finally {
     await close();
     await forming?.done();

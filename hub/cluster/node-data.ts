@@ -9,7 +9,7 @@ import * as z from 'zod';
 import { entryKey, type StampedEntry } from '../../core/entry';
 import { HubError, messageOf, onFault } from '../../core/errors';
 import { shapeFault } from '../../core/schema';
-import { dataFiles, RepairableError } from '../data/data-directory';
+import { dataFiles, makeFolders, RepairableError } from '../data/data-directory';
 import type { Disk } from '../data/disk';
 import { encodeJson, readMeta } from '../data/meta';
 import { readWhole, replaceWhole } from '../data/whole-file';
@@ -48,7 +48,7 @@ export async function readNodeFile(disk: Disk, dataDir: string): Promise<NodeFil
     throw unknownNode(`${file} is missing beside ${log}`);
   }
   try {
-    return schema.parse(JSON.parse(Buffer.from(bytes).toString('utf8')));
+    return schema.parse(JSON.parse(bytes.toString()));
   } catch (error) {
     const why = error instanceof z.ZodError ? shapeFault(error) : 'it is not valid JSON';
     throw unknownNode(`${file} is damaged (${why})`, error);
@@ -64,11 +64,7 @@ const unknownNode = (what: string, cause?: unknown): HubError =>
   );
 
 export async function writeNodeFile(disk: Disk, dataDir: string, node: NodeFile): Promise<void> {
-  const folder = raftFolder(dataDir);
-  if ((await disk.facts(folder)) === undefined) {
-    await disk.makeFolder(folder);
-    await disk.syncFolder(dataDir);
-  }
+  await makeFolders(disk, raftFolder(dataDir));
   await replaceWhole(disk, nodeFilePath(dataDir), encodeJson(node));
 }
 
@@ -108,7 +104,7 @@ export async function refuseLostNode(disk: Disk, folder: string): Promise<void> 
   const files = dataFiles(folder);
   // The store reports a damaged meta.json.
   const watermark = await readMeta(disk, files)
-    .then((found) => (found.kind === 'meta' ? parseRaftWatermark(found.meta.raft) : undefined))
+    .then((found) => parseRaftWatermark(found?.meta.raft))
     .catch(onFault(() => undefined, 'bad_data'));
   if (watermark === undefined) return;
   // A backup has no `clients.known.json`; every directory in which a hub has run does.
@@ -138,7 +134,7 @@ const endOf = ({ recovered }: OpenedRaftLog): number => recovered.entries.at(-1)
 export async function openData(options: Pick<JoinOptions, 'disk' | 'folder' | 'warn' | 'onProgress'>) {
   const { disk, folder, warn } = options;
   const found = await readMeta(disk, dataFiles(folder));
-  if (found.kind !== 'meta') throw lostDataError(`${dataFiles(folder).meta} is missing`);
+  if (found === undefined) throw lostDataError(`${dataFiles(folder).meta} is missing`);
   const watermark = parseRaftWatermark(found.meta.raft);
   const logFolder = raftLogFolder(folder);
   const gone = `The Raft log in ${logFolder} is gone, but entry ${watermark?.index ?? 0} of it was applied here`;

@@ -160,9 +160,7 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
     addresses: () => directory.all().map(({ address }) => address),
     otherAddresses: () => directory.others().map(({ address }) => address),
     troubles: () => troublesOf(parts),
-    handOver: async () => {
-      await admin.handOver();
-    },
+    handOver: () => admin.handOver(),
     close: () => (closed ??= closeNode(parts, peerServer)),
   };
 }

@@ -33,8 +33,7 @@ export async function readDataExtent(disk: Disk, folder: string) {
   const file = await readJoinedFile(disk, folder);
   const options = { disk, folder: raftLogFolder(folder), warn: () => undefined, readOnly: true };
   const found = (await disk.facts(options.folder)) === undefined ? undefined : await recoverSegments(options);
-  const meta = await readMeta(disk, dataFiles(folder));
-  const marked = meta.kind === 'meta' ? meta.meta.watermark.sequence : 0;
+  const marked = (await readMeta(disk, dataFiles(folder)))?.meta.watermark.sequence ?? 0;
   return {
     file,
     raft: found?.recovered.entries.at(-1) ?? found?.recovered.base ?? LOG_START,

@@ -27,10 +27,7 @@ type RejectedLine = z.infer<typeof lineSchema>;
 
 /** Skips an incomplete last line: its entry is still in the Raft log, or among the saved entries. */
 export async function readRejectedLines(file: string): Promise<readonly RejectedLine[]> {
-  return (await readValues(file)).flatMap((value) => {
-    const line = lineSchema.safeParse(value);
-    return line.success ? [line.data] : [];
-  });
+  return (await readValues(file)).flatMap((value) => lineSchema.safeParse(value).data ?? []);
 }
 
 export class RejectedEntries {

@@ -11,16 +11,14 @@ import { askLocalHub, findLocalHub } from '../../core/machine/local-hub/local-co
 import { plural } from '../../core/quantity';
 import { stampedMembers } from '../../core/requests';
 import { readRejectedLines, rejectedPath } from '../cluster/rejected-entries';
-import { type ImportedEntry, importEntries } from '../engine/propose-entries';
+import { type ImportedEntry, importedSchema, importEntries } from '../engine/propose-entries';
 import { type BadImportLine, type ImportLine, OriginalEntries, readImport, withdrawnIn } from '../store/import';
 import { addCommand, type CommandContext, type Flags, type Run, textTable } from './context';
 
 /** Imports a batch. The results are in the order of the entries. */
 type Importer = (entries: readonly StampedEntry[]) => Promise<readonly ImportedEntry[]>;
 
-const answerSchema = z.object({
-  results: z.array(z.object({ kind: z.enum(['stored', 'duplicate', 'refused']), reason: z.string().optional() })),
-});
+const answerSchema = z.object({ results: z.array(importedSchema) });
 
 const importerOf =
   (dataDir: string, timeoutMs?: number): Importer =>

@@ -8,7 +8,7 @@ import tls from 'node:tls';
 import { HubError } from '../../core/errors';
 import { MIN_TLS_VERSION, NO_AUTHORITIES, trustOfKey } from '../../core/machine/hub-proof';
 import { createOnce, writeFileAtomic } from '../../core/machine/files/atomic-file';
-import { cannot, errnoOf, fileError, onFile } from '../../core/machine/files/file-errors';
+import { cannot, ignoring, onFile } from '../../core/machine/files/file-errors';
 import { readSmallFile } from '../../core/machine/files/plain-file';
 import { PRIVATE_FILE_MODE, syncDirectory } from '../../core/machine/files/platform';
 import type { Trust } from '../../core/token';
@@ -46,11 +46,8 @@ export async function createSecret(file: string, text: string): Promise<void> {
 
 /** Reads such a file, or creates it at the first start. */
 export async function readSecret(file: string, make: () => string): Promise<string> {
-  try {
-    return fs.readFileSync(file, 'utf8');
-  } catch (error) {
-    if (errnoOf(error) !== 'ENOENT') throw fileError(error, 'read', file);
-  }
+  const found = await fs.promises.readFile(file, 'utf8').catch(ignoring('ENOENT')).catch(cannot('read', file));
+  if (found !== undefined) return found;
   await createSecret(file, make());
   return fs.readFileSync(file, 'utf8');
 }

@@ -54,7 +54,7 @@ async function checkPrivate(disk: Disk, file: string, kind: 'file' | 'folder'): 
   }
 }
 
-async function makeFolders(disk: Disk, folder: string): Promise<void> {
+export async function makeFolders(disk: Disk, folder: string): Promise<void> {
   if ((await disk.facts(folder)) !== undefined) return;
   const parent = path.dirname(folder);
   if (parent !== folder) await makeFolders(disk, parent);
@@ -74,8 +74,7 @@ export async function refuseOriginal(disk: Disk, files: DataFiles): Promise<void
   if ((await disk.facts(files.hubId)) !== undefined) return;
   for (const [name, beginning] of ORIGINAL_FILES) {
     if ((await disk.facts(files[name]))?.kind !== 'file') continue; // `checkPrivate` refuses anything else.
-    const bytes = (await readWhole(disk, files[name])) ?? new Uint8Array(0);
-    if (!beginning.test(Buffer.from(bytes).toString('utf8'))) continue;
+    if (!beginning.test((await readWhole(disk, files[name]))?.toString() ?? '')) continue;
     throw new HubError(
       'config',
       `${files.folder} belongs to the original ctx hub, and was not changed. Start this hub on another folder with --data-dir, or move ` +
@@ -112,10 +111,8 @@ export async function holdsAnything(disk: Disk, files: DataFiles): Promise<boole
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 export async function readHubId(disk: Disk, files: DataFiles): Promise<string | undefined> {
-  const bytes = await readWhole(disk, files.hubId);
-  if (bytes === undefined) return undefined;
-  const text = Buffer.from(bytes).toString('utf8').trim();
-  if (UUID.test(text)) return text;
+  const text = (await readWhole(disk, files.hubId))?.toString().trim();
+  if (text === undefined || UUID.test(text)) return text;
   const what = `${files.hubId} does not contain a hub id (a UUID in lower case)`;
   throw new RepairableError(`${what}. Copy it back from a backup, or remove it and run:`, 'rebuild-meta', files);
 }

@@ -9,8 +9,7 @@ const fileIn = (dataDir: string): string => path.join(dataDir, 'hub.database');
 
 /** @returns the database with this hub's entries, if they are in one */
 export async function placeOf(disk: Disk, dataDir: string): Promise<string | undefined> {
-  const bytes = await readWhole(disk, fileIn(dataDir));
-  return bytes === undefined ? undefined : Buffer.from(bytes).toString('utf8').trim();
+  return (await readWhole(disk, fileIn(dataDir)))?.toString().trim();
 }
 
 /** @param place the database, without user and password */

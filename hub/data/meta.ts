@@ -55,16 +55,16 @@ export type Meta = z.infer<typeof metaSchema>;
 export type Watermark = Meta['watermark'];
 
 /** `edited`: whether it was changed since the hub wrote it. */
-type MetaFile = { readonly kind: 'missing' } | { readonly kind: 'meta'; readonly meta: Meta; readonly edited: boolean };
+export type MetaFile = { readonly meta: Meta; readonly edited: boolean };
 
 /** Covers the members as they are in the file. */
 const checksumOf = (members: object): string => sha256Hex(JSON.stringify(members));
 
 /** @throws HubError `bad_data`, `unsupported_version` if a newer hub wrote it, `config` for the original hub's file */
-export async function readMeta(disk: Disk, files: DataFiles): Promise<MetaFile> {
+export async function readMeta(disk: Disk, files: DataFiles): Promise<MetaFile | undefined> {
   await refuseOriginal(disk, files);
   const bytes = await readWhole(disk, files.meta);
-  if (bytes === undefined) return { kind: 'missing' };
+  if (bytes === undefined) return undefined;
   const bad = (what: string, cause?: unknown): RepairableError =>
     new RepairableError(`${files.meta} is ${what}. Run:`, 'rebuild-meta', files, cause);
   const value = parseJson(bytes, (why, cause) => bad(`not JSON (${why})`, cause));
@@ -73,7 +73,7 @@ export async function readMeta(disk: Disk, files: DataFiles): Promise<MetaFile> 
   if (!parsed.success) throw bad(`damaged: ${shapeFault(parsed.error)}`);
   const { checksum, ...members } = value as Record<string, unknown>;
   // A file without a checksum counts as unedited.
-  return { kind: 'meta', meta: parsed.data, edited: checksum !== undefined && checksum !== checksumOf(members) };
+  return { meta: parsed.data, edited: checksum !== undefined && checksum !== checksumOf(members) };
 }
 
 export async function requireMeta(disk: Disk, files: DataFiles): Promise<Meta> {
@@ -81,7 +81,7 @@ export async function requireMeta(disk: Disk, files: DataFiles): Promise<Meta> {
     throw new HubError('usage', `There is no data directory ${files.folder}. Name another one with --data-dir.`);
   }
   const found = await readMeta(disk, files);
-  if (found.kind === 'meta') return found.meta;
+  if (found !== undefined) return found.meta;
   if ((await disk.facts(files.entries)) === undefined) {
     const what = `${files.folder} does not contain the data of a hub. Name another one with --data-dir.`;
     throw new HubError('usage', what);

@@ -14,7 +14,7 @@ export async function writeFully(file: DiskFile, bytes: Uint8Array, position: nu
 }
 
 /** Reads `length` bytes, or fewer if the file ends earlier. */
-export async function readFully(file: DiskFile, position: number, length: number): Promise<Uint8Array> {
+export async function readFully(file: DiskFile, position: number, length: number): Promise<Buffer> {
   const bytes = Buffer.allocUnsafe(length);
   let done = 0;
   for (let read = -1; read !== 0 && done < length; done += read) {
@@ -51,7 +51,7 @@ export async function closeAfter<T>(file: DiskFile, work: (file: DiskFile) => Pr
   }
 }
 
-export const readWhole = (disk: Disk, file: string): Promise<Uint8Array | undefined> =>
+export const readWhole = (disk: Disk, file: string): Promise<Buffer | undefined> =>
   ifThere(
     disk.open(file, 'read').then((opened) => closeAfter(opened, async () => readFully(opened, 0, await opened.size()))),
   );

@@ -1,4 +1,5 @@
 /** What an engine does: it orders commands, makes them durable, and returns their results. */
+import { entryKey } from '../../core/entry';
 import type { HubError } from '../../core/errors';
 import type { Fault } from '../config/troubles';
 import type { Watermark } from '../data/meta';
@@ -45,7 +46,7 @@ export interface LogEngine extends LogReader {
   /** The end of the log on disk. Everything before it never changes. */
   readonly durableEnd: () => Watermark;
   /** Transfers the leadership before a stop, if another node can take it. */
-  readonly handOver: () => Promise<void>;
+  readonly handOver: () => Promise<unknown>;
   /** Refuses new commands with `going_away`, finishes the current ones and closes the store. */
   readonly close: () => Promise<void>;
 }
@@ -60,7 +61,7 @@ export const overStore = (store: Store, state: HubState) =>
     isDamaged: () => store.isDamaged,
     readDamaged: (sequence) => store.readDamaged(sequence),
     knows: (cursor) => store.knows(cursor),
-    find: (entry) => store.find(entry),
+    find: (entry) => store.find(entryKey(entry)),
     marks: () => store.marks(),
     check: () => store.checkStillThere(),
     durableEnd: () => store.durableEnd,

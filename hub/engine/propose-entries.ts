@@ -34,14 +34,14 @@ export async function proposeEntries<T extends PublishedEntry>(
   });
 }
 
-/** Entries that already have a project and a client, as `ctx hub import` sends them. */
-export interface ImportedEntry {
-  readonly kind: 'stored' | 'duplicate' | 'refused';
-  readonly reason?: string | undefined;
-}
-
-/** Parameters of the control action `import`. */
+/** Parameters of the control action `import`: entries that already have a project and a client. */
 export const importSchema = z.object({ entries: z.array(z.strictObject(stampedMembers)).max(MAX_BATCH_ENTRIES) });
+
+export const importedSchema = z.object({
+  kind: z.enum(['stored', 'duplicate', 'refused']),
+  reason: z.string().optional(),
+});
+export type ImportedEntry = Readonly<z.infer<typeof importedSchema>>;
 
 /** @throws HubError when the whole batch failed */
 export async function importEntries(

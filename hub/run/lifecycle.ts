@@ -57,7 +57,7 @@ async function copySecrets(dataDir: string, secrets: string): Promise<void> {
   // The key comes last, because an interrupted copy is repeated only without it.
   for (const name of ['adminToken', 'hubKey'] as const) {
     const bytes = await readWhole(nodeDisk, own[name]);
-    if (bytes !== undefined) await createSecret(shared[name], Buffer.from(bytes).toString('utf8'));
+    if (bytes !== undefined) await createSecret(shared[name], bytes.toString());
   }
 }
 
@@ -74,7 +74,7 @@ async function refuseNewKey(file: string, { engine }: OpenedEngine): Promise<voi
 }
 
 async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
-  const { config, version, crash, onWaiting, onProgress } = options;
+  const { config, version, crash, onWaiting } = options;
   const { dataDir, secrets } = config;
   process.umask(0o077);
   const reserve = new Reserve(dataDir);
@@ -115,11 +115,8 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
     });
   const shared = { config, nonce, control, audit, log, crash, stop };
   const opened = await openEngine({
-    config,
-    version,
-    crash,
+    ...options,
     reserve,
-    onProgress,
     forming: formingHub({ ...shared, onWaiting, writeFile }),
     signal: AbortSignal.any([options.signal, stopping.signal]),
     key: () => key,

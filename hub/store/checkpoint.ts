@@ -52,7 +52,7 @@ export async function writeCheckpoint(disk: Disk, files: DataFiles, hubId: strin
 
 /** @returns undefined unless there is a valid checkpoint of this hub */
 export async function readCheckpoint(disk: Disk, files: DataFiles, hubId: string): Promise<Checkpoint | undefined> {
-  const bytes = Buffer.from((await readWhole(disk, files.index)) ?? []);
+  const bytes = (await readWhole(disk, files.index)) ?? Buffer.alloc(0);
   const body = bytes.subarray(HASH_CHARS);
   const headerEnd = body.indexOf(LF);
   if (headerEnd === -1 || sha256Hex(body) !== bytes.toString('latin1', 0, HASH_CHARS)) return undefined;

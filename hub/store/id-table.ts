@@ -100,10 +100,7 @@ export class IdTable {
   }
 
   add(key: string, ordinal: number): void {
-    this.addPrint(fingerprint(key, this.seed), ordinal);
-  }
-
-  addPrint(print: number, ordinal: number): void {
+    const print = fingerprint(key, this.seed);
     this.partOf(print).insert(print, ordinal);
   }
 

@@ -236,11 +236,7 @@ export class LogRanges {
   }
 
   /** @throws HubError `store_failed` if it may be in a damaged part */
-  find(entry: Pick<LogLine, 'origin' | 'id'>): Promise<StoredLine | undefined> {
-    return this.lineOf(entryKey(entry));
-  }
-
-  private async lineOf(key: string): Promise<StoredLine | undefined> {
+  async find(key: string): Promise<StoredLine | undefined> {
     for (const ordinal of this.tables.ids.candidates(key) ?? []) {
       const line = await this.readOne(ordinal);
       if (entryKey(line) === key) return line;
@@ -252,7 +248,7 @@ export class LogRanges {
   async known(keys: readonly string[]): Promise<ReadonlyMap<string, KnownEntry | HubError>> {
     const found = new Map<string, KnownEntry | HubError>();
     for (const key of keys) {
-      const entry = await this.lineOf(key)
+      const entry = await this.find(key)
         .then((line) => line && knownEntry(line))
         .catch(onFault((fault) => fault));
       if (entry !== undefined) found.set(key, entry);

@@ -11,7 +11,7 @@ import {
   writeHubId,
 } from '../data/data-directory';
 import type { Disk } from '../data/disk';
-import { DATA_FORMAT, identityFault, type Meta, readMeta, writeMeta } from '../data/meta';
+import { DATA_FORMAT, identityFault, type Meta, type MetaFile, readMeta, writeMeta } from '../data/meta';
 import type { Reserve } from '../data/reserve';
 import { closeAfter, readFully, writeNew } from '../data/whole-file';
 import type { ClientTable } from '../state/client-table';
@@ -52,10 +52,10 @@ async function createFiles(disk: Disk, files: DataFiles, now: Date): Promise<Met
   return meta;
 }
 
-async function openMeta({ disk, now }: StoreOptions, files: DataFiles): Promise<{ meta: Meta; edited: boolean }> {
+async function openMeta({ disk, now }: StoreOptions, files: DataFiles): Promise<MetaFile> {
   const found = await readMeta(disk, files);
   const entries = await disk.facts(files.entries);
-  if (found.kind !== 'meta') {
+  if (found === undefined) {
     if (!(await holdsAnything(disk, files))) {
       return { meta: await createFiles(disk, files, new Date(now())), edited: false };
     }

@@ -32,10 +32,7 @@ export async function beginRedaction(disk: Disk, files: DataFiles, places: reado
   await disk.syncFolder(files.folder);
 }
 
-interface Range {
-  readonly offset: number;
-  readonly length: number;
-}
+type Range = Pick<TextPlace, 'offset' | 'length'>;
 
 /** Blanks the texts. The caller has checked that each place holds its text, or is already half blank. */
 export async function blankTexts(log: DiskFile, places: readonly Range[]): Promise<void> {
@@ -105,8 +102,8 @@ export async function blankCopies(
   let texts: readonly (readonly [TextPlace, Uint8Array])[] | undefined;
   for (const name of [...names, DISCARDED]) {
     const copy = path.join(files.folder, name);
-    const bytes = Buffer.from((await readWhole(disk, copy)) ?? []);
-    if (bytes.length === 0) continue;
+    const bytes = await readWhole(disk, copy);
+    if (bytes === undefined || bytes.length === 0) continue;
     texts ??= await Promise.all(places.map(async (place) => [place, await textAt(place)] as const));
     const found = texts.flatMap(([place, text]) => copiesIn(bytes, place, text));
     if (found.length > 0) await closeAfter(await disk.open(copy, 'update'), (file) => blankTexts(file, found));

@@ -90,7 +90,7 @@ class World {
         maxAuthAgeMs: Infinity,
         clock: {
           now: () => 1_769_850_000_000 + this.queue.now,
-          elapsed: () => this.queue.now,
+          monotonic: () => this.queue.now,
           pause: (ms) => this.rest(ms),
         },
         crash: (error) => {

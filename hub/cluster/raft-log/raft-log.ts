@@ -3,9 +3,9 @@
  * has no effect: the next start removes an incomplete last write, and refuses damage anywhere else. After a failed
  * fsync nobody knows what is on disk, so the node must end.
  */
-import path from 'node:path';
 import type { HubError } from '../../../core/errors';
 import { InTurn } from '../../config/in-turn';
+import { makeFolders } from '../../data/data-directory';
 import { isDiskFull } from '../../data/disk';
 import { readFully, writeFully } from '../../data/whole-file';
 import { fullDisk, LogFile } from '../../store/log-file';
@@ -68,11 +68,8 @@ export class RaftLog {
   /** @throws HubError `bad_data` for a damaged log, or the error of `missing`; then nothing was changed */
   static async open(options: RaftLogOptions) {
     const { disk, folder, missing } = options;
-    if ((await disk.facts(folder)) === undefined) {
-      if (missing !== undefined) throw missing();
-      await disk.makeFolder(folder);
-      await disk.syncFolder(path.dirname(folder));
-    }
+    if (missing !== undefined && (await disk.facts(folder)) === undefined) throw missing();
+    await makeFolders(disk, folder);
     const { segments, recovered, durable } = await recoverSegments(options);
     const last = segments.at(-1);
     if (last === undefined) {

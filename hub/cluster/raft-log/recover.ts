@@ -38,7 +38,7 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
   const numbers = segmentNumbers(await disk.list(folder));
   for (const number of numbers) {
     const file = segmentPath(folder, number);
-    const bytes = Buffer.from((await readWhole(disk, file)) ?? new Uint8Array(0));
+    const bytes = (await readWhole(disk, file)) ?? Buffer.alloc(0);
     const records = recordsIn(bytes);
     const end = records.at(-1)?.end ?? 0;
     if (number !== numbers.at(-1)) {

@@ -29,7 +29,7 @@ export interface LinkOptions {
   /** Only one connection may have this name. A new one ends the older ones. */
   readonly name: string;
   /** Runs first on a new connection. If it fails, the connection is not used. */
-  readonly greet: (link: Link) => Promise<void>;
+  readonly greet: (link: Link) => Promise<unknown>;
   readonly silenceMs?: number;
 }
 

@@ -52,9 +52,7 @@ async function fill(link: Link, { schema }: DatabaseUrl, { hubId, head, clients,
 
 /** @param beforeCommit writes what must be on disk first @throws HubError `config`, `unreachable` */
 export async function moveIn(url: DatabaseUrl, hub: WholeHub, beforeCommit: () => Promise<void>): Promise<void> {
-  const greet = async (link: Link): Promise<void> => {
-    await openSchema(link, url.schema, true);
-  };
+  const greet = (link: Link): Promise<string> => openSchema(link, url.schema, true);
   try {
     const link = await Link.open(url.servers, { name: `ctx hub move ${hub.hubId}`, greet, silenceMs: SILENCE_MS });
     try {

@@ -52,6 +52,6 @@ export async function openPostgresEngine(options: PostgresEngineOptions): Promis
   const { url, own, maxAuthAgeMs, crash } = options;
   const hubId = await firstContact(options);
   const processes = new HubNodes(url.schema, own);
-  const clock = { now: Date.now, elapsed: () => performance.now(), pause: (ms: number) => delay(ms) };
+  const clock = { now: Date.now, monotonic: () => performance.now(), pause: (ms: number) => delay(ms) };
   return openSharedEngine({ log: new PostgresLog(url, hubId, processes), processes, maxAuthAgeMs, crash, clock });
 }

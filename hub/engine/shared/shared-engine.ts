@@ -6,6 +6,7 @@
  */
 import { entryKey } from '../../../core/entry';
 import { HubError } from '../../../core/errors';
+import type { Clock } from '../../../core/program';
 import { type Fault, faultOf } from '../../config/troubles';
 import { NO_CLIENTS } from '../../state/client-table';
 import { commandSince, keysIn } from '../../state/commands';
@@ -17,23 +18,10 @@ import { answer, EngineLoop, type RunningNode, type Waiting, withoutUnsupported 
 import type { EngineStatus, LogEngine } from '../log-engine';
 import { type LogStatements, type SharedLog, Unreached, withChanges } from './shared-log';
 
-interface Clock {
-  /** Wall clock, ms. */
-  readonly now: () => number;
-  /** Monotonic, ms. */
-  readonly elapsed: () => number;
-  readonly pause: (ms: number) => Promise<void>;
-}
-
-/** All live hub processes over the log. */
-export interface HubProcesses {
+/** All live hub processes over the log. The addresses are of those that accept clients. */
+export interface HubProcesses extends Pick<LogEngine, 'addresses' | 'otherAddresses' | 'troubles' | 'handOver'> {
   readonly describe: () => Pick<EngineStatus, 'engine' | 'database'>;
-  /** Of those that accept clients; `otherAddresses` are those without this process. */
-  readonly addresses: () => readonly string[];
-  readonly otherAddresses: () => readonly string[];
   readonly running: () => readonly RunningNode[];
-  readonly troubles: () => readonly Fault[];
-  readonly handOver: () => Promise<void>;
 }
 
 export interface SharedEngineOptions {
@@ -41,7 +29,7 @@ export interface SharedEngineOptions {
   readonly processes: HubProcesses;
   /** If there is no contact for this long, no client's token is trusted, because it may have been revoked. */
   readonly maxAuthAgeMs: number;
-  readonly clock: Clock;
+  readonly clock: Clock & { readonly pause: (ms: number) => Promise<void> };
   /** Called when the log has been replaced by another one. The process must end and start again. */
   readonly crash: (error: HubError) => void;
 }
@@ -87,7 +75,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
     caughtUp: () => engine.patiently(() => engine.catchUp()),
     refreshClients: () => engine.patiently(() => engine.catchUp(), 0),
     tokensUntrustedBecause: () => {
-      if (clock.elapsed() - engine.lastContact <= options.maxAuthAgeMs) return undefined;
+      if (clock.monotonic() - engine.lastContact <= options.maxAuthAgeMs) return undefined;
       return new HubError('no_leader', 'This hub has not reached its database for too long to know who may connect.');
     },
     addresses: () => processes.addresses(),
@@ -108,7 +96,7 @@ class SharedEngine {
     maxBatchBytes: MAX_BATCH_BYTES,
     write: (batch) => this.settle(withoutUnsupported(batch, this.options.processes.running())),
     finish: () => this.options.log.close(),
-    elapsed: () => this.options.clock.elapsed(),
+    elapsed: () => this.options.clock.monotonic(),
   });
 
   private following: Promise<void> | undefined;
@@ -119,7 +107,7 @@ class SharedEngine {
 
   constructor(private readonly options: SharedEngineOptions) {
     const { log, clock } = options;
-    this.lastContact = clock.elapsed();
+    this.lastContact = clock.monotonic();
     const head = { sequence: 0, digest: emptyLog(log.hubId).digest };
     this.state = new HubState({ head, clients: NO_CLIENTS });
   }
@@ -166,13 +154,13 @@ class SharedEngine {
   /** Retries for a while when the log is unreachable. Only for operations that change nothing. */
   async patiently<T>(read: () => Promise<T>, patienceMs = PATIENCE_MS): Promise<T> {
     const { clock } = this.options;
-    const deadline = clock.elapsed() + patienceMs;
+    const deadline = clock.monotonic() + patienceMs;
     for (;;) {
       try {
         return await read();
       } catch (error) {
         if (!(error instanceof Unreached)) throw error;
-        if (clock.elapsed() >= deadline || this.loop.isClosing) throw unreached(error, false);
+        if (clock.monotonic() >= deadline || this.loop.isClosing) throw unreached(error, false);
       }
       await clock.pause(RETRY_MS);
     }
@@ -188,7 +176,7 @@ class SharedEngine {
 
   private reached(): void {
     this.fault = undefined;
-    this.lastContact = this.options.clock.elapsed();
+    this.lastContact = this.options.clock.monotonic();
   }
 
   /** Reads what other processes have written since the last time. */
@@ -231,7 +219,7 @@ class SharedEngine {
         }
         this.failed(error);
         isMaybeDone ||= error.isMaybeDone;
-        const isLate = ({ since }: Waiting): boolean => clock.elapsed() - since >= PATIENCE_MS;
+        const isLate = ({ since }: Waiting): boolean => clock.monotonic() - since >= PATIENCE_MS;
         this.refuse(batch.filter(isLate), unreached(error, isMaybeDone), isMaybeDone);
         batch = batch.filter((waiting) => !isLate(waiting));
         await clock.pause(RETRY_MS);

@@ -24,8 +24,7 @@ const bad = (what: string): HubError => new HubError('bad_data', what);
 async function oldMeta({ disk, files, rebuildMeta }: RepairOptions): Promise<Meta | undefined> {
   // An unreadable one is rebuilt.
   const found = await readMeta(disk, files).catch(rebuildMeta ? onFault(() => undefined, 'bad_data') : undefined);
-  if (found?.kind === 'meta') return found.meta;
-  if (rebuildMeta) return undefined;
+  if (found !== undefined || rebuildMeta) return found?.meta;
   throw bad(`${files.meta} is missing. Run: ctx hub repair --rebuild-meta --data-dir ${files.folder}`);
 }
 
@@ -212,7 +211,7 @@ export async function acceptMovedByHand(
   options: Pick<RepairOptions, 'disk' | 'files' | 'now'> & { readonly warn: (message: string) => void },
 ): Promise<boolean> {
   const { disk, files, now, warn } = options;
-  const moved = movedByHand(Buffer.from((await readWhole(disk, files.quarantine)) ?? []));
+  const moved = movedByHand((await readWhole(disk, files.quarantine)) ?? Buffer.alloc(0));
   if (moved === 0) return false;
   const repair = { disk, files, now, quarantine: false, acceptGap: true, rebuildMeta: false };
   const plan = await planRepair(repair).catch(onFault(() => undefined));

@@ -59,8 +59,8 @@ interface Unproven extends Cursor, Pick<BadLine, 'offset' | 'lineNumber'> {
 
 interface OpenRegion extends BadLine {
   /** What the previous line says of itself, if it can be read. */
-  stated: Cursor | undefined;
-  unproven: Unproven | undefined;
+  stated?: Cursor | undefined;
+  unproven?: Unproven | undefined;
   /** The highest sequence of later batches in the region. */
   lastLater: number;
 }
@@ -132,15 +132,7 @@ class Surveyor {
   private openAt(offset: number, reason: string): OpenRegion {
     const { lineNumber } = this;
     const { expected } = this.checker;
-    return (this.open ??= {
-      offset,
-      lineNumber,
-      reason,
-      expected,
-      stated: undefined,
-      unproven: undefined,
-      lastLater: 0,
-    });
+    return (this.open ??= { offset, lineNumber, reason, expected, lastLater: 0 });
   }
 
   /** If nothing contradicts the line before it, that line is kept, and a new region begins. */

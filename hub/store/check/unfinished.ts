@@ -29,7 +29,7 @@ export async function readRedacting(disk: Disk, files: DataFiles): Promise<reado
   const bytes = await readWhole(disk, files.redacting);
   if (bytes === undefined) return undefined;
   try {
-    return z.array(placeSchema).parse(JSON.parse(Buffer.from(bytes).toString('utf8')));
+    return z.array(placeSchema).parse(JSON.parse(bytes.toString()));
   } catch (error) {
     const what = `${files.redacting} is damaged. Remove it, start the hub, and take the same entries back again.`;
     throw new HubError('bad_data', what, { cause: error });

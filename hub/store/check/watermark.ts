@@ -10,7 +10,7 @@ async function findBehind(disk: Disk, folder: string) {
   const files = dataFiles(folder);
   const found = await readMeta(disk, files);
   const to = (await disk.facts(files.entries))?.size ?? 0;
-  if (found.kind !== 'meta' || to <= found.meta.watermark.length) return undefined;
+  if (found === undefined || to <= found.meta.watermark.length) return undefined;
   return { file: files.entries, from: found.meta.watermark.length, to };
 }
 
