@@ -170,9 +170,9 @@ const MIN_SCORED = 50;
 /** For each wanted hit. Some of them are superseded, or from a project that has had its share. */
 const SCORED_FOR_A_HIT = 3;
 /** A term in more entries than this says little, and ranking them takes long. */
-const MANY = 20_000;
+const MANY = 15_000;
 /** So many are ranked for a question, from which those of each project are chosen. */
-const RANKED = 1_000;
+const RANKED = 300;
 /** How often a project that fills the answer is left out, to find what others have. */
 const ROUNDS = 3;
 
