@@ -171,14 +171,24 @@ const MIN_SCORED = 50;
 const SCORED_FOR_A_HIT = 3;
 /** A term in more entries than this says little, and ranking them takes long. */
 const MANY = 15_000;
+/** So many entries are ranked although they have only one of the terms. */
+const FEW = MANY / 5;
 /** So many are ranked for a question, from which those of each project are chosen. */
 const RANKED = 300;
 /** How often a project that fills the answer is left out, to find what others have. */
 const ROUNDS = 3;
 
+/** Matches for entries with any two of the terms. Halves, because each time that a term is named takes time. */
+function twoOf(terms: readonly string[]): readonly string[] {
+  if (terms.length < 2) return [];
+  const halves = [terms.slice(0, terms.length >> 1), terms.slice(terms.length >> 1)];
+  return [`(${halves.map(anyOf).join(' AND ')})`, ...halves.flatMap(twoOf)];
+}
+
 /**
- * What entries must match to be ranked, the strictest first. Common terms alone make no good hit, so an entry needs one
- * of the rarest. Unless that one is very rare, it needs a second term, too, which then counts for its rank.
+ * What entries must match to be ranked, the strictest first. Common terms alone make no good hit, so an entry needs a
+ * telling one. Unless that is very rare, it needs a second term, which then counts for its rank. From the rarest term
+ * to the commonest: `(zebra OR look OR error) AND (zebra OR (look AND error) OR response)`.
  */
 function matchesFor(terms: readonly string[], holding: readonly number[]): readonly string[] {
   const known = terms.map((term, at) => ({ term, held: holding[at] ?? 0 })).filter(({ held }) => held > 0);
@@ -192,10 +202,8 @@ function matchesFor(terms: readonly string[], holding: readonly number[]): reado
   const telling = rarest(MANY);
   const common = rarest(2 * MANY, telling.length);
   if (common.length === 0) return telling.length === 0 ? [] : [anyOf(telling)];
-  const rare = (known[0]?.held ?? 0) > MANY / 5 ? [] : rarest(MANY / 5);
-  const [first = '', ...later] = telling.slice(rare.length);
-  const pairs = later.length === 0 ? [] : [`(${first} AND ${anyOf(later)})`];
-  return [`${anyOf(telling)} AND ${anyOf([...rare, ...pairs, ...common])}`, anyOf(telling)];
+  const rare = (known[0]?.held ?? 0) > FEW ? [] : rarest(FEW);
+  return [`${anyOf(telling)} AND ${anyOf([...rare, ...twoOf(telling.slice(rare.length)), ...common])}`, anyOf(telling)];
 }
 
 /** The best sequences for this match, as JSON. To rank all entries that have it takes most of the time of a search. */

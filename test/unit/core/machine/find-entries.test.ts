@@ -21,6 +21,9 @@ describe('candidates among many entries', function () {
       ...times(6_000, 'look cache'),
       ...times(7_000, 'error queue'),
       ...times(8_000, 'response'),
+      ...['north', 'east', 'south', 'west'].flatMap((word, at) => times(3_100 + 100 * at, word)),
+      ...times(100, 'west response'),
+      entryOf('Three of the rarer ones', 'east, south and west'),
       entryOf('A rarer and a common one', 'look and response'),
       entryOf('The two rarer ones', 'cache and queue'),
       entryOf('A rare one', 'zebras'),
@@ -39,6 +42,7 @@ describe('candidates among many entries', function () {
   const cases: readonly (readonly [question: string, title: string, project?: string])[] = [
     ['what does an error response look like', 'A rarer and a common one'],
     ['cache queue response', 'The two rarer ones'],
+    ['north east south west response', 'Three of the rarer ones'],
     ['zebra look error response', 'A rare one'],
     ['look error response', 'Of another project', 'shop'],
   ];
