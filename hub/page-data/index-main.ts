@@ -2,18 +2,16 @@
  * Answers calls to the entry index. This is the entry point of the `page-index.js` bundle, which has nothing else of the
  * hub, so that the thread needs little memory.
  */
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { getHeapStatistics } from 'node:v8';
 import { parentPort, workerData } from 'node:worker_threads';
 import { HubError } from '../../core/errors';
 import { EntryIndex } from './entry-index';
+import { collector } from './garbage';
 import type { FromThread, ToThread } from './index-thread';
 
 const MOST_GARBAGE = 6 * 1024 * 1024;
 
-/** A visit is short, and Node would only collect the garbage of many. */
-setFlagsFromString('--expose-gc');
-const collect = runInNewContext('gc') as () => void;
+const collect = collector();
 const usedBytes = (): number => getHeapStatistics().used_heap_size;
 let least = usedBytes();
 

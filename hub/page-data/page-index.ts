@@ -15,6 +15,7 @@ import { isShown } from '../../core/sync/intake';
 import { freeBytes } from '../data/disk';
 import { joined, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentSearch } from './entry-index';
+import { collector } from './garbage';
 import { IndexThread } from './index-thread';
 
 /** A question that arrives meanwhile waits for this much. */
@@ -203,6 +204,8 @@ export class PageIndex {
       // The log needs the rest.
       if ((await freeBytes(path.dirname(this.parts.file))) < FREE_BYTES) return;
       await this.fillSome();
+      // The lines that were read.
+      collector()({ type: 'minor' });
     }
   }
 
