@@ -80,7 +80,9 @@ export function loadCommands(word = ''): unknown {
   const more = lazy(() => loadCompiled(path.join(__dirname, 'more-commands.js'), word));
   const loaded = new Map<string, unknown>();
   const load = (name: string): unknown => {
-    if (!loaded.has(name)) loaded.set(name, (quick[name] ?? more()[name])?.(load, require, __dirname));
+    const run = quick[name] ?? more()[name];
+    if (run === undefined) throw new Error(`The files in ${__dirname} are of two versions. Run the command again.`);
+    if (!loaded.has(name)) loaded.set(name, run(load, require, __dirname));
     return loaded.get(name);
   };
   return load('commands.js');

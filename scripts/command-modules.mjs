@@ -21,9 +21,11 @@ const EXPORTS = /\bexport ?\{([^}]*)\};(?=\s*(?:$|\/[*/]))/;
 
 /**
  * Makes a function of an ES module that esbuild has written, because V8 keeps compiled code only of scripts. esbuild's
- * own conversion adds two functions for each export. They keep bindings live, which none of ours needs.
+ * own conversion adds two functions for each export. They keep bindings live, which lint forbids to rely on.
  */
 function asFunction(module) {
+  const [unfit] = /\b(?:__esm\(|__filename\b)/.exec(module) ?? [];
+  if (unfit !== undefined) throw new Error(`A command has ${unfit}, which its modules cannot have.`);
   const loading = ({ ours, nodes }) => (ours === undefined ? `require("${nodes}")` : `__load("${ours}")`);
   const body = module
     .replaceAll(STATIC_IMPORT, (...found) => {

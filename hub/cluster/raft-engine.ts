@@ -61,14 +61,18 @@ export class RaftEngine {
     private readonly directory: Pick<MemberDirectory, 'request' | 'isOpen' | 'running' | 'unreached'>,
   ) {}
 
+  propose(command: Command): Promise<CommandResult> {
+    return this.take(command, false);
+  }
+
   async takeForwarded(batch: Uint8Array): Promise<PeerAnswer> {
     const results = decodeBatch(batch).commands.map((command): Promise<ForwardedResult> =>
-      this.propose(command, true).catch(onFault((fault) => fault)),
+      this.take(command, true).catch(onFault((fault) => fault)),
     );
     return { body: (await Promise.all(results)).map(encodeResult) };
   }
 
-  propose(command: Command, forwarded = false): Promise<CommandResult> {
+  private take(command: Command, forwarded: boolean): Promise<CommandResult> {
     if (this.stopping) return Promise.reject(new HubError('going_away', 'This node is stopping. Use another one.'));
     if (forwarded && this.replica.role !== 'leader') return Promise.reject(notLeader('refused'));
     if (this.openBytes > MAX_WAITING_BYTES) return Promise.reject(tooSlow('cluster'));

@@ -59,13 +59,13 @@ describe('the npm package', function () {
     const files = fs.readdirSync(dir, { recursive: true, encoding: 'utf8' }).sort();
     const unexpected = files.filter(
       (name) =>
-        !/^(dist([\\/]((ctx|hub|language-server|mcp|names|page-index|commands|sqlite)\.js|node-sqlite3-wasm\.wasm|ThirdPartyNotices\.txt))?|[A-Z][A-Za-z]+(\.md|\.txt)?|package\.json|docs([\\/][a-z-]+\.md)?|media([\\/]pictures([\\/][a-z-]+\.png)?)?|agent-plugin([\\/].+)?|deploy([\\/]ctx-hub\.service)?)$/.test(
+        !/^(dist([\\/]((ctx|hub|language-server|mcp|names|page-index|(more-)?commands|sqlite)\.js|node-sqlite3-wasm\.wasm|ThirdPartyNotices\.txt))?|[A-Z][A-Za-z]+(\.md|\.txt)?|package\.json|docs([\\/][a-z-]+\.md)?|media([\\/]pictures([\\/][a-z-]+\.png)?)?|agent-plugin([\\/].+)?|deploy([\\/]ctx-hub\.service)?)$/.test(
           name,
         ),
     );
     assert.deepEqual(unexpected, []);
     assert.deepEqual(brokenLinks('README.md', files), []);
-    for (const name of ['ctx', 'hub', 'language-server', 'mcp', 'page-index'])
+    for (const name of ['ctx', 'commands', 'more-commands', 'hub', 'language-server', 'mcp', 'page-index'])
       assert.ok(fs.existsSync(path.join(dir, 'dist', `${name}.js`)), name);
     for (const name of ['plugin.json', 'mcp.json', 'skills/team-knowledge/SKILL.md'])
       assert.ok(fs.existsSync(path.join(dir, 'agent-plugin', name)), name);

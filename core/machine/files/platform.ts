@@ -139,6 +139,7 @@ export type Env = Readonly<Record<string, string | undefined>>;
 /** For a normalized folder. A command names many files, and `path.join` would read the whole path for each. */
 export const inside = (...parts: readonly string[]): string => parts.join(path.sep);
 
+/** ctx never changes its working folder, so a relative path keeps its meaning. */
 let home: { readonly given: string; readonly resolved: string } | undefined;
 
 /** `$CTX_HOME`, or `.ctx` in the user's home folder; or a file in it. */
