@@ -1,8 +1,5 @@
 /** Work that may take only so long, or that somebody may no longer want. */
 
-/** By a clock that never jumps. For `performance.now()`, Node would load nine modules. */
-export const nowMs = (): number => process.uptime() * 1_000;
-
 /** Rejects when the signal is aborted. The work then goes on for nobody, and `undo` is called, as after any failure. */
 export async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>, undo?: () => unknown): Promise<T> {
   let abort = (): void => undefined;

@@ -11,10 +11,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../errors';
-import { nowMs } from '../deadline';
 import { cannot, errnoOf, fileError, onFile } from '../files/file-errors';
 import { withLock } from '../files/file-lock';
-import { makePrivateDir, PRIVATE_FILE_MODE } from '../files/platform';
+import { makePrivateDir, nowMs, PRIVATE_FILE_MODE } from '../files/platform';
 import { type BuildName, loadSqlite, openSqlite, type Sqlite } from './sqlite';
 
 export interface DatabaseOptions {

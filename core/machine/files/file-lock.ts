@@ -14,10 +14,9 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../errors';
 import { jsonIn } from '../../json-in';
-import { nowMs } from '../deadline';
 import { createOnce } from './atomic-file';
 import { errnoOf, fileError } from './file-errors';
-import { isProcessAlive, isSuspended, machineId, NO_FOLLOW, NO_WAIT, processStartTime } from './platform';
+import { isProcessAlive, isSuspended, machineId, NO_FOLLOW, NO_WAIT, nowMs, processStartTime } from './platform';
 
 export interface FileLock {
   readonly release: () => Promise<void>;

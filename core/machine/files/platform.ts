@@ -108,6 +108,9 @@ function linuxFact(read: () => string): string {
   }
 }
 
+/** By a clock that never jumps. For `performance.now()`, Node would load nine modules. */
+export const nowMs = (): number => process.uptime() * 1_000;
+
 let machine: string | undefined;
 
 /** `host/…`, which changes with each boot and PID namespace: whether we can check a pid that was stored earlier. */
