@@ -88,8 +88,8 @@ async function search(text: string, options: SearchOptions, context: CommandCont
 }
 
 const HELP = `
-An entry needs to contain only one of the words, so add synonyms and names of technologies. The best entries come first, each
-with its most relevant line. Text in "double quotes" must occur as written.
+One of the words is enough, unless nearly all entries have it, so add synonyms and names of technologies. The best entries
+come first, each with its most relevant line. Text in "double quotes" must occur as written.
 
 Examples:
   $ ctx search how do we store dates and time zones

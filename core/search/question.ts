@@ -197,12 +197,12 @@ function ask(text: string, phrases: readonly string[]): Question {
   };
 }
 
+const QUOTED = /"[^"]*"|[“„][^“”„]*[“”]|«[^«»]*»|»[^«»]*«/g;
+
 /** @param text such as `how do we store dates "in UTC"`; the quoted part must occur as written */
 export function parseQuestion(text: string): Question {
-  return ask(
-    text,
-    [...text.matchAll(/"([^"]*)"/g)].map(([, phrase = '']) => phrase),
-  );
+  const phrases = (text.match(QUOTED) ?? []).map((quoted) => quoted.slice(1, -1));
+  return ask(text, phrases);
 }
 
 /** Every word must occur, even if only as a part of another one. */

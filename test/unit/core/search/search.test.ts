@@ -73,6 +73,15 @@ describe('search', () => {
     assert.deepEqual(found(entries, '本日'), []);
   });
 
+  it('takes the quotation marks of other keyboards for a phrase, too', () => {
+    const entries = [entry('The clock change', { id: 'phrase' }), entry('Change the clock', { id: 'words' })];
+    for (const text of ['“clock change”', '„clock change“', '« clock change »', '»clock change«'])
+      assert.deepEqual(found(entries, text), found(entries, '"clock change"'), text);
+    assert.equal(found(entries, '"clock change"').length, 1);
+    assert.equal(found(entries, 'clock » menu » change').length, 2);
+    assert.equal(found([entry('Say “yes” twice')], '"say “yes” twice"').length, 1);
+  });
+
   it('wants a quoted phrase as written, over a line break too', () => {
     const entries = [entry('Limits\n\nthe rate\n  limit (429)'), entry('Rate of the limit')];
     assert.deepEqual(found(entries, '"rate limit" whatever'), ['Limits']);
