@@ -24,7 +24,9 @@ const EXPORTS = /\bexport ?\{([^}]*)\};(?=\s*(?:$|\/[*/]))/;
  * own conversion adds two functions for each export. They keep bindings live, which lint forbids to rely on.
  */
 function asFunction(module) {
-  const [unfit] = /\b(?:__esm\(|__filename\b)/.exec(module) ?? [];
+  // Only a build for developers has comments.
+  const code = module.split('\n').filter((line) => !/^\s*(?:\*|\/\/)/.test(line));
+  const [unfit] = /\b(?:__esm\(|__filename\b)/.exec(code.join('\n')) ?? [];
   if (unfit !== undefined) throw new Error(`A command has ${unfit}, which its modules cannot have.`);
   const loading = ({ ours, nodes }) => (ours === undefined ? `require("${nodes}")` : `__load("${ours}")`);
   const body = module
