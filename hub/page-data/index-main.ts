@@ -9,7 +9,7 @@ import { EntryIndex } from './entry-index';
 import { collector } from './garbage';
 import type { FromThread, ToThread } from './index-thread';
 
-const MOST_GARBAGE = 6 * 1024 * 1024;
+const MOST_GARBAGE = 3 * 1024 * 1024;
 
 const collect = collector();
 const usedBytes = (): number => getHeapStatistics().used_heap_size;
