@@ -145,22 +145,24 @@ async function commandRows(
   ];
 }
 
-/** Processor time of a running process for one piece of work, once it is warm. @param before does not count */
-async function msOf(pid: number, work: (run: number) => Promise<unknown>, before?: () => Promise<unknown>) {
+/** Processor time of a running process for one piece of work. */
+async function msOf(pid: number, work: () => Promise<unknown>): Promise<number> {
+  await delay(BETWEEN_MS);
+  const began = cpuSeconds(pid);
+  await work();
+  return (cpuSeconds(pid) - began) * 1_000;
+}
+
+/** The median, once the process is warm. */
+async function usually(measure: (run: number) => Promise<number>): Promise<number> {
   const times: number[] = [];
-  for (let run = 0; run < ANSWERS; run++) {
-    await before?.();
-    await delay(BETWEEN_MS);
-    const began = cpuSeconds(pid);
-    await work(run);
-    times.push((cpuSeconds(pid) - began) * 1_000);
-  }
+  for (let run = 0; run < ANSWERS; run++) times.push(await measure(run));
   return median(times.slice(ANSWERS / 2));
 }
 
 async function agentRows(place: RunIn, { askedAt }: Texts, count: number): Promise<readonly Row[]> {
   const { pid, search, close } = await startAgent(place);
-  const ms = await msOf(pid, (run) => search(askedAt(run).words));
+  const ms = await usually((run) => msOf(pid, () => search(askedAt(run).words)));
   const mib = residentBytes(pid) / MIB;
   await close();
   return [row('ctx mcp, an answer', ms, 'ms', count > FEW ? 100 : 10), row('… memory', mib, 'MiB', 100)];
@@ -174,14 +176,16 @@ async function pageRows(hub: Hub, { askedAt }: Texts, count: number): Promise<re
   const began = cpuSeconds(pid);
   while ((await list()).incomplete) await delay(count / 100);
   const indexing = cpuSeconds(pid) - began;
-  const search = await msOf(pid, (run) => list(askedAt(run).question));
-  const same = await msOf(pid, () => list());
-  const longer = await msOf(pid, () => list(), (await hub.openSession()).publish);
+  const search = await usually((run) => msOf(pid, () => list(askedAt(run).question)));
+  const same = await usually(() => msOf(pid, list));
+  const { publish } = await hub.openSession();
+  // In pairs, because the machine's speed changes by more than the difference.
+  const more = await usually(() => publish().then(async () => (await msOf(pid, list)) - (await msOf(pid, list))));
   return [
     row('page, the hub makes its index', indexing, 's'),
     row('… a search', search, 'ms', count > FEW ? 150 : 20),
     row('… the newest entries', same, 'ms'),
-    row('… what one more entry adds to that', longer - same, 'ms', 5),
+    row('… what one more entry adds to that', more, 'ms', 5),
     row('… memory above that without visitors', (residentBytes(pid) - alone) / MIB, 'MiB', 50),
   ];
 }
