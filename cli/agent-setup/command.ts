@@ -27,7 +27,7 @@ const foldersOf = ({ PATH = '' }: Env): readonly string[] => PATH.split(path.del
 
 /** What agents get: only the terminals of VS Code have the editor's own copy on their PATH. */
 export function agentsEnv(env: Env): Env {
-  const own = path.join(ctxHome(env), 'bin') + path.sep;
+  const own = ctxHome(env, 'bin') + path.sep;
   const folders = foldersOf(env).filter((dir) => !path.resolve(dir, '.').concat(path.sep).startsWith(own));
   return { ...env, PATH: folders.join(path.delimiter) };
 }
@@ -49,7 +49,7 @@ export const quoted = (text: string): string =>
 /** How to make this `ctx` available to agents. */
 function cure(env: Env): string {
   const script = path.join(__dirname, 'ctx.js');
-  const launcher = path.join(ctxHome(env), 'bin', isWindows ? 'ctx.cmd' : 'ctx');
+  const launcher = ctxHome(env, 'bin', isWindows ? 'ctx.cmd' : 'ctx');
   const program = script.startsWith(path.dirname(launcher)) && fs.existsSync(launcher) ? launcher : script;
   if (isWindows) {
     if (program === launcher) return `Add this folder to your PATH: ${path.dirname(launcher)}`;

@@ -18,7 +18,7 @@ import { editOf, type Target } from './targets';
  */
 const OWNERS = z.record(z.string(), z.array(z.string()));
 
-const ownersFile = (env: Env): string => path.join(ctxHome(env), 'agent-setup.json');
+const ownersFile = (env: Env): string => ctxHome(env, 'agent-setup.json');
 
 async function readOwners(env: Env): Promise<z.infer<typeof OWNERS>> {
   const text = await fsp.readFile(ownersFile(env), 'utf8').catch(() => '');

@@ -92,7 +92,7 @@ async function isToldTwice(root: string, { format }: HookOptions, env: Env): Pro
 
 /** What a project's agents were told, in the user folder. No lock: at worst, an agent is told something twice. */
 function memoryOf(what: 'agent-sessions' | 'agent-prompts', root: string, env: Env) {
-  const file = path.join(ctxHome(env), what, `${sha256Hex(root).slice(0, 16)}.json`);
+  const file = ctxHome(env, what, `${sha256Hex(root).slice(0, 16)}.json`);
   return {
     /** @returns `undefined` when there is none: then everything is new, which is not a reason to fail */
     read: (): Promise<unknown> => fsp.readFile(file, 'utf8').then(jsonIn, () => undefined),

@@ -37,7 +37,7 @@ export class HubService {
 
   get dataDir(): string {
     const own = setting('ctxHub.localHub.dataDirectory').trim();
-    return own === '' ? path.join(ctxHome(process.env), 'hub-data') : path.resolve(own);
+    return own === '' ? ctxHome(process.env, 'hub-data') : path.resolve(own);
   }
 
   async find(): Promise<RunningHub | undefined> {

@@ -76,7 +76,7 @@ function proxiesOf(ranges: readonly string[]): net.BlockList {
 export function dataDirOf(flag: string | undefined, io: Surroundings): string {
   // The flag was probably an unset variable of a script. The current folder is certainly not intended.
   if (flag === '') throw new HubError('usage', '--data-dir must not be empty.');
-  const named = flag === undefined ? path.join(ctxHome(io.env), 'hub-data') : path.resolve(io.cwd, flag);
+  const named = flag === undefined ? ctxHome(io.env, 'hub-data') : path.resolve(io.cwd, flag);
   try {
     return fs.realpathSync(named);
   } catch {
