@@ -21,7 +21,7 @@ const EXPORTS = /\bexport ?\{([^}]*)\};(?=\s*(?:$|\/[*/]))/;
 
 /**
  * Makes a function of an ES module that esbuild has written, because V8 keeps compiled code only of scripts. esbuild's
- * own conversion adds two functions for each export. They keep bindings live, which lint forbids to rely on.
+ * own conversion adds two functions for each export. They keep bindings live, but lint allows only constant exports.
  */
 function asFunction(module) {
   // Only a build for developers has comments.

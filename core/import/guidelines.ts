@@ -231,7 +231,7 @@ export function readGuidelines(text: string, settings: readonly Part[], file: st
   const titled = root.sections.length === 1 && first !== undefined && first.sections.length > 0 ? first : undefined;
   for (const { title, text: own } of titled === undefined ? [root] : [root, titled]) {
     const said = own.trim();
-    // Where every word is meant for agents, there is no introduction for people.
+    // A rule file addresses only agents, so it has no introduction.
     if (isRuleFile(file) || root.sections.length === 0) {
       take(said, title);
       continue;

@@ -1,4 +1,4 @@
-/** A visit is short, and Node would only collect the garbage of many. By then the process has grown, and stays so. */
+/** Node collects garbage too late for the page's index: by then the process has grown, and it does not shrink. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { lazy } from '../../core/lazy';

@@ -204,7 +204,7 @@ export class PageIndex {
       // The log needs the rest.
       if ((await freeBytes(path.dirname(this.parts.file))) < FREE_BYTES) return;
       await this.fillSome();
-      // The lines that were read.
+      // Frees the lines that it has just read.
       collector()({ type: 'minor' });
     }
   }

@@ -87,7 +87,7 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
     (what: string) =>
     (error: Error | undefined): void =>
       troubles.report(what, error && { name: 'hub_log', what: `${what} cannot be written: ${error.message}.` });
-  // Only a line that is written can fail, and none is before `troubles` exists.
+  // The log reports a failure only when it writes, and nothing writes before `troubles` exists.
   const log = options.openLog(unwritten("The hub's log"));
   const troubles = new Troubles(log);
   atEnd(() => troubles.close());

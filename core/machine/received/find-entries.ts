@@ -178,7 +178,7 @@ const RANKED = 300;
 /** How often a project that fills the answer is left out, to find what others have. */
 const ROUNDS = 3;
 
-/** Matches for entries with any two of the terms. Halves, because each time that a term is named takes time. */
+/** Matches for entries with any two of the terms. SQLite reads a term once for each mention, so we split in halves. */
 function twoOf(terms: readonly string[]): readonly string[] {
   if (terms.length < 2) return [];
   const halves = [terms.slice(0, terms.length >> 1), terms.slice(terms.length >> 1)];
