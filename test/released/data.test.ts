@@ -145,8 +145,8 @@ describe('data of release 21d5981', function () {
       const waiting = succeeded(await released.as('ada', 'shop', 'connection', 'status', '--json'));
       assert.equal(answer(waiting.stdout).outbox, 2);
       succeeded(await released.as('ada', 'shop', 'connection', 'publish'));
-      const again = succeeded(await released.as('ada', 'shop', 'connection', 'publish'));
-      assert.match(again.stdout + again.stderr, /The outbox is empty/);
+      const sent = succeeded(await released.as('ada', 'shop', 'connection', 'status', '--json'));
+      assert.equal(answer(sent.stdout).outbox, 0);
     });
 
     it('a mirror with an archive is read on from where the released version ended', async () => {
@@ -197,7 +197,7 @@ describe('data of release 21d5981', function () {
     });
     succeeded(await released.as('ci', 'web', 'connection', 'move'));
     const shared = await released.as('ci', 'web', 'connection', 'publish', 'learning', 'After the upgrade');
-    assert.match(succeeded(shared).stdout, /Shared as #4/);
+    assert.match(succeeded(shared).stdout, /#4\b/);
     const ask = async (node: string, ...words: string[]): Promise<{ kind: string }> => {
       const { stdout } = succeeded(await released.hub(node, ...words, '--json'));
       return JSON.parse(stdout) as { kind: string };

@@ -8,10 +8,11 @@ import fs from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
 import { CODE_FACTS } from '../../core/errors';
-import { startAgent } from '../support/agent-client';
+import { connectAgent, startAgent, type AgentClient } from '../support/agent-client';
 import { makeAuthority, makePair } from '../support/certificates';
 import { freePorts, secretFileIn, startNode } from '../support/cluster-processes';
-import { assertKept, membersOf } from '../support/kept';
+import { startHub } from '../support/hub-process';
+import { assertKept, membersOf, readKept } from '../support/kept';
 import { ctx, removeTempDirs, tempDir, userEnv } from '../support/processes';
 import { newProject, succeeded } from '../support/projects';
 import { runCommand } from '../support/run-command';
@@ -30,8 +31,7 @@ function formsOf(name: string, help: string): readonly string[] {
   const needed = args.filter((word) => word.startsWith('<')).length;
   const isOpen = args.some((word) => word.includes('...'));
   const counts = Array.from({ length: args.length - needed + 1 }, (_, at) => `${command}: ${needed + at} words`);
-  const [, options = ''] = /^Options:\n((?: .*\n?)*)/m.exec(help) ?? [];
-  const flags = options.split(/\n(?= {2}-)/).flatMap((option) => {
+  const flags = (help.match(/^ {2}-.*(?:\n {3}.*)*/gm) ?? []).flatMap((option) => {
     const [, forms = '', about = ''] = /^ {2}(-.*?)(?: {2,}|\n +)([\s\S]*)$/.exec(option) ?? [];
     const value = /[<[]/.test(forms) ? ' <value>' : '';
     const [, standard] = /\(default: ([^\s;)]+)[;)]/.exec(about.replaceAll(/\s+/g, ' ')) ?? [];
@@ -43,11 +43,37 @@ function formsOf(name: string, help: string): readonly string[] {
         ...(standard === undefined ? [] : [`${command} ${flag}: ${standard} if left out`]),
       ]);
   });
-  const [, exits = ''] = /^Exit codes[^:]*: ((?:.+\n?)*)/m.exec(help) ?? [];
-  const codes = [...exits.matchAll(/(?<=^|\s)(\d{1,3})(?= [a-z])/g)].map(
+  const [, exits = ''] = /^Exit codes[^:]*:\s((?:.+\n?)*)/m.exec(help) ?? [];
+  const codes = [...exits.matchAll(/(?<=^|\s)(\d{1,3})(?= +[a-z])/gi)].map(
     ([, code = '']) => `${command}: exit code ${code}`,
   );
   return [...counts, ...(isOpen ? [`${command}: more words`] : []), ...flags, ...codes];
+}
+
+/** The arguments of MCP tools as lines: their types, their allowed values, and whether they are optional. */
+async function toolArguments(agent: AgentClient): Promise<readonly string[]> {
+  const tools = await agent.tools();
+  await agent.close();
+  const schema = z.looseObject({
+    properties: z.record(z.string(), z.looseObject({ type: z.unknown(), enum: z.array(z.string()).optional() })),
+    required: z.array(z.string()).default([]),
+  });
+  return tools.flatMap(({ name, inputSchema }) => {
+    const { properties, required } = schema.parse(inputSchema);
+    return Object.entries(properties).flatMap(([argument, { type, enum: words = [] }]) => [
+      `${name} ${argument}: ${String(type)}`,
+      ...words.map((word) => `${name} ${argument}: "${word}"`),
+      ...(required.includes(argument) ? [] : [`${name} ${argument}: may be left out`]),
+    ]);
+  });
+}
+
+/** Whether the parser accepts a flag that the help no longer shows, given as `ctx agent --client <value>`. */
+async function acceptsHiddenFlag(line: string, home: string): Promise<boolean> {
+  const words = line.replace('<value>', '1').split(' ').slice(1);
+  // The parser reports the first unknown flag, and does not run the command.
+  const { stderr } = await runCommand([...words, '--no-such-flag'], { cwd: home, env: userEnv(home) });
+  return stderr.includes("'--no-such-flag'");
 }
 
 describe('what was released', function () {
@@ -59,7 +85,9 @@ describe('what was released', function () {
     const names = await commandNames(home);
     assert.ok(names.length > 50, `only ${names.length} commands`);
     const forms: string[] = [];
-    const waiting = [...names];
+    // A released command may be hidden from help and completion, but it must still work.
+    const releasedNames = readKept('commands').flatMap((line) => /^ctx ([a-z ]+): \d words$/.exec(line)?.[1] ?? []);
+    const waiting = [...new Set([...names, ...releasedNames])];
     const ask = async (): Promise<void> => {
       for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {
         const words = name === '' ? [] : name.split(' ');
@@ -68,6 +96,8 @@ describe('what was released', function () {
       }
     };
     await Promise.all(Array.from({ length: 4 }, ask));
+    const hiddenFlags = readKept('commands').filter((line) => /^ctx [^:]*-[^:]*$/.test(line) && !forms.includes(line));
+    for (const line of hiddenFlags) if (await acceptsHiddenFlag(line, home)) forms.push(line);
     for (const [code, { exit, close, http, retry }] of Object.entries(CODE_FACTS))
       forms.push(`error ${code}: exit code ${exit}, close ${close}, HTTP ${http}, ${retry ? 'retry' : 'no retry'}`);
     assertKept('commands', forms);
@@ -102,24 +132,18 @@ describe('what was released', function () {
   });
 
   it('agents find the same tools, with the same arguments', async () => {
-    const agent = await startAgent(await newProject('shop'));
-    const tools = await agent.tools();
-    await agent.close();
-    const schema = z.looseObject({
-      properties: z.record(z.string(), z.looseObject({ type: z.unknown(), enum: z.array(z.string()).optional() })),
-      required: z.array(z.string()).default([]),
-    });
-    assertKept(
-      'agent-tools',
-      tools.flatMap(({ name, inputSchema }) => {
-        const { properties, required } = schema.parse(inputSchema);
-        return Object.entries(properties).flatMap(([argument, { type, enum: words = [] }]) => [
-          `${name} ${argument}: ${String(type)}`,
-          ...words.map((word) => `${name} ${argument}: "${word}"`),
-          ...(required.includes(argument) ? [] : [`${name} ${argument}: may be left out`]),
-        ]);
-      }),
-    );
+    assertKept('agent-tools', await toolArguments(await startAgent(await newProject('shop'))));
+  });
+
+  it('agents without ctx find the same tools on the hub', async () => {
+    const hub = await startHub();
+    const home = tempDir();
+    const invite = ['hub', 'invite', 'helper', '--agent', '--json', '--data-dir', hub.dataDir];
+    const { stdout } = succeeded(await runCommand(invite, { cwd: home, env: userEnv(home) }));
+    const token = z.looseObject({ header: z.string() }).parse(JSON.parse(stdout)).header.split(' ').at(-1) ?? '';
+    const tools = await toolArguments(await connectAgent(hub.address, token));
+    await hub.stop();
+    assertKept('agent-tools-of-hub', tools);
   });
 
   it('the editor has the same commands, settings and views', () => {

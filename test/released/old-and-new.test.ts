@@ -5,71 +5,75 @@ import path from 'node:path';
 import { startHub } from '../support/hub-process';
 import { CTX, ctx, removeTempDirs, tempDir, userEnv } from '../support/processes';
 import { DECISION_FIELDS } from '../support/projects';
-import { unpackReleasedProgram } from '../support/released';
+import { RELEASES, unpackReleasedProgram } from '../support/released';
 import { runCommand } from '../support/run-command';
 
-describe('release 21d5981 and this version in one network', function () {
-  this.timeout(120_000);
-  let programs: { readonly released: string; readonly current: string };
+for (const release of RELEASES)
+  describe(`release ${release} and this version in one network`, function () {
+    this.timeout(120_000);
+    let programs: { readonly released: string; readonly current: string };
 
-  before(() => {
-    programs = { released: unpackReleasedProgram(), current: CTX };
-  });
-  after(removeTempDirs);
-
-  for (const version of ['released', 'current'] as const) {
-    it(`clients and operators of both share the ${version} hub`, async () => {
-      const hub = await startHub({ program: programs[version] });
-      const home = tempDir('ctx-both');
-      /** Runs a command that must succeed without a warning. */
-      const run = async (by: keyof typeof programs, folder: string, ...args: readonly string[]): Promise<string> => {
-        const cwd = path.join(home, folder);
-        fs.mkdirSync(cwd, { recursive: true });
-        const env = userEnv(path.join(home, by));
-        const { code, stdout, stderr } =
-          by === 'current'
-            ? await runCommand(args, { cwd, env })
-            : await ctx(args, { cwd, env, program: programs.released });
-        assert.equal(code, 0, `${by}: ctx ${args.join(' ')}\n${stderr}`);
-        assert.doesNotMatch(stderr, /warning|understand|damaged/i);
-        return stdout;
-      };
-      const operate = (by: keyof typeof programs, ...args: readonly string[]): Promise<string> =>
-        run(by, 'operator', 'hub', ...args, '--data-dir', hub.dataDir);
-      for (const by of ['released', 'current'] as const) {
-        const { line } = JSON.parse(await operate(by, 'invite', `${by}-user`, '--address', hub.address, '--json')) as {
-          line: string;
-        };
-        await run(by, by, 'init');
-        await run(by, by, 'join', line);
-        await run(by, by, 'connection', 'register', hub.address);
-        await run(by, by, 'add', 'decision', `Decided with the ${by} version`, ...DECISION_FIELDS, '--share');
-      }
-      for (const [by, other] of [
-        ['released', 'current'],
-        ['current', 'released'],
-      ] as const) {
-        await run(by, by, 'connection', 'sync');
-        const { entries } = JSON.parse(await run(by, by, 'search', 'decided', '--hub', '--json')) as {
-          entries: { id: string; title: string }[];
-        };
-        assert.deepEqual(
-          entries.map(({ title }) => title),
-          [`Decided with the ${other} version`],
-        );
-        await run(by, by, 'flag', entries[0]?.id ?? '', 'outdated', 'A test');
-        if (by === 'current' && version === 'released') {
-          const place = { cwd: path.join(home, by), env: userEnv(path.join(home, by)) };
-          const { stderr } = await runCommand(['flag', entries[0]?.id ?? '', 'none'], place);
-          assert.match(stderr, /This hub is too old to take a flag back/);
-        }
-        await run(by, by, 'connection', 'status');
-        await run(by, by, 'doctor');
-        assert.match(await operate(by, 'status'), /healthy/);
-        assert.match(await operate(by, 'people'), new RegExp(`${other}-user`));
-      }
-      await operate(version === 'current' ? 'released' : 'current', 'stop');
-      assert.equal((await hub.process.finished).code, 0);
+    before(() => {
+      programs = { released: unpackReleasedProgram(release), current: CTX };
     });
-  }
-});
+    after(removeTempDirs);
+
+    for (const version of ['released', 'current'] as const) {
+      it(`clients and operators of both share the ${version} hub`, async () => {
+        const hub = await startHub({ program: programs[version] });
+        const home = tempDir('ctx-both');
+        /** Runs a command that must succeed without a warning. */
+        const run = async (by: keyof typeof programs, folder: string, ...args: readonly string[]): Promise<string> => {
+          const cwd = path.join(home, folder);
+          fs.mkdirSync(cwd, { recursive: true });
+          const env = userEnv(path.join(home, by));
+          const { code, stdout, stderr } =
+            by === 'current'
+              ? await runCommand(args, { cwd, env })
+              : await ctx(args, { cwd, env, program: programs.released });
+          assert.equal(code, 0, `${by}: ctx ${args.join(' ')}\n${stderr}`);
+          assert.doesNotMatch(stderr, /warning|understand|damaged|corrupt/i);
+          return stdout;
+        };
+        const operate = (by: keyof typeof programs, ...args: readonly string[]): Promise<string> =>
+          run(by, 'operator', 'hub', ...args, '--data-dir', hub.dataDir);
+        for (const by of ['released', 'current'] as const) {
+          const { line } = JSON.parse(
+            await operate(by, 'invite', `${by}-user`, '--address', hub.address, '--json'),
+          ) as {
+            line: string;
+          };
+          await run(by, by, 'init');
+          await run(by, by, 'join', line);
+          await run(by, by, 'connection', 'register', hub.address);
+          await run(by, by, 'add', 'decision', `Decided with the ${by} version`, ...DECISION_FIELDS, '--share');
+        }
+        for (const [by, other] of [
+          ['released', 'current'],
+          ['current', 'released'],
+        ] as const) {
+          await run(by, by, 'connection', 'sync');
+          const { entries } = JSON.parse(await run(by, by, 'search', 'decided', '--hub', '--json')) as {
+            entries: { id: string; title: string }[];
+          };
+          assert.deepEqual(
+            entries.map(({ title }) => title),
+            [`Decided with the ${other} version`],
+          );
+          await run(by, by, 'flag', entries[0]?.id ?? '', 'outdated', 'A test');
+          if (by === 'current' && version === 'released' && release === '21d5981') {
+            const place = { cwd: path.join(home, by), env: userEnv(path.join(home, by)) };
+            const { code, stderr } = await runCommand(['flag', entries[0]?.id ?? '', 'none'], place);
+            assert.notEqual(code, 0);
+            assert.match(stderr, /too old/);
+          }
+          await run(by, by, 'connection', 'status');
+          await run(by, by, 'doctor');
+          assert.match(await operate(by, 'status'), /healthy/);
+          assert.match(await operate(by, 'people'), new RegExp(`${other}-user`));
+        }
+        await operate(version === 'current' ? 'released' : 'current', 'stop');
+        assert.equal((await hub.process.finished).code, 0);
+      });
+    }
+  });

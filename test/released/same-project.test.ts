@@ -5,69 +5,71 @@ import path from 'node:path';
 import { startHub } from '../support/hub-process';
 import { ctx, removeTempDirs, tempDir, userEnv, type RunOptions } from '../support/processes';
 import { DECISION_FIELDS, logOf } from '../support/projects';
-import { unpackReleasedProgram } from '../support/released';
+import { RELEASES, unpackReleasedProgram } from '../support/released';
 import { runCommand } from '../support/run-command';
 
-describe('release 21d5981 and this version in the same projects', function () {
-  this.timeout(120_000);
-  after(removeTempDirs);
+for (const release of RELEASES)
+  describe(`release ${release} and this version in the same projects`, function () {
+    this.timeout(120_000);
+    after(removeTempDirs);
 
-  it('a day of work with both in turn: nothing is lost, nothing is doubled', async () => {
-    const program = unpackReleasedProgram();
-    const programs = {
-      released: (args: readonly string[], options: RunOptions) => ctx(args, { ...options, program }),
-      current: runCommand,
-    };
-    type By = keyof typeof programs;
-    const both: readonly By[] = ['released', 'current'];
-    let hub = await startHub();
-    const { dataDir, port, adminTokenFile } = hub;
-    const home = tempDir('ctx-same');
-    const run = async (by: By, project: string, args: readonly string[], expected = 0): Promise<string> => {
-      const cwd = path.join(home, project);
-      const { code, stdout, stderr } = await programs[by](args, { cwd, env: userEnv(home) });
-      assert.equal(code, expected, `${by}: ctx ${args.join(' ')}\n${stderr}`);
-      return stdout;
-    };
-    const expected: string[] = [];
-    const share = async (by: By, project: string, when: string, code = 0): Promise<void> => {
-      const title = `${project} ${when} ${by}`;
-      expected.push(title);
-      await run(by, project, ['add', 'decision', title, ...DECISION_FIELDS, '--share'], code);
-    };
-    const received = async (by: By, project: string): Promise<string[]> => {
-      await run(by, project, ['connection', 'sync']);
-      const { entries } = JSON.parse(await run(by, project, ['list', '--hub', '--json'])) as {
-        entries: { title: string }[];
+    it('a day of work with both in turn: nothing is lost, nothing is doubled', async () => {
+      const program = unpackReleasedProgram(release);
+      const programs = {
+        released: (args: readonly string[], options: RunOptions) => ctx(args, { ...options, program }),
+        current: runCommand,
       };
-      return entries.map(({ title }) => title).sort();
-    };
+      type By = keyof typeof programs;
+      const both: readonly By[] = ['released', 'current'];
+      let hub = await startHub();
+      const { dataDir, port, adminTokenFile } = hub;
+      const home = tempDir('ctx-same');
+      const run = async (by: By, project: string, args: readonly string[], expected = 0): Promise<string> => {
+        const cwd = path.join(home, project);
+        const { code, stdout, stderr } = await programs[by](args, { cwd, env: userEnv(home) });
+        assert.equal(code, expected, `${by}: ctx ${args.join(' ')}\n${stderr}`);
+        return stdout;
+      };
+      const expected: string[] = [];
+      const share = async (by: By, project: string, when: string, code = 0): Promise<void> => {
+        const title = `${project} ${when} ${by}`;
+        expected.push(title);
+        await run(by, project, ['add', 'decision', title, ...DECISION_FIELDS, '--share'], code);
+      };
+      const received = async (by: By, project: string): Promise<string[]> => {
+        await run(by, project, ['connection', 'sync']);
+        const { entries } = JSON.parse(await run(by, project, ['list', '--hub', '--json'])) as {
+          entries: { title: string }[];
+        };
+        return entries.map(({ title }) => title).sort();
+      };
 
-    for (const [project, by] of [
-      ['shop', 'released'],
-      ['billing', 'current'],
-    ] as const) {
-      fs.mkdirSync(path.join(home, project));
-      await run(by, project, ['init']);
-      await run(by, project, ['connection', 'register', hub.address, '--token-file', adminTokenFile]);
-    }
-    for (const project of ['shop', 'billing']) for (const by of both) await share(by, project, 'morning');
-    await hub.stop();
-    for (const project of ['shop', 'billing']) for (const by of both) await share(by, project, 'offline', 75);
-    hub = await startHub({ dataDir, args: ['--port', String(port)] });
-    await run('released', 'shop', ['connection', 'publish']);
-    await run('current', 'billing', ['connection', 'publish']);
-    for (const project of ['shop', 'billing']) for (const by of both) await share(by, project, 'evening');
+      for (const [project, by] of [
+        ['shop', 'released'],
+        ['billing', 'current'],
+      ] as const) {
+        fs.mkdirSync(path.join(home, project));
+        await run(by, project, ['init']);
+        await run(by, project, ['connection', 'register', hub.address, '--token-file', adminTokenFile]);
+      }
+      for (const project of ['shop', 'billing']) for (const by of both) await share(by, project, 'morning');
+      await hub.stop();
+      for (const project of ['shop', 'billing']) for (const by of both) await share(by, project, 'offline', 75);
+      hub = await startHub({ dataDir, args: ['--port', String(port)] });
+      await run('released', 'shop', ['connection', 'publish']);
+      await run('current', 'billing', ['connection', 'publish']);
+      for (const project of ['shop', 'billing']) for (const by of both) await share(by, project, 'evening');
 
-    const titles = logOf(hub).map(({ content }) => content.split('\n')[0] ?? '');
-    assert.deepEqual(titles.toSorted(), expected.toSorted());
-    for (const [project, other] of [
-      ['shop', 'billing'],
-      ['billing', 'shop'],
-    ] as const) {
-      const others = expected.filter((title) => title.startsWith(other)).sort();
-      for (const by of [...both, ...both]) assert.deepEqual(await received(by, project), others, `${by} in ${project}`);
-    }
-    await hub.stop();
+      const titles = logOf(hub).map(({ content }) => content.split('\n')[0] ?? '');
+      assert.deepEqual(titles.toSorted(), expected.toSorted());
+      for (const [project, other] of [
+        ['shop', 'billing'],
+        ['billing', 'shop'],
+      ] as const) {
+        const others = expected.filter((title) => title.startsWith(other)).sort();
+        for (const by of [...both, ...both])
+          assert.deepEqual(await received(by, project), others, `${by} in ${project}`);
+      }
+      await hub.stop();
+    });
   });
-});

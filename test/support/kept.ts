@@ -21,10 +21,16 @@ function explain(name: string, gone: readonly string[], now: readonly string[]):
   ].join('\n');
 }
 
+/** The lines of a list. */
+export function readKept(name: string): readonly string[] {
+  const file = path.join(FOLDER, `${name}.txt`);
+  return fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+}
+
 /** With `$CTX_KEEP=1`, which is for a release, the list first gets what is new. */
 function listed(name: string, now: ReadonlySet<string>): readonly string[] {
   const file = path.join(FOLDER, `${name}.txt`);
-  const before = fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+  const before = readKept(name);
   if (process.env['CTX_KEEP'] !== '1') return before;
   const all = [...new Set([...before, ...now])].sort();
   fs.mkdirSync(FOLDER, { recursive: true });
@@ -46,7 +52,7 @@ export function assertKept(name: string, now: Iterable<string>): void {
 }
 
 /** Members whose values are words that programs compare. */
-const WORDS = /\.(?:state|status|role|source|engine|flag|error\.code)$/;
+const WORDS = /\.(?:state|status|standing|role|source|engine|flag|flag\.kind|mark|shared|error\.code)$/;
 
 /** The members of a JSON value as lines: `added.share.state: string`. */
 export function membersOf(value: unknown, at: string): string[] {

@@ -7,18 +7,26 @@ import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { startHub, type HubProcess, type HubProcessOptions } from './hub-process';
-import { ctx, tempDir, until, userEnv, type Finished, type RunOptions } from './processes';
+import { ctx, tempDir, until, userEnv, type Finished } from './processes';
 
 /** The projects know their hubs by these addresses. */
 export const RELEASED_PORT = 10160;
 export const RELEASED_CLUSTER_PORTS = [10161, 10162, 10163] as const;
+/** The projects of `a40b16b` know their hub by this port. */
+export const A40B16B_PORT = 10260;
 /** Whoever listens here may use the ports above. */
 const TURN_PORT = 10159;
+
+/** The released commits, oldest first. */
+export const RELEASES = ['21d5981', 'a40b16b'] as const;
+export type Release = (typeof RELEASES)[number];
 
 export interface Released {
   /** The path of a file of the release. */
   readonly path: (name: string) => string;
   readonly read: (name: string) => string;
+  /** The working directory and environment of a user of the release, in one of its folders. */
+  readonly optionsOf: (user: string, folder: string) => { readonly cwd: string; readonly env: NodeJS.ProcessEnv };
   /** Runs `ctx` as a user of the release, in one of its folders. */
   readonly as: (user: string, folder: string, ...args: readonly string[]) => Promise<Finished>;
   /** The same, with another build of `ctx`. */
@@ -36,22 +44,25 @@ function unpack(name: string): string {
 }
 
 /** Unpacks the program of a release. @returns its `ctx.js` */
-export const unpackReleasedProgram = (commit = '21d5981'): string =>
+export const unpackReleasedProgram = (commit: Release = '21d5981'): string =>
   path.join(unpack(`${commit}-program`), 'dist', 'ctx.js');
 
 /** Unpacks the data of a release into a new folder. */
-export function unpackReleased(commit = '21d5981'): Released {
-  const folder = path.join(unpack(commit), 'released');
+export function unpackReleased(commit: Release = '21d5981'): Released {
+  const isFirst = commit === '21d5981';
+  const folder = path.join(unpack(commit), isFirst ? 'released' : `released-${commit}`);
   const own = (name: string): string => path.join(folder, name);
   const home = own('home-none');
   fs.mkdirSync(home);
-  const optionsOf = (user: string, project: string): RunOptions => ({
+  const optionsOf: Released['optionsOf'] = (user, project) => ({
     cwd: own(project),
-    env: userEnv(home, { CTX_HOME: own(`home-${user}`) }),
+    // The first archive holds each user's `.ctx` folder; later ones hold the whole home directory.
+    env: isFirst ? userEnv(home, { CTX_HOME: own(`home-${user}`) }) : userEnv(own(`home-${user}`)),
   });
   return {
     path: own,
     read: (name) => fs.readFileSync(own(name), 'utf8'),
+    optionsOf,
     as: (user, project, ...args) => ctx(args, optionsOf(user, project)),
     with: (program, user, project, ...args) => ctx(args, { ...optionsOf(user, project), program }),
     hub: (dataDir, ...args) => ctx(['hub', ...args, '--data-dir', own(dataDir)], { cwd: folder, env: userEnv(home) }),
