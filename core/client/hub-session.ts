@@ -103,111 +103,111 @@ export class HubSession {
   readonly closed: Promise<{ readonly error: HubError; readonly addresses: readonly string[] }>;
   /** How far the hub's clock was ahead of ours at `hello`; accurate to half a round trip. */
   clockOffsetMs = 0;
-  #hello: Hello | undefined;
-  #onHello: (hello: Hello) => void = () => undefined;
-  readonly #waiting = new Map<number | null, Waiting>();
-  #requests = 0;
-  #onEntries: EntriesHandler | undefined;
-  readonly #inbox: ServerMessage[] = [];
-  #isBusy = false;
-  #isHeld = false;
-  #addresses: readonly string[] = [];
-  #fault: HubError | undefined;
-  #farewell: HubError | undefined;
+  private receivedHello: Hello | undefined;
+  private onHello: (hello: Hello) => void = () => undefined;
+  private readonly waiting = new Map<number | null, Waiting>();
+  private requests = 0;
+  private onEntries: EntriesHandler | undefined;
+  private readonly inbox: ServerMessage[] = [];
+  private isBusy = false;
+  private isHeld = false;
+  private addresses: readonly string[] = [];
+  private fault: HubError | undefined;
+  private farewell: HubError | undefined;
 
   constructor(
     private readonly ws: WebSocket,
     readonly address: string,
     private readonly timeoutMs: number,
   ) {
-    ws.on('error', (error) => (this.#fault ??= connectError(address, 'protocol', error.message, error)));
-    ws.on('message', (data, isBinary) => this.#receive(data as Buffer, isBinary));
+    ws.on('error', (error) => (this.fault ??= connectError(address, 'protocol', error.message, error)));
+    ws.on('message', (data, isBinary) => this.receive(data as Buffer, isBinary));
     this.closed = new Promise((resolve) => {
       ws.once('close', (code: number, reason: Buffer) => {
-        const error = this.#fault ?? this.#farewell ?? closeError(address, code, reason.toString('utf8'));
+        const error = this.fault ?? this.farewell ?? closeError(address, code, reason.toString('utf8'));
         // The pending requests may or may not have taken effect.
         const unknown = new HubError(error.code, error.message, { cause: error, outcome: 'unknown' });
-        for (const { reject } of this.#waiting.values()) reject(unknown);
-        resolve({ error, addresses: this.#addresses });
+        for (const { reject } of this.waiting.values()) reject(unknown);
+        resolve({ error, addresses: this.addresses });
       });
     });
-    const hello = new Promise<Hello>((resolve) => (this.#onHello = resolve));
+    const hello = new Promise<Hello>((resolve) => (this.onHello = resolve));
     this.greeted = Promise.race([hello, this.closed.then(({ error }) => Promise.reject(error))]);
     ws.resume();
   }
 
   get hello(): Hello {
-    if (this.#hello === undefined) throw new Error('a session is handed out only after its hello');
-    return this.#hello;
+    if (this.receivedHello === undefined) throw new Error('a session is handed out only after its hello');
+    return this.receivedHello;
   }
 
-  #receive(data: Buffer, isBinary: boolean): void {
+  private receive(data: Buffer, isBinary: boolean): void {
     try {
       if (isBinary) throw connectError(this.address, 'protocol', 'the hub sent a binary frame');
-      this.#inbox.push(parseServerMessage(JSON.parse(data.toString('utf8'))));
-      if (!this.#isBusy) void this.#handleAll();
+      this.inbox.push(parseServerMessage(JSON.parse(data.toString('utf8'))));
+      if (!this.isBusy) void this.handleAll();
     } catch (error) {
       const foreign = connectError(this.address, 'protocol', 'the hub sent something that is not JSON', error);
-      this.#fail(error instanceof HubError ? error : foreign);
+      this.fail(error instanceof HubError ? error : foreign);
     }
   }
 
   /** In order. While a handler needs time, the socket is paused, so that no messages pile up in memory. */
-  async #handleAll(): Promise<void> {
-    this.#isBusy = true;
+  private async handleAll(): Promise<void> {
+    this.isBusy = true;
     try {
-      for (let next = this.#inbox.shift(); next !== undefined; next = this.#inbox.shift()) {
-        const handled = this.#handle(next);
+      for (let next = this.inbox.shift(); next !== undefined; next = this.inbox.shift()) {
+        const handled = this.handle(next);
         if (handled === undefined) continue;
-        this.#isHeld = true;
+        this.isHeld = true;
         this.ws.pause();
         await handled;
       }
     } catch (error) {
-      this.#inbox.length = 0;
-      this.#fail(asHubError(error));
+      this.inbox.length = 0;
+      this.fail(asHubError(error));
     }
-    this.#isBusy = false;
-    if (this.#isHeld) this.ws.resume();
-    this.#isHeld = false;
+    this.isBusy = false;
+    if (this.isHeld) this.ws.resume();
+    this.isHeld = false;
   }
 
-  #handle(message: ServerMessage): void | Promise<void> {
+  private handle(message: ServerMessage): void | Promise<void> {
     switch (message.kind) {
       case 'hello':
-        return this.#greet(message);
+        return this.greet(message);
       case 'entries':
-        return this.#onEntries?.(message);
+        return this.onEntries?.(message);
       case 'going_away':
-        this.#addresses = message.addresses;
-        this.#farewell ??= new HubError('going_away', visibleLine(message.message));
+        this.addresses = message.addresses;
+        this.farewell ??= new HubError('going_away', visibleLine(message.message));
         return;
       default: {
-        const waiting = this.#waiting.get(message.request);
+        const waiting = this.waiting.get(message.request);
         waiting?.resolve(message);
         // An error that answers none of our requests explains the close that follows.
-        if (waiting === undefined && message.kind === 'error') this.#fault ??= fromWireError(message.error);
+        if (waiting === undefined && message.kind === 'error') this.fault ??= fromWireError(message.error);
       }
     }
   }
 
-  #greet(hello: Hello): void {
-    if (this.#hello !== undefined) return;
+  private greet(hello: Hello): void {
+    if (this.receivedHello !== undefined) return;
     if (!hello.versions.includes(PROTOCOL_VERSION)) {
       const what = `the hub uses protocol version ${hello.versions.join(', ')}, this ctx uses ${PROTOCOL_VERSION}`;
-      this.#fail(connectError(this.address, 'protocol', what));
+      this.fail(connectError(this.address, 'protocol', what));
       return;
     }
-    this.#hello = hello;
+    this.receivedHello = hello;
     this.clockOffsetMs = Date.parse(hello.time) - Date.now();
     const onSilence = (ms: number): void =>
-      this.#fail(new HubError('unreachable', `The hub at ${this.address} was silent for ${ms} ms.`));
-    void this.closed.then(watchSilence(this.ws, hello.limits.heartbeat_ms, () => this.#isHeld, onSilence));
-    this.#onHello(hello);
+      this.fail(new HubError('unreachable', `The hub at ${this.address} was silent for ${ms} ms.`));
+    void this.closed.then(watchSilence(this.ws, hello.limits.heartbeat_ms, () => this.isHeld, onSilence));
+    this.onHello(hello);
   }
 
-  #fail(error: HubError): void {
-    this.#fault ??= error;
+  private fail(error: HubError): void {
+    this.fault ??= error;
     this.ws.terminate();
   }
 
@@ -216,15 +216,15 @@ export class HubSession {
     if (this.ws.readyState !== WebSocket.OPEN) {
       throw new HubError('unreachable', `The session with the hub at ${this.address} has ended.`);
     }
-    const request = ++this.#requests;
+    const request = ++this.requests;
     const late = (): HubError => {
       const what = `The hub at ${this.address} did not answer ${body.kind} within ${secondsText(this.timeoutMs)}.`;
       return new HubError('timeout', what, { outcome: 'unknown' });
     };
-    const answered = new Promise<Answer>((resolve, reject) => this.#waiting.set(request, { resolve, reject }));
+    const answered = new Promise<Answer>((resolve, reject) => this.waiting.set(request, { resolve, reject }));
     this.ws.send(body.kind === 'publish' ? publishText(request, body.entries) : JSON.stringify({ ...body, request }));
     const answer = await within(this.timeoutMs, late, undefined, (signal) => unlessAborted(signal, answered)).finally(
-      () => this.#waiting.delete(request),
+      () => this.waiting.delete(request),
     );
     if (answer.kind === 'error') throw fromWireError(answer.error);
     if (answer.kind === kind) return answer as AnswerOf<K>;
@@ -243,7 +243,7 @@ export class HubSession {
 
   /** At most once per session. @returns the hub's head when the listen began */
   async listen(cursor: Cursor | undefined, wanted: Wanted | undefined, onEntries: EntriesHandler): Promise<Cursor> {
-    this.#onEntries = onEntries;
+    this.onEntries = onEntries;
     return (await this.ask({ kind: 'listen', ...wanted, cursor }, 'listening')).head;
   }
 
@@ -277,13 +277,13 @@ export class HubSession {
 
   /** Ends the session at once, without the closing handshake that a silent hub would not answer. */
   terminate(): void {
-    this.#leave();
+    this.leave();
     this.ws.terminate();
   }
 
   /** Ends the session; resolves when the socket is closed. @param graceMs time for the hub's answer */
   async close(graceMs = CLOSE_GRACE_MS): Promise<void> {
-    this.#leave();
+    this.leave();
     this.ws.resume();
     this.ws.close(1000);
     const timer = setTimeout(() => this.ws.terminate(), graceMs);
@@ -291,7 +291,7 @@ export class HubSession {
     clearTimeout(timer);
   }
 
-  #leave(): void {
-    this.#farewell = new HubError('going_away', 'The session was closed by this side.');
+  private leave(): void {
+    this.farewell = new HubError('going_away', 'The session was closed by this side.');
   }
 }

@@ -51,19 +51,19 @@ const COPY_PAUSES = 10;
 const sequenceOf = (cursor: Cursor | undefined): number => cursor?.sequence ?? 0;
 
 export class Intake {
-  #reading: Reading | undefined;
+  private reading: Reading | undefined;
   /** The last position that this process has handled. Others may have added more to what was received. */
-  #seen: Cursor | undefined;
+  private seen: Cursor | undefined;
   /** Everything up to there was told, or was here before. It may arrive again, when hidden entries are shown again. */
-  #told = 0;
-  readonly #known = new Set<string>();
+  private told = 0;
+  private readonly known = new Set<string>();
   /** Own entries whose text is no longer here, because it was taken back. */
-  readonly #forgotten = new Set<string>();
-  readonly #stale = new Set<EntryType>();
-  #copying: Promise<void> = Promise.resolve();
-  #copied: string | undefined;
-  #copyLater: NodeJS.Timeout | undefined;
-  #copyAfterMs = COPY_AFTER_MS;
+  private readonly forgotten = new Set<string>();
+  private readonly stale = new Set<EntryType>();
+  private copying: Promise<void> = Promise.resolve();
+  private copied: string | undefined;
+  private copyLater: NodeJS.Timeout | undefined;
+  private copyAfterMs = COPY_AFTER_MS;
 
   private constructor(
     private readonly options: IntakeOptions,
@@ -76,13 +76,13 @@ export class Intake {
     const intake = new Intake(options, await openReceived(folder, env, connection, log));
     for (const { id, redacted, sha256 } of (await options.outbox.tidy()).values()) {
       // What was never seen may still come.
-      if (sha256 !== '') intake.#known.add(id);
-      if (redacted === true) intake.#forgotten.add(id);
+      if (sha256 !== '') intake.known.add(id);
+      if (redacted === true) intake.forgotten.add(id);
     }
-    await intake.#look();
-    intake.#told = sequenceOf(intake.#seen);
-    intake.#copied = copiedTo(folder.project);
-    if (intake.#copied !== intake.#place) intake.#copySoon(ENTRY_TYPES);
+    await intake.look();
+    intake.told = sequenceOf(intake.seen);
+    intake.copied = copiedTo(folder.project);
+    if (intake.copied !== intake.place) intake.copySoon(ENTRY_TYPES);
     return intake;
   }
 
@@ -93,13 +93,13 @@ export class Intake {
   /** Where to listen from, so that every destination gets what it lacks. */
   get cursor(): Cursor | undefined {
     const { journal } = this.options;
-    return journal === undefined || sequenceOf(this.#seen) <= sequenceOf(journal.cursor) ? this.#seen : journal.cursor;
+    return journal === undefined || sequenceOf(this.seen) <= sequenceOf(journal.cursor) ? this.seen : journal.cursor;
   }
 
   get wanted(): Wanted {
     if (this.options.journal !== undefined) return {};
     const { types, origins } = this.options.connection;
-    return { types, origins, since: this.#reading?.since };
+    return { types, origins, since: this.reading?.since };
   }
 
   /** Called when the hub has been reached, with what it lets this client read. */
@@ -108,37 +108,37 @@ export class Intake {
     const { connection } = this.received;
     if (journal !== undefined && accessKey(journal.access) !== accessKey(access)) await journal.startOver(access);
     if (accessKey(connection.access) !== accessKey(access)) {
-      const hadRead = this.#reading?.cursor !== undefined;
+      const hadRead = this.reading?.cursor !== undefined;
       // It may have entries that this client must no longer read. Other projects get theirs again.
       await this.received.entries.remove();
       this.received = receivedOf(env, { ...connection, access }, log);
-      await this.#startedOver(hadRead);
+      await this.startedOver(hadRead);
       if (hadRead) log('The operator changed what this client may read; reading all entries again.');
     }
     const { days } = connection;
     const since = days === undefined ? undefined : new Date(Date.parse(time) - days * DAY_MS).toISOString();
-    const isCurrent = head.sequence <= sequenceOf(this.#reading?.cursor);
-    if (this.#reading !== undefined && (isNoted(this.#reading) || !isCurrent)) return;
-    this.#reading = await this.received.entries.begin(since, isCurrent);
+    const isCurrent = head.sequence <= sequenceOf(this.reading?.cursor);
+    if (this.reading !== undefined && (isNoted(this.reading) || !isCurrent)) return;
+    this.reading = await this.received.entries.begin(since, isCurrent);
   }
 
   /** Fetches entries of projects that were missing in what an older version had stored for one of them. */
   async backfill(session: Pick<HubSession, 'syncPage'>): Promise<void> {
     const { project } = this.options.connection;
-    const to = this.#reading?.cursor;
-    for (const origin of this.#reading?.lacks ?? []) {
+    const to = this.reading?.cursor;
+    for (const origin of this.reading?.lacks ?? []) {
       if (origin === project || to === undefined) continue;
       for (let cursor: Cursor | undefined, more = true; more;) {
         const page = await session.syncPage({ ...this.wanted, origins: [origin], to, cursor });
         if (page.more && page.cursor.sequence <= sequenceOf(cursor)) {
           throw new HubError('internal', 'The hub sends the same page again and again.');
         }
-        const { others } = sortIntake(page.entries, { ...this.#rules, origins: [origin] });
+        const { others } = sortIntake(page.entries, { ...this.rules, origins: [origin] });
         ({ cursor, more } = page);
         await this.received.entries.fill(others, more ? undefined : origin);
         this.options.onEntries(others);
       }
-      this.#copySoon(ENTRY_TYPES);
+      this.copySoon(ENTRY_TYPES);
     }
   }
 
@@ -147,35 +147,35 @@ export class Intake {
     const { outbox, journal, log } = this.options;
     const back = await outbox.refillFromLedger();
     await journal?.startOver(journal.access);
-    await this.received.entries.startOver(this.#reading?.epoch);
-    this.#known.clear();
-    await this.#startedOver(true);
+    await this.received.entries.startOver(this.reading?.epoch);
+    this.known.clear();
+    await this.startedOver(true);
     const own = back === 0 ? '' : ` ${plural(back, 'own entry is', 'own entries are')} sent to it again.`;
     log(`The hub was restored; reading its entries again.${own}`);
   }
 
-  async #startedOver(isTold: boolean): Promise<void> {
-    await this.#look();
-    this.#told = 0;
-    this.#copySoon(ENTRY_TYPES);
+  private async startedOver(isTold: boolean): Promise<void> {
+    await this.look();
+    this.told = 0;
+    this.copySoon(ENTRY_TYPES);
     if (isTold) this.options.onStartedOver?.();
   }
 
   /** @returns `rebased` = listen again from the intake's cursor @throws HubError; then no cursor has moved */
   async apply({ entries, cursor }: EntriesPush): Promise<'applied' | 'rebased'> {
     const { outbox, journal, connection, log, onEntries, onMarks } = this.options;
-    const after = sequenceOf(this.#seen);
-    const { others, own, marks, skipped } = sortIntake(entries, this.#rules);
+    const after = sequenceOf(this.seen);
+    const { others, own, marks, skipped } = sortIntake(entries, this.rules);
     if (cursor.sequence > after) {
       const fresh = [...others, ...own].sort((a, b) => a.sequence - b.sequence);
       const taken = await this.received.entries.take({ after, entries: fresh, marks, cursor });
       if (taken === 'behind') {
-        await this.#look();
+        await this.look();
         return 'rebased';
       }
     }
     await journal?.take(entries, cursor);
-    await this.#noteOwn(own);
+    await this.noteOwn(own);
     const withheld = marks.filter(
       ({ kind, origin }) => origin === connection.project && (kind === 'redacted' || kind === 'hidden'),
     );
@@ -185,50 +185,50 @@ export class Intake {
       if (kind === 'redacted') await outbox.forget(ids, Date.parse(at));
     }
     // A colleague's branch, or another repository with the same name.
-    const elsewhere = await this.#notInFiles(own);
-    if (after < cursor.sequence) this.#seen = cursor;
+    const elsewhere = await this.notInFiles(own);
+    if (after < cursor.sequence) this.seen = cursor;
     if (skipped > 0 && cursor.sequence > after) log(`${skipped} entries that this version cannot show were skipped.`);
     const arrived = [...others, ...elsewhere];
-    this.#copySoon([...arrived, ...marks].map(({ type }) => type));
-    const isNew = ({ sequence }: { readonly sequence: number }): boolean => sequence > this.#told;
+    this.copySoon([...arrived, ...marks].map(({ type }) => type));
+    const isNew = ({ sequence }: { readonly sequence: number }): boolean => sequence > this.told;
     const [news, newMarks] = [arrived.filter(isNew), marks.filter(isNew)];
-    this.#told = Math.max(this.#told, cursor.sequence);
+    this.told = Math.max(this.told, cursor.sequence);
     if (news.length > 0) onEntries(news);
     if (newMarks.length > 0) onMarks?.(newMarks);
     return 'applied';
   }
 
   async close(): Promise<void> {
-    clearTimeout(this.#copyLater);
-    this.#copy();
-    await this.#copying;
+    clearTimeout(this.copyLater);
+    this.copy();
+    await this.copying;
   }
 
   /** Continues from what this machine has received, through any process. */
-  async #look(): Promise<void> {
+  private async look(): Promise<void> {
     const { entries, connection } = this.received;
     const found = await entries.read((sql) => ({
       reading: readingIn(sql),
-      own: entriesOf(sql, connection.project, this.#known),
+      own: entriesOf(sql, connection.project, this.known),
       takenBack: takenBackIn(sql, connection.project),
     }));
-    this.#reading = found?.reading;
-    this.#seen = this.#reading?.cursor;
-    await this.#noteOwn(found?.own ?? []);
-    const takenBack = (found?.takenBack ?? []).filter(({ ids }) => !ids.every((id) => this.#forgotten.has(id)));
+    this.reading = found?.reading;
+    this.seen = this.reading?.cursor;
+    await this.noteOwn(found?.own ?? []);
+    const takenBack = (found?.takenBack ?? []).filter(({ ids }) => !ids.every((id) => this.forgotten.has(id)));
     await this.options.outbox.noteWithheld(takenBack);
     for (const { ids, at } of takenBack) {
       await this.options.outbox.forget(ids, Date.parse(at));
-      for (const id of ids) this.#forgotten.add(id);
+      for (const id of ids) this.forgotten.add(id);
     }
   }
 
-  get #rules(): IntakeRules {
+  private get rules(): IntakeRules {
     const { origins, project, types = ENTRY_TYPES } = this.options.connection;
-    return { origin: project, types, origins, since: this.#reading?.since };
+    return { origin: project, types, origins, since: this.reading?.since };
   }
 
-  async #notInFiles(own: readonly StoredEntry[]): Promise<readonly StoredEntry[]> {
+  private async notInFiles(own: readonly StoredEntry[]): Promise<readonly StoredEntry[]> {
     const [first] = own;
     if (first === undefined) return [];
     const { connection, entries } = this.received;
@@ -236,42 +236,42 @@ export class Intake {
     return own.filter(({ sequence, type }) => !view.own.includes(sequence) && view.types.includes(type));
   }
 
-  async #noteOwn(own: readonly StoredEntry[]): Promise<void> {
-    const fresh = own.filter(({ id }) => !this.#known.has(id));
+  private async noteOwn(own: readonly StoredEntry[]): Promise<void> {
+    const fresh = own.filter(({ id }) => !this.known.has(id));
     await this.options.outbox.noteSeen(fresh);
-    for (const { id } of fresh) this.#known.add(id);
+    for (const { id } of fresh) this.known.add(id);
   }
 
-  get #place(): string {
-    return placeAt(this.#reading?.epoch, this.#seen);
+  private get place(): string {
+    return placeAt(this.reading?.epoch, this.seen);
   }
 
-  #copySoon(types: readonly EntryType[]): void {
-    for (const type of types) this.#stale.add(type);
-    if (this.#stale.size > 0) this.#copyLater ??= setTimeout(() => this.#copy(), this.#copyAfterMs).unref();
+  private copySoon(types: readonly EntryType[]): void {
+    for (const type of types) this.stale.add(type);
+    if (this.stale.size > 0) this.copyLater ??= setTimeout(() => this.copy(), this.copyAfterMs).unref();
   }
 
-  #copy(): void {
-    this.#copyLater = undefined;
-    this.#copying = this.#copying
-      .then(() => this.#writeCopies())
+  private copy(): void {
+    this.copyLater = undefined;
+    this.copying = this.copying
+      .then(() => this.writeCopies())
       .catch((error: unknown) => this.options.log(asHubError(error).message));
   }
 
-  async #writeCopies(): Promise<void> {
-    const types = [...this.#stale];
-    this.#stale.clear();
-    const place = this.#place;
-    if (types.length === 0 && place === this.#copied) return;
-    this.#copied = place;
+  private async writeCopies(): Promise<void> {
+    const types = [...this.stale];
+    this.stale.clear();
+    const place = this.place;
+    if (types.length === 0 && place === this.copied) return;
+    this.copied = place;
     const began = performance.now();
     const { folder, isBrief = false } = this.options;
     if (isBrief) await refuseTracked(folder.project);
     await writeCopies(folder, this.received, types, place).catch((error: unknown) => {
-      for (const type of types) this.#stale.add(type);
+      for (const type of types) this.stale.add(type);
       throw error;
     });
     // Whoever receives a large hub for the first time would otherwise do little else.
-    this.#copyAfterMs = Math.max(COPY_AFTER_MS, COPY_PAUSES * (performance.now() - began));
+    this.copyAfterMs = Math.max(COPY_AFTER_MS, COPY_PAUSES * (performance.now() - began));
   }
 }

@@ -62,7 +62,7 @@ async function readPlace(file: string): Promise<Place | undefined> {
 
 export class Journal {
   /** Set after a restart from the beginning: the entries in the file. Otherwise the sequences are enough. */
-  #known: Set<string> | undefined;
+  private known: Set<string> | undefined;
   /** What the hub let this client read when the journal was written; absent = everything. */
   access: ClientAccess | undefined;
   cursor: Cursor | undefined;
@@ -78,12 +78,12 @@ export class Journal {
     try {
       journal = new Journal(file, await acquireLock(`${file}.lock`, { deadlineMs: 0, what: `the journal ${file}` }));
       const last = await lastLine(file);
-      const place = await readPlace(journal.#placeFile);
+      const place = await readPlace(journal.placeFile);
       const byLine = last && cursorIn(last.line, file);
       // After a kill between the two writes, the last line is ahead of the stored place.
       journal.cursor = place?.bytes === (last?.bytes ?? 0) ? place.cursor : byLine;
       journal.access = place?.access;
-      if (place?.byId === true) journal.#known = await journal.#keys();
+      if (place?.byId === true) journal.known = await journal.keys();
       return journal;
     } catch (error) {
       await journal?.close();
@@ -91,30 +91,30 @@ export class Journal {
     }
   }
 
-  get #placeFile(): string {
+  private get placeFile(): string {
     return `${this.file}.place`;
   }
 
   /** Durable when it resolves. */
   async take(entries: readonly StoredEntry[], cursor: Cursor): Promise<void> {
     const after = this.cursor?.sequence ?? 0;
-    const fresh = entries.filter((each) => each.sequence > after && this.#known?.has(entryKey(each)) !== true);
+    const fresh = entries.filter((each) => each.sequence > after && this.known?.has(entryKey(each)) !== true);
     await appendValues(this.file, fresh);
-    for (const each of fresh) this.#known?.add(entryKey(each));
+    for (const each of fresh) this.known?.add(entryKey(each));
     if (cursor.sequence <= after) return;
     this.cursor = cursor;
     const last = fresh.at(-1);
     const saysItself = last?.sequence === cursor.sequence && last.digest === cursor.digest;
-    if (saysItself && this.#known === undefined && accessKey(this.access) === '') return;
+    if (saysItself && this.known === undefined && accessKey(this.access) === '') return;
     const bytes = fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
-    const place: Place = { bytes, cursor, byId: this.#known !== undefined, access: this.access };
-    await writeFileAtomic(this.#placeFile, JSON.stringify(place), { mode: PRIVATE_FILE_MODE, lockHeld: true });
+    const place: Place = { bytes, cursor, byId: this.known !== undefined, access: this.access };
+    await writeFileAtomic(this.placeFile, JSON.stringify(place), { mode: PRIVATE_FILE_MODE, lockHeld: true });
   }
 
   /** For a hub with a new history, or with wider access. Entries that arrive again are recognized. */
   async startOver(access: ClientAccess | undefined): Promise<void> {
     this.access = access;
-    this.#known = await this.#keys();
+    this.known = await this.keys();
     this.cursor = undefined;
   }
 
@@ -122,7 +122,7 @@ export class Journal {
     await this.lock.release();
   }
 
-  async #keys(): Promise<Set<string>> {
+  private async keys(): Promise<Set<string>> {
     const keys = new Set<string>();
     if (!fs.existsSync(this.file)) return keys;
     let id: string | undefined;

@@ -21,9 +21,9 @@ interface KnowledgeOptions {
 }
 
 export class Knowledge {
-  readonly #noted = new Set<string>();
+  private readonly noted = new Set<string>();
   /** By folder, if the hub was there. */
-  readonly #currentAt = new Map<string, string | undefined>();
+  private readonly currentAt = new Map<string, string | undefined>();
 
   constructor(private readonly options: KnowledgeOptions) {}
 
@@ -38,42 +38,42 @@ export class Knowledge {
   }
 
   async search(question: Question, filter: Filter, from?: string): Promise<readonly Hit<KnownEntry>[]> {
-    const { paths, wanted } = await this.#ready(from);
+    const { paths, wanted } = await this.ready(from);
     const isOwn = filter.project === wanted.project;
     const within = isOwn ? { ...filter, project: undefined } : filter;
     return searchEntries(paths, question, { own: true, received: !isOwn, ...wanted }, within);
   }
 
   async newest(from?: string): Promise<readonly KnownEntry[]> {
-    const { paths, wanted } = await this.#ready(from);
+    const { paths, wanted } = await this.ready(from);
     return knownEntries(paths, wanted);
   }
 
   /** See {@link entriesFor}. */
   async entries(ids: readonly string[], from?: string): Promise<readonly (KnownEntry | undefined)[]> {
-    const { paths, wanted } = await this.#ready(from);
+    const { paths, wanted } = await this.ready(from);
     return entriesFor(ids, paths, wanted, true);
   }
 
   /** Until when everything was here for the last answer, RFC 3339; `undefined` if the hub never answered. */
   async receivedAt(from = this.options.cwd): Promise<string | undefined> {
-    const current = this.#currentAt.get(from);
+    const current = this.currentAt.get(from);
     if (current !== undefined) return current;
-    const { wanted } = await this.#ready(from);
+    const { wanted } = await this.ready(from);
     return (await readingOf(wanted.reader, this.options.env).catch(onFault(() => undefined)))?.at;
   }
 
-  readonly #note = (message: string): void => {
-    if (!this.#noted.has(message)) this.options.note(message);
-    this.#noted.add(message);
+  private readonly note = (message: string): void => {
+    if (!this.noted.has(message)) this.options.note(message);
+    this.noted.add(message);
   };
 
-  async #ready(from = this.options.cwd) {
+  private async ready(from = this.options.cwd) {
     const { env, fetch } = this.options;
-    const note = this.#note;
+    const note = this.note;
     const paths = fetch === undefined ? requireProject(from, userHome(env)) : await projectToRead(from, env);
     const reader = fetch === undefined ? paths : await readerIn(paths, env);
-    this.#currentAt.set(from, (await fetch?.(reader)) === true ? new Date().toISOString() : undefined);
+    this.currentAt.set(from, (await fetch?.(reader)) === true ? new Date().toISOString() : undefined);
     const project = await projectName(paths, env, note);
     return { paths, wanted: { types: ENTRY_TYPES, project, archived: false, places: false, reader, env, note } };
   }

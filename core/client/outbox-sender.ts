@@ -63,7 +63,7 @@ export class OutboxSender {
   /** Why they still wait, according to the last attempt to send them. */
   hindrance: HubError | undefined;
   /** Aborted when there is something to send. */
-  #wake = new AbortController();
+  private wakeController = new AbortController();
   /** When this resolves, the ledger has all answers that an ended session received. */
   settled: Promise<void> = Promise.resolve();
 
@@ -77,15 +77,15 @@ export class OutboxSender {
   }
 
   wake(): void {
-    this.#wake.abort();
+    this.wakeController.abort();
   }
 
   /** Ends with the session, or after the current batch when `closing` is aborted. */
   begin(session: HubSession, closing: AbortSignal): void {
-    this.settled = this.#send(session, closing);
+    this.settled = this.send(session, closing);
   }
 
-  async #send(session: HubSession, closing: AbortSignal): Promise<void> {
+  private async send(session: HubSession, closing: AbortSignal): Promise<void> {
     const { outbox, random } = this.options;
     // Once the session has ended, there is no need to wait for another process's lock.
     const gone = new AbortController();
@@ -104,8 +104,8 @@ export class OutboxSender {
       this.options.onShared(outcome);
     };
     while (!signal.aborted) {
-      this.#wake = new AbortController();
-      const { signal: woken } = this.#wake;
+      this.wakeController = new AbortController();
+      const { signal: woken } = this.wakeController;
       // While a batch is on its way, no other process sends. A hub that hangs must not keep those waiting that reach
       // another of its nodes.
       const hindrance = await unlessAborted(signal, session.answers())
@@ -117,7 +117,7 @@ export class OutboxSender {
         await pause(FOREVER_MS, woken);
         continue;
       }
-      if (!closing.aborted) this.#note(hindrance);
+      if (!closing.aborted) this.note(hindrance);
       // Somebody who wants to send does not wait, unless the hub has asked for a pause.
       const { retryAfterMs = 0 } = hindrance;
       const ends = retryAfterMs > 0 ? [] : [woken];
@@ -125,7 +125,7 @@ export class OutboxSender {
     }
   }
 
-  #note(error: HubError): void {
+  private note(error: HubError): void {
     const isKnown = this.hindrance?.code === error.code;
     this.hindrance = error;
     if (isKnown) return;

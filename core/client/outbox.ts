@@ -66,7 +66,7 @@ const LOCK_DEADLINE_MS = 4_000;
 const LEDGER_SLACK_LINES = 256;
 
 export class Outbox {
-  #cache: { readonly stamp: string; readonly contents: Contents } | undefined;
+  private cache: { readonly stamp: string; readonly contents: Contents } | undefined;
 
   constructor(
     readonly folder: HubFolder,
@@ -77,7 +77,7 @@ export class Outbox {
   add(entries: readonly PublishedEntry[]): Promise<void> {
     const { maxEntries = MAX_OUTBOX_ENTRIES, maxBytes = MAX_OUTBOX_BYTES } = this.options;
     const { outbox } = this.folder;
-    return this.#locked(async ({ waiting }) => {
+    return this.locked(async ({ waiting }) => {
       const fresh = entries.filter((entry) => !same(waiting.get(entry.id), entry));
       const size = fs.statSync(outbox.file, { throwIfNoEntry: false })?.size ?? 0;
       const bytes = fresh.reduce((sum, entry) => sum + Buffer.byteLength(JSON.stringify(entry)), size);
@@ -91,7 +91,7 @@ export class Outbox {
 
   /** Adds everything of another folder of this user: see `takeAlong`. */
   takeIn(other: HubFolder): Promise<void> {
-    return this.#locked(async () => {
+    return this.locked(async () => {
       for (const name of ['ledger', 'rejected', 'outbox'] as const)
         await this.folder[name].append((await other[name].read()).values);
     });
@@ -99,10 +99,10 @@ export class Outbox {
 
   /** Called when a client starts. Sets foreign lines aside, and rewrites a ledger if most of its lines are outdated. */
   tidy(): Promise<Ledger> {
-    return this.#locked(async () => {
+    return this.locked(async () => {
       let ledger: Ledger = new Map();
-      await this.#change<Refusal>(this.folder.rejected, () => undefined);
-      await this.#change(this.folder.ledger, (values) => {
+      await this.change<Refusal>(this.folder.rejected, () => undefined);
+      await this.change(this.folder.ledger, (values) => {
         ledger = ledgerOf(values);
         return values.length < ledger.size * 2 + LEDGER_SLACK_LINES ? undefined : [...ledger.values()];
       });
@@ -111,16 +111,16 @@ export class Outbox {
   }
 
   async waiting(): Promise<readonly PublishedEntry[]> {
-    return [...(await this.#read()).waiting.values()];
+    return [...(await this.read()).waiting.values()];
   }
 
   async count(): Promise<number> {
-    return (await this.#read()).waiting.size;
+    return (await this.read()).waiting.size;
   }
 
   /** Lines of the file that this user's ctx did not write here. */
   async foreign(): Promise<readonly string[]> {
-    return (await this.#read()).foreign;
+    return (await this.read()).foreign;
   }
 
   /**
@@ -133,7 +133,7 @@ export class Outbox {
   }): Promise<void> {
     const { shared, rejected } = answered;
     if (shared.length + rejected.length === 0) return;
-    await this.#locked(async ({ waiting, lines }) => {
+    await this.locked(async ({ waiting, lines }) => {
       const { ledger, outbox } = this.folder;
       await ledger.append(shared.map(({ entry, sequence }) => ({ ...seenRecord({ ...entry, sequence }), entry })));
       const at = new Date().toISOString();
@@ -151,25 +151,27 @@ export class Outbox {
       else await outbox.append(left.map(({ entry }) => ({ settled: entry.id })));
       // Otherwise the whole file would be read again after each batch.
       const contents = { waiting: rest, lines: isShort ? rest.size : lines + left.length, foreign: [] };
-      this.#cache = { stamp: stampOf(outbox.file), contents };
-      await this.#dropRefusals(new Set(shared.map(({ entry }) => entry.id)));
+      this.cache = { stamp: stampOf(outbox.file), contents };
+      await this.dropRefusals(new Set(shared.map(({ entry }) => entry.id)));
       const again = shared.filter(({ duplicate }) => duplicate);
       if (again.length === 0) return;
       // The hub has the entry, but perhaps no longer its text.
       const known = await readLedger(this.folder);
-      await this.#forget(new Set(again.flatMap(({ entry: { id } }) => (known.get(id)?.redacted === true ? [id] : []))));
+      await this.forgetIds(
+        new Set(again.flatMap(({ entry: { id } }) => (known.get(id)?.redacted === true ? [id] : []))),
+      );
     });
   }
 
   async noteSeen(entries: readonly StoredEntry[]): Promise<void> {
     const records = entries.map((entry) => ({ ...seenRecord(entry), redacted: false }));
-    if (entries.length > 0) await this.#locked(() => this.folder.ledger.append(records));
+    if (entries.length > 0) await this.locked(() => this.folder.ledger.append(records));
   }
 
   /** @param marks of own entries that the hub withholds, perhaps since before this machine could see them */
   async noteWithheld(marks: readonly Pick<Mark, 'ids'>[]): Promise<void> {
     if (marks.length === 0) return;
-    await this.#locked(async () => {
+    await this.locked(async () => {
       const known = await readLedger(this.folder);
       const unseen = marks.flatMap(({ ids }) => ids.filter((id) => !known.has(id)));
       await this.folder.ledger.append(unseen.map(unseenRecord));
@@ -178,9 +180,9 @@ export class Outbox {
 
   /** Removes texts that were taken back, also from newer versions that were written before that and not shared yet. */
   forget(ids: readonly string[], untilMs?: number): Promise<void> {
-    return this.#locked(async ({ waiting }) => {
-      const refused = (await this.#refusals()).map(({ entry }) => entry);
-      await this.#forget(versionsOf(ids, [...refused, ...waiting.values()], untilMs));
+    return this.locked(async ({ waiting }) => {
+      const refused = (await this.refusals()).map(({ entry }) => entry);
+      await this.forgetIds(versionsOf(ids, [...refused, ...waiting.values()], untilMs));
     });
   }
 
@@ -193,17 +195,17 @@ export class Outbox {
     return held.length > 0;
   }
 
-  async #forget(gone: ReadonlySet<string>): Promise<void> {
+  private async forgetIds(gone: ReadonlySet<string>): Promise<void> {
     if (gone.size === 0) return;
     const isKept = ({ id, entry, redacted }: SharedRecord): boolean =>
       gone.has(id) && (entry !== undefined || redacted !== true);
-    await this.#change<SharedRecord>(this.folder.ledger, (lines) => {
+    await this.change<SharedRecord>(this.folder.ledger, (lines) => {
       const records = [...ledgerOf(lines).values()];
       if (!records.some(isKept)) return undefined;
       return records.map((record) => (isKept(record) ? { ...record, entry: undefined, redacted: true } : record));
     });
-    await this.#dropRefusals(gone);
-    await this.#change<OutboxLine>(this.folder.outbox, (lines) => {
+    await this.dropRefusals(gone);
+    await this.change<OutboxLine>(this.folder.outbox, (lines) => {
       const kept = lines.filter((line) => 'settled' in line || !gone.has(line.id));
       // An older ctx may hold the entry, and must not write it again.
       return kept.length === lines.length ? undefined : [...kept, ...[...gone].map((id) => ({ settled: id }))];
@@ -212,19 +214,19 @@ export class Outbox {
 
   /** Everything that this machine ever sent waits again. The hub recognizes what it still has. @returns how many */
   refillFromLedger(): Promise<number> {
-    return this.#locked(async ({ waiting }) => {
+    return this.locked(async ({ waiting }) => {
       const sent = [...(await readLedger(this.folder)).values()];
       const back = sent.flatMap(({ id, entry }) => (entry === undefined || waiting.has(id) ? [] : [entry]));
       await this.folder.outbox.append(back);
-      await this.#change(this.folder.ledger, (lines) => (lines.length === 0 ? undefined : []));
+      await this.change(this.folder.ledger, (lines) => (lines.length === 0 ? undefined : []));
       return back.length;
     });
   }
 
   /** The latest refusal of each entry that is not waiting again. */
   async rejected() {
-    const { waiting } = await this.#read();
-    const latest = new Map((await this.#refusals()).map((refusal) => [refusal.entry.id, refusal]));
+    const { waiting } = await this.read();
+    const latest = new Map((await this.refusals()).map((refusal) => [refusal.entry.id, refusal]));
     return [...latest.values()].flatMap(({ entry, code, message, at }) => {
       // A newer version may have written a code that this one does not know.
       const known = Object.hasOwn(CODE_FACTS, code) ? (code as ErrorCode) : 'internal';
@@ -232,19 +234,19 @@ export class Outbox {
     });
   }
 
-  async #refusals(): Promise<readonly Refusal[]> {
+  private async refusals(): Promise<readonly Refusal[]> {
     return (await this.folder.rejected.read()).values as readonly Refusal[];
   }
 
-  #dropRefusals(ids: ReadonlySet<string>): Promise<void> {
-    return this.#change<Refusal>(this.folder.rejected, (refusals) => {
+  private dropRefusals(ids: ReadonlySet<string>): Promise<void> {
+    return this.change<Refusal>(this.folder.rejected, (refusals) => {
       const kept = refusals.filter(({ entry }) => !ids.has(entry.id));
       return kept.length === refusals.length ? undefined : kept;
     });
   }
 
   /** Replaces the lines of a file, unless nothing changes. Those that ctx did not write here go aside first. */
-  async #change<T extends object>(
+  private async change<T extends object>(
     sealed: SealedFile,
     change: (lines: readonly T[]) => readonly T[] | undefined,
   ): Promise<void> {
@@ -264,21 +266,21 @@ export class Outbox {
     if (next !== undefined || foreign.length > 0) await sealed.replace(next ?? values);
   }
 
-  async #read(): Promise<Contents> {
+  private async read(): Promise<Contents> {
     const { outbox } = this.folder;
     const stamp = stampOf(outbox.file);
-    if (this.#cache?.stamp !== stamp) this.#cache = { stamp, contents: fold(await outbox.read()) };
-    return this.#cache.contents;
+    if (this.cache?.stamp !== stamp) this.cache = { stamp, contents: fold(await outbox.read()) };
+    return this.cache.contents;
   }
 
   /** Runs `work` under the lock, after setting foreign lines of the outbox aside. */
-  async #locked<T>(work: (now: Contents) => Promise<T>): Promise<T> {
+  private async locked<T>(work: (now: Contents) => Promise<T>): Promise<T> {
     const { folder } = this;
     await makeHubFolder(folder);
     return withLock(folder.outboxLock, { deadlineMs: LOCK_DEADLINE_MS, what: 'the outbox' }, async () => {
-      if ((await this.#read()).foreign.length > 0) await this.#change(folder.outbox, () => undefined);
+      if ((await this.read()).foreign.length > 0) await this.change(folder.outbox, () => undefined);
       try {
-        return await work(await this.#read());
+        return await work(await this.read());
       } finally {
         keepFiles(folder);
       }

@@ -72,61 +72,61 @@ const later = (one: Cursor | undefined, other: Cursor | undefined): Cursor | und
 type Shown = Omit<SyncSnapshot, 'outbox' | 'outboxError'>;
 
 export class SyncClient {
-  readonly #folder: HubFolder;
-  readonly #random: Random;
-  readonly #outbox: Outbox;
-  readonly #sender: OutboxSender;
-  #shown: Shown = { phase: 'idle', address: undefined, cursor: undefined, head: undefined };
-  #connection: Connection | undefined;
-  #intake: Intake | undefined;
-  #session: HubSession | undefined;
-  #preferred: readonly string[] = [];
+  private readonly folder: HubFolder;
+  private readonly random: Random;
+  private readonly outbox: Outbox;
+  private readonly sender: OutboxSender;
+  private shown: Shown = { phase: 'idle', address: undefined, cursor: undefined, head: undefined };
+  private connection: Connection | undefined;
+  private intake: Intake | undefined;
+  private session: HubSession | undefined;
+  private preferred: readonly string[] = [];
   /** Aborted when the client is closed or gets another connection. */
-  #attempt = new AbortController();
+  private attempt = new AbortController();
   /** Aborted when somebody wants to send, which ends a pause. */
-  #pause = new AbortController();
-  #taking: Promise<void> = Promise.resolve();
-  #noting: Promise<void> = Promise.resolve();
-  #unwatch: (() => void) | undefined;
-  #life: NodeJS.Timeout | undefined;
-  #running: Promise<void> | undefined;
-  #closed: Promise<void> | undefined;
+  private pause = new AbortController();
+  private taking: Promise<void> = Promise.resolve();
+  private noting: Promise<void> = Promise.resolve();
+  private unwatch: (() => void) | undefined;
+  private life: NodeJS.Timeout | undefined;
+  private running: Promise<void> | undefined;
+  private closed: Promise<void> | undefined;
 
   constructor(private readonly options: SyncClientOptions) {
     const { env, log, onShared, projectDir, random = Math.random } = options;
-    this.#folder = hubFolder(projectPaths(projectDir), env);
-    this.#random = random;
-    this.#outbox = new Outbox(this.#folder, { onNotice: log });
-    this.#sender = new OutboxSender({
-      outbox: this.#outbox,
+    this.folder = hubFolder(projectPaths(projectDir), env);
+    this.random = random;
+    this.outbox = new Outbox(this.folder, { onNotice: log });
+    this.sender = new OutboxSender({
+      outbox: this.outbox,
       random,
       log,
       onShared: (outcome) => onShared?.(outcome),
-      onChange: () => this.#show({}),
+      onChange: () => this.show({}),
     });
   }
 
   /** Starts the client. Never throws: the snapshot shows what went wrong. */
   start(): void {
     const { env, isBrief = false, log } = this.options;
-    const { outbox, connection } = this.#folder;
-    if (!isBrief && this.#unwatch === undefined) {
+    const { outbox, connection } = this.folder;
+    if (!isBrief && this.unwatch === undefined) {
       // The last one contains the new address of a hub that has moved.
-      this.#unwatch = watchFiles([outbox.file, connection.file, joinedHubsPath(env)], () => {
-        this.#noting = this.#noting
-          .then(() => this.#noteChange())
+      this.unwatch = watchFiles([outbox.file, connection.file, joinedHubsPath(env)], () => {
+        this.noting = this.noting
+          .then(() => this.noteChange())
           .catch((error: unknown) => log(asHubError(error).message));
       });
-      this.#life = setInterval(() => this.#showLife(), LIVE_EVERY_MS).unref();
+      this.life = setInterval(() => this.showLife(), LIVE_EVERY_MS).unref();
     }
-    this.#running ??= this.#run();
+    this.running ??= this.run();
   }
 
-  #showLife(): void {
-    if (this.#connection === undefined || this.#life === undefined) return;
-    const file = liveFile(this.options.env, this.#connection);
+  private showLife(): void {
+    if (this.connection === undefined || this.life === undefined) return;
+    const file = liveFile(this.options.env, this.connection);
     try {
-      if (this.#shown.phase === 'live') fs.writeFileSync(file, `${process.pid}`, { mode: PRIVATE_FILE_MODE });
+      if (this.shown.phase === 'live') fs.writeFileSync(file, `${process.pid}`, { mode: PRIVATE_FILE_MODE });
       else fs.rmSync(file, { force: true });
     } catch {
       // Without it, others ask the hub themselves.
@@ -135,84 +135,84 @@ export class SyncClient {
 
   /** Connects now if the client is waiting or could not start, and sends the outbox. */
   flush(): void {
-    this.#sender.wake();
-    this.#pause.abort();
+    this.sender.wake();
+    this.pause.abort();
   }
 
   snapshot(): SyncSnapshot {
-    return { ...this.#shown, outbox: this.#sender.waiting, outboxError: this.#sender.hindrance };
+    return { ...this.shown, outbox: this.sender.waiting, outboxError: this.sender.hindrance };
   }
 
   /** Finishes what is being stored. @param graceMs how long to wait for a hub that does not answer */
   close(graceMs?: number): Promise<void> {
-    return (this.#closed ??= this.#end(graceMs));
+    return (this.closed ??= this.end(graceMs));
   }
 
-  async #end(graceMs: number | undefined): Promise<void> {
-    this.#unwatch?.();
-    clearInterval(this.#life);
-    const left = this.#session?.close(graceMs);
-    this.#attempt.abort(new HubError('going_away', 'No longer needed.'));
-    await Promise.all([left, this.#sender.settled, this.#running]);
-    await this.#noting;
-    await this.#intake?.close();
+  private async end(graceMs: number | undefined): Promise<void> {
+    this.unwatch?.();
+    clearInterval(this.life);
+    const left = this.session?.close(graceMs);
+    this.attempt.abort(new HubError('going_away', 'No longer needed.'));
+    await Promise.all([left, this.sender.settled, this.running]);
+    await this.noting;
+    await this.intake?.close();
   }
 
-  #show(changes: Partial<Shown>): void {
-    this.#shown = { ...this.#shown, ...changes };
-    if (this.#closed === undefined) this.options.onChange(this.snapshot());
+  private show(changes: Partial<Shown>): void {
+    this.shown = { ...this.shown, ...changes };
+    if (this.closed === undefined) this.options.onChange(this.snapshot());
   }
 
-  #stored(): Promise<Connection> {
-    return requireConnection(this.#folder.project, this.options.env);
+  private stored(): Promise<Connection> {
+    return requireConnection(this.folder.project, this.options.env);
   }
 
   /** Entries were added, or the connection, its subscription or the hub's address has changed. */
-  async #noteChange(): Promise<void> {
-    const known = this.#connection;
-    const now = await this.#stored().catch(onFault(() => undefined, 'config'));
+  private async noteChange(): Promise<void> {
+    const known = this.connection;
+    const now = await this.stored().catch(onFault(() => undefined, 'config'));
     const isSame = now !== undefined && known !== undefined && identityOf(now) === identityOf(known);
-    if (!isSame) this.#attempt.abort(new HubError('going_away', 'The connection was replaced.'));
-    await this.#sender.count();
+    if (!isSame) this.attempt.abort(new HubError('going_away', 'The connection was replaced.'));
+    await this.sender.count();
     if (isSame) this.flush();
   }
 
-  async #run(): Promise<void> {
-    for (let failures = 0; this.#closed === undefined;) {
-      this.#attempt = new AbortController();
-      const { signal } = this.#attempt;
+  private async run(): Promise<void> {
+    for (let failures = 0; this.closed === undefined;) {
+      this.attempt = new AbortController();
+      const { signal } = this.attempt;
       const began = performance.now();
-      const end = await this.#connect(signal).catch((error: unknown): End => {
+      const end = await this.connect(signal).catch((error: unknown): End => {
         return { kind: 'files', error: asHubError(error) };
       });
       if (end === 'again' || signal.aborted) continue;
       if (performance.now() - began >= HEALTHY_AFTER_MS) failures = 0;
       const { kind, error } = end;
-      const waitMs = Math.max(backoffMs(failures++, this.#random), error.retryAfterMs ?? 0);
-      this.#pause = new AbortController();
-      if (kind === 'lost') this.#show({ phase: 'waiting', lastError: error, retryInMs: waitMs });
-      else this.#show({ phase: 'stopped', lastError: error, ...(kind === 'files' && { address: undefined }) });
+      const waitMs = Math.max(backoffMs(failures++, this.random), error.retryAfterMs ?? 0);
+      this.pause = new AbortController();
+      if (kind === 'lost') this.show({ phase: 'waiting', lastError: error, retryInMs: waitMs });
+      else this.show({ phase: 'stopped', lastError: error, ...(kind === 'files' && { address: undefined }) });
       // The disk may have space again, or another process may release its lock. But only another connection helps
       // against a refusal.
-      const [ms, ends] = kind === 'refused' ? [FOREVER_MS, [signal]] : [waitMs, [signal, this.#pause.signal]];
+      const [ms, ends] = kind === 'refused' ? [FOREVER_MS, [signal]] : [waitMs, [signal, this.pause.signal]];
       await delay(ms, undefined, { signal: AbortSignal.any(ends) }).catch(() => undefined);
-      this.#shown = { ...this.#shown, retryInMs: undefined };
+      this.shown = { ...this.shown, retryInMs: undefined };
     }
   }
 
   /** Opens a session, and uses it until it ends. @throws HubError when files of this project cannot be used */
-  async #connect(signal: AbortSignal): Promise<End> {
-    const { intake, connection } = await this.#openIntake();
-    await this.#sender.count();
-    await this.#sender.settled;
+  private async connect(signal: AbortSignal): Promise<End> {
+    const { intake, connection } = await this.openIntake();
+    await this.sender.count();
+    await this.sender.settled;
     // Read before the session opens, so that the hub has acknowledged everything in the ledger by its hello.
-    const ledger = await readLedger(this.#folder);
-    const addresses = [...new Set([...this.#preferred, ...addressesOf(connection)])];
-    this.#show({ phase: 'connecting', address: addresses[0], cursor: intake.cursor });
+    const ledger = await readLedger(this.folder);
+    const addresses = [...new Set([...this.preferred, ...addressesOf(connection)])];
+    this.show({ phase: 'connecting', address: addresses[0], cursor: intake.cursor });
     const failures: HubError[] = [];
     const opening = openAny(addresses, connection, REQUEST_TIMEOUT_MS, signal, (error) => failures.push(error));
     const session = await opening.catch(asHubError);
-    const end = session instanceof HubError ? session : await this.#use(session, intake, ledger, signal);
+    const end = session instanceof HubError ? session : await this.use(session, intake, ledger, signal);
     if (end === 'again') return end;
     // Another node may not refuse it.
     const isFinal =
@@ -221,87 +221,92 @@ export class SyncClient {
     if (end.code === 'unauthenticated' && this.options.isBrief !== true) {
       // Uses the new connection if it was replaced in the meantime.
       await delay(REPLACED_TOKEN_GRACE_MS, undefined, { signal }).catch(() => undefined);
-      await this.#noteChange();
+      await this.noteChange();
     }
     return { kind: 'refused', error: end };
   }
 
   /** Continues where the last session ended, unless there is another connection. */
-  async #openIntake(): Promise<{ readonly intake: Intake; readonly connection: Connection }> {
-    const connection = await this.#stored().catch((error: unknown) => {
+  private async openIntake(): Promise<{ readonly intake: Intake; readonly connection: Connection }> {
+    const connection = await this.stored().catch((error: unknown) => {
       // Whatever is in the way of the file now, the project is still connected.
-      if (this.#connection !== undefined && asHubError(error).code !== 'config') return this.#connection;
-      this.#connection = undefined;
+      if (this.connection !== undefined && asHubError(error).code !== 'config') return this.connection;
+      this.connection = undefined;
       throw error;
     });
-    let intake = this.#intake;
+    let intake = this.intake;
     if (intake === undefined || identityOf(connection) !== identityOf(intake.connection)) {
       await intake?.close();
-      this.#preferred = [];
-      const [folder, outbox] = [this.#folder, this.#outbox];
-      this.#intake = intake = await Intake.open({ ...this.options, folder, connection, outbox });
+      this.preferred = [];
+      const [folder, outbox] = [this.folder, this.outbox];
+      this.intake = intake = await Intake.open({ ...this.options, folder, connection, outbox });
     }
     // Its entries were read with this access.
-    this.#connection = { ...connection, access: intake.connection.access };
-    return { intake, connection: this.#connection };
+    this.connection = { ...connection, access: intake.connection.access };
+    return { intake, connection: this.connection };
   }
 
-  async #use(session: HubSession, intake: Intake, ledger: Ledger, signal: AbortSignal): Promise<HubError | 'again'> {
+  private async use(
+    session: HubSession,
+    intake: Intake,
+    ledger: Ledger,
+    signal: AbortSignal,
+  ): Promise<HubError | 'again'> {
     const leave = (): void => void session.close();
     signal.addEventListener('abort', leave, { once: true });
     if (signal.aborted) leave();
-    this.#session = session;
+    this.session = session;
     const place = { isMoved: false };
     const take = async (push: EntriesPush): Promise<void> => {
-      if (this.#session !== session || place.isMoved) return;
+      if (this.session !== session || place.isMoved) return;
       place.isMoved = (await intake.apply(push)) === 'rebased';
       // Another process has lost what was received, so listen again from the place where it is now.
       if (place.isMoved) leave();
-      else this.#moveTo(push.cursor, push.cursor);
+      else this.moveTo(push.cursor, push.cursor);
     };
-    const taken = (push: EntriesPush): Promise<void> => (this.#taking = take(push));
+    const taken = (push: EntriesPush): Promise<void> => (this.taking = take(push));
     let failure: HubError | undefined;
     try {
-      this.#show({ address: session.address, head: session.hello.head, etag: session.hello.etag });
+      this.show({ address: session.address, head: session.hello.head, etag: session.hello.etag });
       // The outbox does not wait for the replay.
-      if (this.options.isReader !== true) this.#sender.begin(session, signal);
+      if (this.options.isReader !== true) this.sender.begin(session, signal);
       const rewind = async (): Promise<Cursor> => {
         await intake.rewind();
         // What waits again must be known before somebody asks whether all is sent.
-        await this.#sender.count();
-        this.#sender.wake();
-        this.#shown = { ...this.#shown, head: undefined };
-        return this.#listen(session, intake, new Map(), taken);
+        await this.sender.count();
+        this.sender.wake();
+        this.shown = { ...this.shown, head: undefined };
+        return this.listen(session, intake, new Map(), taken);
       };
-      const head = await this.#listen(session, intake, ledger, taken).catch(onFault(rewind, 'diverged'));
-      this.#shown = { ...this.#shown, phase: 'replaying' };
-      this.#moveTo(undefined, head);
+      const head = await this.listen(session, intake, ledger, taken).catch(onFault(rewind, 'diverged'));
+      this.shown = { ...this.shown, phase: 'replaying' };
+      this.moveTo(undefined, head);
       await session.closed;
     } catch (error) {
       failure = asHubError(error);
     }
     await session.close();
     const { error, addresses } = await session.closed;
-    this.#session = undefined;
-    this.#show({ phase: 'connecting' });
-    this.#showLife();
-    await this.#taking.catch(() => undefined);
+    this.session = undefined;
+    this.show({ phase: 'connecting' });
+    this.showLife();
+    await this.taking.catch(() => undefined);
     if (place.isMoved) return 'again';
-    const known = this.#connection === undefined ? [] : addressesOf(this.#connection);
-    this.#preferred = [...usableAddresses(addresses), ...known.filter((address) => address !== session.address)];
+    const known = this.connection === undefined ? [] : addressesOf(this.connection);
+    this.preferred = [...usableAddresses(addresses), ...known.filter((address) => address !== session.address)];
     return failure ?? error;
   }
 
-  #moveTo(cursor: Cursor | undefined, head: Cursor | undefined): void {
-    const { phase, ...before } = this.#shown;
+  private moveTo(cursor: Cursor | undefined, head: Cursor | undefined): void {
+    const { phase, ...before } = this.shown;
     const now = { cursor: later(before.cursor, cursor), head: later(before.head, head) };
     const isLive = phase === 'replaying' && (now.head?.sequence ?? 0) <= (now.cursor?.sequence ?? 0);
-    this.#show(isLive ? { ...now, phase: 'live', lastError: undefined } : now);
-    if (isLive) this.#showLife();
+    this.show(isLive ? { ...now, phase: 'live', lastError: undefined } : now);
+    if (isLive) this.showLife();
   }
 
   /** @returns the end of the hub's log when it began to send @throws HubError `diverged` */
-  async #listen(
+  private async listen(
     session: HubSession,
     intake: Intake,
     ledger: Ledger,
@@ -309,33 +314,33 @@ export class SyncClient {
   ): Promise<Cursor> {
     const { access, head } = session.hello;
     const { env, log } = this.options;
-    await this.#checkAcknowledged(session, intake, ledger);
-    if (this.#connection !== undefined)
-      this.#connection = await keepAddresses(this.#folder.project, env, this.#connection, session);
+    await this.checkAcknowledged(session, intake, ledger);
+    if (this.connection !== undefined)
+      this.connection = await keepAddresses(this.folder.project, env, this.connection, session);
     const isPending = access?.pending === true;
-    if (isPending && this.#shown.waitsForApproval !== true) log(waitingText(clientIdOf(intake.connection)));
-    this.#shown = { ...this.#shown, waitsForApproval: isPending };
-    await this.#noteSharing(session);
+    if (isPending && this.shown.waitsForApproval !== true) log(waitingText(clientIdOf(intake.connection)));
+    this.shown = { ...this.shown, waitsForApproval: isPending };
+    await this.noteSharing(session);
     if (!isPending) {
       await intake.readUnder(session.hello);
       // Without the hub, it tells which entries this project may show.
-      if (accessKey(this.#connection?.access) !== accessKey(access)) await this.#remember({ access });
+      if (accessKey(this.connection?.access) !== accessKey(access)) await this.remember({ access });
       await intake.backfill(session);
     }
     const { cursor, wanted } = intake;
     // With no subscriptions, or before the approval, the session only serves the outbox.
     const isIdle = isPending || wanted.types?.length === 0;
-    this.#show({ cursor: isIdle ? head : cursor });
+    this.show({ cursor: isIdle ? head : cursor });
     return isIdle ? head : session.listen(cursor, wanted, take);
   }
 
   /** Anybody can connect another folder under this project's name, so its people hear of everybody who does. */
-  async #noteSharing({ hello: { sharing } }: HubSession): Promise<void> {
-    if (sharing === undefined || this.#connection === undefined) return;
-    const { project, sharing: known } = this.#connection;
-    const fresh = otherPeople(sharing, this.#connection).filter((name) => known?.includes(name) !== true);
+  private async noteSharing({ hello: { sharing } }: HubSession): Promise<void> {
+    if (sharing === undefined || this.connection === undefined) return;
+    const { project, sharing: known } = this.connection;
+    const fresh = otherPeople(sharing, this.connection).filter((name) => known?.includes(name) !== true);
     if (known !== undefined && fresh.length === 0) return;
-    await this.#remember({ sharing });
+    await this.remember({ sharing });
     // The first time, nobody is new.
     if (known === undefined) return;
     const what = `${fresh.join(' and ')} now ${fresh.length === 1 ? 'shares' : 'share'} as ${project} too.`;
@@ -343,14 +348,14 @@ export class SyncClient {
     (this.options.onSharing ?? this.options.log)(`${what} ${next}`);
   }
 
-  async #remember(change: Partial<Connection>): Promise<void> {
-    const { project } = this.#folder;
-    if (this.#connection !== undefined)
-      this.#connection = await amendConnection(project, this.options.env, this.#connection, change);
+  private async remember(change: Partial<Connection>): Promise<void> {
+    const { project } = this.folder;
+    if (this.connection !== undefined)
+      this.connection = await amendConnection(project, this.options.env, this.connection, change);
   }
 
   /** Whether this is the hub that we know: what it has lost may come after the cursor. @throws HubError `diverged` */
-  async #checkAcknowledged(session: HubSession, intake: Intake, ledger: Ledger): Promise<void> {
+  private async checkAcknowledged(session: HubSession, intake: Intake, ledger: Ledger): Promise<void> {
     const { head, cluster } = session.hello;
     const lost = (at: number): HubError =>
       new HubError('diverged', `The hub has lost entry #${at}, which it had acknowledged.`);

@@ -19,28 +19,28 @@ export interface GoneFile {
 
 /** Finds files by the end of their path, because people rarely write the whole path. */
 export class FileHistory {
-  readonly #now: ReadonlyMap<string, readonly string[]>;
-  readonly #gone: ReadonlyMap<string, readonly GoneFile[]>;
+  private readonly now: ReadonlyMap<string, readonly string[]>;
+  private readonly goneByName: ReadonlyMap<string, readonly GoneFile[]>;
 
   /** @param gone newest first */
   constructor(now: readonly string[], gone: readonly GoneFile[]) {
-    this.#now = groupBy(now, nameOf);
-    this.#gone = groupBy(gone, ({ path }) => nameOf(path));
+    this.now = groupBy(now, nameOf);
+    this.goneByName = groupBy(gone, ({ path }) => nameOf(path));
   }
 
-  has = (path: string): boolean => (this.#now.get(nameOf(path)) ?? []).some((each) => endsWith(each, path));
+  has = (path: string): boolean => (this.now.get(nameOf(path)) ?? []).some((each) => endsWith(each, path));
 
   /** The last file with this path, if there is none now, unless several could be meant. */
   gone(path: string): GoneFile | undefined {
-    const found = (this.#gone.get(nameOf(path)) ?? []).filter((each) => isMeant(each.path, path));
-    return new Set(found.map((each) => each.path)).size === 1 ? found[0] && this.#lastOf(found[0]) : undefined;
+    const found = (this.goneByName.get(nameOf(path)) ?? []).filter((each) => isMeant(each.path, path));
+    return new Set(found.map((each) => each.path)).size === 1 ? found[0] && this.lastOf(found[0]) : undefined;
   }
 
   /** A renamed file may be renamed again, or deleted. @param seen renames on two branches can form a circle */
-  #lastOf(file: GoneFile, seen: readonly GoneFile[] = []): GoneFile {
+  private lastOf(file: GoneFile, seen: readonly GoneFile[] = []): GoneFile {
     const { path, to = '' } = file;
-    const next = this.#gone.get(nameOf(to))?.find((each) => each.path === to && !seen.includes(each));
-    return next === undefined || this.has(to) ? file : this.#lastOf({ ...next, path }, [...seen, next]);
+    const next = this.goneByName.get(nameOf(to))?.find((each) => each.path === to && !seen.includes(each));
+    return next === undefined || this.has(to) ? file : this.lastOf({ ...next, path }, [...seen, next]);
   }
 }
 

@@ -12,8 +12,8 @@ import type { LogEngine } from './log-engine';
 const MAX_REFUSED = 10_000;
 
 export class HiddenEntries {
-  readonly #sequences = new Set<number>();
-  readonly sequences: ReadonlySet<number> = this.#sequences;
+  private readonly hiddenSequences = new Set<number>();
+  readonly sequences: ReadonlySet<number> = this.hiddenSequences;
   /** Redacted entries can never be shown again. */
   private readonly redacted = new Set<number>();
   /** When the text of each entry was taken back, by the entry's key; ms. */
@@ -73,8 +73,8 @@ export class HiddenEntries {
       }
       for (const sequence of sequences) {
         if (kind === 'redacted') this.redacted.add(sequence);
-        if (kind === 'hidden' || kind === 'redacted') this.#sequences.add(sequence);
-        if (kind === 'shown' && !this.redacted.has(sequence)) this.#sequences.delete(sequence);
+        if (kind === 'hidden' || kind === 'redacted') this.hiddenSequences.add(sequence);
+        if (kind === 'shown' && !this.redacted.has(sequence)) this.hiddenSequences.delete(sequence);
       }
     }
   }

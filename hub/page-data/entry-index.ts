@@ -132,18 +132,18 @@ function rowFor(question: Question | undefined): (entry: StoredEntry) => EntryRo
 }
 
 export class EntryIndex {
-  readonly #entries: ReceivedEntries;
+  private readonly entries: ReceivedEntries;
   /** For each reader. To count all entries again for each new one would take longer than any search. */
-  readonly #counted = new Map<string, { last: number; state: string; counted: readonly Counted[] }>();
+  private readonly counted = new Map<string, { last: number; state: string; counted: readonly Counted[] }>();
 
   constructor(file: string) {
-    this.#entries = new ReceivedEntries(file);
+    this.entries = new ReceivedEntries(file);
   }
 
   /** @returns how far the log was read, and where the entries begin that are here */
   async open(): Promise<{ readonly cursor: Cursor | undefined; readonly first: number }> {
-    const { cursor } = await this.#entries.begin(undefined, false);
-    const first = await this.#entries.read((sql) => {
+    const { cursor } = await this.entries.begin(undefined, false);
+    const first = await this.entries.read((sql) => {
       sql.exec(INDEXES);
       return sql.all('select min(sequence) first from entries')[0]?.['first'];
     });
@@ -152,28 +152,28 @@ export class EntryIndex {
 
   /** Begins again, without entries. @param lines all marks up to the cursor */
   async begin(cursor: Cursor, lines: Uint8Array): Promise<void> {
-    await this.#entries.remove();
+    await this.entries.remove();
     await this.open();
     const marks = sorted(lines).marks.filter(({ kind }) => kind !== 'shown');
-    await this.#entries.take({ after: 0, entries: [], marks, cursor });
+    await this.entries.take({ after: 0, entries: [], marks, cursor });
   }
 
   /** Adds the next lines of the log. @returns `behind` when everything must be read again */
   take(after: number, cursor: Cursor, lines: Uint8Array): Promise<'taken' | 'behind'> {
     const { others: entries, marks } = sorted(lines);
-    return this.#entries.take({ after, entries, marks, cursor });
+    return this.entries.take({ after, entries, marks, cursor });
   }
 
   fill(lines: Uint8Array): Promise<void> {
-    return this.#entries.fill(sorted(lines).others);
+    return this.entries.fill(sorted(lines).others);
   }
 
   list(wanted: EntryQuestion, reader: Readable): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
     const { q, type, project, after } = wanted;
     const question = parseQuestion(q);
     const isSearch = question.terms.length > 0 || question.phrases.length > 0;
-    return this.#read((sql) => {
-      const all = this.#count(sql, reader);
+    return this.read((sql) => {
+      const all = this.count(sql, reader);
       const hits = (limits: Limits): readonly StoredEntry[] =>
         search(sql, question, reader, limits).map(({ entry }) => entry);
       const countedOf = (limits: Limits): readonly Counted[] =>
@@ -188,27 +188,27 @@ export class EntryIndex {
         types: byTypeOrder(type === undefined ? counted : countedOf({ ...wanted, type: undefined })),
         projects: sums(project === undefined ? counted : countedOf({ ...wanted, project: undefined }), originOf),
         rows: rows.map(rowFor(isSearch ? question : undefined)),
-        first: first === undefined ? undefined : this.#whole(sql, first, reader),
+        first: first === undefined ? undefined : this.readWhole(sql, first, reader),
       };
     });
   }
 
   /** @param entry one that the reader may read, as it is in the log */
   entry(entry: StoredEntry, isHidden: boolean, reader: Readable): Promise<WholeEntry> {
-    return this.#read((sql) => this.#whole(sql, entry, reader, isHidden));
+    return this.read((sql) => this.readWhole(sql, entry, reader, isHidden));
   }
 
   projects(nowMs: number, reader: Readable): Promise<readonly Omit<ProjectRow, 'people'>[]> {
-    return this.#read((sql) => projectRows(this.#count(sql, reader), nowMs));
+    return this.read((sql) => projectRows(this.count(sql, reader), nowMs));
   }
 
   overview(nowMs: number, reader: Readable): Promise<Overview> {
-    return this.#read((sql) => overviewOf(sql, this.#count(sql, reader), nowMs, reader));
+    return this.read((sql) => overviewOf(sql, this.count(sql, reader), nowMs, reader));
   }
 
   /** The same text as from `ctx mcp`. */
   find({ query, since: from, limit, ...limits }: AgentSearch, reader: Readable): Promise<AgentAnswer> {
-    return this.#read((sql) => {
+    return this.read((sql) => {
       const found = search(sql, parseQuestion(query), reader, { ...limits, from, after: 0 }, limit);
       const hits = found.map(({ entry, line }) => ({ entry: forAgent(sql, entry, reader), line }));
       const text = hits.length === 0 ? NOTHING_FOUND : listOf(hits, 'best first', TELL_USER);
@@ -218,7 +218,7 @@ export class EntryIndex {
 
   /** @param ids ids or numbers @throws HubError `bad_data` when the reader finds none of them */
   whole(ids: readonly string[], reader: Readable): Promise<AgentAnswer> {
-    return this.#read((sql) => {
+    return this.read((sql) => {
       const named = ids.map((id) => entriesMeant(sql, id, reader));
       const found = named.flat().map(({ entry, newest }) => {
         return { ...forAgent(sql, entry, reader), superseded_by: newestId(sql, entry, newest, reader) };
@@ -229,23 +229,23 @@ export class EntryIndex {
     });
   }
 
-  async #read<T>(work: (sql: Sqlite) => T): Promise<T> {
-    const answer = await this.#entries.read((sql) => readingIn(sql) && { found: work(sql) });
+  private async read<T>(work: (sql: Sqlite) => T): Promise<T> {
+    const answer = await this.entries.read((sql) => readingIn(sql) && { found: work(sql) });
     if (answer === undefined) throw new HubError('io_failed', 'The hub cannot write its index of the entries.');
     return answer.found;
   }
 
-  #count(sql: Sqlite, reader: Readable): readonly Counted[] {
+  private count(sql: Sqlite, reader: Readable): readonly Counted[] {
     const key = limitsOf(reader).join(' ');
-    const known = this.#counted.get(key);
+    const known = this.counted.get(key);
     const kept = known?.state === stateUpTo(sql, known?.last ?? 0) ? known : undefined;
     const counted = (kept?.counted ?? []).concat(countEntries(sql, reader, kept?.last ?? 0));
     const last = readingIn(sql)?.cursor?.sequence ?? 0;
-    this.#counted.set(key, { last, state: stateUpTo(sql, last), counted });
+    this.counted.set(key, { last, state: stateUpTo(sql, last), counted });
     return counted;
   }
 
-  #whole(sql: Sqlite, entry: StoredEntry, reader: Readable, isHidden = false): WholeEntry {
+  private readWhole(sql: Sqlite, entry: StoredEntry, reader: Readable, isHidden = false): WholeEntry {
     const { id, origin, client, timestamp, digest, sequence, supersedes, content } = entry;
     const find = (which: string, value: Value): readonly EntryLink[] =>
       entriesWhere(sql, reader, `origin = ? and ${which}`, origin, value).map(linkTo);

@@ -27,14 +27,14 @@ export function race(bench: Bench, contenders: readonly Contender[], rounds = ro
 
 /** Opens things one by one, and closes all of them, even after an error. */
 export class Closer {
-  readonly #close: (() => Promise<void> | void)[] = [];
+  private readonly close: (() => Promise<void> | void)[] = [];
 
   add<T extends { readonly close: () => Promise<void> | void }>(opened: T): T {
-    this.#close.push(() => opened.close());
+    this.close.push(() => opened.close());
     return opened;
   }
 
   async closeAll(): Promise<void> {
-    for (const close of this.#close.reverse()) await close();
+    for (const close of this.close.reverse()) await close();
   }
 }

@@ -1,41 +1,41 @@
 /** Counts the deliveries to each of many listeners, and wakes the callers that wait for the slowest one. */
 export class Deliveries {
-  readonly #counts: number[];
-  #behind: number;
-  #minimum = 0;
-  #waiting: { readonly count: number; readonly resolve: () => void }[] = [];
+  private readonly counts: number[];
+  private behind: number;
+  private currentMinimum = 0;
+  private waiting: { readonly count: number; readonly resolve: () => void }[] = [];
 
   constructor(readonly listeners: number) {
-    this.#counts = new Array<number>(listeners).fill(0);
-    this.#behind = listeners;
+    this.counts = new Array<number>(listeners).fill(0);
+    this.behind = listeners;
   }
 
   /** Number of deliveries to the slowest listener. */
   get minimum(): number {
-    return this.#minimum;
+    return this.currentMinimum;
   }
 
   /** Notes that the listener now has `total` entries. */
   update(listener: number, total: number): void {
-    const before = this.#counts[listener] ?? 0;
-    this.#counts[listener] = total;
-    if (before > this.#minimum || total <= before) return;
-    this.#behind -= 1;
-    if (this.#behind > 0) return;
-    this.#minimum = Math.min(...this.#counts);
-    this.#behind = this.#counts.reduce((sum, count) => (count === this.#minimum ? sum + 1 : sum), 0);
-    const ready = this.#waiting.filter(({ count }) => count <= this.#minimum);
-    this.#waiting = this.#waiting.filter(({ count }) => count > this.#minimum);
+    const before = this.counts[listener] ?? 0;
+    this.counts[listener] = total;
+    if (before > this.currentMinimum || total <= before) return;
+    this.behind -= 1;
+    if (this.behind > 0) return;
+    this.currentMinimum = Math.min(...this.counts);
+    this.behind = this.counts.reduce((sum, count) => (count === this.currentMinimum ? sum + 1 : sum), 0);
+    const ready = this.waiting.filter(({ count }) => count <= this.currentMinimum);
+    this.waiting = this.waiting.filter(({ count }) => count > this.currentMinimum);
     for (const { resolve } of ready) resolve();
   }
 
   add(listener: number, more: number): void {
-    this.update(listener, (this.#counts[listener] ?? 0) + more);
+    this.update(listener, (this.counts[listener] ?? 0) + more);
   }
 
   /** Resolves when every listener has got `count` entries. */
   reached(count: number): Promise<void> {
-    if (this.#minimum >= count) return Promise.resolve();
-    return new Promise((resolve) => this.#waiting.push({ count, resolve }));
+    if (this.currentMinimum >= count) return Promise.resolve();
+    return new Promise((resolve) => this.waiting.push({ count, resolve }));
   }
 }

@@ -19,44 +19,44 @@ interface Node {
 }
 
 export class HubCluster {
-  #nodes: readonly Node[] = [];
-  #token = '';
-  readonly #secretFile: string;
+  private nodes: readonly Node[] = [];
+  private token = '';
+  private readonly secretFile: string;
 
   private constructor(readonly folder: string) {
-    this.#secretFile = path.join(folder, 'cluster.secret');
+    this.secretFile = path.join(folder, 'cluster.secret');
   }
 
   static async start(folder: string): Promise<HubCluster> {
     const cluster = new HubCluster(folder);
-    await cluster.#start();
+    await cluster.startNodes();
     return cluster;
   }
 
-  async #start(): Promise<void> {
-    fs.writeFileSync(this.#secretFile, `${'5ec2e7'.repeat(10)}\n`, { mode: 0o600 });
+  private async startNodes(): Promise<void> {
+    fs.writeFileSync(this.secretFile, `${'5ec2e7'.repeat(10)}\n`, { mode: 0o600 });
     const ports = [await freePort(), await freePort(), await freePort()];
     const peers = ports.map((port) => `127.0.0.1:${port}`);
-    this.#nodes = await Promise.all(
+    this.nodes = await Promise.all(
       ports.map(async (port, at): Promise<Node> => {
         const home = path.join(this.folder, `node-${at + 1}`);
         fs.mkdirSync(home);
         const dataDir = path.join(home, 'data');
         const founding = ['--peers', peers.join(','), '--advertise', `127.0.0.1:${port}`];
-        return { port, dataDir, child: await this.#launch(port, dataDir, founding) };
+        return { port, dataDir, child: await this.launch(port, dataDir, founding) };
       }),
     );
-    const leader = await this.#leader(this.#nodes);
+    const leader = await this.leader(this.nodes);
     const admin = await HubSession.open(leader.port, adminToken(leader));
     const answer = await admin.ask({ kind: 'register', project: 'bench', client: 'bench@loopback' });
     admin.close();
     if (answer.kind !== 'registered') throw new Error(`the hub answered ${answer.kind} to register`);
-    this.#token = answer.token;
+    this.token = answer.token;
   }
 
-  async #launch(port: number, dataDir: string, more: readonly string[] = []): Promise<Child> {
+  private async launch(port: number, dataDir: string, more: readonly string[] = []): Promise<Child> {
     const home = path.dirname(dataDir);
-    const where = ['--port', String(port), '--data-dir', dataDir, '--cluster-secret-file', this.#secretFile];
+    const where = ['--port', String(port), '--data-dir', dataDir, '--cluster-secret-file', this.secretFile];
     const args = [CTX, 'hub', 'start', ...where, ...LIMITS_OFF, ...more];
     const env = { ...process.env, HOME: home, CTX_HOME: path.join(home, 'ctx-home') };
     const child = await startChild('ctx hub', process.execPath, args, { cwd: home, env });
@@ -64,7 +64,7 @@ export class HubCluster {
     return child;
   }
 
-  async #leader(among: readonly Node[]): Promise<Node> {
+  private async leader(among: readonly Node[]): Promise<Node> {
     const end = performance.now() + START_DEADLINE_MS;
     while (performance.now() < end) {
       for (const node of among) {
@@ -78,7 +78,7 @@ export class HubCluster {
 
   /** Opens a session with the leader. */
   async openSession(): Promise<HubSession> {
-    return HubSession.open((await this.#leader(this.#nodes)).port, this.#token);
+    return HubSession.open((await this.leader(this.nodes)).port, this.token);
   }
 
   /**
@@ -86,22 +86,22 @@ export class HubCluster {
    * @returns the time in seconds; the killed node is running again
    */
   async failover(): Promise<number> {
-    const leader = await this.#leader(this.#nodes);
-    const other = this.#nodes.find((node) => node !== leader);
+    const leader = await this.leader(this.nodes);
+    const other = this.nodes.find((node) => node !== leader);
     if (other === undefined) throw new Error('a cluster of one');
-    const session = await HubSession.open(other.port, this.#token);
+    const session = await HubSession.open(other.port, this.token);
     await session.publish();
     const began = performance.now();
     process.kill(leader.child.pid, 'SIGKILL');
     const seconds = await untilStored(session.publish, began);
     session.close();
     await leader.child.stop();
-    leader.child = await this.#launch(leader.port, leader.dataDir);
+    leader.child = await this.launch(leader.port, leader.dataDir);
     return seconds;
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#nodes.map(({ child }) => child.stop()));
+    await Promise.all(this.nodes.map(({ child }) => child.stop()));
   }
 }
 

@@ -22,67 +22,67 @@ interface Waiting {
 }
 
 export class HubSession {
-  readonly #answers = new Map<number, Waiting>();
-  #socket: HubSocket | undefined;
-  #hello: Hello | undefined;
-  #request = 0;
+  private readonly answers = new Map<number, Waiting>();
+  private socket: HubSocket | undefined;
+  private receivedHello: Hello | undefined;
+  private request = 0;
 
   static async open(port: number, token: string): Promise<HubSession> {
     const session = new HubSession();
-    await session.#open(port, token);
+    await session.connect(port, token);
     return session;
   }
 
-  async #open(port: number, token: string): Promise<void> {
+  private async connect(port: number, token: string): Promise<void> {
     // The hub sends the first message. Its hello counts as the answer to request 0, which is never sent.
-    const hello = new Promise<ServerMessage>((resolve, reject) => this.#answers.set(0, { resolve, reject }));
-    this.#socket = await openHubSocket({
+    const hello = new Promise<ServerMessage>((resolve, reject) => this.answers.set(0, { resolve, reject }));
+    this.socket = await openHubSocket({
       port,
       token,
-      onText: (text) => this.#take(JSON.parse(text.toString('latin1')) as ServerMessage),
-      onEnd: (error) => this.#fail(error),
+      onText: (text) => this.take(JSON.parse(text.toString('latin1')) as ServerMessage),
+      onEnd: (error) => this.fail(error),
     });
     const first = await hello;
     if (first.kind !== 'hello') throw new Error(`the hub began with ${first.kind}`);
-    this.#hello = first;
+    this.receivedHello = first;
   }
 
   get hello(): Hello {
-    if (this.#hello === undefined) throw new Error('the session is not open');
-    return this.#hello;
+    if (this.receivedHello === undefined) throw new Error('the session is not open');
+    return this.receivedHello;
   }
 
-  #take(message: ServerMessage): void {
+  private take(message: ServerMessage): void {
     const number = message.kind === 'hello' ? 0 : 'request' in message ? message.request : null;
     if (number === null) return;
-    const waiting = this.#answers.get(number);
-    this.#answers.delete(number);
+    const waiting = this.answers.get(number);
+    this.answers.delete(number);
     if (message.kind === 'error') waiting?.reject(new Error(`${message.error.code}: ${message.error.message}`));
     else waiting?.resolve(message);
   }
 
-  #fail(error: Error): void {
-    for (const { reject } of this.#answers.values()) reject(error);
-    this.#answers.clear();
+  private fail(error: Error): void {
+    for (const { reject } of this.answers.values()) reject(error);
+    this.answers.clear();
   }
 
-  #send(textOf: (request: number) => string): Promise<ServerMessage> {
-    const number = (this.#request += 1);
+  private send(textOf: (request: number) => string): Promise<ServerMessage> {
+    const number = (this.request += 1);
     return new Promise((resolve, reject) => {
-      this.#answers.set(number, { resolve, reject });
-      this.#socket?.send(textOf(number));
+      this.answers.set(number, { resolve, reject });
+      this.socket?.send(textOf(number));
     });
   }
 
   ask(request: object): Promise<ServerMessage> {
-    return this.#send((number) => JSON.stringify({ ...request, request: number }));
+    return this.send((number) => JSON.stringify({ ...request, request: number }));
   }
 
   /** Publishes many entries in one request. @returns the sequences */
   async publishMany(count: number): Promise<readonly number[]> {
     const entries = Array.from({ length: count }, () => entryText((published += 1)));
     return sequencesOf(
-      await this.#send((request) => `{"kind":"publish","request":${request},"entries":[${entries.join(',')}]}`),
+      await this.send((request) => `{"kind":"publish","request":${request},"entries":[${entries.join(',')}]}`),
     );
   }
 
@@ -90,7 +90,7 @@ export class HubSession {
   readonly publish = (): Promise<readonly number[]> => this.publishMany(1);
 
   close(): void {
-    this.#socket?.close();
+    this.socket?.close();
   }
 }
 

@@ -48,28 +48,28 @@ function textFrame(text: string): Buffer {
 
 /** Splits the stream into frames. A large frame arrives in many chunks. */
 class Frames {
-  #chunks: Buffer[] = [];
-  #held = 0;
+  private chunks: Buffer[] = [];
+  private held = 0;
   /** Number of bytes required before the next attempt to read a frame. */
-  #needed = 2;
+  private needed = 2;
 
   push(chunk: Buffer, onFrame: (opcode: number, payload: Buffer) => void): void {
-    this.#chunks.push(chunk);
-    this.#held += chunk.length;
-    if (this.#held < this.#needed) return;
-    const bytes = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks);
+    this.chunks.push(chunk);
+    this.held += chunk.length;
+    if (this.held < this.needed) return;
+    const bytes = this.chunks.length === 1 ? chunk : Buffer.concat(this.chunks);
     let at = 0;
     for (;;) {
       const frame = frameAt(bytes, at);
       if (frame === undefined || bytes.length < frame.end) {
-        this.#needed = frame === undefined ? bytes.length - at + 1 : frame.end - at;
+        this.needed = frame === undefined ? bytes.length - at + 1 : frame.end - at;
         break;
       }
       onFrame((bytes[at] ?? 0) & 0x0f, bytes.subarray(frame.start, frame.end));
       at = frame.end;
     }
-    this.#chunks = at === bytes.length ? [] : [bytes.subarray(at)];
-    this.#held = bytes.length - at;
+    this.chunks = at === bytes.length ? [] : [bytes.subarray(at)];
+    this.held = bytes.length - at;
   }
 }
 

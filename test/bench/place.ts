@@ -10,14 +10,14 @@ const inMemory = (dir: string): boolean => fs.statfsSync(dir).type === TMPFS_MAG
 
 export class Place {
   readonly root: string;
-  readonly #memory: string | undefined;
+  private readonly memory: string | undefined;
 
   constructor() {
     const parent = inMemory(os.tmpdir()) ? path.resolve('test-output') : os.tmpdir();
     fs.mkdirSync(parent, { recursive: true });
     this.root = fs.realpathSync(fs.mkdtempSync(path.join(parent, 'ctx-bench-')));
     const hasMemory = fs.existsSync(SHARED_MEMORY) && inMemory(SHARED_MEMORY);
-    this.#memory = hasMemory ? fs.mkdtempSync(path.join(SHARED_MEMORY, 'ctx-bench-')) : undefined;
+    this.memory = hasMemory ? fs.mkdtempSync(path.join(SHARED_MEMORY, 'ctx-bench-')) : undefined;
   }
 
   /** A new folder on disk. */
@@ -27,11 +27,11 @@ export class Place {
 
   /** A new folder in memory, where syncs cost nothing; `undefined` if the system has none. */
   memoryDir(name: string): string | undefined {
-    return this.#memory === undefined ? undefined : fs.mkdtempSync(path.join(this.#memory, `${name}-`));
+    return this.memory === undefined ? undefined : fs.mkdtempSync(path.join(this.memory, `${name}-`));
   }
 
   remove(): void {
-    for (const dir of [this.root, this.#memory]) {
+    for (const dir of [this.root, this.memory]) {
       if (dir !== undefined) fs.rmSync(dir, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
     }
   }

@@ -291,12 +291,12 @@ export const mutants = [
     name: 'what is shown again is told again, and everything else with it',
     tests: ['test/unit/core/client/sync-client.test.ts'],
     grep: 'tells no entry twice',
-    edits: [['Intake.apply', 'sequence > this.#told', 'sequence > 0']],
+    edits: [['Intake.apply', 'sequence > this.told', 'sequence > 0']],
   },
   {
     name: 'what comes again is told again',
     tests: ['test/failure-modes/FM-64-no-duplicates.test.ts'],
-    edits: [['Intake.apply', 'sequence > this.#told', 'sequence > 0']],
+    edits: [['Intake.apply', 'sequence > this.told', 'sequence > 0']],
   },
   {
     name: 'what comes again is stored again',
@@ -308,7 +308,7 @@ export const mutants = [
     tests: ['test/unit/core/client/sync-client.test.ts'],
     grep: 'that lags behind an own entry',
     edits: [
-      ['SyncClient.#checkAcknowledged', 'sequence > head.sequence && cluster.length === 0', 'sequence > head.sequence'],
+      ['SyncClient.checkAcknowledged', 'sequence > head.sequence && cluster.length === 0', 'sequence > head.sequence'],
     ],
   },
   {
@@ -325,7 +325,7 @@ export const mutants = [
   {
     name: 'a seal of somebody else is as good as ours',
     tests: ['test/security/T17-planted-tree.test.ts'],
-    edits: [['Seal.open', '!== `${BEGIN}${this.#of(file, members)}",`', "=== ''"]],
+    edits: [['Seal.open', '!== `${BEGIN}${this.of(file, members)}",`', "=== ''"]],
   },
   {
     name: 'text of others is written beside what git tracks',

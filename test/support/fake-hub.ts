@@ -50,13 +50,13 @@ export class FakeHub {
   refuseUpgrade: number | undefined;
   /** When each publish arrived, in ms of `performance.now()`. */
   readonly published: number[] = [];
-  readonly #server = https.createServer({ cert: TEST_KEY.cert, key: TEST_KEY.key });
-  readonly #sockets = new WebSocketServer({ noServer: true, perMessageDeflate: false });
-  readonly #sessions = new Set<Session>();
+  private readonly server = https.createServer({ cert: TEST_KEY.cert, key: TEST_KEY.key });
+  private readonly sockets = new WebSocketServer({ noServer: true, perMessageDeflate: false });
+  private readonly openSessions = new Set<Session>();
 
   constructor(id = '11111111-1111-4111-8111-111111111111') {
     this.id = id;
-    this.#server.on('upgrade', (request, socket, head) => {
+    this.server.on('upgrade', (request, socket, head) => {
       socket.on('error', () => undefined);
       if (this.refuseUpgrade !== undefined) {
         socket.end(`HTTP/1.1 ${this.refuseUpgrade} No\r\nConnection: close\r\n\r\n`);
@@ -64,20 +64,20 @@ export class FakeHub {
       }
       const token = (request.headers.authorization ?? '').replace('Bearer ', '');
       const [project = '', client = 'ada@laptop'] = token.split(':');
-      this.#sockets.handleUpgrade(request, socket, head, (ws) =>
-        this.#accept({ ws, project, client, listen: undefined }),
+      this.sockets.handleUpgrade(request, socket, head, (ws) =>
+        this.accept({ ws, project, client, listen: undefined }),
       );
     });
   }
 
   /** @param port the port of an earlier hub, or 0 for a free one */
   async listen(port = 0): Promise<string> {
-    await new Promise<void>((resolve) => this.#server.listen(port, '127.0.0.1', resolve));
+    await new Promise<void>((resolve) => this.server.listen(port, '127.0.0.1', resolve));
     return this.address;
   }
 
   get address(): string {
-    return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    return `127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
   get publishes(): number {
@@ -85,30 +85,30 @@ export class FakeHub {
   }
 
   get sessions(): number {
-    return this.#sessions.size;
+    return this.openSessions.size;
   }
 
   get listeners(): number {
-    return [...this.#sessions].filter(({ listen }) => listen !== undefined).length;
+    return [...this.openSessions].filter(({ listen }) => listen !== undefined).length;
   }
 
   get head(): Cursor {
-    return this.#at(this.log.length);
+    return this.at(this.log.length);
   }
 
   /** Continues to send entries, up to this sequence. */
   holdAt(sequence: number): void {
     this.heldAt = sequence;
-    this.#feed();
+    this.feed();
   }
 
   cutAll(): void {
-    for (const { ws } of this.#sessions) ws.terminate();
+    for (const { ws } of this.openSessions) ws.terminate();
   }
 
   /** Stops the current sessions in both directions, like half-open connections. */
   freeze(): void {
-    for (const session of this.#sessions) {
+    for (const session of this.openSessions) {
       session.listen = undefined;
       session.ws.pause();
     }
@@ -116,7 +116,7 @@ export class FakeHub {
 
   /** Closes every session, as a hub does after it has revoked the token. */
   closeAll(code: number): void {
-    for (const { ws } of this.#sessions) ws.close(code);
+    for (const { ws } of this.openSessions) ws.close(code);
   }
 
   /** Restarts as if from an older backup. */
@@ -127,14 +127,14 @@ export class FakeHub {
 
   async close(): Promise<void> {
     this.cutAll();
-    this.#sockets.close();
-    await new Promise((resolve) => this.#server.close(resolve));
+    this.sockets.close();
+    await new Promise((resolve) => this.server.close(resolve));
   }
 
   /** Appends entries as if a client of `origin` had published them. */
   append(origin: string, ...entries: readonly PublishedEntry[]): void {
-    this.#store(origin, 'bob@desk', entries);
-    this.#feed();
+    this.store(origin, 'bob@desk', entries);
+    this.feed();
   }
 
   /** Appends a mark, as if an operator or a colleague had marked entries. */
@@ -146,28 +146,28 @@ export class FakeHub {
     const line = { id: `mark-${sequence}`, content: 'It was wrong.', origin: 'hub', client: 'operator', timestamp: at };
     const fields = { ...line, type: 'mark', received_at: at, sequence, mark } as const;
     this.log.push(JSON.parse(lineText(sha256, fields, this.head.digest, sequence).text) as StoredEntry);
-    this.#feed();
+    this.feed();
   }
 
-  #at(sequence: number): Cursor {
+  private at(sequence: number): Cursor {
     return { sequence, digest: this.log[sequence - 1]?.digest ?? emptyLogDigest(this.id, sha256) };
   }
 
-  #accept(session: Session): void {
-    this.#sessions.add(session);
+  private accept(session: Session): void {
+    this.openSessions.add(session);
     const { ws, project, client } = session;
     ws.on('error', () => undefined);
-    ws.on('close', () => this.#sessions.delete(session));
-    ws.on('message', (data) => this.#handle(session, data as Buffer));
+    ws.on('close', () => this.openSessions.delete(session));
+    ws.on('message', (data) => this.handle(session, data as Buffer));
     if (this.mute) return;
     const limits = { frame_bytes: 8 << 20, content_bytes: 1 << 20, batch_entries: 64, heartbeat_ms: this.heartbeatMs };
-    this.#send(session, {
+    this.send(session, {
       kind: 'hello',
       versions: this.versions,
       hub: this.id,
       role: 'leader',
       instance: '0123456789abcdef',
-      head: this.#at(Math.min(this.log.length, this.heldAt)),
+      head: this.at(Math.min(this.log.length, this.heldAt)),
       limits,
       cluster: this.cluster,
       identity: { kind: 'client', project, client },
@@ -175,7 +175,7 @@ export class FakeHub {
     });
   }
 
-  #send({ ws }: Session, message: object): void {
+  private send({ ws }: Session, message: object): void {
     const text = JSON.stringify(message);
     if (this.cutAfterBytes !== undefined) {
       this.cutAfterBytes -= text.length;
@@ -188,45 +188,45 @@ export class FakeHub {
     ws.send(text);
   }
 
-  #handle(session: Session, data: Buffer): void {
+  private handle(session: Session, data: Buffer): void {
     const request = parseRequest(JSON.parse(data.toString('utf8')));
     if (this.deaf) return;
     try {
-      this.#answer(session, request);
+      this.answer(session, request);
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       const wire = toWireError(error, error.code as WireCode);
-      this.#send(session, { kind: 'error', request: request.request, error: wire });
+      this.send(session, { kind: 'error', request: request.request, error: wire });
     }
   }
 
-  #answer(session: Session, request: Request): void {
+  private answer(session: Session, request: Request): void {
     const number = { request: request.request };
     switch (request.kind) {
       case 'publish':
         this.published.push(performance.now());
-        this.#refuse();
-        this.#send(session, {
+        this.refuse();
+        this.send(session, {
           kind: 'published',
           ...number,
-          results: this.#store(session.project, session.client, request.entries),
+          results: this.store(session.project, session.client, request.entries),
         });
-        this.#feed();
+        this.feed();
         return;
       case 'listen': {
-        const scanned = this.#check(request.cursor);
+        const scanned = this.check(request.cursor);
         session.listen = { scanned, types: request.types };
-        this.#send(session, { kind: 'listening', ...number, head: this.head });
-        this.#feed();
+        this.send(session, { kind: 'listening', ...number, head: this.head });
+        this.feed();
         return;
       }
       case 'sync': {
-        const { entries, cursor, more } = this.#page(
-          this.#check(request.cursor),
+        const { entries, cursor, more } = this.page(
+          this.check(request.cursor),
           request.types,
-          this.#check(request.to ?? this.head),
+          this.check(request.to ?? this.head),
         );
-        this.#send(session, { kind: 'page', ...number, entries, cursor, more });
+        this.send(session, { kind: 'page', ...number, entries, cursor, more });
         return;
       }
       default:
@@ -234,22 +234,22 @@ export class FakeHub {
     }
   }
 
-  #refuse(): void {
+  private refuse(): void {
     const refusal = this.refusals.shift();
     if (refusal === undefined) return;
     const { code, retryAfterMs, message = `test refusal ${code}` } = refusal;
     throw new HubError(code, message, retryAfterMs === undefined ? {} : { retryAfterMs });
   }
 
-  #check(cursor: Cursor | undefined): number {
+  private check(cursor: Cursor | undefined): number {
     if (cursor === undefined) return 0;
-    if (this.#at(cursor.sequence).digest !== cursor.digest || cursor.sequence > this.log.length) {
+    if (this.at(cursor.sequence).digest !== cursor.digest || cursor.sequence > this.log.length) {
       throw new HubError('diverged', 'The cursor is not of this history.');
     }
     return cursor.sequence;
   }
 
-  #store(origin: string, client: string, entries: readonly PublishedEntry[]): PublishResult[] {
+  private store(origin: string, client: string, entries: readonly PublishedEntry[]): PublishResult[] {
     const batch = this.log.length + 1;
     return entries.map(({ id, type, content, timestamp, meta, supersedes }): PublishResult => {
       const known = this.log.find((entry) => entryKey(entry) === entryKey({ origin, id }));
@@ -278,7 +278,7 @@ export class FakeHub {
     });
   }
 
-  #page(
+  private page(
     after: number,
     types: readonly EntryType[] | undefined,
     to: number,
@@ -287,17 +287,17 @@ export class FakeHub {
     const entries = this.log
       .slice(after, end)
       .filter(({ type, mark }) => mark !== undefined || (types?.includes(type) ?? true));
-    return { entries, cursor: this.#at(end), more: end < to };
+    return { entries, cursor: this.at(end), more: end < to };
   }
 
-  #feed(): void {
-    for (const session of this.#sessions) {
+  private feed(): void {
+    for (const session of this.openSessions) {
       const { listen } = session;
       const end = Math.min(this.log.length, this.heldAt);
       while (listen !== undefined && listen.scanned < end && session.ws.readyState === session.ws.OPEN) {
         const from = this.repeats ? Math.max(0, listen.scanned - 2) : listen.scanned;
-        const { entries, cursor } = this.#page(from, listen.types, end);
-        this.#send(session, { kind: 'entries', cursor, entries });
+        const { entries, cursor } = this.page(from, listen.types, end);
+        this.send(session, { kind: 'entries', cursor, entries });
         if (cursor.sequence <= listen.scanned) break;
         listen.scanned = cursor.sequence;
       }

@@ -22,24 +22,24 @@ export class TcpProxy {
   mute = false;
   /** Changes what a client sends, in place. */
   rewrite: (bytes: Buffer) => void = () => undefined;
-  readonly #target: number;
-  readonly #server: net.Server;
-  readonly #pairs = new Set<Pair>();
-  readonly #lost = new Set<net.Socket>();
+  private readonly target: number;
+  private readonly server: net.Server;
+  private readonly pairs = new Set<Pair>();
+  private readonly lost = new Set<net.Socket>();
 
   private constructor(target: number) {
-    this.#target = target;
-    this.#server = net.createServer((client) => this.#accept(client));
+    this.target = target;
+    this.server = net.createServer((client) => this.accept(client));
   }
 
   static async listen(targetPort: number): Promise<TcpProxy> {
     const proxy = new TcpProxy(targetPort);
-    await new Promise<void>((resolve) => proxy.#server.listen(0, '127.0.0.1', resolve));
+    await new Promise<void>((resolve) => proxy.server.listen(0, '127.0.0.1', resolve));
     return proxy;
   }
 
   get port(): number {
-    return (this.#server.address() as AddressInfo).port;
+    return (this.server.address() as AddressInfo).port;
   }
 
   get address(): string {
@@ -48,30 +48,30 @@ export class TcpProxy {
 
   /** The number of open connections. */
   get open(): number {
-    return this.#pairs.size;
+    return this.pairs.size;
   }
 
-  #accept(client: net.Socket): void {
+  private accept(client: net.Socket): void {
     this.accepted++;
     client.on('error', () => undefined);
     if (this.mute) {
       this.faults++;
-      this.#lost.add(client);
+      this.lost.add(client);
       return;
     }
-    const hub = net.connect(this.#target, '127.0.0.1');
+    const hub = net.connect(this.target, '127.0.0.1');
     hub.on('error', () => undefined);
     const pair: Pair = { client, hub, sent: 0 };
-    this.#pairs.add(pair);
+    this.pairs.add(pair);
     const cutAt = this.cuts.shift();
-    hub.on('data', (bytes: Buffer) => this.#forward(pair, bytes, cutAt));
+    hub.on('data', (bytes: Buffer) => this.forward(pair, bytes, cutAt));
     client.on('data', (bytes: Buffer) => this.rewrite(bytes));
     client.pipe(hub);
-    hub.once('close', () => this.#end(pair));
-    client.once('close', () => this.#end(pair));
+    hub.once('close', () => this.end(pair));
+    client.once('close', () => this.end(pair));
   }
 
-  #forward(pair: Pair, bytes: Buffer, cutAt: number | undefined): void {
+  private forward(pair: Pair, bytes: Buffer, cutAt: number | undefined): void {
     const room = cutAt === undefined ? bytes.length : cutAt - pair.sent;
     pair.sent += bytes.length;
     if (bytes.length <= room) {
@@ -87,15 +87,15 @@ export class TcpProxy {
     pair.hub.destroy();
   }
 
-  #end(pair: Pair): void {
-    this.#pairs.delete(pair);
+  private end(pair: Pair): void {
+    this.pairs.delete(pair);
     pair.client.destroySoon();
     pair.hub.destroy();
   }
 
   /** Sends RST to both sides. */
   reset(): void {
-    for (const { client, hub } of this.#pairs) {
+    for (const { client, hub } of this.pairs) {
       this.faults++;
       client.resetAndDestroy();
       hub.resetAndDestroy();
@@ -104,7 +104,7 @@ export class TcpProxy {
 
   /** Nothing passes in either direction, and neither side is notified: the connection is half-open on both sides. */
   stall(): void {
-    for (const { client, hub } of this.#pairs) {
+    for (const { client, hub } of this.pairs) {
       this.faults++;
       client.unpipe(hub);
       client.pause();
@@ -114,11 +114,11 @@ export class TcpProxy {
   }
 
   async close(): Promise<void> {
-    for (const { client, hub } of this.#pairs) {
+    for (const { client, hub } of this.pairs) {
       client.destroy();
       hub.destroy();
     }
-    for (const socket of this.#lost) socket.destroy();
-    await new Promise((resolve) => this.#server.close(resolve));
+    for (const socket of this.lost) socket.destroy();
+    await new Promise((resolve) => this.server.close(resolve));
   }
 }

@@ -24,25 +24,25 @@ export interface SealedLines {
 const opened = parsedOnce<SealedLines>();
 
 export class SealedFile {
-  readonly #name: string;
+  private readonly name: string;
 
   constructor(
     readonly file: string,
     private readonly seal: Seal,
   ) {
-    this.#name = path.basename(file);
+    this.name = path.basename(file);
   }
 
   async read(): Promise<SealedLines> {
     const { bytes = Buffer.alloc(0) } = (await readPlainFile(this.file)) ?? {};
-    return opened(`${this.seal.id} ${this.file}`, bytes, () => this.#open(bytes));
+    return opened(`${this.seal.id} ${this.file}`, bytes, () => this.open(bytes));
   }
 
-  #open(bytes: Buffer): SealedLines {
+  private open(bytes: Buffer): SealedLines {
     const values: object[] = [];
     const foreign: string[] = [];
     for (const line of linesIn(bytes)) {
-      const value = this.seal.open(this.#name, line);
+      const value = this.seal.open(this.name, line);
       if (value === undefined) foreign.push(line);
       else values.push(value);
     }
@@ -51,16 +51,16 @@ export class SealedFile {
 
   /** Durable when it resolves. */
   append(values: readonly object[]): Promise<void> {
-    return appendLines(this.file, this.#lines(values));
+    return appendLines(this.file, this.lines(values));
   }
 
   replace(values: readonly object[], lockHeld = true): Promise<void> {
-    const text = this.#lines(values).map((line) => `${line}\n`);
+    const text = this.lines(values).map((line) => `${line}\n`);
     return writeFileAtomic(this.file, text.join(''), { mode: PRIVATE_FILE_MODE, forceMode: true, lockHeld });
   }
 
-  #lines(values: readonly object[]): string[] {
-    return values.map((value) => this.seal.close(this.#name, value));
+  private lines(values: readonly object[]): string[] {
+    return values.map((value) => this.seal.close(this.name, value));
   }
 }
 
@@ -80,31 +80,31 @@ const MEMBERS_AT = BEGIN.length + Math.ceil((SEAL_BYTES * 4) / 3) + '",'.length;
  * elsewhere is as invalid as a forged one.
  */
 export class Seal {
-  readonly #key: Buffer;
+  private readonly key: Buffer;
   /** Name of this user's own folder below `.context/hub`. It reveals nothing about the key. */
   readonly id: string;
 
   constructor(userKey: Uint8Array, place: string) {
-    this.#key = createHmac('sha256', userKey).update(`ctx-place.v1\n${place}`).digest();
-    this.id = this.#mac('folder').subarray(0, ID_BYTES).toString('hex');
+    this.key = createHmac('sha256', userKey).update(`ctx-place.v1\n${place}`).digest();
+    this.id = this.mac('folder').subarray(0, ID_BYTES).toString('hex');
   }
 
   close(file: string, value: object): string {
     const members = JSON.stringify(value).slice(1);
-    return `${BEGIN}${this.#of(file, members)}",${members}`;
+    return `${BEGIN}${this.of(file, members)}",${members}`;
   }
 
   /** @returns the sealed value; `undefined` when this user did not write the line into that file here */
   open(file: string, line: string): object | undefined {
     const members = line.slice(MEMBERS_AT);
-    if (line.slice(0, MEMBERS_AT) !== `${BEGIN}${this.#of(file, members)}",`) return undefined;
+    if (line.slice(0, MEMBERS_AT) !== `${BEGIN}${this.of(file, members)}",`) return undefined;
     return JSON.parse(`{${members}`) as object;
   }
 
   /** For text that must stay secret from people who can only read the folder. */
   encrypt(text: string): string {
     const nonce = randomBytes(NONCE_BYTES);
-    const cipher = createCipheriv(CIPHER, this.#key, nonce);
+    const cipher = createCipheriv(CIPHER, this.key, nonce);
     const secret = Buffer.concat([cipher.update(text, 'utf8'), cipher.final()]);
     return Buffer.concat([nonce, secret, cipher.getAuthTag()]).toString('base64url');
   }
@@ -112,18 +112,18 @@ export class Seal {
   /** @param encrypted from a sealed line, which proves that this user encrypted it here */
   decrypt(encrypted: string): string {
     const bytes = Buffer.from(encrypted, 'base64url');
-    const decipher = createDecipheriv(CIPHER, this.#key, bytes.subarray(0, NONCE_BYTES));
+    const decipher = createDecipheriv(CIPHER, this.key, bytes.subarray(0, NONCE_BYTES));
     decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
     const text = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
     return Buffer.concat([text, decipher.final()]).toString('utf8');
   }
 
-  #of(file: string, members: string): string {
-    return this.#mac(`${file}\n${members}`).toString('base64url', 0, SEAL_BYTES);
+  private of(file: string, members: string): string {
+    return this.mac(`${file}\n${members}`).toString('base64url', 0, SEAL_BYTES);
   }
 
-  #mac(text: string): Buffer {
-    return createHmac('sha256', this.#key).update(text).digest();
+  private mac(text: string): Buffer {
+    return createHmac('sha256', this.key).update(text).digest();
   }
 }
 

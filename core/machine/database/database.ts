@@ -65,10 +65,10 @@ interface Turns {
 const turns = new Map<string, Turns>();
 
 export class Database {
-  readonly #options: DatabaseOptions;
+  private readonly options: DatabaseOptions;
 
   constructor(options: DatabaseOptions) {
-    this.#options = options;
+    this.options = options;
   }
 
   /**
@@ -76,36 +76,36 @@ export class Database {
    * @throws HubError `disk_full`, `cannot_create`, `io_failed`, `locked`; whatever `work` throws
    */
   async write<T>(work: (sql: Sqlite) => T): Promise<T> {
-    const { file } = this.#options;
+    const { file } = this.options;
     await makePrivateDir(path.dirname(file)).catch(cannot('create', path.dirname(file)));
-    return this.#inTurn(() => this.#withLock(() => this.#transaction(work)));
+    return this.inTurn(() => this.withLock(() => this.transaction(work)));
   }
 
   /** @returns `undefined` when there is no file yet @throws HubError, like {@link write} */
   async read<T>(work: (sql: Sqlite) => T): Promise<T | undefined> {
-    const { file } = this.#options;
+    const { file } = this.options;
     if (!fs.existsSync(file)) return undefined;
-    return this.#inTurn(async () => {
+    return this.inTurn(async () => {
       try {
-        return await this.#withLock(() => (fs.existsSync(file) ? this.#transaction(work) : undefined));
+        return await this.withLock(() => (fs.existsSync(file) ? this.transaction(work) : undefined));
       } catch (error) {
         // What nobody can lock or change now, as on a full or read-only disk, can be read, unless it is half written.
         const isFixed =
           error instanceof HubError && (error.code === 'cannot_create' || error.message.startsWith('Cannot lock'));
         if (!isFixed || fs.existsSync(`${file}-journal`)) throw error;
-        return this.#open(true, work);
+        return this.open(true, work);
       }
     });
   }
 
   async remove(): Promise<void> {
-    const { file } = this.#options;
+    const { file } = this.options;
     if (!fs.existsSync(file)) return;
-    await this.#inTurn(() => this.#withLock(() => fs.rmSync(file, { force: true })));
+    await this.inTurn(() => this.withLock(() => fs.rmSync(file, { force: true })));
   }
 
-  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const { file } = this.#options;
+  private async inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const { file } = this.options;
     const mine = turns.get(file) ?? { last: Promise.resolve(), began: nowMs() };
     turns.set(file, mine);
     const turn = mine.last.then(async () => {
@@ -121,25 +121,25 @@ export class Database {
     return turn;
   }
 
-  #withLock<T>(work: () => T): Promise<T> {
-    const { file, what, build } = this.#options;
+  private withLock<T>(work: () => T): Promise<T> {
+    const { file, what, build } = this.options;
     loadSqlite(build);
     const options = { what, pauseMs: PAUSE_MS, deadlineMs: DEADLINE_MS };
     return withLock(`${file}-lock`, options, () => Promise.resolve(work()));
   }
 
-  #transaction<T>(work: (sql: Sqlite) => T): T {
+  private transaction<T>(work: (sql: Sqlite) => T): T {
     try {
-      return this.#open(false, (sql) => this.#changeAll(sql, work));
+      return this.open(false, (sql) => this.changeAll(sql, work));
     } catch (error) {
       if (!isDamage(error)) throw error;
-      this.#discard();
-      return this.#open(false, (sql) => this.#changeAll(sql, work));
+      this.discard();
+      return this.open(false, (sql) => this.changeAll(sql, work));
     }
   }
 
-  #open<T>(isReadOnly: boolean, work: (sql: Sqlite) => T): T {
-    const { file, build } = this.#options;
+  private open<T>(isReadOnly: boolean, work: (sql: Sqlite) => T): T {
+    const { file, build } = this.options;
     let sql: Sqlite | undefined;
     try {
       // SQLite would let others read it.
@@ -154,17 +154,17 @@ export class Database {
     }
   }
 
-  #changeAll<T>(sql: Sqlite, work: (sql: Sqlite) => T): T {
+  private changeAll<T>(sql: Sqlite, work: (sql: Sqlite) => T): T {
     // A text that is deleted must not stay in the file.
     sql.exec('pragma secure_delete = on; begin immediate');
-    this.#upgrade(sql);
+    this.upgrade(sql);
     const result = work(sql);
     sql.exec('commit');
     return result;
   }
 
-  #upgrade(sql: Sqlite): void {
-    const { schema, file } = this.#options;
+  private upgrade(sql: Sqlite): void {
+    const { schema, file } = this.options;
     const version = Number(sql.all('pragma user_version')[0]?.['user_version']);
     if (version > schema.length) {
       throw new HubError('config', `${file} was written by a newer version of ctx.`, { advice: 'Update this one.' });
@@ -175,8 +175,8 @@ export class Database {
   }
 
   /** A copy that stayed could have texts that are taken back later. */
-  #discard(): void {
-    const { file, onDamaged } = this.#options;
+  private discard(): void {
+    const { file, onDamaged } = this.options;
     for (const each of [file, `${file}-journal`]) onFile('delete', file, () => fs.rmSync(each, { force: true }));
     onDamaged?.();
   }

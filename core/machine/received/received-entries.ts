@@ -191,13 +191,13 @@ export const takenBackIn = (sql: Sqlite, origin: string): readonly Pick<PlacedMa
     .map(({ ids, at }) => ({ ids: JSON.parse(String(ids)) as readonly string[], at: String(at) }));
 
 export class ReceivedEntries {
-  readonly #database: Database;
+  private readonly database: Database;
 
   constructor(
     readonly file: string,
     onNotice?: (message: string) => void,
   ) {
-    this.#database = new Database({
+    this.database = new Database({
       file,
       what: 'the received entries',
       schema: SCHEMA,
@@ -207,7 +207,7 @@ export class ReceivedEntries {
 
   /** All of `work` sees the same state. @returns `undefined` when nothing was received yet */
   read<T>(work: (sql: Sqlite) => T): Promise<T | undefined> {
-    return this.#database.read(work);
+    return this.database.read(work);
   }
 
   reading(): Promise<Reading | undefined> {
@@ -220,7 +220,7 @@ export class ReceivedEntries {
    * @param isCurrent whether the hub has nothing new
    */
   begin(since: string | undefined, isCurrent: boolean): Promise<Reading> {
-    return this.#database.write((sql) => {
+    return this.database.write((sql) => {
       const at = isCurrent ? { at: new Date().toISOString() } : {};
       const reading = { ...(readingIn(sql) ?? newReading({ since })), ...at };
       setReading(sql, reading);
@@ -233,7 +233,7 @@ export class ReceivedEntries {
    * @returns `behind` when the file lacks something before it, because it was emptied: read again from its cursor
    */
   take({ after, entries, marks, cursor }: Received): Promise<'taken' | 'behind'> {
-    return this.#database.write((sql) => {
+    return this.database.write((sql) => {
       const reading = readingIn(sql) ?? newReading({});
       const known = reading.cursor?.sequence ?? 0;
       if (known < after) return 'behind';
@@ -258,7 +258,7 @@ export class ReceivedEntries {
 
   /** Adds entries that the file lacks, from before its cursor. @param done names a project that is complete now */
   fill(entries: readonly StoredEntry[], done?: string): Promise<void> {
-    return this.#database.write((sql) => {
+    return this.database.write((sql) => {
       for (const entry of entries) add(sql, entry);
       chooseCopied(sql);
       const reading = readingIn(sql);
@@ -277,7 +277,7 @@ export class ReceivedEntries {
     for (let done = 0; done < entries.length; done += ADOPTED_AT_ONCE) {
       await this.fill(entries.slice(done, done + ADOPTED_AT_ONCE));
     }
-    await this.#database.write((sql) => {
+    await this.database.write((sql) => {
       const known = readingIn(sql);
       const adopted = [...(known?.adopted ?? []), folder];
       if (known?.cursor === undefined) {
@@ -296,7 +296,7 @@ export class ReceivedEntries {
 
   /** Empties the file, unless that has happened since `epoch`. */
   startOver(epoch: string | undefined): Promise<void> {
-    return this.#database.write((sql) => {
+    return this.database.write((sql) => {
       const reading = readingIn(sql);
       if (reading !== undefined && reading.epoch !== epoch) return;
       sql.exec(EMPTY);
@@ -306,7 +306,7 @@ export class ReceivedEntries {
 
   /** Other processes that use the file begin again. */
   remove(): Promise<void> {
-    return this.#database.remove();
+    return this.database.remove();
   }
 }
 

@@ -17,9 +17,9 @@ interface Member {
 }
 
 export class EtcdCluster {
-  #members: Member[] = [];
-  #number = 0;
-  readonly #sessions: http2.ClientHttp2Session[] = [];
+  private members: Member[] = [];
+  private number = 0;
+  private readonly sessions: http2.ClientHttp2Session[] = [];
 
   private constructor(
     readonly command: string,
@@ -28,55 +28,55 @@ export class EtcdCluster {
 
   static async start(command: string, folder: string, more: readonly string[] = []): Promise<EtcdCluster> {
     const cluster = new EtcdCluster(command, folder);
-    await cluster.#start(more);
+    await cluster.startNodes(more);
     return cluster;
   }
 
-  async #start(more: readonly string[]): Promise<void> {
+  private async startNodes(more: readonly string[]): Promise<void> {
     const ports = await Promise.all([0, 1, 2].map(async () => [await freePort(), await freePort()] as const));
     const peer = (port: number): string => `http://127.0.0.1:${port}`;
     const all = ports.map(([, port], at) => `m${at}=${peer(port)}`).join(',');
-    this.#members = await Promise.all(
+    this.members = await Promise.all(
       ports.map(async ([port, peerPort], at): Promise<Member> => {
         const urls = ['--listen-client-urls', peer(port), '--advertise-client-urls', peer(port)];
         const peers = ['--listen-peer-urls', peer(peerPort), '--initial-advertise-peer-urls', peer(peerPort)];
         const dir = ['--name', `m${at}`, '--data-dir', `${this.folder}/m${at}`, '--initial-cluster', all];
         const args = [...dir, ...urls, ...peers, '--log-level', 'error', ...more];
-        return { port, args, child: await this.#launch(args) };
+        return { port, args, child: await this.launch(args) };
       }),
     );
-    for (const { child, port } of this.#members) await accepts(child, port);
+    for (const { child, port } of this.members) await accepts(child, port);
   }
 
-  #launch(args: readonly string[]): Promise<Child> {
+  private launch(args: readonly string[]): Promise<Child> {
     return startChild('etcd', this.command, args, { cwd: this.folder });
   }
 
-  async #leader(): Promise<Member> {
+  private async leader(): Promise<Member> {
     const end = performance.now() + LEADER_DEADLINE_MS;
     while (performance.now() < end) {
-      for (const member of this.#members) if (await leads(member.port).catch(() => false)) return member;
+      for (const member of this.members) if (await leads(member.port).catch(() => false)) return member;
       await pause(20);
     }
     throw new Error('etcd has no leader');
   }
 
-  #session(port: number): http2.ClientHttp2Session {
+  private session(port: number): http2.ClientHttp2Session {
     const session = http2.connect(`http://127.0.0.1:${port}`);
     session.on('error', () => undefined);
-    this.#sessions.push(session);
+    this.sessions.push(session);
     return session;
   }
 
-  #put(session: http2.ClientHttp2Session): Promise<void> {
-    this.#number += 1;
-    return put(session, `entries/${this.#number}`, payload(this.#number));
+  private put(session: http2.ClientHttp2Session): Promise<void> {
+    this.number += 1;
+    return put(session, `entries/${this.number}`, payload(this.number));
   }
 
   /** Returns a function that publishes at the leader. */
   async publisher(): Promise<() => Promise<void>> {
-    const session = this.#session((await this.#leader()).port);
-    return () => this.#put(session);
+    const session = this.session((await this.leader()).port);
+    return () => this.put(session);
   }
 
   /**
@@ -84,23 +84,23 @@ export class EtcdCluster {
    * @returns the time in seconds; the killed member is running again
    */
   async failover(): Promise<number> {
-    const leader = await this.#leader();
-    const other = this.#members.find((member) => member !== leader);
+    const leader = await this.leader();
+    const other = this.members.find((member) => member !== leader);
     if (other === undefined) throw new Error('a cluster of one');
-    const session = this.#session(other.port);
-    await this.#put(session);
+    const session = this.session(other.port);
+    await this.put(session);
     const began = performance.now();
     process.kill(leader.child.pid, 'SIGKILL');
-    const seconds = await untilStored(() => this.#put(session), began);
+    const seconds = await untilStored(() => this.put(session), began);
     await leader.child.stop();
-    leader.child = await this.#launch(leader.args);
+    leader.child = await this.launch(leader.args);
     await accepts(leader.child, leader.port);
     return seconds;
   }
 
   async close(): Promise<void> {
-    for (const session of this.#sessions) session.destroy();
-    await Promise.all(this.#members.map(({ child }) => child.stop()));
+    for (const session of this.sessions) session.destroy();
+    await Promise.all(this.members.map(({ child }) => child.stop()));
   }
 }
 

@@ -47,10 +47,10 @@ export async function startNats(command: string, dir: string, syncAlways: boolea
 }
 
 class NatsServer implements Nats {
-  readonly #connections: NatsConnection[] = [];
-  #publisher!: NatsConnection;
-  #number = 0;
-  #consumers = 0;
+  private readonly connections: NatsConnection[] = [];
+  private publisher!: NatsConnection;
+  private number = 0;
+  private consumers = 0;
 
   constructor(
     readonly child: Child,
@@ -58,51 +58,51 @@ class NatsServer implements Nats {
   ) {}
 
   async start(): Promise<Nats> {
-    this.#publisher = await this.#open();
+    this.publisher = await this.open();
     const stream = { name: STREAM, subjects: [SUBJECT], storage: 'file', retention: 'limits', num_replicas: 1 };
-    await this.#ask(`STREAM.CREATE.${STREAM}`, stream);
+    await this.ask(`STREAM.CREATE.${STREAM}`, stream);
     return this;
   }
 
-  async #open(): Promise<NatsConnection> {
+  private async open(): Promise<NatsConnection> {
     const connection = await NatsConnection.open(this.port);
-    this.#connections.push(connection);
+    this.connections.push(connection);
     return connection;
   }
 
-  async #ask(api: string, request: object): Promise<void> {
-    check(await this.#publisher.request(`$JS.API.${api}`, JSON.stringify(request)));
+  private async ask(api: string, request: object): Promise<void> {
+    check(await this.publisher.request(`$JS.API.${api}`, JSON.stringify(request)));
   }
 
   readonly publish = async (): Promise<void> => {
-    this.#number += 1;
-    check(await this.#publisher.request(SUBJECT, payload(this.#number)));
+    this.number += 1;
+    check(await this.publisher.request(SUBJECT, payload(this.number)));
   };
 
   async streamFanOut(listeners: number): Promise<FanOut> {
     const deliveries = new Deliveries(listeners);
     for (let i = 0; i < listeners; i += 1) {
-      const connection = await this.#open();
-      await this.#consume(connection, 'new', () => deliveries.add(i, 1));
+      const connection = await this.open();
+      await this.consume(connection, 'new', () => deliveries.add(i, 1));
     }
     const publish = (entries: number): Promise<unknown> => Promise.all(Array.from({ length: entries }, this.publish));
-    return this.#fanOut(deliveries, publish);
+    return this.fanOut(deliveries, publish);
   }
 
   async coreFanOut(listeners: number): Promise<FanOut> {
     const deliveries = new Deliveries(listeners);
     for (let i = 0; i < listeners; i += 1) {
-      const connection = await this.#open();
+      const connection = await this.open();
       connection.subscribe('plain', () => deliveries.add(i, 1));
       await connection.settle();
     }
-    return this.#fanOut(deliveries, (entries) => {
-      for (let i = 0; i < entries; i += 1) this.#publisher.publish('plain', payload((this.#number += 1)));
+    return this.fanOut(deliveries, (entries) => {
+      for (let i = 0; i < entries; i += 1) this.publisher.publish('plain', payload((this.number += 1)));
       return Promise.resolve();
     });
   }
 
-  #fanOut(deliveries: Deliveries, publish: FanOut['publish']): FanOut {
+  private fanOut(deliveries: Deliveries, publish: FanOut['publish']): FanOut {
     return {
       listeners: deliveries.listeners,
       publish,
@@ -112,9 +112,9 @@ class NatsServer implements Nats {
   }
 
   /** Creates a push consumer without acknowledgements, which is the cheapest way to read in JetStream. */
-  async #consume(connection: NatsConnection, from: 'new' | 'all', onEntry: () => void): Promise<void> {
-    this.#consumers += 1;
-    const inbox = `deliver.${this.#consumers}`;
+  private async consume(connection: NatsConnection, from: 'new' | 'all', onEntry: () => void): Promise<void> {
+    this.consumers += 1;
+    const inbox = `deliver.${this.consumers}`;
     connection.subscribe(inbox, onEntry);
     await connection.settle();
     const config = {
@@ -124,12 +124,12 @@ class NatsServer implements Nats {
       mem_storage: true,
       num_replicas: 1,
     };
-    await this.#ask(`CONSUMER.CREATE.${STREAM}`, { stream_name: STREAM, config });
+    await this.ask(`CONSUMER.CREATE.${STREAM}`, { stream_name: STREAM, config });
   }
 
   async fill(count: number): Promise<void> {
-    while (this.#number < count) {
-      const lanes = Math.min(FILL_WINDOW, count - this.#number);
+    while (this.number < count) {
+      const lanes = Math.min(FILL_WINDOW, count - this.number);
       await Promise.all(Array.from({ length: lanes }, this.publish));
     }
   }
@@ -142,13 +142,13 @@ class NatsServer implements Nats {
         seen += 1;
         if (seen === count) resolve();
       };
-      this.#consume(connection, 'all', onEntry).catch(reject);
+      this.consume(connection, 'all', onEntry).catch(reject);
     });
     connection.close();
   }
 
   async close(): Promise<void> {
-    for (const connection of this.#connections) connection.close();
+    for (const connection of this.connections) connection.close();
     await this.child.stop();
   }
 }

@@ -46,26 +46,26 @@ export function connectPeer(
 
 /** Matches replies to requests, which are answered in order. */
 export class ReplyQueue<T> {
-  readonly #waiting: { readonly resolve: (value: T) => void; readonly reject: (error: Error) => void }[] = [];
-  #next = 0;
-  #failure: Error | undefined;
+  private readonly waiting: { readonly resolve: (value: T) => void; readonly reject: (error: Error) => void }[] = [];
+  private next = 0;
+  private failure: Error | undefined;
 
   wait(): Promise<T> {
-    if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }));
+    if (this.failure !== undefined) return Promise.reject(this.failure);
+    return new Promise((resolve, reject) => this.waiting.push({ resolve, reject }));
   }
 
   reply(value: T): void {
-    const first = this.#waiting[this.#next];
-    this.#next += 1;
+    const first = this.waiting[this.next];
+    this.next += 1;
     first?.resolve(value);
-    if (this.#next < 1024) return;
-    this.#waiting.splice(0, this.#next);
-    this.#next = 0;
+    if (this.next < 1024) return;
+    this.waiting.splice(0, this.next);
+    this.next = 0;
   }
 
   fail(error: Error): void {
-    this.#failure = error;
-    for (const { reject } of this.#waiting.splice(this.#next)) reject(error);
+    this.failure = error;
+    for (const { reject } of this.waiting.splice(this.next)) reject(error);
   }
 }
