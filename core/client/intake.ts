@@ -8,6 +8,7 @@ import type { Cursor } from '../line';
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../entry';
 import { HubError } from '../errors';
 import { DAY_MS, plural } from '../quantity';
+import { SerialQueue } from '../serial-queue';
 import { type IntakeRules, type PlacedMark, sortIntake } from '../sync/intake';
 import type { EntriesPush, Hello } from '../wire';
 import { asHubError } from '../machine/files/file-errors';
@@ -60,7 +61,7 @@ export class Intake {
   /** Own entries whose text is no longer here, because it was taken back. */
   private readonly forgotten = new Set<string>();
   private readonly stale = new Set<EntryType>();
-  private copying: Promise<void> = Promise.resolve();
+  private readonly copies = new SerialQueue();
   private copied: string | undefined;
   private copyLater: NodeJS.Timeout | undefined;
   private copyAfterMs = COPY_AFTER_MS;
@@ -201,7 +202,7 @@ export class Intake {
   async close(): Promise<void> {
     clearTimeout(this.copyLater);
     this.copy();
-    await this.copying;
+    await this.copies.settled();
   }
 
   /** Continues from what this machine has received, through any process. */
@@ -253,9 +254,7 @@ export class Intake {
 
   private copy(): void {
     this.copyLater = undefined;
-    this.copying = this.copying
-      .then(() => this.writeCopies())
-      .catch((error: unknown) => this.options.log(asHubError(error).message));
+    this.copies.run(() => this.writeCopies()).catch((error: unknown) => this.options.log(asHubError(error).message));
   }
 
   private async writeCopies(): Promise<void> {

@@ -14,6 +14,7 @@ import { type ErrorCode, HubError, onFault } from '../errors';
 import { REQUEST_TIMEOUT_MS } from '../limits';
 import type { Cursor } from '../line';
 import type { Random } from '../program';
+import { SerialQueue } from '../serial-queue';
 import { backoffMs, HEALTHY_AFTER_MS } from '../sync/backoff';
 import type { BatchOutcome } from '../sync/drain';
 import type { SyncSnapshot } from '../sync/state';
@@ -86,7 +87,7 @@ export class SyncClient {
   /** Aborted when somebody wants to send, which ends a pause. */
   private pause = new AbortController();
   private taking: Promise<void> = Promise.resolve();
-  private noting: Promise<void> = Promise.resolve();
+  private readonly fileChanges = new SerialQueue();
   private unwatch: (() => void) | undefined;
   private life: NodeJS.Timeout | undefined;
   private running: Promise<void> | undefined;
@@ -113,9 +114,7 @@ export class SyncClient {
     if (!isBrief && this.unwatch === undefined) {
       // The last one contains the new address of a hub that has moved.
       this.unwatch = watchFiles([outbox.file, connection.file, joinedHubsPath(env)], () => {
-        this.noting = this.noting
-          .then(() => this.noteChange())
-          .catch((error: unknown) => log(asHubError(error).message));
+        this.fileChanges.run(() => this.noteChange()).catch((error: unknown) => log(asHubError(error).message));
       });
       this.life = setInterval(() => this.showLife(), LIVE_EVERY_MS).unref();
     }
@@ -154,7 +153,7 @@ export class SyncClient {
     const left = this.session?.close(graceMs);
     this.attempt.abort(new HubError('going_away', 'No longer needed.'));
     await Promise.all([left, this.sender.settled, this.running]);
-    await this.noting;
+    await this.fileChanges.settled();
     await this.intake?.close();
   }
 

@@ -1,5 +1,6 @@
 /** Applies committed entries to the state machine, one after the other, and then removes old ones from the Raft log. */
 import { HubError } from '../../core/errors';
+import { SerialQueue } from '../../core/serial-queue';
 import { WatermarkTimer } from '../engine/batch';
 import type { CommandResult } from '../state/commands';
 import type { DiskFullRetry } from './disk-full-retry';
@@ -23,8 +24,7 @@ export interface ApplyQueueParts {
 }
 
 export class ApplyQueue {
-  private last: Promise<void> = Promise.resolve();
-  private open = 0;
+  private readonly tasks = new SerialQueue();
   private readonly waiters = new Map<(isApplied: boolean) => void, number>();
   /** The old segments of the Raft log can be deleted once the entry `at` is applied. */
   private purging: { readonly redactions: number; readonly at: number } | undefined;
@@ -33,7 +33,7 @@ export class ApplyQueue {
   constructor(private readonly parts: ApplyQueueParts) {}
 
   get idle(): Promise<void> | undefined {
-    return this.open === 0 ? undefined : this.last;
+    return this.tasks.size === 0 ? undefined : this.tasks.settled();
   }
 
   private get appliedIndex(): number {
@@ -43,11 +43,14 @@ export class ApplyQueue {
   /** Resolves when the task is done, or the node has ended. */
   private enqueue(task: () => Promise<void>): Promise<void> {
     const { ended, failed } = this.parts;
-    this.open++;
-    return (this.last = this.last
-      .then(() => (ended.aborted ? undefined : task()))
-      .catch(failed)
-      .finally(() => this.open--));
+    return this.tasks.run(async () => {
+      try {
+        if (!ended.aborted) await task();
+      } catch (error) {
+        // Inside the job, so that the node has stopped before the next task starts.
+        failed(error);
+      }
+    });
   }
 
   apply(entries: readonly Entry[]): void {

@@ -10,7 +10,7 @@ import { entryKey } from '../../core/entry';
 import { HubError } from '../../core/errors';
 import { textOfJson } from '../../core/line';
 import { appendValues, readValues } from '../../core/machine/files/append-file';
-import { InTurn } from '../config/in-turn';
+import { SerialQueue } from '../../core/serial-queue';
 import type { Entry } from './raft/message';
 import { decodeBatch } from './command-batch';
 import { raftFolder } from './node-data';
@@ -35,7 +35,7 @@ export class RejectedEntries {
   private closed = false;
   private settling: Promise<void> = Promise.resolve();
   /** Only one task at a time changes the files. */
-  private readonly turns = new InTurn();
+  private readonly turns = new SerialQueue();
   /** Counts the saves. Entries that were saved while the node caught up have to wait for the next time. */
   private saves = 0;
   private isCaughtUp: () => Promise<boolean> = () => Promise.resolve(false);
@@ -66,7 +66,7 @@ export class RejectedEntries {
     this.saves++;
     const stamp = { rejected_at: at.toISOString(), reason: REASON };
     const lines = published.map((each) => ({ ...each, content: textOfJson(each.content), ...stamp }));
-    await this.turns.run('', () => appendValues(pendingPath(this.folder), lines));
+    await this.turns.run(() => appendValues(pendingPath(this.folder), lines));
     this.settleLater();
   }
 
@@ -91,7 +91,7 @@ export class RejectedEntries {
     const { saves } = this;
     if ((await readRejectedLines(pendingPath(this.folder))).length === 0) return;
     const isCaughtUp = await this.isCaughtUp();
-    await this.turns.run('', async () => {
+    await this.turns.run(async () => {
       if (isCaughtUp && this.saves === saves) await this.moveRejected();
       else this.settleLater();
     });

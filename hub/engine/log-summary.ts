@@ -3,6 +3,7 @@
  * reads the log once, when first asked, and then only what is new, so no request makes the hub read everything again.
  */
 import { entryKey, isEntryType } from '../../core/entry';
+import { SerialQueue } from '../../core/serial-queue';
 import { type LogReader, pagesOf, tailOf } from '../store/log-reader';
 
 export class LogSummary {
@@ -10,7 +11,7 @@ export class LogSummary {
   private readonly near = new Map<string, string[]>();
   private readonly clients = new Map<string, Set<string>>();
   private last = 0;
-  private reading: Promise<void> = Promise.resolve();
+  private readonly reads = new SerialQueue();
 
   constructor(private readonly log: Pick<LogReader, 'head' | 'readAfter'>) {}
 
@@ -33,7 +34,7 @@ export class LogSummary {
   }
 
   private catchUp(): Promise<void> {
-    return (this.reading = this.reading.catch(() => undefined).then(() => this.read()));
+    return this.reads.run(() => this.read());
   }
 
   private async read(): Promise<void> {

@@ -1,6 +1,7 @@
 /** A node that waits to become part of a cluster. Its port answers health requests and can be asked to stop. */
 import { hubAddress } from '../../core/hub-address';
 import { instanceOf, removeHubFile } from '../../core/machine/local-hub/hub-file';
+import { SerialQueue } from '../../core/serial-queue';
 import type { FormingView } from '../cluster/formation';
 import { Authenticator } from '../server/authenticator';
 import { Gate } from '../server/gate';
@@ -21,7 +22,7 @@ export function formingHub(parts: FormingHubParts): FormingView {
   const { config, nonce, control, audit, log, writeFile, onWaiting, stop, crash } = parts;
   const auth = new Authenticator(new ClientDirectory(NO_CLIENTS), () => undefined, control);
   const gate = new Gate(config.guard, auth, audit, log);
-  let writing: Promise<void> = Promise.resolve();
+  const writes = new SerialQueue();
   return {
     answer: httpRoutes({
       gate,
@@ -33,13 +34,13 @@ export function formingHub(parts: FormingHubParts): FormingView {
     waiting: (message) => {
       onWaiting(message);
       const at = { address: hubAddress(config.host, config.port), port: config.port, waiting: message };
-      writing = writing
-        .then(() => writeFile(at))
+      writes
+        .run(() => writeFile(at))
         .catch((error: unknown) => log.warn({ err: error }, 'hub.json was not written: only a signal ends this node'));
     },
     done: async () => {
       gate.close();
-      await writing;
+      await writes.settled();
       removeHubFile(config.dataDir);
     },
   };

@@ -8,10 +8,10 @@ import { sha256Hex } from '../../core/machine/files/sha256';
 import { isPersonName, personIn, repositoryClient } from '../../core/people';
 import { DAY_MS } from '../../core/quantity';
 import type { Request } from '../../core/requests';
+import { SerialQueue } from '../../core/serial-queue';
 import { CERTIFICATE_AUTHORITY } from '../../core/token';
 import type { Answer, AuditLine, PersonInfo } from '../../core/wire';
 import { type AuditQuery, MAX_AUDIT_LINES } from '../config/audit';
-import { InTurn } from '../config/in-turn';
 import { addressByName, isOnlyHere } from '../config/reach';
 import { done } from '../engine/log-engine';
 import { isClientOf } from '../engine/mark-entries';
@@ -82,7 +82,7 @@ const isActive = ({ revoked_at }: ClientRecord): boolean => revoked_at === undef
 
 export class PeopleAdmin {
   /** All lines of the audit log may have to be read for an answer. */
-  private readonly audits = new InTurn();
+  private readonly audits = new SerialQueue();
   private readonly marker: EntryMarker;
 
   constructor(private readonly parts: PeopleAdminParts) {
@@ -122,7 +122,7 @@ export class PeopleAdmin {
   }
 
   private async readAudit(query: Wanted<'audit'>): Promise<OrderAnswer> {
-    const own = await this.audits.run('', () => this.parts.audit.read(query));
+    const own = await this.audits.run(() => this.parts.audit.read(query));
     const { lines, missing } = await this.parts.auditElsewhere(query);
     const all = [...own, ...lines].toSorted((a, b) => (a.at < b.at ? -1 : 1));
     return { kind: 'audit', lines: all.slice(-MAX_AUDIT_LINES), other_nodes: missing };

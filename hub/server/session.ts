@@ -6,6 +6,7 @@ import { accessKey } from '../../core/access';
 import { type ErrorCode, HubError, toWireCode } from '../../core/errors';
 import type { Cursor } from '../../core/line';
 import type { Clock } from '../../core/program';
+import { SerialQueue } from '../../core/serial-queue';
 import { parseStrictJson } from '../../core/strict-json';
 import { parseRequest, type Request } from '../../core/requests';
 import { type Answer, type Hello, type StatusInfo, toWireError } from '../../core/wire';
@@ -64,7 +65,7 @@ export class Session {
   private paused = false;
   private listener: Listener | undefined;
   /** A session reads one page at a time, to save memory. */
-  private pages: Promise<void> = Promise.resolve();
+  private readonly pages = new SerialQueue();
   private idle: (() => void)[] = [];
   /** Whether it is taking away rights. If they are its own, the operator gets the answer before the session ends. */
   private isTakingRights = false;
@@ -196,7 +197,7 @@ export class Session {
       case 'listen':
         return this.listen(request);
       case 'sync':
-        return (this.pages = this.pages.then(() => this.sync(request)));
+        return this.pages.run(() => this.sync(request));
       case 'status':
         this.answer({ kind: 'status', request: request.request, status: context.status(identity) });
         break;

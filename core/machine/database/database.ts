@@ -11,6 +11,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../errors';
+import { SerialQueue } from '../../serial-queue';
 import { cannot, errnoOf, fileError, onFile } from '../files/file-errors';
 import { withLock } from '../files/file-lock';
 import { makePrivateDir, nowMs, PRIVATE_FILE_MODE } from '../files/platform';
@@ -55,8 +56,8 @@ const DEADLINE_MS = 30_000;
 const BURST_MS = 100;
 
 interface Turns {
-  /** The last transaction. Waiting for it takes less time than trying the lock again. */
-  last: Promise<unknown>;
+  /** Waiting in this queue is faster than polling the file lock. */
+  readonly queue: SerialQueue;
   /** By this process's clock. */
   began: number;
 }
@@ -106,18 +107,18 @@ export class Database {
 
   private async inTurn<T>(work: () => Promise<T>): Promise<T> {
     const { file } = this.options;
-    const mine = turns.get(file) ?? { last: Promise.resolve(), began: nowMs() };
+    const mine = turns.get(file) ?? { queue: new SerialQueue(), began: nowMs() };
     turns.set(file, mine);
-    const turn = mine.last.then(async () => {
+    const turn = mine.queue.run(async () => {
       if (nowMs() - mine.began > BURST_MS) {
         await delay(2 * PAUSE_MS);
         mine.began = nowMs();
       }
       return work();
     });
-    const ended = turn.catch(() => undefined);
-    mine.last = ended;
-    void ended.then(() => setTimeout(() => mine.last === ended && turns.delete(file), PAUSE_MS).unref());
+    // A burst ends when no other transaction has been queued within a pause of this one.
+    const settled = mine.queue.settled();
+    void settled.then(() => setTimeout(() => mine.queue.settled() === settled && turns.delete(file), PAUSE_MS).unref());
     return turn;
   }
 

@@ -4,7 +4,7 @@
  * fsync nobody knows what is on disk, so the node must end.
  */
 import type { HubError } from '../../../core/errors';
-import { InTurn } from '../../config/in-turn';
+import { SerialQueue } from '../../../core/serial-queue';
 import { makeFolders } from '../../data/data-directory';
 import { isDiskFull } from '../../data/disk';
 import { readFully, writeFully } from '../../data/whole-file';
@@ -45,7 +45,7 @@ const COMPACT_BYTES = 32 * 1024 * 1024;
 export type OpenedRaftLog = Awaited<ReturnType<typeof RaftLog.open>>;
 
 export class RaftLog {
-  private readonly turns = new InTurn();
+  private readonly turns = new SerialQueue();
   private hardState: HardState;
   private base: LogPosition;
   /** Number of durable bytes in the last segment. */
@@ -100,7 +100,7 @@ export class RaftLog {
 
   /** @throws HubError `disk_full`: nothing was written, try again; `store_failed`: the node must end */
   write(write: RaftWrite): Promise<void> {
-    return this.turns.run('', async () => {
+    return this.turns.run(async () => {
       if (this.file.length > (this.options.segmentBytes ?? SEGMENT_BYTES)) await this.rotate(this.base);
       await this.append(recordsOf(write, this.hardState), write.sync);
       const { hardState = this.hardState, restore, entries } = write;
@@ -134,7 +134,7 @@ export class RaftLog {
    * that remain and still contain some of them; 0 if none do @throws HubError like {@link write}
    */
   compact(base: LogPosition): Promise<number> {
-    return this.turns.run('', async () => {
+    return this.turns.run(async () => {
       await this.rotate(base);
       this.base = base;
       this.bytesSinceCompaction = 0;

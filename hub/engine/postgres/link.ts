@@ -2,6 +2,7 @@
 import net from 'node:net';
 import { Client, DatabaseError, type QueryResultRow } from 'pg';
 import { HubError } from '../../../core/errors';
+import { SerialQueue } from '../../../core/serial-queue';
 import type { DatabaseServer } from '../../config/database-url';
 import { Unreached } from '../shared/shared-log';
 
@@ -59,7 +60,7 @@ export class Link {
   private loss: Unreached | undefined;
   private readonly whenLost: Promise<never>;
   private lose: (why: Unreached) => void = () => undefined;
-  private last: Promise<unknown> = Promise.resolve();
+  private readonly queries = new SerialQueue();
   private warned = false;
   description = '';
 
@@ -145,7 +146,7 @@ export class Link {
 
   /** Runs queries one after the other. Each one fails when the connection is lost. */
   private guarded<T>(ask: () => Promise<T>): Promise<T> {
-    const turn = this.last.then(async () => {
+    return this.queries.run(async () => {
       if (this.loss !== undefined) throw new Unreached(this.loss.message);
       this.warned = false;
       this.socket.setTimeout(this.silenceMs);
@@ -161,8 +162,6 @@ export class Link {
         this.socket.setTimeout(0);
       }
     });
-    this.last = turn.catch(() => undefined);
-    return turn;
   }
 
   private explained(error: unknown): unknown {

@@ -1,0 +1,29 @@
+/** Runs asynchronous jobs one at a time, in the order they were added. A failed job doesn't block the ones after it. */
+export class SerialQueue {
+  private tail: Promise<void> = Promise.resolve();
+  private unfinished = 0;
+
+  /** The number of jobs that are running or waiting. */
+  get size(): number {
+    return this.unfinished;
+  }
+
+  /** Resolves or rejects with the job's own result. */
+  async run<T>(job: () => Promise<T>): Promise<T> {
+    const finish = (): void => {
+      this.unfinished--;
+    };
+    this.unfinished++;
+    const result = this.tail.then(job);
+    this.tail = result.then(finish, finish);
+    return await result;
+  }
+
+  /**
+   * Resolves when the jobs added so far have finished, whether or not they succeeded. Returns the same promise until
+   * another job is added.
+   */
+  settled(): Promise<void> {
+    return this.tail;
+  }
+}
