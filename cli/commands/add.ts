@@ -18,8 +18,8 @@ import { standingOf } from '../../core/standing';
 import { replaceOwn } from '../shared/change-own';
 import { addCommand, jsonAnswer, shown, shownTitle } from '../shared/output';
 import { type AddOptions, readInput } from './add-input';
-import { entryNamed, projectName } from './browse-entries';
 import { type CommandContext, projectOf } from './context';
+import { entryNamed, projectName } from './entry-lookup';
 import { reportShares, shareJson } from './share-report';
 
 /** An error here neither undoes the local write nor hides that it succeeded. @returns the exit code, and the answer */

@@ -21,8 +21,8 @@ import type { ProgramIo } from '../../core/program';
 import { parseQuestion, type Question, searchAmong, topicOf } from '../../core/search/search';
 import { fetchFirst } from '../shared/fetch-first';
 import { answer, type JsonFlag, noticeTo, shown } from '../shared/output';
-import { projectName } from './browse-entries';
 import { type CommandContext, projectOf } from './context';
+import { projectName } from './entry-lookup';
 
 export interface PacketOptions extends JsonFlag {
   readonly budget: string;

@@ -7,9 +7,10 @@ import { findProject, newProjectRoot, projectPaths } from '../../core/client/pro
 import { CODE_FACTS } from '../../core/errors';
 import type { Program, ProgramIo } from '../../core/program';
 import { ENTRY_TYPES } from '../../core/entry';
+import { entryLines } from '../shared/entry-output';
 import { addCommand, answer, type JsonFlag, shown } from '../shared/output';
-import { entryLines, gather } from './browse-entries';
 import type { CommandContext } from './context';
+import { gather } from './entry-lookup';
 
 interface Flags extends JsonFlag {
   readonly share?: boolean;

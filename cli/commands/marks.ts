@@ -11,8 +11,8 @@ import { confirm } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/program';
 import { addCommand, answer, type JsonFlag, noticeTo, plural, shown } from '../shared/output';
 import { flagShared } from '../shared/with-hub';
-import { entryNamed, projectName, withoutProject } from './browse-entries';
 import { type CommandContext, projectOf } from './context';
+import { entryNamed, projectName, withoutProject } from './entry-lookup';
 
 /**
  * Finds the id of an own entry by its beginning or by the entry's number on the hub. It may be missing in the local

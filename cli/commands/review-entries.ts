@@ -9,11 +9,13 @@ import { changeText } from '../../core/review/change';
 import type { Finding } from '../../core/review/findings';
 import { confirmed, retired } from '../../core/review/verdicts';
 import { changeOwn, type OwnChange, today } from '../shared/change-own';
+import { parseLimit } from '../shared/entry-options';
+import { withStanding } from '../shared/entry-output';
 import { fetchFirst } from '../shared/fetch-first';
 import { answer, jsonAnswer, type JsonFlag, noticeTo, plural, shown, shownBlock } from '../shared/output';
 import { readSource } from './add-input';
-import { entryNamed, gather, parseLimit, projectName, withStanding } from './browse-entries';
 import { type CommandContext, projectOf } from './context';
+import { entryNamed, gather, projectName } from './entry-lookup';
 import { reportShares } from './share-report';
 
 export interface ReviewOptions extends JsonFlag {

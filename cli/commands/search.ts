@@ -7,18 +7,12 @@ import { ENTRY_TYPES, isCalendarDay } from '../../core/entry';
 import { HubError } from '../../core/errors';
 import { oneLine } from '../../core/foreign-text';
 import { allWords, parseQuestion } from '../../core/search/search';
+import { addSourceOptions, type BrowseOptions, parseLimit, parseType } from '../shared/entry-options';
+import { entryLines, withStanding } from '../shared/entry-output';
 import { fetchFirst } from '../shared/fetch-first';
 import { addCommand, jsonAnswer, noticeTo, plural, shown } from '../shared/output';
-import {
-  addSourceOptions,
-  type BrowseOptions,
-  entryLines,
-  parseLimit,
-  parseType,
-  projectName,
-  withStanding,
-} from './browse-entries';
 import type { CommandContext } from './context';
+import { projectName } from './entry-lookup';
 
 interface SearchOptions extends BrowseOptions {
   readonly type?: string;

@@ -4,8 +4,8 @@ import type { Command } from 'commander';
 import { setLocalTaskState } from '../../core/client/project/local-entries';
 import type { TaskState } from '../../core/context/model';
 import { answer, type JsonFlag, shown } from '../shared/output';
-import { gather, projectName, withoutProject } from './browse-entries';
 import { type CommandContext, projectOf } from './context';
+import { gather, projectName, withoutProject } from './entry-lookup';
 import { hintAtPublishing } from './share-report';
 
 const HELP = `

@@ -5,8 +5,8 @@ import { requireConnection, writeConnection } from '../../../core/client/connect
 import { ENTRY_TYPES, isProjectName } from '../../../core/entry';
 import { HubError } from '../../../core/errors';
 import { MAX_SUBSCRIBED_PROJECTS } from '../../../core/limits';
+import { parseType } from '../../shared/entry-options';
 import { addCommand, answer, type JsonFlag, plural } from '../../shared/output';
-import { parseType } from '../browse-entries';
 import { type CommandContext, projectOf } from '../context';
 
 export interface SubscriptionFlags extends JsonFlag {
