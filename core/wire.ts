@@ -136,6 +136,8 @@ const markReport = () =>
     entries: z.array(markedEntry()),
     /** Versions of the same entry that others wrote, and that this client may not take back. */
     others: z.array(markedEntry()),
+    /** After a redaction: readable entries that contain a copy of its title or text. Absent on an older hub. */
+    copies: z.array(markedEntry()).optional(),
   });
 export type MarkReport = Made<typeof markReport>;
 

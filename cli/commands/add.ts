@@ -13,7 +13,7 @@ import { ENTRY_TYPES, type EntryType } from '../../core/entry';
 import { CODE_FACTS, messageOf } from '../../core/errors';
 import { oneLine } from '../../core/foreign-text';
 import type { ProgramIo } from '../../core/program';
-import { referenceTo } from '../../core/review/findings';
+import { referenceTo } from '../../core/review/references';
 import { standingOf } from '../../core/standing';
 import { replaceOwn } from '../shared/change-own';
 import { addCommand, jsonAnswer, shown, shownTitle } from '../shared/output';
@@ -45,7 +45,7 @@ async function compareWithOthers(
   { io, exit }: CommandContext,
 ): Promise<readonly KnownEntry[]> {
   const project = await projectName(paths, { io });
-  exit.code = reportShares(await replaceOwn({ paths, project }, replaced, { id, title }, io), io);
+  exit.code = reportShares(await replaceOwn({ paths, project }, replaced, { id }, io), io);
   const like = await entriesLike(paths, { id, title, content }, { project, env: io.env });
   return like.filter((each) => !replaced.some((old) => old.id === each.id));
 }

@@ -3,6 +3,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { projectToRead } from '../../core/client/anywhere';
 import type { KnownEntry } from '../../core/client/known-entries';
+import { resolveTitles } from '../../core/client/reference-titles';
 import { unseen } from '../../core/client/seen-entries';
 import { ENTRY_TYPES, type EntryType, isEntryType } from '../../core/entry';
 import { flagText, foreignEntry, replacedText } from '../../core/foreign-text';
@@ -52,7 +53,7 @@ function entryText(entry: KnownEntry, asked: KnownEntry, cwd: string): string {
     id,
     replaces: supersedes,
     replaced: newer && `by ${newer}`,
-    asked: asked === entry ? undefined : `for ${asked.id}, an older version, which follows`,
+    asked: asked.id === id ? undefined : `for ${asked.id}, an older version, which follows`,
     note,
     file: entry.line === 0 ? undefined : file,
   };
@@ -60,9 +61,10 @@ function entryText(entry: KnownEntry, asked: KnownEntry, cwd: string): string {
 }
 
 async function show(id: string, options: JsonFlag, { io }: Context): Promise<void> {
-  const { asked, newest } = await versionsNamed(id, { io });
+  const { asked, newest, paths, wanted } = await versionsNamed(id, { io });
   const members = { entry: withStanding(newest), ...(asked === newest ? {} : { asked: withStanding(asked) }) };
-  const texts = [...new Set([newest, asked])].map((entry) => entryText(entry, asked, io.cwd));
+  const titled = await resolveTitles([...new Set([newest, asked])], paths, wanted);
+  const texts = titled.map((entry) => entryText(entry, asked, io.cwd));
   answer(options, io, 'entry', members, texts.join('\n'));
   if (options.json !== true) await unseen(await projectToRead(io.cwd, io.env), io.env, [newest, asked], true);
 }

@@ -50,7 +50,7 @@ export async function versionsNamed(named: string, { io }: Context) {
   };
   const asked = await find(named);
   const { superseded_by: newer, origin = '' } = asked;
-  return { asked, newest: newer === undefined ? asked : await find(`${origin}/${newer}`) };
+  return { asked, newest: newer === undefined ? asked : await find(`${origin}/${newer}`), paths, wanted };
 }
 
 /** @returns the newest version @throws HubError `usage`, `bad_data`; see {@link entriesFor} */

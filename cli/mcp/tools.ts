@@ -17,7 +17,7 @@ import { withNotes } from '../../core/context/notes';
 import type { AddedEntry } from '../../core/context/add-drafts';
 import { entriesLike } from '../../core/client/entry-search';
 import { oneLine } from '../../core/foreign-text';
-import { referenceTo } from '../../core/review/findings';
+import { referenceTo } from '../../core/review/references';
 import { confirmed, retired } from '../../core/review/verdicts';
 import { parseQuestion } from '../../core/search/search';
 import { changeOwn, type OwnPlace, replaceOwn, today } from '../shared/change-own';
@@ -62,7 +62,7 @@ async function read({ ids, folder }: Asked<typeof READ_INPUT>, knowledge: Knowle
   const found = named.flatMap((entry) => entry ?? []);
   const missing = ids.filter((_, at) => named[at] === undefined);
   if (found.length === 0) throw new HubError('bad_data', NO_SUCH_ENTRY);
-  return entriesOf(found, missing);
+  return entriesOf(await knowledge.withTitles(found, folder), missing);
 }
 
 const RECENT_TOOL = {
@@ -137,7 +137,7 @@ async function add(asked: Asked<typeof ADD_INPUT>, knowledge: Knowledge, io: Pro
   const draft = cleanDraft(withNotes(written, notes));
   checkDraft(draft);
   const added = await addEntry(place.paths, draft, { signal: io.signal });
-  const untold = (await replaceOwn(place, replaced, { id: added.id, title }, io)).map(
+  const untold = (await replaceOwn(place, replaced, { id: added.id }, io)).map(
     ({ error, entry }) => ` Readers of ${entry.id} do not learn that it is replaced: ${refusalOf(error, entry)}`,
   );
   const where = `Written to ${added.file}:${added.line} as ${added.id}.${untold.join('')}`;

@@ -140,7 +140,7 @@ export async function changeOwn(
 export async function replaceOwn(
   place: OwnPlace,
   replaced: readonly KnownEntry[],
-  by: { readonly id: string; readonly title: string },
+  by: { readonly id: string },
   io: ProgramIo,
 ) {
   const refused = [];

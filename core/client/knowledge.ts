@@ -1,6 +1,7 @@
 /** Everything that a project knows, for a process that answers many questions, such as an editor or an agent's server. */
 import { ENTRY_TYPES } from '../entry';
 import { onFault } from '../errors';
+import { bareReferences } from '../review/references';
 import type { Filter, Hit, Question } from '../search/search';
 import { type Env, userHome } from '../machine/files/platform';
 import { projectToRead, readerIn } from './anywhere';
@@ -8,6 +9,7 @@ import { projectName } from './connection-file';
 import { searchEntries } from './entry-search';
 import { entriesFor, knownEntries, type KnownEntry } from './known-entries';
 import { findProject, type ProjectPaths, requireProject } from './project/project-directory';
+import { resolveTitles } from './reference-titles';
 import { readingOf } from './received';
 
 interface KnowledgeOptions {
@@ -53,6 +55,13 @@ export class Knowledge {
   async entries(ids: readonly string[], from?: string): Promise<readonly (KnownEntry | undefined)[]> {
     const { paths, wanted } = await this.ready(from);
     return entriesFor(ids, paths, wanted, true);
+  }
+
+  /** See {@link resolveTitles}. */
+  async withTitles(entries: readonly KnownEntry[], from?: string): Promise<readonly KnownEntry[]> {
+    if (entries.every(({ content }) => bareReferences(content).length === 0)) return entries;
+    const { paths, wanted } = await this.ready(from);
+    return resolveTitles(entries, paths, wanted);
   }
 
   /** Until when everything was here for the last answer, RFC 3339; `undefined` if the hub never answered. */

@@ -12,6 +12,7 @@ import { readPlainFile } from '../machine/files/plain-file';
 import { findHubFolder, hubFolder } from './hub-folder/hub-folder';
 import { projectPaths } from './project/project-directory';
 import { requireConnection } from './connection-file';
+import { describeCopies, findCopies } from './copies';
 import { inSession } from './hub-session';
 import { openFor } from './open-any';
 import { Outbox } from './outbox';
@@ -56,7 +57,7 @@ const SENDING_MS = 10_000;
 
 /**
  * Takes back the text in all versions that the same person shared; the local file stays. The same call again is safe.
- * @returns also whether it `waited`, in the outbox or refused by the hub, and will not be sent
+ * @returns also whether it `waited`, in the outbox or refused by the hub, and will not be sent, and the `copies` in other entries
  */
 export async function retractEntry(projectDir: string, id: string, options: MarkOptions) {
   const outbox = new Outbox(hubFolder(projectPaths(projectDir), options.env));
@@ -65,14 +66,18 @@ export async function retractEntry(projectDir: string, id: string, options: Mark
   try {
     const report = await ask(projectDir, { mark: 'redacted', reason: '', of: { id } }, options);
     await outbox.forget(report.entries.map((entry) => entry.id));
-    return { ...report, waited };
+    return { ...report, waited, copies: await findCopies(projectDir, id, options.env, report.copies) };
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
     // The hub never had it.
     if (error.code === 'invalid' && (waited || (await outbox.rejected()).some(({ entry }) => entry.id === id))) {
       await outbox.forget([id]);
-      return { count: 0, entries: [], others: [], waited: true };
+      return { count: 0, entries: [], others: [], waited: true, copies: await findCopies(projectDir, id, options.env) };
     }
+    // The title of an entry that was never shared can still be in one that was.
+    const copies = error.code === 'invalid' ? await findCopies(projectDir, id, options.env) : [];
+    if (copies.length > 0)
+      throw new HubError(error.code, `${error.message}\n${describeCopies(copies).trimEnd()}`, { cause: error });
     if (!waited) throw error;
     const done = 'The version that waited here will not be sent. Older ones may be on the hub';
     const why = error.facts.retry ? `${error.fact} Run this again when it answers.` : error.message;

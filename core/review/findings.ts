@@ -6,6 +6,7 @@ import { flagText, oneLine } from '../foreign-text';
 import { DAY_MS } from '../quantity';
 import { standingOf } from '../standing';
 import { goneOf, type FileHistory, type GoneFile } from './evidence';
+import { replacedIn } from './references';
 
 interface Named {
   readonly id: string;
@@ -100,12 +101,6 @@ export function findingsOf<E extends Reviewed>(entries: readonly E[], facts: Fac
     }));
 }
 
-const REFERENCE = /\((?:([a-z0-9][\w.-]*)\/)?([\w.:-]+)\)/g;
-
-/** As `**Replaces**` names an entry: its title, and in brackets its project, if that is another one, and its id. */
-export const referenceTo = ({ origin, id, title }: Named): string =>
-  `${oneLine(title)} (${origin === undefined ? '' : `${origin}/`}${id})`;
-
 /**
  * Finds what replaces an entry, whichever of its versions was meant.
  * @param versions of own entries, by any of their ids; see `readVersions`
@@ -121,7 +116,7 @@ export function replacements(
     `${origin}/${(origin === project ? versions?.get(id)?.[0]?.id : newest.get(`${origin}/${id}`)) ?? id}`;
   for (const { title, content, origin, date = '', superseded_by } of entries) {
     if (superseded_by !== undefined || !content.includes('**Replaces')) continue;
-    for (const [, of = origin ?? project, id = ''] of (noteIn(content, 'replaces') ?? '').matchAll(REFERENCE)) {
+    for (const { origin: of = origin ?? project, id } of replacedIn(content)) {
       const key = keyOf(of, id);
       found.set(key, [...(found.get(key) ?? []), { origin, title, day: date.slice(0, 10) }]);
     }

@@ -16,7 +16,7 @@ import { hasHeadingEntries } from '../../core/context/parse';
 import { ENTRY_TYPES, type EntryType, type PublishedEntry, titleOf } from '../../core/entry';
 import { typeFacts } from '../../core/entry-types';
 import { HubError } from '../../core/errors';
-import { referenceTo } from '../../core/review/findings';
+import { referenceTo } from '../../core/review/references';
 import { retired } from '../../core/review/verdicts';
 import { standingOf } from '../../core/standing';
 import { contextFile } from '../language/context-file';
@@ -169,8 +169,7 @@ async function withReplaced(project: Project, entry: PublishedEntry, sharing: Sh
   const replaces = picked.map(({ each }) => referenceTo(each)).join('; ');
   await setLocalNotes(paths, entry, { replaces }, { project: origin });
   const today = localDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
-  for (const { each } of picked)
-    await setLocalNotes(paths, each, retired(today, '', { id, title }), { project: origin });
+  for (const { each } of picked) await setLocalNotes(paths, each, retired(today, '', { id }), { project: origin });
   const written = new Map((await localEntries(paths, origin)).map((each) => [each.id, each.entry]));
   for (const { each } of picked) {
     const old = written.get(each.id);

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { isTimestamp } from '../../core/entry';
 import { HubError } from '../../core/errors';
 import { visibleLine } from '../../core/foreign-text';
+import { describeCopies } from '../../core/client/copies';
 import { NOT_REACHED } from '../../core/client/marks';
 import { DAY_MS, plural } from '../../core/quantity';
 import type { MarkOrder } from '../../core/requests';
@@ -51,14 +52,18 @@ const marker =
     const { flags } = run;
     const order = { mark, reason: flags.reason ?? '', of: choiceFrom(entry, flags) };
     const instead = 'Start it, and run the command without --in.';
-    const { count, entries } =
+    const { count, entries, copies } =
       flags.in === undefined
         ? await askToMark(run, order)
         : await new Run(run, { dataDir: flags.in }).stopped(instead, (engine) =>
             markEntries(engine, new Set(), order, OPERATOR),
           );
-    const rest = mark === 'redacted' ? NOT_REACHED : '';
-    run.answer('hub_marked', { mark, count, entries }, `${DONE[mark]} ${plural(count, 'entry', 'entries')}.\n${rest}`);
+    const rest = mark === 'redacted' ? describeCopies(copies ?? []) + NOT_REACHED : '';
+    run.answer(
+      'hub_marked',
+      { mark, count, entries, copies },
+      `${DONE[mark]} ${plural(count, 'entry', 'entries')}.\n${rest}`,
+    );
   };
 
 const HIDE_HELP = `

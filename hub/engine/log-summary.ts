@@ -2,14 +2,20 @@
  * What is known of the whole log: which entries are versions of one another, and who has written for which project. It
  * reads the log once, when first asked, and then only what is new, so no request makes the hub read everything again.
  */
-import { entryKey, isEntryType } from '../../core/entry';
+import { entryKey, isEntryType, type StoredEntry } from '../../core/entry';
 import { SerialQueue } from '../../core/serial-queue';
-import { type LogReader, pagesOf, tailOf } from '../store/log-reader';
+import { QUOTE_MARKERS, quotedKeys } from '../../core/review/references';
+import { type LogLine, type LogReader, pagesOf, tailOf } from '../store/log-reader';
+
+/** Limits the memory that one entry can take up in the index. */
+const MAX_QUOTES = 100;
 
 export class LogSummary {
   /** Keys of the versions directly before and after an entry, by its key. */
   private readonly near = new Map<string, string[]>();
   private readonly clients = new Map<string, Set<string>>();
+  /** The entries that contain a copy of another entry's title or text, by that entry's key; see `quotedKeys`. */
+  private readonly copies = new Map<string, Pick<LogLine, 'origin' | 'id'>[]>();
   private last = 0;
   private readonly reads = new SerialQueue();
 
@@ -33,6 +39,12 @@ export class LogSummary {
     return this.clients.get(project) ?? new Set();
   }
 
+  /** The entries that quoted one of these keys when they were read. @throws HubError if the log cannot be read */
+  async copiesOf(keys: readonly string[]): Promise<readonly Pick<LogLine, 'origin' | 'id'>[]> {
+    await this.catchUp();
+    return [...new Set(keys.flatMap((key) => this.copies.get(key) ?? []))];
+  }
+
   private catchUp(): Promise<void> {
     return this.reads.run(() => this.read());
   }
@@ -45,8 +57,22 @@ export class LogSummary {
         const { client, supersedes } = tailOf(line);
         this.clients.set(origin, (this.clients.get(origin) ?? new Set()).add(client));
         if (supersedes !== undefined) this.join(entryKey({ origin, id }), entryKey({ origin, id: supersedes }));
+        this.indexCopies(line);
       }
       this.last = lines.at(-1)?.sequence ?? this.last;
+    }
+  }
+
+  private indexCopies({ bytes, origin, id }: LogLine): void {
+    const line = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    // Few lines have a marker, so most are never parsed.
+    if (!QUOTE_MARKERS.some((marker) => line.includes(marker))) return;
+    const { content } = JSON.parse(line.toString('utf8')) as StoredEntry;
+    const copy = { origin, id };
+    for (const key of new Set(quotedKeys(content, origin).slice(0, MAX_QUOTES))) {
+      const known = this.copies.get(key);
+      if (known === undefined) this.copies.set(key, [copy]);
+      else known.push(copy);
     }
   }
 

@@ -7,6 +7,7 @@ import { MAX_MARK_IDS } from '../../core/limits';
 import { isBlank } from '../../core/line';
 import { personIn } from '../../core/people';
 import type { MarkOrder } from '../../core/requests';
+import { keysOf } from '../../core/review/references';
 import type { MarkedEntry, MarkReport } from '../../core/wire';
 import { unknownEntry } from '../state/hub-state';
 import type { Withdrawn } from '../store/import';
@@ -94,6 +95,18 @@ async function find(search: Search, of: Selection): Promise<readonly FoundEntry[
     if (entry !== undefined && isSeen(entry)) found.push(entry);
   }
   return found.sort((a, b) => a.sequence - b.sequence);
+}
+
+/** Finds the readable entries that still contain a copy of the title or text of these. */
+async function findCopies({ engine, summary, marker }: Search, originals: readonly FoundEntry[]) {
+  const copies: FoundEntry[] = [];
+  for (const name of await summary.copiesOf(originals.flatMap(keysOf))) {
+    const line = await engine.find(name);
+    const entry = line && entryIn(line, {});
+    if (entry !== undefined && !entry.isRedacted && isVisible(marker, entry)) copies.push(entry);
+    if (copies.length === NAMED_ENTRIES) break;
+  }
+  return copies.sort((a, b) => a.sequence - b.sequence);
 }
 
 /** @throws HubError `invalid` if the beginning of an id fits several entries */
@@ -186,7 +199,13 @@ export async function markEntries(
     }
     const open = mine.filter((entry) => !isDone(entry));
     if (open.length === 0 || rounds > MOST_ROUNDS) {
-      return { count: mine.length, entries: named(mine), others: named(found.filter((entry) => !mayMark(entry))) };
+      const report = {
+        count: mine.length,
+        entries: named(mine),
+        others: named(found.filter((entry) => !mayMark(entry))),
+      };
+      if (mark !== 'redacted') return report;
+      return { ...report, copies: named(await findCopies({ engine, summary, marker }, found)) };
     }
     if (mark === 'redacted') marker.redacting?.(open.length);
     for (const about of marksFor(open)) await propose(engine, order, marker, about);

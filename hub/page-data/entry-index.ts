@@ -48,6 +48,7 @@ import {
   stateUpTo,
   sumOf,
   sums,
+  titledContent,
 } from './readable-entries';
 
 const OTHERS = 3;
@@ -221,7 +222,8 @@ export class EntryIndex {
     return this.read((sql) => {
       const named = ids.map((id) => entriesMeant(sql, id, reader));
       const found = named.flat().map(({ entry, newest }) => {
-        return { ...forAgent(sql, entry, reader), superseded_by: newestId(sql, entry, newest, reader) };
+        const content = titledContent(sql, entry, reader);
+        return { ...forAgent(sql, entry, reader), content, superseded_by: newestId(sql, entry, newest, reader) };
       });
       if (found.length === 0) throw new HubError('bad_data', NO_SUCH_ENTRY);
       const missing = ids.filter((_, at) => named[at]?.length === 0);
@@ -251,7 +253,7 @@ export class EntryIndex {
       entriesWhere(sql, reader, `origin = ? and ${which}`, origin, value).map(linkTo);
     const newest = newestFor(sql, entry, reader);
     const flags = flagsOf(sql, entry).map(({ kind }) => kind);
-    const { status, fields } = entryFields(visibleText(content));
+    const { status, fields } = entryFields(visibleText(titledContent(sql, entry, reader)));
     return {
       ...linkTo(entry),
       title: oneLine(titleOf(content)),

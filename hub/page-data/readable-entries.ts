@@ -16,6 +16,7 @@ import {
 } from '../../core/page';
 import { DAY_MS } from '../../core/quantity';
 import { findingsOf } from '../../core/review/findings';
+import { withTitles } from '../../core/review/references';
 import { standingOf } from '../../core/standing';
 import { groupBy } from '../../core/group-by';
 
@@ -168,9 +169,17 @@ export function overviewOf(sql: Sqlite, all: readonly Counted[], nowMs: number, 
   return { projects: new Set(counted.map(originOf)).size, weeks, decided, look };
 }
 
+/** The content for display, with the titles of the referenced entries that the reader may see. */
+export const titledContent = (sql: Sqlite, entry: StoredEntry, reader: Readable): string =>
+  withTitles(entry.content, ({ origin = entry.origin, id }) => {
+    const [found] = entriesWhere(sql, reader, `+origin = ? and id = ? and ${READABLE}`, origin, id);
+    return found && titleOf((newestFor(sql, found, reader) ?? found).content);
+  });
+
 /** The title of what an entry replaced. A new version with the same title says nothing new. */
-function replacedBy(sql: Sqlite, { origin, supersedes, content }: StoredEntry, reader: Readable): string | undefined {
-  const named = noteIn(content, 'replaces')?.replace(/ \([^()]*\)$/, '');
+function replacedBy(sql: Sqlite, entry: StoredEntry, reader: Readable): string | undefined {
+  const { origin, supersedes, content } = entry;
+  const named = noteIn(titledContent(sql, entry, reader), 'replaces')?.replace(/(?:^| )\([^()]*\)$/, '');
   const wanted = `origin = ? and id = ? and ${READABLE}`;
   const [older] = supersedes === undefined ? [] : entriesWhere(sql, reader, wanted, origin, supersedes);
   const title = named ?? (older === undefined ? '' : titleOf(older.content));
