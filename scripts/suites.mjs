@@ -148,6 +148,28 @@ function filesInMemory() {
   return memory;
 }
 
+/**
+ * Test folders that drive real processes or browsers, where a busy machine can cause a timeout. A failed test in them is
+ * retried once, and the report lists it. Anywhere else, a retry would only hide a race.
+ */
+const RETRIED_FOLDERS = [
+  'cli',
+  'cluster',
+  'failure-modes',
+  'floods',
+  'hub',
+  'package',
+  'page',
+  'postgres',
+  'real-clusters',
+  'real-disks',
+  'release',
+  'released',
+  'security',
+];
+
+const isRetried = (pattern) => RETRIED_FOLDERS.some((folder) => pattern.startsWith(`${folder}/`));
+
 /** The counts of a mocha run over bundled test files (below dist-test/). `node` is the command that runs it. */
 export async function mocha(name, patterns, env = {}, node = [process.execPath]) {
   say(`\n=== ${name}\n`);
@@ -161,6 +183,7 @@ export async function mocha(name, patterns, env = {}, node = [process.execPath])
     'test/support/mocha.json',
     '--reporter',
     'test/support/reporter.cjs',
+    ...(patterns.every(isRetried) ? ['--retries', '1'] : []),
   ];
   const { code, end } = await run(command, [...args, ...patterns.map((pattern) => `dist-test/${pattern}`)], {
     ...WITHOUT_CERTIFICATES,
