@@ -42,7 +42,7 @@ describe('a cluster that loses nodes', function () {
     removeTempDirs();
   });
 
-  it('what an isolated leader took in and had to discard is listed, and published again with its origin', async () => {
+  it('what an isolated leader took in and had to discard is listed, and published again with its origin (FM-32, FM-33)', async () => {
     await publishAnywhere(cluster.nodes, token, published('kept-1'));
     const leader = await takenInVain(cluster.nodes, token, 'lost-1');
     await leader.restart();

@@ -127,7 +127,7 @@ describe('a hub that grows into a cluster', function () {
     node(0).hub = await startNode({ dataDir: node(0).dataDir, port: port ?? 0, secretFile });
   });
 
-  it('takes in two nodes, one after the other; each gets everything and then votes', async () => {
+  it('takes in two nodes, one after the other; each gets everything and then votes (FM-34)', async () => {
     nodes.push(await addNewcomer(1));
     await publishOne();
     nodes.push(await addNewcomer(2));

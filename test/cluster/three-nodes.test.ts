@@ -112,7 +112,7 @@ describe('a cluster of three', function () {
     assert.equal(roles.filter((role) => role === 'leader').length, 1);
   });
 
-  it('survives kill -9 of its leader under load: acknowledged entries are there, once, the same on all nodes', async () => {
+  it('survives kill -9 of its leader under load: acknowledged entries are there, once, the same on all nodes (FM-31)', async () => {
     const acknowledged = new Map<string, number>();
     let stop = false;
     const publishers = [0, 1, 2, 3].map(async (publisher) => {
@@ -142,7 +142,7 @@ describe('a cluster of three', function () {
     assert.ok(logOf(leader).length > 0);
   });
 
-  it('a client registered at one node is known to all, and revoked at one is revoked at all, on open sessions too', async () => {
+  it('a client registered at one node is known to all, and revoked at one is revoked at all, on open sessions too (FM-36)', async () => {
     const other = await registerClient(node(1).hub, 'gamma');
     for (const { address } of cluster.nodes) {
       await until('the token works everywhere', async () => {

@@ -48,7 +48,7 @@ describe('S10, S11: roles and attribution', () => {
     }
   }
 
-  it('an entry carries the project and client of the token; a claim of another project is refused, nothing stored', async () => {
+  it('an entry carries the project and client of the token; a claim of another project is refused, nothing stored (FM-43)', async () => {
     const session = await rawSession(hub.address, client);
     const answer = await session.ask({
       kind: 'publish',

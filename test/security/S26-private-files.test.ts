@@ -110,7 +110,7 @@ describe('S09, S26, S32: what lies on the disk', () => {
     assert.equal((await hub.stop()).code, 0);
   });
 
-  it('no client token, used or refused, stands in any file or log; admin.token is the one secret in clear', async () => {
+  it('no client token, used or refused, stands in any file or log; admin.token is the one secret in clear (FM-45, FM-46)', async () => {
     const hub = await startHub({ dataDir });
     const { token } = await registerClient(hub, 'alpha');
     const session = await openSession({ address: hub.address, token });

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import ts from 'typescript';
 
 const DOCUMENT = fs.readFileSync('docs/failure-modes.md', 'utf8');
 
@@ -17,15 +18,29 @@ function testFiles(): string[] {
     .map((name) => path.join('test', name));
 }
 
-/** The numbers that a test's file name begins with, or that its text names as covered. */
-function shownBy(): ReadonlyMap<string, readonly string[]> {
-  const shown = new Map<string, string[]>();
-  for (const file of testFiles()) {
-    const named = [path.basename(file), fs.readFileSync(file, 'utf8')].join('\n').match(/\bFM-\d\d\b/g) ?? [];
-    for (const number of new Set(named)) shown.set(number, [...(shown.get(number) ?? []), file]);
-  }
-  return shown;
+/** The titles of the `describe` and `it` calls in a source file. Parsing keeps comments and other strings out. */
+function titlesIn(code: string): string[] {
+  const source = ts.createSourceFile('test.ts', code, ts.ScriptTarget.Latest);
+  const titles: string[] = [];
+  const visit = (node: ts.Node): void => {
+    if (ts.isCallExpression(node) && ['describe', 'it'].includes(node.expression.getText(source))) {
+      titles.push(node.arguments[0]?.getText(source) ?? '');
+    }
+    ts.forEachChild(node, visit);
+  };
+  visit(source);
+  return titles;
 }
+
+const FAILURE_MODE = /\bFM-\d\d\b/g;
+
+/** The failure modes that appear in test titles. */
+function coveredBy(sources: readonly string[]): ReadonlySet<string> {
+  const titles = sources.filter((code) => code.includes('FM-')).flatMap(titlesIn);
+  return new Set(titles.flatMap((title) => title.match(FAILURE_MODE) ?? []));
+}
+
+const shownBy = (): ReadonlySet<string> => coveredBy(testFiles().map((file) => fs.readFileSync(file, 'utf8')));
 
 describe('docs/failure-modes.md', () => {
   const rows = rowsOf(DOCUMENT);
@@ -46,6 +61,17 @@ describe('docs/failure-modes.md', () => {
       rows.filter((number) => !shown.has(number)),
       [],
     );
+  });
+
+  it('only test titles count as coverage', () => {
+    const code = `
+      /** FM-01 */
+      describe('FM-02: a suite', () => {
+        // it('FM-03', () => {});
+        it.skip('FM-04', () => {});
+        it('a test (FM-05)', () => read('FM-06'));
+      });`;
+    assert.deepEqual([...coveredBy([code])], ['FM-02', 'FM-05']);
   });
 
   it('every failure mode with a test file of its own has a row', () => {
