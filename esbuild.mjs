@@ -1,19 +1,16 @@
 // Bundles the products (dist/) and, with --tests, the test files (dist-test/). CommonJS throughout: several
 // dependencies fail in ESM bundles with "Dynamic require".
 import * as esbuild from 'esbuild';
-import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { inAscii, writeCommands } from './scripts/command-modules.mjs';
 
 const version = JSON.parse(fs.readFileSync('package.json', 'utf8')).version;
 
 /** For Node without its own SQLite. It loads the file of the same name with `.wasm` from its folder. */
 const SQLITE = 'node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.js';
 
-/** Entry points of the shipped bundles, by output name. */
+/** Entry points of the minified bundles, by output name. The hub is built separately, because it embeds the web UI. */
 const products = {
-  hub: 'hub/main.ts',
   'page-index': 'hub/page-data/index-main.ts',
   extension: 'extension/extension.ts',
   'language-server': 'extension/language/server-main.ts',
@@ -21,6 +18,9 @@ const products = {
   sqlite: SQLITE,
   names: 'node_modules/any-ascii/any-ascii.js',
 };
+
+/** Entry points of the CLI, by output name. `ctx.js` loads the other two on demand. */
+const commandLine = { ctx: 'cli/main.ts', commands: 'cli/run.ts', mcp: 'cli/mcp/main.ts' };
 
 const shared = {
   bundle: true,
@@ -31,10 +31,6 @@ const shared = {
   logLevel: 'warning',
   define: { CTX_VERSION: JSON.stringify(version) },
 };
-
-function existing(entries) {
-  return Object.fromEntries(Object.entries(entries).filter(([, file]) => fs.existsSync(file)));
-}
 
 /** Folder of the package that a bundled file came from, or undefined for a file of ours. */
 function packageFolder(input) {
@@ -52,39 +48,6 @@ function thirdPartyNotices(inputs) {
   });
   return `This product contains the following third-party software.\n\n${notices.join(`\n\n${'-'.repeat(80)}\n\n`)}\n`;
 }
-
-/** To find out whether it runs at Cloudflare, `pg` would load all of Node's `fetch` at every start. */
-const WITHOUT_CLOUDFLARE = {
-  name: 'without-cloudflare',
-  setup: (build) =>
-    build.onLoad({ filter: /[\\/]pg[\\/]lib[\\/]stream\.js$/ }, ({ path: file }) => ({
-      contents: fs.readFileSync(file, 'utf8').replace('typeof Response', 'typeof undefined'),
-    })),
-};
-
-/**
- * esbuild would copy all members of Node's modules for each file that imports them. Few commands start a program, and
- * a search waits for no file, so the modules for that are loaded when they are used.
- */
-const LIGHT_MODULES = {
-  name: 'light-modules',
-  setup: (build) => {
-    build.onResolve({ filter: /^node:(?:fs|fs\/promises|os|path)$/, namespace: 'file' }, ({ path: name, kind }) =>
-      kind === 'import-statement' ? { path: name, namespace: 'once' } : undefined,
-    );
-    build.onResolve({ filter: /^node:child_process$/, namespace: 'file' }, () => ({
-      path: 'programs',
-      namespace: 'late',
-    }));
-    build.onLoad({ filter: /./, namespace: 'late' }, () => ({
-      contents: `for (const name of ${JSON.stringify(Object.keys(childProcess))})
-        Object.defineProperty(exports, name, { enumerable: true, get: () => require('child_process')[name] });`,
-    }));
-    build.onLoad({ filter: /./, namespace: 'once' }, ({ path: name }) => ({
-      contents: `export default ${name === 'node:fs/promises' ? `new Proxy({}, { get: (_, key) => require('${name}')[key] })` : `require('${name}')`};`,
-    }));
-  },
-};
 
 const PAGE = 'hub/page';
 const TYPES = { '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml' };
@@ -124,44 +87,17 @@ async function buildPage() {
   return { files, inputs: metafile.inputs };
 }
 
-/** Every command pays for its start. @returns the files that it contains */
-async function buildCommandLine(outdir, { minify, ...given }, plugins) {
-  const options = {
-    ...given,
-    // Every file would ask for the hub's page.
-    define: { ...given.define, CTX_PAGE: 'undefined' },
-    // Functions keep their own names, because giving them back takes time.
-    keepNames: false,
-    minifyWhitespace: minify,
-    minifySyntax: minify,
-    // Without templates, esbuild leaves characters beyond ASCII only in patterns.
-    supported: { 'template-literal': false },
-    plugins: [...plugins, LIGHT_MODULES],
-  };
-  const { metafile } = await esbuild.build({
-    ...options,
-    entryPoints: { ctx: 'cli/main.ts', mcp: 'cli/mcp/main.ts' },
-    outdir,
-    supported: { ...options.supported, 'dynamic-import': false },
-  });
-  const mcp = path.join(outdir, 'mcp.js');
-  fs.writeFileSync(mcp, inAscii(fs.readFileSync(mcp, 'utf8')));
-  const modules = { format: 'esm', splitting: true, sourcemap: false, write: false };
-  const commands = await esbuild.build({ ...options, ...modules, entryPoints: { commands: 'cli/run.ts' }, outdir });
-  writeCommands(outdir, commands);
-  return { ...metafile.inputs, ...commands.metafile.inputs };
-}
-
-/** Builds the shipped bundles in a folder. `plugins` may change the sources, and `define` the built-in constants. */
+/**
+ * Builds the shipped bundles in a folder. `plugins` may change the sources, and `define` the built-in constants.
+ * @returns the paths of all bundled source files
+ */
 export async function bundleProducts(outdir, plugins = [], define = {}) {
   const page = await buildPage();
   const options = {
     ...shared,
-    define: {
-      ...shared.define,
-      CTX_PAGE: JSON.stringify(page.files),
-      ...define,
-    },
+    outdir,
+    plugins,
+    define: { ...shared.define, ...define },
     metafile: true,
     // Bundles load one another at run time, so that a command loads only what it uses.
     external: ['vscode', './sqlite.js', './names.js'],
@@ -171,21 +107,28 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
       'node-sqlite3-wasm': './sqlite.js',
       'any-ascii': './names.js',
     },
-    minify: !process.argv.includes('--dev'),
-    keepNames: true,
-    plugins: [...plugins, WITHOUT_CLOUDFLARE],
   };
-  const built = await esbuild.build({ ...options, entryPoints: existing(products), outdir });
-  Object.assign(built.metafile.inputs, page.inputs, await buildCommandLine(outdir, options, plugins));
+  const minified = { ...options, minify: !process.argv.includes('--dev'), keepNames: true };
+  const builds = await Promise.all([
+    esbuild.build({ ...minified, entryPoints: products }),
+    esbuild.build({
+      ...minified,
+      entryPoints: { hub: 'hub/main.ts' },
+      define: { ...options.define, CTX_PAGE: JSON.stringify(page.files) },
+    }),
+    // Not minified, so that a stack trace in a bug report has function names and useful line numbers. The code cache
+    // runs commands.js as a vm.Script, which can't use import().
+    esbuild.build({ ...options, entryPoints: commandLine, supported: { 'dynamic-import': false } }),
+  ]);
   const wasm = SQLITE.replace(/js$/, 'wasm');
   fs.copyFileSync(wasm, path.join(outdir, path.basename(wasm)));
-  return built;
+  return [page, ...builds.map(({ metafile }) => metafile)].flatMap(({ inputs }) => Object.keys(inputs));
 }
 
 export async function buildProducts() {
-  const { metafile } = await bundleProducts('dist');
-  fs.writeFileSync('dist/ThirdPartyNotices.txt', thirdPartyNotices(Object.keys(metafile.inputs)));
-  if (fs.existsSync('dist/ctx.js')) fs.chmodSync('dist/ctx.js', 0o755);
+  const inputs = await bundleProducts('dist');
+  fs.writeFileSync('dist/ThirdPartyNotices.txt', thirdPartyNotices(inputs));
+  fs.chmodSync('dist/ctx.js', 0o755);
 }
 
 /** Builds each test file into one file below `outdir`, in the same folders as in test/. Packages stay external. */

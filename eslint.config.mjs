@@ -49,10 +49,6 @@ export default tseslint.config(
           selector: "ImportDeclaration[source.value='zod'] > ImportSpecifier",
           message: "Use `import * as z from 'zod'`: the bundler can then leave out what is not used.",
         },
-        {
-          selector: "ExportNamedDeclaration > VariableDeclaration[kind!='const']",
-          message: 'Export constants only: the modules of a command do not see later changes.',
-        },
       ],
       eqeqeq: 'error',
     },

@@ -1,12 +1,12 @@
 /**
- * Compiling is a third of the work of a short command, so what V8 has compiled for one is kept for the next time. Node's
- * own cache is written before any function has run, and saves little.
+ * Loads `commands.js` with a V8 code cache, because compiling takes a third of a short command's CPU time. The cache is
+ * written on exit, so it includes every function that ran. Node's built-in cache is written earlier and saves little.
  */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
+import { createRequire } from 'node:module';
 import path from 'node:path';
 import vm from 'node:vm';
-import { lazy } from '../core/lazy';
 import { ctxHome, isOpenToOthers, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../core/machine/files/platform';
 import { DAY_MS } from '../core/quantity';
 
@@ -55,35 +55,32 @@ function write(file: string, build: string, script: vm.Script): void {
   }
 }
 
-type Modules = Partial<Record<string, (...given: unknown[]) => unknown>>;
-
-/** @param word of the command, because each runs other functions; without one, nothing is kept */
-function loadCompiled(filename: string, word: string): Modules {
+/** Compiles a CommonJS file into a script that evaluates to its module function. */
+function compile(filename: string, command: string): vm.Script {
   const { ino, size, ctimeMs } = fs.statSync(filename);
   const build = [filename, ino, size, ctimeMs, process.execPath, process.version].join();
   const folder = keptFolder();
-  // An agent's server changes settings of V8, and no new process takes what is compiled after that.
-  const isKept = path.isAbsolute(folder) && /^(?!mcp$)[a-z]{1,20}$/.test(word);
-  const file = path.join(folder, `${word}-${digestOf(build, '').toString('hex', 0, 8)}.v8`);
-  const cachedData = isKept ? read(file, build) : undefined;
-  const script = new vm.Script(fs.readFileSync(filename, 'latin1'), { filename, cachedData });
-  const isMissing = isKept && (cachedData === undefined || script.cachedDataRejected === true);
-  // A command that has failed has not run the usual functions. The last one that was loaded is written first, and so
-  // under the settings of V8 that it was loaded with: `sqlite.ts` may change them, and undoes that in the same order.
-  if (isMissing) process.prependOnceListener('exit', (code) => code === 0 && write(file, build, script));
-  return script.runInThisContext() as Modules;
+  const useCache = path.isAbsolute(folder) && /^[a-z]{1,20}$/.test(command);
+  const file = path.join(folder, `${command}-${digestOf(build, '').toString('hex', 0, 8)}.v8`);
+  const cachedData = useCache ? read(file, build) : undefined;
+  // The wrapper stays on the first line, so that line numbers match the file.
+  const source = `(function (module, exports, require, __filename, __dirname) {${fs.readFileSync(filename, 'utf8')}\n})`;
+  const script = new vm.Script(source, { filename, cachedData });
+  if (useCache && (cachedData === undefined || script.cachedDataRejected === true)) {
+    // A failed command hasn't run the usual functions, so its code isn't worth caching.
+    process.once('exit', (code) => code === 0 && write(file, build, script));
+  }
+  return script;
 }
 
-/** Loads the modules that `scripts/command-modules.mjs` has written. @returns the exports of `cli/run.ts` */
-export function loadCommands(word = ''): unknown {
-  const quick = loadCompiled(path.join(__dirname, 'commands.js'), word);
-  const more = lazy(() => loadCompiled(path.join(__dirname, 'more-commands.js'), word));
-  const loaded = new Map<string, unknown>();
-  const load = (name: string): unknown => {
-    const run = quick[name] ?? more()[name];
-    if (run === undefined) throw new Error(`The files in ${__dirname} are of two versions. Run the command again.`);
-    if (!loaded.has(name)) loaded.set(name, run(load, require, __dirname));
-    return loaded.get(name);
-  };
-  return load('commands.js');
+/**
+ * Returns the exports of `cli/run.ts`.
+ * @param command selects the cache file, because each command runs different functions; without it, nothing is cached
+ */
+export function loadCommands(command = ''): unknown {
+  const filename = path.join(__dirname, 'commands.js');
+  const initialize = compile(filename, command).runInThisContext() as (...args: unknown[]) => void;
+  const bundle = { exports: {} };
+  initialize(bundle, bundle.exports, createRequire(filename), filename, __dirname);
+  return bundle.exports;
 }

@@ -1,4 +1,4 @@
-/** The command line: maps arguments to commands, and errors to exit codes. Each word loads only its own code. */
+/** The command line: maps arguments to commands, and errors to exit codes. Each command initializes only its own modules. */
 import type { Command } from 'commander';
 import { explainFailure, newProgram } from '../core/command-line/program';
 import { processIo } from '../core/machine/terminal/process-io';

@@ -1,11 +1,10 @@
 /** Prepares untrusted text for people and agents: invisible characters become visible, and nothing else changes. */
 import { typeFacts } from './entry-types';
 import { type Flag, type StoredEntry, utf8Length } from './entry';
-import { lazy } from './lazy';
 import { doubtIn } from './standing';
 
 /** Places where scripts and emoji need invisible characters. Each pattern checks only a few neighbouring characters. */
-const BELONGS = lazy(() => [
+const BELONGS = [
   // Between letters, to join or separate them, in the scripts from Arabic to Sinhala: Persian and Hindi need this.
   /[\u200c\u200d](?:(?<=[\u0620-\u0dff].)|(?<![\u200c\u200d].)(?=[\u0620-\u0dff]))/v,
   // Between two emoji that form one, such as a family or a rainbow flag.
@@ -13,23 +12,18 @@ const BELONGS = lazy(() => [
   // To choose between text and emoji form, also for keycaps.
   /[\ufe0e\ufe0f](?<=\p{Extended_Pictographic}.)/v,
   /\ufe0f(?<=[#*\d].)(?=\u20e3)/v,
-]);
+];
 
 /**
  * Control and format characters (direction, zero width, tags), separators and fillers: they can hide or reorder text,
  * or control a terminal.
  */
-const INVISIBLE = lazy(() => /[[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]--[\n\t]]/v);
+const INVISIBLE = /[[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]--[\n\t]]/v;
 
 /** Also matches whole flags that contain tags (England, Scotland, Wales), so that their tags do not match alone. */
-const SHOWN = lazy(
-  () =>
-    new RegExp(
-      `\\p{RGI_Emoji_Tag_Sequence}|(?!${BELONGS()
-        .map(({ source }) => source)
-        .join('|')})${INVISIBLE().source}`,
-      'gv',
-    ),
+const SHOWN = new RegExp(
+  `\\p{RGI_Emoji_Tag_Sequence}|(?!${BELONGS.map(({ source }) => source).join('|')})${INVISIBLE.source}`,
+  'gv',
 );
 
 /** Most texts are plain. This check recognizes them ten times as fast. */
@@ -46,19 +40,19 @@ function codeOf(char: string): string {
 
 /** Shows invisible characters as codes; line feeds and tabs stay. */
 export function visibleText(text: string): string {
-  return !UNUSUAL.test(text) ? text : text.replaceAll(SHOWN(), (found) => (found.length > 2 ? found : codeOf(found)));
+  return !UNUSUAL.test(text) ? text : text.replaceAll(SHOWN, (found) => (found.length > 2 ? found : codeOf(found)));
 }
 
 /** Removes invisible characters, for text that is copied into the project. */
 export function withoutInvisible(text: string): string {
-  return !UNUSUAL.test(text) ? text : text.replaceAll(SHOWN(), (found) => (found.length > 2 ? found : ''));
+  return !UNUSUAL.test(text) ? text : text.replaceAll(SHOWN, (found) => (found.length > 2 ? found : ''));
 }
 
-const INVISIBLE_RUNS = lazy(() => new RegExp(`${INVISIBLE().source}+`, 'gv'));
+const INVISIBLE_RUNS = new RegExp(`${INVISIBLE.source}+`, 'gv');
 
 /** Removes every invisible character, also from emoji. Several times as fast, for text that nobody will read. */
 export function withoutAnyInvisible(text: string): string {
-  return UNUSUAL.test(text) ? text.replaceAll(INVISIBLE_RUNS(), '') : text;
+  return UNUSUAL.test(text) ? text.replaceAll(INVISIBLE_RUNS, '') : text;
 }
 
 /** Returns one line: shows line feeds and tabs as codes too. */

@@ -1,4 +1,4 @@
-/** Makes a value when it is first needed. Patterns with Unicode's tables take long to make, and most commands need few. */
+/** Computes a value on first use. Only worthwhile for values that take milliseconds to compute and are often unused. */
 export function lazy<T>(make: () => T): () => T {
   let value: T | undefined;
   return () => (value ??= make());

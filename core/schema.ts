@@ -1,4 +1,4 @@
-/** Schemas that messages and files have in common, and readable errors. What a search loads leaves them out. */
+/** Schemas that messages and files have in common, and readable errors. */
 import * as z from 'zod';
 import type { ClientAccess } from './access';
 import { ENTRY_TYPES, isProjectName } from './entry';

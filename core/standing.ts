@@ -12,14 +12,14 @@ export type Standing = 'holds' | 'proposed' | 'past';
 
 const word = (phrases: string): string => `${anyOf(phrases)}(?![a-z'])`;
 /** Only then is the word about the entry itself, and not an attribute of something else. */
-const ALONE = lazy(() => String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${word(words.FOLLOWS)}))`);
-const starting = (phrases: string): RegExp => new RegExp(`^${word(phrases)}${ALONE()}`);
+const ALONE = String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${word(words.FOLLOWS)}))`;
+const starting = (phrases: string): RegExp => new RegExp(`^${word(phrases)}${ALONE}`);
 
 const LATIN = lazy((): readonly (readonly [RegExp, Standing])[] => [
   [new RegExp(`^${word(words.NOT_YET)}`), 'proposed'],
   [new RegExp(`^${word(words.NO_LONGER)}`), 'past'],
-  [new RegExp(`^${word(words.NOT)} *${word(words.HOLDS)}${ALONE()}`), 'past'],
-  [new RegExp(`^${word(words.NOT)} *${word(words.PAST)}${ALONE()}`), 'holds'],
+  [new RegExp(`^${word(words.NOT)} *${word(words.HOLDS)}${ALONE}`), 'past'],
+  [new RegExp(`^${word(words.NOT)} *${word(words.PAST)}${ALONE}`), 'holds'],
   [starting(words.PAST), 'past'],
   [starting(words.PROPOSED), 'proposed'],
   [starting(words.HOLDS), 'holds'],
@@ -33,13 +33,13 @@ const LATIN = lazy((): readonly (readonly [RegExp, Standing])[] => [
   [/^(?:see|use) (?:adr|rfc)?[- #]*\d+ instead/, 'past'],
   [/^.{1,40} (?:supersedes|replaces|obsoletes) (?:this|it)(?![a-z])/, 'past'],
 ]);
-const LEADING = lazy(() => new RegExp(`^(?:${word(words.LEAD)}|l'|[\\d.]+(?= )) *`));
+const LEADING = new RegExp(`^(?:${word(words.LEAD)}|l'|[\\d.]+(?= )) *`);
 
 function latin(clause: string): Standing | undefined {
   for (let rest = clause; rest !== '';) {
     const found = LATIN().find(([pattern]) => pattern.test(rest));
     if (found !== undefined) return found[1];
-    const next = rest.replace(LEADING(), '');
+    const next = rest.replace(LEADING, '');
     if (next === rest) return undefined;
     rest = next;
   }
@@ -55,29 +55,27 @@ const END = String.raw`(?:済み?|とする|とした|(?:さ|ら|え)?れ(?:た|
 const cjk = (phrases: string): RegExp =>
   new RegExp(`^${SELF} *${BY} *${TIME} *(?:${phrases.trim().split(/\s+/).join('|')}) *${END}$`, 'u');
 
-const CJK = lazy((): readonly (readonly [RegExp, Standing])[] => [
+const CJK: readonly (readonly [RegExp, Standing])[] = [
   [cjk(words.PROPOSED_CJK), 'proposed'],
   [cjk(words.PAST_CJK), 'past'],
   // Without an object, somebody else is the subject: "by 12 replaced".
   [/^(?:已|[^被由]*[被由].*)?(?:取代|替代|替换|替換|代替|覆盖)(?:了|(?:为|為) ?\S+)?$/u, 'past'],
   [cjk(words.HOLDS_CJK), 'holds'],
-]);
+];
 
-const IS_CJK = lazy(() => /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}]/u);
+const IS_CJK = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}]/u;
 
 function ofClause(clause: string): Standing | undefined {
   const [bare = ''] = /[\p{L}\p{N}](?:.*[\p{L}\p{N}])?/su.exec(clause) ?? [];
-  return IS_CJK().test(bare) ? CJK().find(([pattern]) => pattern.test(bare))?.[1] : latin(bare);
+  return IS_CJK.test(bare) ? CJK.find(([pattern]) => pattern.test(bare))?.[1] : latin(bare);
 }
 
 const ARROW = /[→⇒➡]|[-=]>/u;
 const BETWEEN_CLAUSES = /[,;:.!?()[\]{}|/–—。、,;:()【】](?=\D|$)|\s-{1,3}\s/u;
 
 /** What is said next is about the thing, and not about the decision: "Drop Node 16: End of life." */
-const REMOVES = lazy(
-  () =>
-    /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu,
-);
+const REMOVES =
+  /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu;
 
 /** The last word counts, but nobody accepts an entry and calls it a draft in the same breath. */
 function ofStage(stage: string): Standing | undefined {
@@ -85,21 +83,19 @@ function ofStage(stage: string): Standing | undefined {
     const found = part.split(BETWEEN_CLAUSES).flatMap((clause) => ofClause(clause) ?? []);
     // What follows a colon is the reason.
     if (found.length > 0) return found.findLast((standing) => standing !== 'proposed') ?? found.at(-1);
-    if (REMOVES().test(part)) return undefined;
+    if (REMOVES.test(part)) return undefined;
   }
   return undefined;
 }
 
-const DATE = lazy(
-  () =>
-    /(?:(?<!\p{L})(?:on|am|vom|le|el|em|il|op|dnia|per) )?(?:(\d{4})[-‑/.年](\d{1,2})[-‑/.月](\d{1,2})日?|(\d{1,2})[./-](\d{1,2})[./-](\d{4}))/u,
-);
+const DATE =
+  /(?:(?<!\p{L})(?:on|am|vom|le|el|em|il|op|dnia|per) )?(?:(\d{4})[-‑/.年](\d{1,2})[-‑/.月](\d{1,2})日?|(\d{1,2})[./-](\d{1,2})[./-](\d{4}))/u;
 
 function stepIn(line: string) {
-  const [, year, month = '', date = '', first = '', second = '', last = ''] = DATE().exec(line) ?? [];
+  const [, year, month = '', date = '', first = '', second = '', last = ''] = DATE.exec(line) ?? [];
   const parts = year === undefined ? [last, second, first] : [year, month, date];
   const day = parts.map((part) => part.padStart(2, '0')).join('');
-  const stages = line.replace(new RegExp(DATE(), 'gu'), ' ').split(ARROW);
+  const stages = line.replace(new RegExp(DATE, 'gu'), ' ').split(ARROW);
   const found = stages.map(ofStage);
   const standing = found.findLast((each) => each !== undefined);
   // All choices of a template that nobody has filled in.
@@ -195,7 +191,7 @@ function ofFields(text: string): Standing | undefined {
 }
 
 /** "We do not use it any more" is a rule, and not a notice about it. */
-const IS_RULE = lazy(() => /^\W*(?:we|wir|do|don['’]t|use|see|not|no|nicht|kein\p{L}*)(?!\p{L})|: (?:an?|the) /iu);
+const IS_RULE = /^\W*(?:we|wir|do|don['’]t|use|see|not|no|nicht|kein\p{L}*)(?!\p{L})|: (?:an?|the) /iu;
 const IN_BRACKETS = [/^\W{0,9}[[(【]([^\])】]{2,60})[\])】]/u, /[[(【]([^[(【\])】]{2,60})[\])】]\W{0,9}$/u];
 const BEFORE_COLON = /^\W{0,9}([^::]{3,30})[::] /u;
 const IS_FIELD = /^\*\*[^*]+(?:\*\*[::]|[::]\*\*)/u;
@@ -206,7 +202,7 @@ const MAX_NOTICE = 100;
 function ofTitle(title: string): Standing | undefined {
   if (title.length > MAX_TITLE) return undefined;
   if (/^\W*~~[^~]+~~\W*$/u.test(title)) return 'past';
-  const marks = IS_RULE().test(title) ? IN_BRACKETS : [...IN_BRACKETS, BEFORE_COLON];
+  const marks = IS_RULE.test(title) ? IN_BRACKETS : [...IN_BRACKETS, BEFORE_COLON];
   const said = marks.flatMap((mark) => ofWords(mark.exec(title)?.[1] ?? '') ?? []);
   return said.find((standing) => standing !== 'holds');
 }
@@ -215,17 +211,14 @@ const LABEL =
   /^\W*(?:(?:note|notice|update|warning|hinweis|achtung|nota|remarque|attention|aviso|opmerking|uwaga|注意|備考|注)[:: *]+)?/iu;
 
 /** "End of life." below "Drop Node 16" is the reason: things end so, and not decisions. */
-const OF_THINGS = lazy(
-  () => /^\W*(?:end of life|eol|un(?:used|supported|maintained)|discontinued|legacy|dead)(?!\p{L})/iu,
-);
+const OF_THINGS = /^\W*(?:end of life|eol|un(?:used|supported|maintained)|discontinued|legacy|dead)(?!\p{L})/iu;
 const OF_DECISIONS = /^\W*(?:super|reject|replaced by|withdrawn|overruled|revoked)/iu;
 
 /** A notice stands directly below the title: `> **Superseded** by 12`. */
 function isPastNotice(line: string, title: string): boolean {
-  if (IS_FIELD.test(line) || OF_THINGS().test(line) || (REMOVES().test(title) && !OF_DECISIONS.test(line)))
-    return false;
+  if (IS_FIELD.test(line) || OF_THINGS.test(line) || (REMOVES.test(title) && !OF_DECISIONS.test(line))) return false;
   // Long plain lines are the text of the entry. This test saves most of the time.
-  if ((line.length > MAX_NOTICE && /^[\p{L}\p{N}`]/u.test(line)) || IS_RULE().test(line)) return false;
+  if ((line.length > MAX_NOTICE && /^[\p{L}\p{N}`]/u.test(line)) || IS_RULE.test(line)) return false;
   const [said = ''] = line
     .slice(0, MAX_TITLE)
     .replaceAll(/[*_`]+/g, '')

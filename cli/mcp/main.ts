@@ -1,5 +1,4 @@
 /** Entry point of the `mcp.js` bundle, which speaks the Model Context Protocol on standard input and output. */
-import './little-memory';
 // Before the SDK, which the bundle would otherwise let use zod before that is set up.
 import '../../core/schema';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';

@@ -1,4 +1,5 @@
 /** The hubs that this user has joined from this machine. With one of them, projects connect without another secret. */
+import * as z from 'zod';
 import { HubError } from '../errors';
 import { parseHubAddress } from '../hub-address';
 import { isTrust } from '../token';
@@ -8,37 +9,33 @@ import { withLock } from '../machine/files/file-lock';
 import { readPlainFile } from '../machine/files/plain-file';
 import { readOrMakeUserKey, Seal } from './hub-folder/sealed-file';
 
-export interface KnownHub {
-  readonly invitation: string;
-  /** Absent until the hub has answered. Until then, the same request is sent again. */
-  readonly hub_id?: string | undefined;
-  readonly addresses: readonly string[];
-  readonly trust: string;
-  /** Such as `ada@laptop`; absent until the hub has answered. */
-  readonly client?: string | undefined;
-  readonly token: string;
-}
+const knownHubSchema = z.object({
+  invitation: z.string(),
+  /** Absent until the hub has responded. Until then, the same request is sent again. */
+  hub_id: z.string().optional(),
+  addresses: z.array(z.string()).min(1).readonly(),
+  trust: z.string().refine(isTrust),
+  /** Such as `ada@laptop`; absent until the hub has responded. */
+  client: z.string().optional(),
+  token: z.string(),
+});
+
+/** Unknown fields are preserved, because a newer version may share the file. */
+const fileSchema = z.object({ format: z.literal(1), hubs: z.array(knownHubSchema.loose()) });
+
+export type KnownHub = Readonly<z.infer<typeof knownHubSchema>>;
 export type JoinedHub = KnownHub & { readonly hub_id: string; readonly client: string };
 
 export const joinedHubsPath = (env: Env): string => ctxHome(env, 'hubs.json');
 
 const sealOf = (env: Env): Seal => new Seal(readOrMakeUserKey(env), 'joined hubs');
 
-/** Without a schema, which would be a tenth of the work of every search. */
-const isWhole = ({ invitation, hub_id = '', addresses, trust, client = '', token }: KnownHub): boolean =>
-  Array.isArray(addresses) &&
-  [invitation, hub_id, addresses[0], trust, client, token]
-    .concat(addresses)
-    .every((each) => typeof each === 'string') &&
-  isTrust(trust);
-
 async function readKnownHubs(env: Env): Promise<readonly KnownHub[]> {
   const file = joinedHubsPath(env);
   const text = (await readPlainFile(file))?.bytes.toString('utf8');
   if (text === undefined) return [];
   try {
-    const { format, hubs } = JSON.parse(text) as { readonly format: unknown; readonly hubs: readonly KnownHub[] };
-    if (format !== 1 || !hubs.every(isWhole)) throw new Error('It has another form.');
+    const { hubs } = fileSchema.parse(JSON.parse(text));
     const seal = sealOf(env);
     return hubs.map((hub) => ({ ...hub, token: seal.decrypt(hub.token) }));
   } catch (error) {

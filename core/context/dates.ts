@@ -54,7 +54,7 @@ const MONTH = String.raw`(?<month>\p{L}{3,12})\.?`;
 const DAY = String.raw`(?<day>\d{1,2})(?:st|nd|rd|th|er|[.ºª°])?`;
 
 /** Without a day, the first one stands for the month. */
-const FORMS = lazy((): readonly RegExp[] => [
+const FORMS: readonly RegExp[] = [
   /(?<![\d.])(?<year>\d{4})(?:[-/.]|年 ?)(?<month>\d{1,2})(?:[-/.]|月 ?)(?<day>\d{1,2})(?!\d)(?: ?日)?/gu,
   /(?<![\d./-])(?<first>\d{1,2})(?<mark>[-/.])(?<second>\d{1,2})\k<mark>(?<year>\d{4}|\d{2})(?![\d/-]|\.\d)/gu,
   new RegExp(String.raw`(?<!\d)${DAY}[ -]?(?:(?:de|of) )?${MONTH},?[ -](?:de )?(?<year>\d{4}|['’]\d\d)(?!\d)`, 'giu'),
@@ -63,7 +63,7 @@ const FORMS = lazy((): readonly RegExp[] => [
   /(?<!\d)(?<year>20\d\d)(?<month>\d\d)(?<day>\d\d)(?!\d)/gu,
   new RegExp(String.raw`(?<!\p{L})${MONTH} (?:de )?(?<year>\d{4})(?!\d)`, 'giu'),
   /(?<![\d./-])(?<year>\d{4})[-/](?<month>\d{2})(?![\d/-])/gu,
-]);
+];
 
 type Reading = Omit<FoundDate, 'text'> | undefined;
 
@@ -87,7 +87,7 @@ export function findDate(text: string): FoundDate | undefined {
   const start = text.slice(0, MAX_LENGTH).replaceAll(NO_BREAK_SPACES, ' ');
   let first = Infinity;
   let found: FoundDate | undefined;
-  for (const form of FORMS()) {
+  for (const form of FORMS) {
     for (const match of start.matchAll(form)) {
       if (match.index >= first) break;
       const date = readingOf(match.groups ?? {});
@@ -110,9 +110,7 @@ export function isOnlyDate(text: string, { text: date }: FoundDate): boolean {
 }
 
 /** Bold text may follow, so its signs stay. */
-const AFTER_DATE = lazy(
-  () => new RegExp(String.raw`^(?:${TIME})?((?:[\s\])|:\uFF1A–—-]|[*_]+(?![*_\p{L}\p{N}"'(\x60]))*)`, 'iu'),
-);
+const AFTER_DATE = new RegExp(String.raw`^(?:${TIME})?((?:[\s\])|:\uFF1A–—-]|[*_]+(?![*_\p{L}\p{N}"'(\x60]))*)`, 'iu');
 
 export interface DatedText {
   readonly date: FoundDate;
@@ -122,17 +120,17 @@ export interface DatedText {
   readonly isApart: boolean;
 }
 
-const WEEKDAY = lazy(() => /^(?:(?:mon|tue|wed|thu|fri|sat|sun|mo|di|mi|do|fr|sa|so|lu|ma|me|je|ve)\p{L}{0,8})?$/iu);
+const WEEKDAY = /^(?:(?:mon|tue|wed|thu|fri|sat|sun|mo|di|mi|do|fr|sa|so|lu|ma|me|je|ve)\p{L}{0,8})?$/iu;
 
 /** Reads `[2025-05-02 09:12] - Use Redis` and `2025-05-02: Use Redis`. */
 export function datedText(text: string): DatedText | undefined {
   const start = text.slice(0, 40);
   const date = /\d/.test(start) ? findDate(start) : undefined;
   const at = date === undefined ? -1 : text.indexOf(date.text);
-  if (date === undefined || at === -1 || !WEEKDAY().test(text.slice(0, at).replaceAll(/[\s[(*_.,]/g, '')))
+  if (date === undefined || at === -1 || !WEEKDAY.test(text.slice(0, at).replaceAll(/[\s[(*_.,]/g, '')))
     return undefined;
   const rest = text.slice(at + date.text.length);
-  const [between = '', signs = ''] = AFTER_DATE().exec(rest) ?? [];
+  const [between = '', signs = ''] = AFTER_DATE.exec(rest) ?? [];
   const said = rest.slice(between.length);
   return said.trim() === '' ? undefined : { date, said, isApart: signs.trim() !== '' };
 }

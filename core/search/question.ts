@@ -3,9 +3,8 @@
  * accents and English endings.
  */
 import { stemmer } from 'stemmer';
-import { lazy } from '../lazy';
 
-const WORD = lazy(() => /[\p{L}\p{M}\p{N}]+/gu);
+const WORD = /[\p{L}\p{M}\p{N}]+/gu;
 /** Most texts have only Latin letters, and signs such as dashes, quotes and arrows. Their words are found in half the time. */
 const SIGNS = String.raw`\xA0-\xA9\xAB-\xB1\xB6-\xB8\xBB\xD7\u2010-\u2027\u20AC\u2190-\u245F\u2500-\u2775`;
 const HAS_OTHERS = new RegExp(String.raw`[^\0-\x7F\xC0-\u024F${SIGNS}]`);
@@ -18,15 +17,15 @@ const partsBy = (upper: string, lower: string) => ({
   each: new RegExp(`(?:[${upper}](?![${lower}]))+|[${upper}]?[^${upper}]+`, 'gu'),
 });
 const ASCII_PARTS = partsBy('A-Z', 'a-z');
-const ANY_PARTS = lazy(() => partsBy(String.raw`\p{Lu}`, String.raw`\p{Ll}`));
+const ANY_PARTS = partsBy(String.raw`\p{Lu}`, String.raw`\p{Ll}`);
 /**
  * Scripts without spaces between words, or with endings attached to them (Hangul): any two neighbouring characters
  * count as a word.
  */
 const UNSPACED = String.raw`\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{scx=Hangul}\p{scx=Thai}\p{scx=Lao}\p{scx=Khmer}\p{scx=Myanmar}`;
-const HAS_UNSPACED = lazy(() => new RegExp(`[${UNSPACED}]`, 'u'));
-const isUnspaced = (text: string): boolean => !IS_ASCII.test(text) && HAS_UNSPACED().test(text);
-const SCRIPT_RUN = lazy(() => new RegExp(`[${UNSPACED}]+|[^${UNSPACED}]+`, 'gu'));
+const HAS_UNSPACED = new RegExp(`[${UNSPACED}]`, 'u');
+const isUnspaced = (text: string): boolean => !IS_ASCII.test(text) && HAS_UNSPACED.test(text);
+const SCRIPT_RUN = new RegExp(`[${UNSPACED}]+|[^${UNSPACED}]+`, 'gu');
 /** Longer words are hashes and other data, without English endings. */
 const ENGLISH = /^[a-z]{3,30}$/;
 
@@ -58,7 +57,7 @@ function stem(word: string): string {
 
 /** The words of a text, unchanged. */
 export function wordsOf(text: string): readonly string[] {
-  return (HAS_OTHERS.test(text) ? text.normalize('NFC').match(WORD()) : text.match(PLAIN_WORD)) ?? [];
+  return (HAS_OTHERS.test(text) ? text.normalize('NFC').match(WORD) : text.match(PLAIN_WORD)) ?? [];
 }
 
 /** How much two texts have in common, from 0 to 1: the part of all their words that both have. */
@@ -78,7 +77,7 @@ function pairsOf(run: string): string[] {
 /** The terms that a word of a question searches for. */
 function askedTerms(word: string): readonly string[] {
   if (!isUnspaced(word)) return [stem(word)];
-  return (word.match(SCRIPT_RUN()) ?? []).flatMap((run) => {
+  return (word.match(SCRIPT_RUN) ?? []).flatMap((run) => {
     const pairs = isUnspaced(run) ? pairsOf(run) : [];
     return pairs.length === 0 ? [stem(run)] : pairs;
   });
@@ -90,10 +89,10 @@ const UMLAUT = /[äöü]/gi;
 /** The word itself, and other spellings; for camelCase also its parts. */
 function findTerms(word: string): readonly string[] {
   if (isUnspaced(word)) {
-    const runs = word.match(SCRIPT_RUN()) ?? [];
+    const runs = word.match(SCRIPT_RUN) ?? [];
     return runs.flatMap((run) => (isUnspaced(run) ? [...Array.from(run), ...pairsOf(run)] : findTerms(run)));
   }
-  const { has, each } = IS_ASCII.test(word) ? ASCII_PARTS : ANY_PARTS();
+  const { has, each } = IS_ASCII.test(word) ? ASCII_PARTS : ANY_PARTS;
   const spelled = word.replaceAll(UMLAUT, '$&e');
   return [word, ...(spelled === word ? [] : [spelled]), ...(has.test(word) ? (word.match(each) ?? []) : [])].map(stem);
 }
@@ -141,7 +140,7 @@ export function markedWords(text: string, terms: ReadonlySet<string>): readonly 
   const normal = text.normalize('NFC');
   const parts: string[] = [];
   let end = 0;
-  for (const { 0: word, index } of normal.matchAll(WORD())) {
+  for (const { 0: word, index } of normal.matchAll(WORD)) {
     if (!termsOf(word).some((term) => terms.has(term))) continue;
     parts.push(normal.slice(end, index), word);
     end = index + word.length;

@@ -2,18 +2,10 @@
  * Answers calls to the entry index. This is the entry point of the `page-index.js` bundle, which has nothing else of the
  * hub, so that the thread needs little memory.
  */
-import { getHeapStatistics } from 'node:v8';
 import { parentPort, workerData } from 'node:worker_threads';
 import { HubError } from '../../core/errors';
 import { EntryIndex } from './entry-index';
-import { collector } from './garbage';
 import type { FromThread, ToThread } from './index-thread';
-
-const MOST_GARBAGE = 3 * 1024 * 1024;
-
-const collect = collector();
-const usedBytes = (): number => getHeapStatistics().used_heap_size;
-let least = usedBytes();
 
 const index = new EntryIndex(workerData as string) as unknown as Readonly<
   Record<ToThread['kind'], (...given: readonly unknown[]) => Promise<unknown>>
@@ -31,8 +23,5 @@ async function answerTo({ kind, given }: ToThread): Promise<Omit<FromThread, 'nu
 parentPort?.on('message', (message: ToThread) => {
   void answerTo(message).then((answer) => {
     parentPort?.postMessage({ number: message.number, ...answer } satisfies FromThread);
-    if (usedBytes() < least + MOST_GARBAGE) return;
-    collect();
-    least = usedBytes();
   });
 });

@@ -6,9 +6,6 @@ import { startHub } from '../support/hub-process';
 import { CTX, ctx, removeTempDirs, tempDir } from '../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../support/projects';
 
-/** A search that opens a session needs `more-commands.js`, too. */
-const TABLES = 2;
-
 describe('compiled code', function () {
   this.timeout(120_000);
   let shop: CliProject;
@@ -46,7 +43,7 @@ describe('compiled code', function () {
 
   it('is written once, and then used', async () => {
     const before = changedAt();
-    assert.equal(before.length, TABLES);
+    assert.equal(before.length, 1);
     await searches();
     assert.deepEqual(changedAt(), before);
   });
@@ -62,7 +59,7 @@ describe('compiled code', function () {
       for (const file of files()) harm(file);
       const before = changedAt();
       await searches();
-      assert.equal(changedAt().filter((at) => !before.includes(at)).length, TABLES);
+      assert.equal(changedAt().filter((at) => !before.includes(at)).length, 1);
     });
   }
 

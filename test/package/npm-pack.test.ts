@@ -65,7 +65,7 @@ describe('the npm package', function () {
     );
     assert.deepEqual(unexpected, []);
     assert.deepEqual(brokenLinks('README.md', files), []);
-    for (const name of ['ctx', 'commands', 'more-commands', 'hub', 'language-server', 'mcp', 'page-index'])
+    for (const name of ['ctx', 'commands', 'hub', 'language-server', 'mcp', 'page-index'])
       assert.ok(fs.existsSync(path.join(dir, 'dist', `${name}.js`)), name);
     for (const name of ['plugin.json', 'mcp.json', 'skills/team-knowledge/SKILL.md'])
       assert.ok(fs.existsSync(path.join(dir, 'agent-plugin', name)), name);

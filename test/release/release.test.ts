@@ -30,7 +30,6 @@ const ALLOWED = [
   'dist/hub.js',
   'dist/language-server.js',
   'dist/mcp.js',
-  'dist/more-commands.js',
   'dist/names.js',
   'dist/node-sqlite3-wasm.wasm',
   'dist/page-index.js',

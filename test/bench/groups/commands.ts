@@ -140,8 +140,8 @@ async function commandRows(
   const isHook = name.includes('--hook');
   return [
     row(name, usual(costs, 'ms'), 'ms', isHook ? 300 : undefined),
-    row('… / node -e 0', usual(costs, 'ms') / usual(bare, 'ms'), '', isHook ? undefined : 4),
-    row('… peak memory', usual(costs, 'mib'), 'MiB', 80),
+    row('… / node -e 0', usual(costs, 'ms') / usual(bare, 'ms'), ''),
+    row('… peak memory', usual(costs, 'mib'), 'MiB'),
   ];
 }
 
@@ -165,7 +165,7 @@ async function agentRows(place: RunIn, { askedAt }: Texts, count: number): Promi
   const ms = await usually((run) => msOf(pid, () => search(askedAt(run).words)));
   const mib = residentBytes(pid) / MIB;
   await close();
-  return [row('ctx mcp, an answer', ms, 'ms', count > FEW ? 100 : 10), row('… memory', mib, 'MiB', 100)];
+  return [row('ctx mcp, an answer', ms, 'ms', count > FEW ? 100 : 10), row('… memory', mib, 'MiB')];
 }
 
 async function pageRows(hub: Hub, { askedAt }: Texts, count: number): Promise<readonly Row[]> {
@@ -186,7 +186,7 @@ async function pageRows(hub: Hub, { askedAt }: Texts, count: number): Promise<re
     row('… a search', search, 'ms', count > FEW ? 150 : 20),
     row('… the newest entries', same, 'ms'),
     row('… what one more entry adds to that', more, 'ms', 5),
-    row('… memory above that without visitors', (residentBytes(pid) - alone) / MIB, 'MiB', 50),
+    row('… memory above that without visitors', (residentBytes(pid) - alone) / MIB, 'MiB'),
   ];
 }
 

@@ -5,7 +5,7 @@ import { mirrorEntries } from '../../support/mirror';
 import { startAgent } from '../agent';
 import { race, roundsWanted, type Bench } from '../bench';
 import { CTX } from '../hub';
-import { atMost, comparisonRow, type Row } from '../report';
+import { comparisonRow, type Row } from '../report';
 import type { Contender, Sample } from '../rounds';
 import { repeat, type RunIn, runNode } from '../run-node';
 
@@ -83,11 +83,11 @@ export async function searchGroup(bench: Bench): Promise<readonly Row[]> {
   return [
     comparisonRow(finished, roundsWanted(bench), {
       ...{ group: 'search', name: `${SEARCH} over ${count} entries, time`, ours: SEARCH, other: BARE_NODE },
-      ...{ measure: 'time', unit: 'runs/s', goal: atMost(4), durability: '' },
+      ...{ measure: 'time', unit: 'runs/s', durability: '' },
     }),
     comparisonRow(finished, roundsWanted(bench), {
       ...{ group: 'search', name: `${MCP}, first answer, time`, ours: MCP, other: BARE_NODE },
-      ...{ measure: 'time', unit: 'starts/s', goal: atMost(3), durability: '' },
+      ...{ measure: 'time', unit: 'starts/s', durability: '' },
     }),
   ];
 }

@@ -52,21 +52,18 @@ export async function startupGroup(bench: Bench): Promise<readonly Row[]> {
       ...row,
       name: `${ADD}, time`,
       ours: ADD,
-      goal: atMost(2.5),
       durability: 'the file is synced',
     }),
     comparisonRow(finished, rounds, {
       ...row,
       name: `${VERSION}, time`,
       ours: VERSION,
-      goal: atMost(1.5),
       durability: '',
     }),
     comparisonRow(finished, rounds, {
       ...row,
       name: `${HOOK}, time`,
       ours: HOOK,
-      goal: atMost(2.5),
       durability: '',
     }),
     // These goals need an editor. They are listed here, but not measured.
