@@ -64,13 +64,13 @@ export interface EncodedLine {
   readonly contentHash: string;
 }
 
-const utf8 = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-/** A UTF-16 code unit has at most this many bytes in UTF-8. */
-const BYTES_PER_UNIT = 3;
 
-/** A text as written in a line: its JSON string, without the quotes. */
-export const jsonBytes = (text: string): Uint8Array => utf8.encode(JSON.stringify(text).slice(1, -1));
+/**
+ * A text as written in a line: its JSON string, without the quotes. This file uses `Buffer` because its small
+ * allocations come from a pool, while `TextEncoder` allocates an `ArrayBuffer` for every entry.
+ */
+export const jsonBytes = (text: string): Uint8Array => Buffer.from(JSON.stringify(text)).subarray(1, -1);
 
 /** @returns the text; undefined unless {@link jsonBytes} writes it exactly like this */
 export function textOfJson(bytes: Uint8Array): string | undefined {
@@ -102,12 +102,9 @@ export function encodeLine(sha256: Sha256, entry: LineFields, previous: string, 
   const contentHash = contentHashOf(sha256, content);
   const tail = tailOf(entry, contentHash);
   const digest = lineDigest(sha256, previous, batchFirst, head, tail);
-  const [before, after] = [`${head}"content":"`, `",${tail},"digest":"${digest}"}`];
-  const room = new Uint8Array(content.length + BYTES_PER_UNIT * (before.length + after.length));
-  const start = utf8.encodeInto(before, room).written;
-  room.set(content, start);
-  const end = start + content.length;
-  const bytes = room.subarray(0, end + utf8.encodeInto(after, room.subarray(end)).written);
+  const before = Buffer.from(`${head}"content":"`);
+  const after = Buffer.from(`",${tail},"digest":"${digest}"}`);
+  const bytes = Buffer.concat([before, content, after]);
   return { bytes, digest, contentHash };
 }
 

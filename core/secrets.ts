@@ -92,11 +92,9 @@ interface Value {
 
 const MIN_LENGTH = 8;
 
-const ENCODER = new TextEncoder();
-
 /** @returns the kind of every UTF-16 code unit. For plain ASCII, bytes are several times faster to read than characters. */
 function kindsIn(text: string): Uint8Array {
-  const kinds = ENCODER.encode(text);
+  const kinds = Buffer.from(text);
   if (kinds.length === text.length) {
     for (let at = 0; at < kinds.length; at++) kinds[at] = KINDS[kinds[at] ?? 0] ?? 0;
     return kinds;
@@ -220,6 +218,7 @@ function privateKey(text: string): Finding | undefined {
 const URL_PASSWORD = /:\/\/([^\s/:@?#"'`<>]{0,200}):([^\s/@"'`<>]{1,200})@/g;
 
 function urlPassword(text: string): Finding | undefined {
+  if (!text.includes('://')) return undefined;
   for (const { index, 1: user = '', 2: password = '' } of text.matchAll(URL_PASSWORD)) {
     if (password !== user && !isPlaceholder(password)) return { kind: 'a URL with a password', at: index };
   }

@@ -70,8 +70,14 @@ export class Metrics {
   timed(propose: LogEngine['propose'], published: (ms: number) => void): LogEngine['propose'] {
     return async (command) => {
       if (command.kind !== 'publish') return propose(command);
-      const end = this.publishing.startTimer();
-      return propose(command).finally(() => published(end() * 1_000));
+      const start = performance.now();
+      try {
+        return await propose(command);
+      } finally {
+        const elapsedMs = performance.now() - start;
+        this.publishing.observe(elapsedMs / 1_000);
+        published(elapsedMs);
+      }
     };
   }
 

@@ -19,6 +19,7 @@ export class SessionSocket {
   private waiters: { readonly bytes: number; readonly done: () => void }[] = [];
   /** The answers of this turn. They go out before any other frame. */
   private answers: Uint8Array[] = [];
+  private answerBytes = 0;
   private heardAt = performance.now();
   /** Number of bytes that had left this process at the last check, and since when it has not changed. */
   private sentBytes = 0;
@@ -55,6 +56,7 @@ export class SessionSocket {
   sendSoon(frame: Uint8Array): void {
     if (this.answers.length === 0) process.nextTick(this.flush);
     this.answers.push(frame);
+    this.answerBytes += frame.length;
   }
 
   /** Like `send`, unless more than `mostUnsent` bytes are unsent. @returns whether the frame was accepted */
@@ -67,7 +69,7 @@ export class SessionSocket {
   }
 
   unsentBytes(): number {
-    return this.answers.reduce((sum, frame) => sum + frame.length, this.stream.writableLength);
+    return this.answerBytes + this.stream.writableLength;
   }
 
   /** Resolves when at most that many bytes are unsent, or the connection is closed. */
@@ -98,6 +100,7 @@ export class SessionSocket {
     const { answers } = this;
     if (answers.length === 0) return;
     this.answers = [];
+    this.answerBytes = 0;
     if (this.isOpen()) this.write(Buffer.concat(answers));
   };
 

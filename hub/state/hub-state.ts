@@ -141,8 +141,10 @@ class Draft {
 
   private append(entry: Omit<LineFields, 'received_at' | 'sequence'>): number {
     const sequence = this.nextSequence++;
-    const { id, type, origin, supersedes } = entry;
-    const line = { ...entry, received_at: this.receivedAt, sequence };
+    // The fields are listed because spreading `entry` costs about a tenth of the hub's publish throughput.
+    const { id, type, content, origin, client, timestamp, meta, supersedes, mark } = entry;
+    const { receivedAt: received_at } = this;
+    const line = { id, type, content, origin, client, timestamp, received_at, sequence, meta, supersedes, mark };
     const { bytes, digest, contentHash } = encodeLine(sha256, line, this.head.digest, this.batchFirst);
     this.lines.push({ id, origin, sequence, type, digest, bytes });
     this.head = { sequence, digest };

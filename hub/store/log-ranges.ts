@@ -248,6 +248,8 @@ export class LogRanges {
   async known(keys: readonly string[]): Promise<ReadonlyMap<string, KnownEntry | HubError>> {
     const found = new Map<string, KnownEntry | HubError>();
     for (const key of keys) {
+      // Nearly every key is new, and then there is nothing to read or wait for.
+      if (this.tables.ids.candidates(key) === undefined) continue;
       const entry = await this.find(key)
         .then((line) => line && knownEntry(line))
         .catch(onFault((fault) => fault));

@@ -50,11 +50,17 @@ export function tailOf(line: LogLine): Pick<StoredEntry, 'client' | 'received_at
   return JSON.parse(`{${Buffer.from(bytes.subarray(parts.tailStart, parts.tailEnd)).toString('utf8')}}`) as StoredEntry;
 }
 
-const LINE_FEED = Uint8Array.of(LF);
-
 /** In memory of its own, because the page hands it over to a thread. A small Buffer would share Node's pool. */
-export const joined = (lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Array =>
-  new Uint8Array(Buffer.concat(lines.flatMap(({ bytes }) => [bytes, LINE_FEED])));
+export function joined(lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Array {
+  const batch = new Uint8Array(lines.reduce((length, { bytes }) => length + bytes.length + 1, 0));
+  let offset = 0;
+  for (const { bytes } of lines) {
+    batch.set(bytes, offset);
+    offset += bytes.length;
+    batch[offset++] = LF;
+  }
+  return batch;
+}
 
 export const markIn = ({ bytes }: Pick<LogLine, 'bytes'>): Mark =>
   (JSON.parse(Buffer.from(bytes).toString('utf8')) as { readonly mark: Mark }).mark;

@@ -41,8 +41,9 @@ export async function launchHub(
   dataDir: string,
   nodeOptions: readonly string[] = [],
   flags: readonly string[] = [],
+  program = CTX,
 ): Promise<{ child: Child; port: number }> {
-  const args = [...nodeOptions, CTX, 'hub', 'start', '--port', '0', '--data-dir', dataDir, ...LIMITS_OFF, ...flags];
+  const args = [...nodeOptions, program, 'hub', 'start', '--port', '0', '--data-dir', dataDir, ...LIMITS_OFF, ...flags];
   const home = path.dirname(dataDir);
   const child = await startChild('ctx hub', process.execPath, args, {
     cwd: home,
@@ -56,8 +57,9 @@ export async function startHub(
   dataDir: string,
   nodeOptions: readonly string[] = [],
   flags: readonly string[] = [],
+  program = CTX,
 ): Promise<Hub> {
-  const { child, port } = await launchHub(dataDir, nodeOptions, flags);
+  const { child, port } = await launchHub(dataDir, nodeOptions, flags, program);
   const admin = await HubSession.open(port, fs.readFileSync(path.join(dataDir, 'admin.token'), 'utf8').trim());
   // Hubs over one database share their clients, so each hub uses its own client.
   const answer = await admin.ask({ kind: 'register', project: 'bench', client: `port-${port}@loopback` });

@@ -1,6 +1,7 @@
 /**
  * Publishing with 1, 16 and 64 entries in flight over one connection. Each entry is acknowledged when it is durable.
  */
+import path from 'node:path';
 import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { BARE_LOG, BARE_LOG_DURABILITY, startBareLog } from '../floors/bare-log';
 import { SYNC_LOOP, SYNC_LOOP_DURABILITY, syncLoop } from '../floors/sync-loop';
@@ -16,6 +17,7 @@ import type { Contender, Finished } from '../rounds';
 const GROUP = 'publish';
 const HUB = 'hub';
 const NO_SYNC = 'hub without sync';
+const BASELINE = 'baseline hub';
 /** Length of a line for the bench's entries in entries.jsonl. */
 const LINE_BYTES = 800;
 
@@ -42,6 +44,7 @@ const GOALS: readonly (readonly [opponent: string, inFlight: number, goal: Goal 
   [ETCD, 64, atLeast(3.3)],
   [REDIS, 64, atLeast(0.45)],
   [NO_SYNC, 64, undefined],
+  [BASELINE, 64, atLeast(0.9)],
 ];
 
 export async function publishGroup(bench: Bench): Promise<readonly Row[]> {
@@ -91,6 +94,15 @@ async function open(
     durability: 'hub without sync: the same with its data directory in memory',
     missing: memory === undefined ? 'there is no file system in memory here' : undefined,
   });
+  const baseline = process.env['CTX_BASELINE'];
+  if (baseline !== undefined) {
+    publishers.set(BASELINE, await hubPublisher(place.dir('baseline'), closer, path.resolve(baseline)));
+  }
+  opponents.push({
+    name: BASELINE,
+    durability: 'baseline hub: another build of ctx with the same settings',
+    missing: baseline === undefined ? 'set $CTX_BASELINE to the ctx.js of another build' : undefined,
+  });
   if (peers.redis !== undefined) {
     publishers.set(REDIS, closer.add(await startRedis(peers.redis, place.dir('redis'))).publish);
   }
@@ -102,8 +114,8 @@ async function open(
   return { publishers, opponents: new Map(opponents.map((each) => [each.name, each])) };
 }
 
-async function hubPublisher(dataDir: string, closer: Closer): Promise<PublishOne> {
-  const session = await closer.add(await startHub(dataDir)).openSession();
+async function hubPublisher(dataDir: string, closer: Closer, program?: string): Promise<PublishOne> {
+  const session = await closer.add(await startHub(dataDir, [], [], program)).openSession();
   return session.publish;
 }
 
