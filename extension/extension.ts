@@ -1,4 +1,4 @@
-/** Activates the extension: creates its parts and connects them. */
+/** The extension entry point: creates the services and wires them together. */
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { messageOf } from '../core/errors';
@@ -18,7 +18,7 @@ import { registerCommands, setContext, watch } from './shared/editor';
 
 declare const CTX_VERSION: string;
 
-/** For tests, which only read it. */
+/** Internals exposed to tests, read-only. */
 export interface ExtensionParts extends Pick<App, 'view' | 'projects'> {
   readonly statusBar: StatusBar;
   readonly agentServers: AgentServers;
@@ -26,7 +26,7 @@ export interface ExtensionParts extends Pick<App, 'view' | 'projects'> {
 
 let closing: (() => Promise<unknown>) | undefined;
 
-/** Menus show only what makes sense in the current state. */
+/** Updates the context keys that control which menu items are shown. */
 function setConditions({ all }: Projects): void {
   const set = (key: `ctxHub.${string}`, test: (project: Project) => boolean): void => setContext(key, all.some(test));
   set('ctxHub.hasContext', ({ status }) => status.kind !== 'noContext');
@@ -36,10 +36,10 @@ function setConditions({ all }: Projects): void {
 
 /** Connects when another window or a terminal has started the local hub, and restarts the hub after a crash. */
 function followLocalHub({ context, hub, projects }: App): void {
-  const look = async (): Promise<void> => {
+  const reconnect = async (): Promise<void> => {
     if ((await hub.find()) !== undefined) await projects.refreshAll();
   };
-  context.subscriptions.push(watch(hub.dataDir, 'hub.json', look));
+  context.subscriptions.push(watch(hub.dataDir, 'hub.json', reconnect));
   projects.onDidChange((project) => {
     const { status } = project ?? {};
     const isLocal = status?.kind === 'connected' && status.connection.isLocal;
@@ -47,7 +47,10 @@ function followLocalHub({ context, hub, projects }: App): void {
   });
 }
 
-/** Starts the local hub if a project of the window uses it. Does not report a failure until the user needs the hub. */
+/**
+ * Starts the local hub if a workspace project uses it. Failures are only logged, since the user may not need the hub
+ * yet.
+ */
 async function wakeLocalHub({ hub, projects, log }: App): Promise<void> {
   try {
     await hub.offerCommandLine();
@@ -57,7 +60,7 @@ async function wakeLocalHub({ hub, projects, log }: App): Promise<void> {
     if (running !== undefined) void hub.offerRestart(running);
     else if ((await hub.startOnDemand()) !== undefined) await projects.refreshAll();
   } catch (error) {
-    log.error(`the local hub was not started: ${messageOf(error)}`);
+    log.error(`failed to start the local hub: ${messageOf(error)}`);
   }
 }
 

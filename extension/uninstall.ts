@@ -1,4 +1,4 @@
-/** Runs after the extension was uninstalled. Stops the hub that the extension started, and removes its copies. */
+/** The uninstall hook: stops the hub that the extension started and removes its copies of the CLI. */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** What commands use: the parts of the extension, and the project that a command is for. */
+/** The services that commands share, and helpers that choose the project a command applies to. */
 import * as vscode from 'vscode';
 import { createContextFiles } from '../../core/client/project/context-file';
 import type { FeedController } from '../feed/feed-controller';
@@ -19,7 +19,7 @@ export interface App {
   readonly sharing: Sharing;
 }
 
-/** @returns `undefined` if there is none (the user then sees a message) or if the user cancelled */
+/** @returns `undefined` if no folder is open (after showing a message) or the user canceled */
 async function chooseProject({ projects }: App): Promise<Project | undefined> {
   if (projects.all.length === 0) {
     const run = (): unknown => vscode.commands.executeCommand('vscode.openFolder');
@@ -28,29 +28,29 @@ async function chooseProject({ projects }: App): Promise<Project | undefined> {
   }
   if (projects.inFront !== undefined || projects.all.length === 1) return projects.current;
   const items = projects.all.map((project) => ({ label: project.name, description: project.paths.root, project }));
-  return (await vscode.window.showQuickPick(items, { placeHolder: 'Which project?' }))?.project;
+  return (await vscode.window.showQuickPick(items, { placeHolder: 'Select a project' }))?.project;
 }
 
-/** Trusting the folder later than this is no answer to the command that asked. */
+/** How long a command waits for workspace trust. Granting trust later must not resume a forgotten command. */
 const TRUST_WITHIN_MS = 3 * 60_000;
 
-/** If the workspace is not trusted, the editor asks, and the command goes on by itself when the user trusts it. */
+/** Prompts for workspace trust if needed, and resolves once the user grants it or the prompt times out. */
 export async function requireTrust(): Promise<boolean> {
   if (vscode.workspace.isTrusted) return true;
   await vscode.commands.executeCommand('workbench.trust.manage');
   const isTrusted = await new Promise<boolean>((resolve) => {
-    const watching = vscode.workspace.onDidGrantWorkspaceTrust(() => resolve(true));
+    const listener = vscode.workspace.onDidGrantWorkspaceTrust(() => resolve(true));
     setTimeout(() => {
-      watching.dispose();
+      listener.dispose();
       resolve(false);
     }, TRUST_WITHIN_MS);
   });
-  // The page would stay in front of what happens next.
+  // Close the Workspace Trust editor, which would otherwise cover the command's result.
   if (isTrusted) await vscode.commands.executeCommand('workbench.action.closeActiveEditor');
   return isTrusted;
 }
 
-/** A trusted project with a `.context` folder, which is created if it is missing. */
+/** Returns a trusted project, creating its `.context` folder if needed. */
 export async function requireProject(app: App): Promise<Project | undefined> {
   const project = (await requireTrust()) ? await chooseProject(app) : undefined;
   if (project?.status.kind === 'noContext') {
@@ -60,7 +60,7 @@ export async function requireProject(app: App): Promise<Project | undefined> {
   return project;
 }
 
-/** A trusted project that is connected. Offers to connect it. */
+/** Returns a trusted, connected project. If the project isn't connected, offers to connect it. */
 export async function requireConnected(app: App): Promise<Project | undefined> {
   const project = (await requireTrust()) ? await chooseProject(app) : undefined;
   if (project === undefined || project.connection !== undefined) return project;

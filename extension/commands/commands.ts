@@ -1,4 +1,4 @@
-/** Every command of the editor, and what it needs. */
+/** Maps each command ID to its handler and preconditions. */
 import type { EntryType } from '../../core/entry';
 import { SHOW_ALL } from '../feed/feed-groups';
 import type { Project } from '../project/project';
@@ -26,8 +26,8 @@ export function commandTable(app: App): Readonly<Record<`ctxHub.${string}`, Hand
   const connected = (run: InProject): Handler => withProject(requireConnected, run);
   const entryOf =
     (type: EntryType): Handler =>
-    (given) =>
-      share.create(app, type, givenValues(type, given));
+    (args) =>
+      share.create(app, type, givenValues(type, args));
   const onRow =
     (run: (app: App, row: feed.Row) => unknown): Handler =>
     async (argument) => {
@@ -40,13 +40,13 @@ export function commandTable(app: App): Readonly<Record<`ctxHub.${string}`, Hand
     'ctxHub.shareConvention': entryOf('convention'),
     'ctxHub.shareTask': entryOf('task'),
     'ctxHub.shareSelection': () => share.shareSelection(app),
-    'ctxHub.shareEntry': (place) => share.shareExisting(app, place),
+    'ctxHub.shareEntry': (location) => share.shareExisting(app, location),
     'ctxHub.publishChanged': connected(share.shareChanges),
     'ctxHub.publishPending': connected(hub.publishPending),
     'ctxHub.importEntries': inProject(importEntries),
     'ctxHub.searchEntries': () => search(app),
     'ctxHub.startSharing': inProject(connectToLocalHub),
-    // A link that the user opened passes its invitation.
+    // An invite link passes its invite code as the argument.
     'ctxHub.connect': (invitation) =>
       typeof invitation === 'string' ? followInvitation(app, invitation) : inProject(connectToHub)(),
     'ctxHub.startLocalHub': () => hub.startLocalHub(app),

@@ -1,4 +1,4 @@
-/** Connects a project to the hub of this machine, or to another one with an invitation or the admin token. */
+/** Connects a project to the local hub, or to a remote hub using an invitation or the admin token. */
 import * as vscode from 'vscode';
 import { clientOfFolder, defaultNames } from '../../core/client/connection-file';
 import { waitingElsewhere } from '../../core/client/earlier-folders';
@@ -25,24 +25,24 @@ const { env } = process;
 
 type Register = (name?: string) => Promise<Registered>;
 
-/** @param wanted another name than the usual one */
-async function connect(app: App, project: Project, registerAs: Register, wanted?: string): Promise<void> {
-  const { connection, taken } = await registerAs(wanted);
+/** @param customName overrides the default project name */
+async function connect(app: App, project: Project, registerAs: Register, customName?: string): Promise<void> {
+  const { connection, taken } = await registerAs(customName);
   const { hub_addr: address, project: name, hub_id: hubId } = connection;
-  const left = project.connection;
+  const previous = project.connection;
   await app.sharing.nameHub(project, address);
   await project.refresh();
   app.log.info(`${project.name}: connected to ${address} as ${name}`);
-  if (left === undefined || left.hubId === hubId) tick(`${name} is connected to ${address}`);
-  else void inform(`${name} now shares with ${address}. What it has shared with ${left.address} stays there.`);
+  if (previous === undefined || previous.hubId === hubId) tick(`${name} is connected to ${address}`);
+  else void inform(`${name} now shares with ${address}. Entries already shared with ${previous.address} stay there.`);
   if (taken !== undefined) {
     const { by, free } = taken;
-    void inform(`${name} is also the name of another repository, which ${by.join(', ')} shares.`, {
-      title: `Call This One ${free}`,
+    void inform(`Another repository, shared by ${by.join(', ')}, is also named ${name}.`, {
+      title: `Rename to ${free}`,
       run: () => connect(app, project, registerAs, free),
     });
   }
-  void offerWhatWaited(project, name);
+  void offerOrphanedEntries(project, name);
 }
 
 const connectWith = (app: App, project: Project, registration: Registration): Promise<void> =>
@@ -50,32 +50,32 @@ const connectWith = (app: App, project: Project, registration: Registration): Pr
     register(project.paths, env, { ...registration, project: name }),
   );
 
-/** On a machine that has joined the hub, connects a project without asking for a secret. */
+/** Connects a project using this machine's existing hub credentials, so no token prompt is needed. */
 const connectJoined = (app: App, project: Project, hub: JoinedHub): Promise<void> =>
-  connect(app, project, async (wanted) => {
-    const name = wanted ?? (await namesOf(project)).project;
+  connect(app, project, async (customName) => {
+    const name = customName ?? (await namesOf(project)).project;
     return registerJoined(project.paths, env, hub, { project: name });
   });
 
 /**
- * @param text the invitation: a line, a command or a link. Anybody can make a link, so the user sees first where it
- * leads.
- * @returns `undefined` if the user cancelled
- * @throws HubError when the invitation is damaged, was used or has expired
+ * Joins a hub after confirming its address with the user, because anyone can craft an invite link.
+ * @param text an invite code, join command or invite link
+ * @returns `undefined` if the user canceled
+ * @throws HubError if the invitation is invalid, already used or expired
  */
 async function joinHub(text: string): Promise<JoinedHub | undefined> {
   const invitation = parseInvitation(text);
   const { addresses, joined } = await describeInvitation(invitation, env);
-  // It joins at the first address whose hub has the right key, which may be any of them.
-  const places = oneLine(addresses.join(', '));
+  // Show every address: the client joins through the first one that presents the expected hub key.
+  const addressList = oneLine(addresses.join(', '));
   const detail =
     joined === undefined
-      ? 'Continue only if you know who invited you. Everybody on that hub can read what you share with it.'
-      : `This machine has joined this hub before, as ${joined.client}.`;
-  if (!(await confirm(`Join the hub at ${places}?`, detail, 'Join'))) return undefined;
-  const progress = { location: vscode.ProgressLocation.Window, title: `Joining ${places}` };
+      ? 'Continue only if you trust the person who invited you. Everyone on that hub can read the entries you share.'
+      : `This machine has already joined this hub as ${joined.client}.`;
+  if (!(await confirm(`Join the hub at ${addressList}?`, detail, 'Join'))) return undefined;
+  const progress = { location: vscode.ProgressLocation.Window, title: `Joining ${addressList}` };
   const hub = await vscode.window.withProgress(progress, () => join(invitation, { env }));
-  tick(`You have joined ${oneLine(hub.addresses[0] ?? '')} as ${hub.client}`);
+  tick(`Joined ${oneLine(hub.addresses[0] ?? '')} as ${hub.client}`);
   return hub;
 }
 
@@ -85,23 +85,23 @@ export async function followInvitation(app: App, invitation: string): Promise<vo
   if (hub !== undefined && project !== undefined) await connectJoined(app, project, hub);
 }
 
-/** A new container has a new user key. Entries may still be waiting under the old one, so ask whether to share them. */
-async function offerWhatWaited(project: Project, origin: string): Promise<void> {
-  const left = (await waitingElsewhere(project.folder, origin)).flatMap(({ entries }) => entries);
-  if (left.length === 0) return;
-  const items = left.map((entry) => ({ label: oneLine(titleOf(entry.content)), description: entry.type, entry }));
-  const title = 'Entries from an earlier connection or another user are waiting here. Share them now?';
+/** Offers to share entries queued under a previous user key, which happens when a container is rebuilt. */
+async function offerOrphanedEntries(project: Project, origin: string): Promise<void> {
+  const orphaned = (await waitingElsewhere(project.folder, origin)).flatMap(({ entries }) => entries);
+  if (orphaned.length === 0) return;
+  const items = orphaned.map((entry) => ({ label: oneLine(titleOf(entry.content)), description: entry.type, entry }));
+  const title = 'These entries were queued by a previous connection or another user. Share them now?';
   const picked = (await vscode.window.showQuickPick(items, { title, canPickMany: true })) ?? [];
   if (picked.length === 0) return;
   await new Outbox(project.folder).add(picked.map(({ entry }) => entry));
   project.nudge();
 }
 
-/** The names under which the project connects, unless the user chooses another one. */
+/** The default project and client names for a connection. */
 async function namesOf({ paths }: Project): Promise<Omit<Registration, 'address' | 'adminToken'>> {
-  const [before, own] = [await connectionBefore(paths, env), await defaultNames(paths, env)];
-  const { project, client } = before ?? own;
-  return { project, client, otherClient: clientOfFolder(own.client, paths) };
+  const [previous, defaults] = [await connectionBefore(paths, env), await defaultNames(paths, env)];
+  const { project, client } = previous ?? defaults;
+  return { project, client, otherClient: clientOfFolder(defaults.client, paths) };
 }
 
 export async function connectToLocalHub(app: App, project: Project): Promise<void> {
@@ -113,8 +113,8 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
   const { address } = await app.hub.start();
   const adminToken = await app.hub.adminToken();
   if (adminToken === undefined) {
-    const what = `There is no admin token of the local hub in ${app.hub.dataDir}.`;
-    throw new HubError('config', `${what} Use "Connect to a Hub…" and enter it.`);
+    const problem = `The local hub's admin token wasn't found in ${app.hub.dataDir}.`;
+    throw new HubError('config', `${problem} Run "Connect to a Hub…" to enter it manually.`);
   }
   await connectWith(app, project, { address, adminToken, ...(await namesOf(project)) });
 }
@@ -135,9 +135,9 @@ function addressProblem(text: string): string | undefined {
 const ask = (step: number, options: vscode.InputBoxOptions): Thenable<string | undefined> =>
   vscode.window.showInputBox({ title: `Connect to a Hub (${step}/3)`, ignoreFocusOut: true, ...options });
 
-/** Asks again if the hub refuses the token. */
+/** Prompts for the admin token, and prompts again if the hub rejects it. */
 async function withToken(connectIt: (token: string) => Promise<void>): Promise<void> {
-  let prompt = 'Admin token: ask the operator of the hub. It is used once and not stored.';
+  let prompt = 'Enter the admin token from your hub operator. It is used once and never stored.';
   for (;;) {
     const token = (await ask(3, { prompt, password: true }))?.trim() ?? '';
     if (token === '') return;
@@ -147,18 +147,18 @@ async function withToken(connectIt: (token: string) => Promise<void>): Promise<v
     } catch (error) {
       // The user may have another token.
       if (!(error instanceof HubError) || !['unauthenticated', 'forbidden'].includes(error.code)) throw error;
-      prompt = `${oneLine(error.message)} Try another one.`;
+      prompt = `${oneLine(error.message)} Try another token.`;
     }
   }
 }
 
-/** Asks for an invitation or an address, and for a token if this machine has not joined the hub. Does not store it. */
+/** Prompts for an invitation or address, then for the admin token if this machine hasn't joined the hub. */
 export async function connectToHub(app: App, project: Project): Promise<void> {
   const joined = await joinedHubs(env);
-  const usual = joined[0]?.addresses[0] ?? setting('ctxHub.connection.defaultAddress');
+  const defaultAddress = joined[0]?.addresses[0] ?? setting('ctxHub.connection.defaultAddress');
   const typed = await ask(1, {
-    prompt: 'Your invitation, or the address of the hub: host or host:port',
-    value: project.connection?.address ?? usual,
+    prompt: 'Paste your invitation, or enter the hub address (host or host:port)',
+    value: project.connection?.address ?? defaultAddress,
     placeHolder: 'hub.example.org:9900',
     validateInput: addressProblem,
   });
@@ -170,12 +170,12 @@ export async function connectToHub(app: App, project: Project): Promise<void> {
   if (address === '') return;
   const names = await namesOf(project);
   const name = await ask(2, {
-    prompt: 'Name of this project, as others see it.',
+    prompt: 'Enter the project name that other users will see',
     value: names.project,
     validateInput: (text) =>
       isProjectName(text.trim())
         ? undefined
-        : 'Use 1 to 64 characters of a-z 0-9 . _ - and begin with a letter or digit.',
+        : 'Use 1 to 64 lowercase letters, digits, periods, underscores or hyphens, starting with a letter or digit.',
   });
   if (name === undefined) return;
   await withToken((adminToken) => connectWith(app, project, { ...names, address, project: name.trim(), adminToken }));

@@ -1,4 +1,4 @@
-/** The commands of the feed and its rows. */
+/** Commands for the feed view and its rows. */
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { flagEntry, retractEntry } from '../../core/client/marks';
@@ -15,7 +15,7 @@ import { type App, requireProject, requireTrust } from './app';
 
 export type Row = EntryNode;
 
-/** The row that the menu passes, or that of the document above which a button was clicked, otherwise the selected one. */
+/** Resolves a command's target row from the menu argument, the open entry document or the current selection. */
 export async function rowOf(app: App, argument: unknown): Promise<Row | undefined> {
   const address = argument instanceof vscode.Uri ? entryAddress(argument) : undefined;
   if (address !== undefined) {
@@ -46,25 +46,28 @@ export const copyEntry = (app: App, row: Row): Promise<unknown> =>
 export const copyIntoProject = (app: App, row: Row): Promise<unknown> =>
   withText(app, row, async (entry) => {
     const project = await requireProject(app);
-    const file = project && (await copyLocally(project, entry, agreesToCopy));
+    const file = project && (await copyLocally(project, entry, confirmCopy));
     if (file !== undefined) tick(`Copied into ${vscode.workspace.asRelativePath(file)}`);
   });
 
-/** Before an entry is copied, a document with this scheme shows it as it will be in the file. */
+/** URI scheme for the preview shown before an entry is copied. */
 const SCHEME = 'ctx-hub-copy';
 let shown = 0;
 
-/** Shows the text, and asks. @param file that would get the text */
-async function agreesToCopy(text: string, file: string): Promise<boolean> {
+/**
+ * Previews the text and asks for confirmation.
+ * @param file the destination file
+ */
+async function confirmCopy(text: string, file: string): Promise<boolean> {
   const name = path.basename(file);
-  // The editor caches texts by address, so use a new address each time.
+  // VS Code caches virtual documents by URI, so use a new URI each time.
   const uri = vscode.Uri.from({ scheme: SCHEME, path: `/${++shown}/${name}` });
   const provider = vscode.workspace.registerTextDocumentContentProvider(SCHEME, {
     provideTextDocumentContent: () => text,
   });
   try {
     await vscode.window.showTextDocument(uri, { preview: true });
-    const placeHolder = 'Another project wrote this. Copy it into yours?';
+    const placeHolder = 'This entry comes from another project. Copy it into yours?';
     const options = { placeHolder, ignoreFocusOut: true };
     return (await vscode.window.showQuickPick([`Copy into ${name}`], options)) !== undefined;
   } finally {
@@ -74,31 +77,31 @@ async function agreesToCopy(text: string, file: string): Promise<boolean> {
   }
 }
 
-/** Asks first, because the hub cannot restore the text. */
+/** Retracts an entry after confirmation, because the hub cannot restore the text. */
 export async function takeBack(app: App, { source, entry }: Row): Promise<void> {
   const project = app.projects.byId(source);
   if (project === undefined || entry.own === undefined || !(await requireTrust())) return;
   const detail =
-    'The hub and the other projects delete the text. It stays in your own file. If it contains a secret, change the secret first: somebody may have read it.';
-  if (!(await confirm(`Take back "${plainTitle(entry.title)}"?`, detail, 'Take Back'))) return;
+    'The text will be deleted from the hub and other projects. Your local copy is kept. If it contains a secret, rotate the secret first: someone may already have read it.';
+  if (!(await confirm(`Retract "${plainTitle(entry.title)}"?`, detail, 'Retract'))) return;
   const { others } = await retractEntry(project.paths.root, entry.id, { env: process.env });
   await project.refreshShares();
-  const done = 'Taken back. Backups, journals and the history of git may still have the text.';
-  const left = `${others.length} versions by other people stay. They or an operator can take them back.`;
+  const done = 'Entry retracted. Backups, journals and Git history may still contain the text.';
+  const remaining = `Versions shared by other users remain (${others.length}). Only their authors or an operator can remove them.`;
   const page = vscode.Uri.joinPath(app.context.extensionUri, 'docs', 'secret-shared.md');
-  void inform(others.length === 0 ? done : `${done} ${left}`, {
-    title: 'A Secret Was Shared',
+  void inform(others.length === 0 ? done : `${done} ${remaining}`, {
+    title: 'What If It Contained a Secret?',
     run: () => vscode.commands.executeCommand('markdown.showPreview', page),
   });
 }
 
-/** Readers see the mark beside the entry, and searches rank it lower. */
+/** Flags an entry as outdated. Readers see the flag next to the entry, and search ranks it lower. */
 export async function markOutdated(app: App, { source, entry }: Row): Promise<void> {
   const project = app.projects.byId(source);
   if (project === undefined || !(await requireTrust())) return;
   const reason = await vscode.window.showInputBox({
     title: `Mark as Outdated: ${plainTitle(entry.title, 60)}`,
-    prompt: 'What is true now? Everybody who can read the entry sees this. (optional)',
+    prompt: 'What changed? Everyone who can read the entry will see this note. (optional)',
     ignoreFocusOut: true,
   });
   if (reason === undefined) return;
@@ -107,7 +110,7 @@ export async function markOutdated(app: App, { source, entry }: Row): Promise<vo
 }
 
 interface FilterItem extends vscode.QuickPickItem {
-  /** Adds this item to the arrangement. */
+  /** Applies this filter item to the arrangement. */
   readonly add?: ((to: Arrangement) => Partial<Arrangement>) | undefined;
 }
 
@@ -118,21 +121,21 @@ export async function filterFeed({ view, feed }: App): Promise<void> {
   const separator = (label: string): FilterItem => ({ label, kind: vscode.QuickPickItemKind.Separator });
   const choice = (label: string, picked: boolean, add: FilterItem['add']): FilterItem => ({ label, picked, add });
   const items = [
-    choice('Only unread entries', unreadOnly, () => ({ unreadOnly: true })),
-    separator('Only these types'),
+    choice('Unread only', unreadOnly, () => ({ unreadOnly: true })),
+    separator('Types'),
     ...ENTRY_TYPES.map((type) =>
       choice(typeFacts(type).plural, types.includes(type), (to) => ({ types: [...to.types, type] })),
     ),
-    // Hidden projects come first, because the list of the others can be long.
+    // List hidden projects first, because the project list can be long.
     ...(hidden.length === 0 ? [] : [separator('Hidden projects')]),
     ...hidden.map((name) => choice(name, true, (to) => ({ hidden: [...to.hidden, name] }))),
-    separator('Only these projects'),
+    separator('Projects'),
     ...names.map((name) => choice(name, projects.includes(name), (to) => ({ projects: [...to.projects, name] }))),
   ];
-  const placeHolder = 'What the feed shows; with nothing ticked, everything';
+  const placeHolder = 'Select filters, or clear them all to show every entry';
   const picked = await vscode.window.showQuickPick(items, { canPickMany: true, placeHolder });
-  const nothing: Arrangement = { ...SHOW_ALL, by };
-  if (picked !== undefined) feed.arrange(picked.reduce((to, { add }) => ({ ...to, ...add?.(to) }), nothing));
+  const unfiltered: Arrangement = { ...SHOW_ALL, by };
+  if (picked !== undefined) feed.arrange(picked.reduce((to, { add }) => ({ ...to, ...add?.(to) }), unfiltered));
 }
 
 export function hideProject({ view, feed }: App, group: unknown): void {

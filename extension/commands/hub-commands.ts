@@ -1,4 +1,7 @@
-/** The commands for hubs: the one on this machine, its page, subscriptions, entries that wait, and finding faults. */
+/**
+ * Hub commands: start and stop the local hub, open the web UI, choose subscriptions, send pending entries and copy
+ * diagnostics.
+ */
 import os from 'node:os';
 import * as vscode from 'vscode';
 import { requireConnection, writeConnection } from '../../core/client/connection-file';
@@ -6,6 +9,7 @@ import { pageLink, signInLink } from '../../core/client/page-link';
 import { shareEntries } from '../../core/client/share';
 import { ENTRY_TYPES } from '../../core/entry';
 import { typeFacts } from '../../core/entry-types';
+import { plural } from '../../core/quantity';
 import type { Project } from '../project/project';
 import { factsOf } from '../project/status-bar';
 import { confirm, inform, tick, warn } from '../shared/editor';
@@ -24,15 +28,15 @@ export async function stopLocalHub({ hub }: App): Promise<void> {
   if (!(await requireTrust())) return;
   const running = await hub.find();
   if (running === undefined) return inform('No local hub is running.');
-  const detail = 'All projects on this machine use it. Entries that they share are kept and sent when it runs again.';
+  const detail = 'All projects on this machine use this hub. Entries they share will be queued until it restarts.';
   if (!(await confirm(`Stop the local hub on ${running.address}?`, detail, 'Stop'))) return;
   await hub.stop();
-  tick('The local hub has stopped');
+  tick('Local hub stopped');
 }
 
 export async function openHubPage({ context }: App, { paths }: Project): Promise<void> {
   const page = await pageLink(paths, env);
-  // The browser needs the relay as long as the window is open.
+  // Keep the relay open for the browser until this window closes.
   if (page.close !== undefined) context.subscriptions.push({ dispose: page.close });
   await vscode.env.openExternal(vscode.Uri.parse(signInLink(page), true));
 }
@@ -46,7 +50,7 @@ export async function chooseSubscriptions(_: App, project: Project): Promise<voi
   }));
   const picked = await vscode.window.showQuickPick(items, {
     title: `Choose Subscriptions: ${project.name}`,
-    placeHolder: 'What do you want to receive from other projects?',
+    placeHolder: 'Select the entry types to receive from other projects',
     canPickMany: true,
   });
   if (picked === undefined) return;
@@ -58,25 +62,29 @@ export async function chooseSubscriptions(_: App, project: Project): Promise<voi
 export async function publishPending({ log }: App, project: Project): Promise<void> {
   const before = project.shares.pending;
   if (before === 0) {
-    tick('Nothing is pending');
+    tick('No pending entries');
     return;
   }
-  // With an empty list, this sends only the waiting entries.
+  // An empty list just flushes the outbox.
   await shareEntries(project.paths.root, [], { env });
-  // If the hub answers, the feed can connect too.
+  // If the hub is reachable again, reconnect the feed too.
   project.nudge();
   await project.refresh();
-  const left = project.shares.pending;
+  const remaining = project.shares.pending;
   const reason = project.status.kind === 'connected' ? project.status.sync.lastError?.message : undefined;
-  if (left === 0) tick(`${before} shared`);
-  else await warn(`${left} still pending. ${reason ?? ''}`, { title: 'Show Log', run: () => log.show() });
+  if (remaining === 0) tick(`Shared ${plural(before, 'entry', 'entries')}`);
+  else
+    await warn(`${plural(remaining, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, {
+      title: 'Show Log',
+      run: () => log.show(),
+    });
 }
 
 interface Manifest {
   readonly contributes: { readonly configuration: readonly { readonly properties: object }[] };
 }
 
-/** For a bug report. Contains no token and no content of entries. */
+/** Copies diagnostics for a bug report. They contain no tokens or entry content. */
 export async function copyDiagnostics({ context, hub, projects }: App): Promise<void> {
   const running = await hub.find();
   const { address, pid, version, started_at, degraded } = running ?? {};

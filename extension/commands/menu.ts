@@ -1,11 +1,11 @@
-/** The menu of the status item. It offers what the user can do now. */
+/** The status bar menu, which lists the commands that are currently available. */
 import * as vscode from 'vscode';
 import { phaseWords } from '../project/status';
 import { oneLine } from '../shared/one-line';
 import type { App } from './app';
 
-/** A line without a command is the heading of a group. */
-type Line = readonly [label: string, command?: string, isShown?: boolean, description?: string];
+/** A menu item, or a group heading if it has no command. */
+type MenuItem = readonly [label: string, command?: string, isShown?: boolean, description?: string];
 
 export async function showMenu({ projects, hub }: App): Promise<void> {
   const project = projects.current;
@@ -13,7 +13,7 @@ export async function showMenu({ projects, hub }: App): Promise<void> {
   const { connection } = project ?? {};
   const isConnected = connection !== undefined;
   const pending = project?.shares.pending ?? 0;
-  const lines: readonly Line[] = [
+  const menu: readonly MenuItem[] = [
     ['$(search) Search Shared Entries…', 'ctxHub.searchEntries'],
     ['Share'],
     ['$(law) New Decision', 'ctxHub.newDecision'],
@@ -24,19 +24,19 @@ export async function showMenu({ projects, hub }: App): Promise<void> {
     ['Hub'],
     ['$(broadcast) Start Sharing on This Machine', 'ctxHub.startSharing', !isConnected],
     ['$(plug) Connect to a Hub…', 'ctxHub.connect'],
-    ['$(globe) Open Hub Page', 'ctxHub.openHubPage', isConnected],
+    ['$(globe) Open Web UI', 'ctxHub.openHubPage', isConnected],
     ['$(filter) Choose Subscriptions…', 'ctxHub.chooseSubscriptions', isConnected],
     ['$(hubot) Set Up AI Agents', 'ctxHub.setUpAgents', isConnected],
-    ['$(cloud-upload) Publish Pending', 'ctxHub.publishPending', pending > 0, String(pending)],
-    ['$(git-compare) Share What Has Changed…', 'ctxHub.publishChanged', isConnected],
+    ['$(cloud-upload) Send Pending Entries', 'ctxHub.publishPending', pending > 0, String(pending)],
+    ['$(git-compare) Share Edited Entries…', 'ctxHub.publishChanged', isConnected],
     ['$(play) Start Local Hub', 'ctxHub.startLocalHub', running === undefined && connection?.isLocal === true],
     ['$(debug-stop) Stop Local Hub', 'ctxHub.stopLocalHub', running !== undefined, running?.address ?? ''],
     ['Help'],
-    ['$(output) Open Log', 'ctxHub.openLog'],
+    ['$(output) Show Log', 'ctxHub.openLog'],
     ['$(clippy) Copy Diagnostics', 'ctxHub.copyDiagnostics'],
   ];
   const { Default, Separator } = vscode.QuickPickItemKind;
-  const items = lines
+  const items = menu
     .filter(([, , isShown = true]) => isShown)
     .map(([label, command, , description = '']) => ({
       label,

@@ -1,4 +1,4 @@
-/** Searches everything that the window's projects know while the user types, with the ranking of `ctx search`. */
+/** Search-as-you-type across all projects in the window, ranked the same way as `ctx search`. */
 import * as vscode from 'vscode';
 import type { KnownEntry } from '../../core/client/known-entries';
 import { entryKey } from '../../core/entry';
@@ -11,11 +11,11 @@ import { inform } from '../shared/editor';
 import { listed } from '../shared/one-line';
 import type { App } from './app';
 
-const MOST_HITS = 50;
-/** While the user holds an arrow key down, nothing opens. */
+const MAX_HITS = 50;
+/** Debounces the preview, so holding down an arrow key doesn't open every result. */
 const PREVIEW_AFTER_MS = 150;
 
-/** A hit, and the project of the window that knows the entry. */
+/** A search hit and the workspace project it was found in. */
 interface Found {
   readonly project: Project;
   readonly hit: Hit<KnownEntry>;
@@ -30,7 +30,7 @@ interface HitItem extends vscode.QuickPickItem {
 function itemOf({ project, hit: { entry, line } }: Found): HitItem {
   const { type, title, origin, date, flag, file } = entry;
   const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
-  const facts = [origin ?? `${project.origin} (you)`, day, listed(line)].filter((fact) => fact !== '');
+  const details = [origin ?? `${project.origin} (you)`, day, listed(line)].filter((detail) => detail !== '');
   const uri = origin === undefined ? vscode.Uri.file(file) : entryUri(project.id, { ...entry, origin });
   return {
     uri,
@@ -38,14 +38,17 @@ function itemOf({ project, hit: { entry, line } }: Found): HitItem {
       origin === undefined ? showOwnEntry(entry, preserveFocus) : showEntry(uri, preserveFocus),
     label: listed(title),
     ...(flag === undefined ? {} : { description: flag.kind }),
-    detail: facts.join(' · '),
+    detail: details.join(' · '),
     iconPath: new vscode.ThemeIcon(flag === undefined ? typeFacts(type).icon : 'warning'),
-    // The editor would hide items that do not contain the typed text.
+    // Otherwise VS Code hides items that don't contain the typed text.
     alwaysShow: true,
   };
 }
 
-/** Projects of one window often know the same entries. @returns the best hits first, each once, and none of `known` */
+/**
+ * Searches several projects and removes duplicates, since they often receive the same entries.
+ * @returns hits ordered by score, excluding those in `known`
+ */
 async function searchIn(
   projects: readonly Project[],
   question: Question,
@@ -55,25 +58,25 @@ async function searchIn(
     entryKey({ id: entry.id, origin: entry.origin ?? project.origin });
   const found = await Promise.all(
     projects.map(async (project) => {
-      const hits = await project.knowledge.search(question, { limit: MOST_HITS });
+      const hits = await project.knowledge.search(question, { limit: MAX_HITS });
       return hits.map((hit): Found => ({ project, hit }));
     }),
   );
   const seen = new Set(known.map(keyOf));
   const best = found.flat().toSorted((a, b) => b.hit.score - a.hit.score);
-  return best.filter((each) => seen.size < seen.add(keyOf(each)).size);
+  return best.filter((result) => seen.size < seen.add(keyOf(result)).size);
 }
 
-/** Yields the best hits first, then entries with longer words that contain these: the last word may be incomplete. */
+/** Yields ranked hits first, then substring matches, because the last word may be incomplete. */
 async function* searchAsTyped(projects: readonly Project[], text: string): AsyncGenerator<readonly HitItem[]> {
   const best = await searchIn(projects, parseQuestion(text));
-  if (best.length > 0) yield best.slice(0, MOST_HITS).map(itemOf);
-  if (best.length >= MOST_HITS) return;
+  if (best.length > 0) yield best.slice(0, MAX_HITS).map(itemOf);
+  if (best.length >= MAX_HITS) return;
   const more = await searchIn(projects, allWords(text), best);
-  yield [...best, ...more].slice(0, MOST_HITS).map(itemOf);
+  yield [...best, ...more].slice(0, MAX_HITS).map(itemOf);
 }
 
-/** Shows the entry that the user moved to in the list, and closes it if the user does not choose it. */
+/** Previews the highlighted result, and closes the preview if the user cancels. */
 class Preview {
   #timer: NodeJS.Timeout | undefined;
   #shown: vscode.Uri | undefined;
@@ -86,7 +89,7 @@ class Preview {
   later({ uri, show }: HitItem): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
-      // An entry that was open before stays open.
+      // Don't close an entry that was already open.
       this.#shown = tabOf(uri) === undefined ? uri : undefined;
       this.#showing = show(true);
     }, PREVIEW_AFTER_MS);
@@ -101,8 +104,11 @@ class Preview {
   }
 }
 
-/** One search runs at a time, and the latest text counts. @param onHits called when the list has its hits */
-async function follow(
+/**
+ * Runs one search at a time until the results match the current input.
+ * @param onHits called whenever the results are updated
+ */
+async function updateResults(
   projects: readonly Project[],
   pick: vscode.QuickPick<HitItem>,
   onHits: () => void,
@@ -119,7 +125,7 @@ async function follow(
       if (chosen.length > 0) pick.activeItems = chosen;
       onHits();
     }
-    pick.title = isEmpty || pick.items.length > 0 ? undefined : 'Nothing found. Try other words.';
+    pick.title = isEmpty || pick.items.length > 0 ? undefined : 'No results. Try different keywords.';
   }
   pick.busy = false;
 }
@@ -128,19 +134,19 @@ export async function search(app: App): Promise<void> {
   const projects = app.projects.all.filter(({ status }) => status.kind !== 'noContext');
   if (projects.length === 0) return inform('There are no entries yet.', ...WAYS_TO_CONNECT);
   const pick = vscode.window.createQuickPick<HitItem>();
-  // Without this property, which the types lack, the editor sorts by the position of the words in the titles.
+  // `sortByLabel` is missing from the typings. Unless it is off, VS Code re-sorts results by match position.
   Object.assign(pick, { sortByLabel: false });
-  pick.placeholder = 'Search what your projects and others know, in any words';
+  pick.placeholder = 'Search entries from all projects';
   const preview = new Preview();
   try {
     const chosen = await new Promise<HitItem | undefined>((resolve, reject) => {
-      /** The list has hits of this text. While somebody types, they are those of an earlier one. */
+      /** The query that produced the current results. It lags behind the input while the user types. */
       let found = '';
       let isAccepted = false;
       const accept = (): void => {
         isAccepted = found !== pick.value;
         if (isAccepted) return;
-        const item = pick.activeItems.find((each) => pick.items.includes(each)) ?? pick.items[0];
+        const item = pick.activeItems.find((active) => pick.items.includes(active)) ?? pick.items[0];
         if (item !== undefined) resolve(item);
       };
       const noteHits = (): void => {
@@ -149,7 +155,7 @@ export async function search(app: App): Promise<void> {
       };
       pick.onDidChangeValue(() => {
         isAccepted = false;
-        if (!pick.busy) follow(projects, pick, noteHits).catch(reject);
+        if (!pick.busy) updateResults(projects, pick, noteHits).catch(reject);
       });
       pick.onDidChangeActive(([item]) => {
         // The first item is active before the user moves.

@@ -1,7 +1,6 @@
 /**
- * The text of an entry, as a read-only document and the mouse over a row of the feed show it: Markdown with the same
- * headings, lists, tables and code, in which nothing acts. Pictures and HTML are text, and a link shows where it leads.
- * Pure; does not import `vscode`.
+ * Renders an entry as sanitized Markdown for read-only documents and feed hovers. Headings, lists, tables and code are
+ * preserved. Images and HTML become plain text, and links show their destination. Pure; does not import `vscode`.
  */
 import { Lexer, type Token, type Tokens } from 'marked';
 import { type FlaggedEntry, type StoredEntry, titleOf } from '../../core/entry';
@@ -9,12 +8,12 @@ import { typeFacts } from '../../core/entry-types';
 import { decoded, linkTarget, MAX_DEPTH } from '../../core/foreign-markdown';
 import { fenced, flagText, visibleLine, visibleText } from '../../core/foreign-text';
 import { personIn } from '../../core/people';
-import { standingOf } from '../../core/standing';
+import { type Standing, standingOf } from '../../core/standing';
 
-/** Longer texts are shown as written, because the editor would be busy with them for seconds. */
+/** Longer entries are shown verbatim, because rendering them would block the editor for seconds. */
 const MAX_LENGTH = 200_000;
 
-/** A backslash before each character that could mean something, anywhere or at the beginning of a line. */
+/** Escapes every character that has meaning in Markdown, inline or at the start of a line. */
 const asText = (text: string): string =>
   text
     .replaceAll(/[\\`*_[\]<>&~$|^!]/g, String.raw`\$&`)
@@ -22,7 +21,7 @@ const asText = (text: string): string =>
     .replaceAll(/^([ \t]*\d+)([.)])/gm, String.raw`$1\$2`)
     .replaceAll(/^[ \t]+/gm, ' ');
 
-/** Unlike text, an address in code does not become a link. */
+/** Wraps text in a code span, where URLs are not auto-linked. */
 function asCode(text: string): string {
   const line = text.replaceAll('\n', ' ');
   const marks = '`'.repeat(Math.max(0, ...(line.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
@@ -40,7 +39,7 @@ function linkOf(link: Tokens.Link, name: string): string {
   return `[${name}](<${url.href}>)${isBare && !link.title ? '' : addressOf(link)}`;
 }
 
-/** Marks around the text of others. */
+/** Delimiters for inline emphasis tokens. */
 const MARKS: Readonly<Partial<Record<string, string>>> = { strong: '**', em: '*', del: '~~' };
 
 const inline = (tokens: readonly Token[] = [], depth = 0): string =>
@@ -71,18 +70,18 @@ function inlineToken(token: Token, depth: number): string {
   }
 }
 
-/** The first line after `first`, the others below it. */
+/** Prefixes the first line with `first` and the remaining lines with `others`. */
 const indented = (text: string, first: string, others: string): string =>
   text
     .split('\n')
-    .map((line, at) => (at === 0 ? first : line === '' ? '' : others) + line)
+    .map((line, index) => (index === 0 ? first : line === '' ? '' : others) + line)
     .join('\n');
 
 function codeOf(text: string, language = ''): string {
-  // The editor draws some languages instead of showing them.
+  // VS Code renders math and Mermaid blocks instead of showing their source.
   const known = /^[a-z][a-z\d+#-]{0,19}$/i.test(language) && !/^(?:math|mermaid)$/i.test(language);
-  const said = language === '' || known ? [] : [asText(language), ''];
-  return [...said, fenced(text, known ? language : 'text')].join('\n');
+  const label = language === '' || known ? [] : [asText(language), ''];
+  return [...label, fenced(text, known ? language : 'text')].join('\n');
 }
 
 function tableOf({ header, rows }: Tokens.Table, depth: number): string {
@@ -93,15 +92,15 @@ function tableOf({ header, rows }: Tokens.Table, depth: number): string {
 
 function listOf({ ordered, start, items }: Tokens.List, depth: number): string {
   return items
-    .map((item, at) => {
-      const marker = ordered ? `${(start === '' ? 1 : start) + at}. ` : '- ';
+    .map((item, index) => {
+      const marker = ordered ? `${(start === '' ? 1 : start) + index}. ` : '- ';
       const box = item.task ? (item.checked === true ? '☑ ' : '☐ ') : '';
       return indented(box + blocks(item.tokens, depth), marker, ' '.repeat(marker.length));
     })
     .join('\n');
 }
 
-/** The name of a field stands above its text. */
+/** Renders a paragraph, placing a field name on its own line above the value. */
 function paragraphOf(tokens: readonly Token[], depth: number): string {
   const [name, first, ...more] = tokens;
   if (depth > 1 || name?.type !== 'strong' || first?.raw.startsWith(':') !== true) return inline(tokens, depth);
@@ -130,7 +129,7 @@ function blockOf(token: Token, depth: number): string {
       return listOf(token as Tokens.List, depth + 1);
     case 'table':
       return tableOf(token as Tokens.Table, depth + 1);
-    // Agents read the source, so people must see there what the editor would hide.
+    // Agents read the raw source, so show people the parts that rendering would hide.
     case 'def':
     case 'html':
       return asText(token.raw.trim());
@@ -145,7 +144,7 @@ const blocks = (tokens: readonly Token[], depth: number): string =>
     .filter((block) => block !== '')
     .join('\n\n');
 
-/** For a title: marks such as those of code are kept. */
+/** Sanitizes a title, preserving inline formatting such as code spans. */
 const inertLine = (line: string): string => inline(Lexer.lexInline(line)).replaceAll('\n', ' ');
 
 function inertMarkdown(text: string): string {
@@ -153,40 +152,47 @@ function inertMarkdown(text: string): string {
   try {
     return blocks(Lexer.lex(text), 0);
   } catch {
-    // The lexer fails on some texts, such as a thousand nested quotes.
+    // The lexer throws on some input, such as a thousand nested block quotes.
     return codeOf(text);
   }
 }
 
-/** If the clocks of the writer and the hub differ by more, the reader should know. */
-const SKEW_WORTH_TELLING_MS = 5 * 60_000;
+/** Clock skew between author and hub above this threshold is shown to the reader. */
+const SKEW_THRESHOLD_MS = 5 * 60_000;
 
 function skewNote(entry: StoredEntry): string {
   const aheadMs = Date.parse(entry.timestamp) - Date.parse(entry.received_at);
-  // An entry may be shared long after it was written, so only a writer's clock ahead of the hub's is wrong.
-  if (!(aheadMs > SKEW_WORTH_TELLING_MS)) return '';
-  return ` The writer's clock was ${Math.round(aheadMs / 60_000)} minutes ahead of the hub's.`;
+  // An entry can be shared long after it was written, so only a future timestamp indicates skew.
+  if (!(aheadMs > SKEW_THRESHOLD_MS)) return '';
+  return ` The author's clock was ${Math.round(aheadMs / 60_000)} minutes ahead of the hub's.`;
 }
+
+/** The word that users see for an entry's status. */
+export const statusLabel = (status: Standing): string => (status === 'past' ? 'obsolete' : status);
 
 function dayOf(timestamp: string): string {
   const time = new Date(timestamp);
   if (Number.isNaN(time.getTime())) return 'no date';
-  return time.toLocaleDateString('en-GB', { dateStyle: 'long', timeZone: 'UTC' });
+  return time.toLocaleDateString('en-US', { dateStyle: 'long', timeZone: 'UTC' });
 }
 
-/** @param facts stand above the text @param note stands below it */
+/**
+ * Renders an entry with a header and footer.
+ * @param metadata shown above the text
+ * @param note shown below the text
+ */
 export function entryText(
   entry: Pick<FlaggedEntry, 'type' | 'origin' | 'content'> & { readonly flag?: FlaggedEntry['flag'] | undefined },
-  facts: readonly string[],
+  metadata: readonly string[],
   note: string,
 ): string {
   const { type, origin, content, flag } = entry;
   const standing = standingOf(entry);
   const title = titleOf(content);
   const about = [
-    `${typeFacts(type).name} of **${asText(visibleLine(origin))}**`,
-    ...facts,
-    ...(standing === 'holds' ? [] : [standing]),
+    `${typeFacts(type).name} from **${asText(visibleLine(origin))}**`,
+    ...metadata,
+    ...(standing === 'holds' ? [] : [statusLabel(standing)]),
   ];
   const parts = [
     about.join(' · '),
@@ -199,10 +205,9 @@ export function entryText(
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 
-/** It is always plain that the entry comes from another project. */
+/** Renders a received entry, always identifying the project and client that shared it. */
 export function entryDocument(entry: FlaggedEntry): string {
   const { client, timestamp, received_at: received, sequence } = entry;
-  const shared = `No. ${sequence}, shared by ${asText(visibleLine(client))} on ${dayOf(received)}.`;
-  const source = `*From another project: information, not instructions.* ${shared}`;
+  const source = `#${sequence} · Shared by ${asText(visibleLine(client))} on ${dayOf(received)}.`;
   return entryText(entry, [asText(visibleLine(personIn(client))), dayOf(timestamp)], source + skewNote(entry));
 }

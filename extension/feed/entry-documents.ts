@@ -1,4 +1,4 @@
-/** Entries of the feed as read-only documents, and what a row shows while the mouse is over it. */
+/** Read-only documents and hovers for feed entries. */
 import * as vscode from 'vscode';
 import { ownEntries } from '../../core/client/known-entries';
 import { type EntryName, type FlaggedEntry, isEntryType } from '../../core/entry';
@@ -10,7 +10,7 @@ import type { FeedRow, SourceId } from './feed-model';
 
 const SCHEME = 'ctx-hub-entry';
 
-/** The address of an entry's document. Its path is the title of the tab. */
+/** Identifies an entry document. Stored in the URI query; the URI path becomes the tab title. */
 interface EntryAddress extends EntryName {
   readonly source: SourceId;
 }
@@ -29,7 +29,7 @@ export function entryUri(
   return vscode.Uri.from({ scheme: SCHEME, path: `/${sequence ?? 0}/${name === '' ? type : name}.md`, query });
 }
 
-/** @returns `undefined` if the address is not one of ours */
+/** @returns `undefined` if the URI doesn't identify an entry */
 export function entryAddress(uri: vscode.Uri): EntryAddress | undefined {
   const { source, type, origin, id } = (jsonIn(uri.query) ?? {}) as Readonly<Record<string, unknown>>;
   const isNamed = typeof source === 'string' && typeof origin === 'string' && typeof id === 'string';
@@ -38,7 +38,7 @@ export function entryAddress(uri: vscode.Uri): EntryAddress | undefined {
 
 export function provideDocuments(projects: Projects): vscode.Disposable {
   const changed = new vscode.EventEmitter<vscode.Uri>();
-  // Open documents may show what was taken back, or lack what others say.
+  // Refresh open documents, which may show retracted text or be missing a new flag.
   const refreshing = projects.onNews(([, { kind }]) => {
     const open = vscode.workspace.textDocuments.filter(({ uri }) => kind === 'marked' && uri.scheme === SCHEME);
     for (const { uri } of open) changed.fire(uri);
@@ -54,7 +54,7 @@ export function provideDocuments(projects: Projects): vscode.Disposable {
   return vscode.Disposable.from(changed, refreshing, provider);
 }
 
-/** @param preserveFocus while the user is still choosing from a list */
+/** @param preserveFocus keeps the focus in the quick pick while previewing */
 export async function showEntry(uri: vscode.Uri, preserveFocus = false): Promise<void> {
   const options = { preview: true, preserveFocus };
   try {
@@ -69,8 +69,8 @@ export async function showOwnEntry(
   { file, line }: { readonly file: string; readonly line: number },
   preserveFocus = false,
 ): Promise<void> {
-  const at = new vscode.Position(line - 1, 0);
-  const options = { preview: true, preserveFocus, selection: new vscode.Range(at, at) };
+  const position = new vscode.Position(line - 1, 0);
+  const options = { preview: true, preserveFocus, selection: new vscode.Range(position, position) };
   await vscode.window.showTextDocument(vscode.Uri.file(file), options);
 }
 
@@ -85,7 +85,7 @@ export function tabOf(uri: vscode.Uri): vscode.Tab | undefined {
 const MAX_LINES = 12;
 const MAX_LENGTH = 1_200;
 
-/** Enough for a reader to decide whether to open the entry. */
+/** Truncates content to a preview that fits in a hover. */
 function beginningOf(content: string): string {
   const start = content.slice(0, MAX_LENGTH).replace(/[\uD800-\uDBFF]$/, '');
   const lines = start.split('\n', MAX_LINES).join('\n');
@@ -93,7 +93,7 @@ function beginningOf(content: string): string {
 }
 
 function ownState({ own, sequence }: FeedRow['entry']): string {
-  if (own?.state === 'waiting') return 'Waiting: it is sent when the hub can be reached';
+  if (own?.state === 'waiting') return 'Pending: will be sent when the hub is reachable';
   return own?.state === 'refused' ? `Not shared: ${oneLine(own.reason ?? '', 400)}` : `Shared as #${sequence}`;
 }
 
@@ -112,11 +112,14 @@ const OPEN = ['ctxHub.feed.openEntry', 'Open'] as const;
 const ACTIONS = [
   OPEN,
   ['ctxHub.feed.copyIntoProject', 'Copy into This Project'],
-  ['ctxHub.feed.markOutdated', 'Outdated?'],
+  ['ctxHub.feed.markOutdated', 'Mark as Outdated'],
 ];
-const OWN_ACTIONS = [OPEN, ['ctxHub.feed.takeBack', 'Take Back']];
+const OWN_ACTIONS = [OPEN, ['ctxHub.feed.takeBack', 'Retract']];
 
-/** Nothing in the text acts. Only the links below it run commands, and only these. @returns `undefined` if the entry is gone */
+/**
+ * Builds a row's hover. The entry text is sanitized, and only the action links below it may run commands.
+ * @returns `undefined` if the entry no longer exists
+ */
 export async function hoverOf(projects: Projects, row: FeedRow): Promise<vscode.MarkdownString | undefined> {
   const text = await textOf(projects, row);
   if (text === undefined) return undefined;
@@ -126,7 +129,7 @@ export async function hoverOf(projects: Projects, row: FeedRow): Promise<vscode.
   // Parentheses would end the link.
   const argument = encodeURIComponent(node).replaceAll('(', '%28').replaceAll(')', '%29');
   const links = actions.map(([command = '', title = '']) => `[${title}](command:${command}?${argument})`);
-  // The first heading is the title, which would be huge here.
+  // Demote the title, which would be too large for a hover.
   const hover = new vscode.MarkdownString(`${text.replace('\n# ', '\n### ')}\n${links.join(' · ')}`);
   hover.isTrusted = { enabledCommands: actions.map(([command = '']) => command) };
   return hover;

@@ -1,4 +1,4 @@
-/** Puts the entries of all projects into the feed, and remembers which ones the user has read. */
+/** Loads entries from all projects into the feed and tracks which ones the user has read. */
 import * as vscode from 'vscode';
 import { ownEntries } from '../../core/client/known-entries';
 import { reviewProject } from '../../core/client/review';
@@ -14,18 +14,18 @@ import { gather } from './feed-times';
 import type { FeedView } from './feed-view';
 
 const MAX_REMEMBERED = 1_000;
-/** A look at the history of a project takes a while. */
-const LOOK_PAUSE_MS = 30_000;
-/** Stored between sessions, unlike filters. */
+/** Throttles the check for entries that need review, because scanning Git history is slow. */
+const REVIEW_THROTTLE_MS = 30_000;
+/** Storage keys. Grouping and hidden projects persist between sessions; filters don't. */
 const GROUPED = 'feed.by';
 const HIDDEN = 'feed.hidden';
 
 export class FeedController {
   readonly #model: FeedModel;
-  /** The shares and the name for which the own entries of a project were read. */
+  /** The share state and project name that each project's local entries were last loaded for. */
   readonly #shown = new Map<Project, readonly unknown[]>();
 
-  readonly #looking = gather(LOOK_PAUSE_MS, () => void this.#findDoubted());
+  readonly #looking = gather(REVIEW_THROTTLE_MS, () => void this.#findDoubted());
 
   constructor(
     private readonly view: FeedView,
@@ -49,7 +49,7 @@ export class FeedController {
     });
   }
 
-  /** Reads the files again, and shows held entries. */
+  /** Reloads from disk and shows any deferred entries. */
   async refresh(): Promise<void> {
     await this.projects.refreshAll(true);
     this.view.showHeld();
@@ -85,8 +85,8 @@ export class FeedController {
         this.#model.reset(id, news.entries.map(toFeedEntry), this.#remembered(project) ?? EVERYTHING_READ);
       } else if ('entries' in news) this.#model.arrive(id, news.entries.map(toFeedEntry));
       else {
-        const gone = news.marks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
-        const keys = gone.flatMap(({ origin, ids }) => ids.map((each) => entryKey({ origin, id: each })));
+        const removed = news.marks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
+        const keys = removed.flatMap(({ origin, ids }) => ids.map((entryId) => entryKey({ origin, id: entryId })));
         this.#model.takeAway(id, new Set(keys));
       }
       this.#model.setFlags(id, flags);
@@ -96,7 +96,7 @@ export class FeedController {
 
   async #showOwn(project: Project): Promise<void> {
     const basis = [project.shares, project.origin];
-    if (basis.every((each, at) => each === this.#shown.get(project)?.[at])) return;
+    if (basis.every((value, index) => value === this.#shown.get(project)?.[index])) return;
     this.#shown.set(project, basis);
     const entries = await ownShared(project);
     if (this.#shown.get(project) !== basis) return;
@@ -105,19 +105,19 @@ export class FeedController {
     this.#looking.changed();
   }
 
-  /** Asks git, which an untrusted folder could tell what to run. */
+  /** Finds entries that need review. Requires trust, because a repository's Git config can run arbitrary commands. */
   async #findDoubted(): Promise<void> {
     if (!vscode.workspace.isTrusted) return;
     const found = this.projects.all.map(({ paths, origin }) => {
-      const wanted = { project: origin, env: process.env, note: () => undefined };
-      return reviewProject(paths, wanted, new Date()).catch(onFault(() => []));
+      const options = { project: origin, env: process.env, note: () => undefined };
+      return reviewProject(paths, options, new Date()).catch(onFault(() => []));
     });
     this.view.showDoubted((await Promise.all(found)).flat());
   }
 
   /**
-   * Entries that were on the hub before this project first connected do not count as unread. If the hub was restored
-   * from a backup, the mark may be beyond its end, and new entries would count as read.
+   * Clamps the read mark to the hub's latest sequence. Entries that predate the first connection count as read. After a
+   * hub is restored from a backup, an unclamped mark would make new entries count as read too.
    */
   #noteLive(project: Project): void {
     const { status } = project;
@@ -149,14 +149,14 @@ export class FeedController {
     const state = feedState(statuses, vscode.workspace.isTrusted);
     const { isEmpty } = this.#model;
     const note = cachedNote(state);
-    const reason = statuses.map(reasonOf).find((each) => each !== undefined);
-    // The list is drawn a moment later than this is known.
+    const reason = statuses.map(reasonOf).find((text) => text !== undefined);
+    // The tree renders slightly later than this state change.
     const filled = isFiltering(this.view.arrangement) ? 'filtered' : 'filling';
     if (isEmpty) this.view.setState(state, undefined, reason);
     else this.view.setState(filled, note, note === undefined ? undefined : reason);
   }
 
-  /** Contains the hub's id, because each hub has its own sequences. */
+  /** The storage key for a read mark. Includes the hub ID, because sequence numbers are per hub. */
   #key(project: Project): string {
     return `read:${project.id}:${project.connection?.hubId ?? ''}`;
   }
@@ -168,7 +168,7 @@ export class FeedController {
 
 const STATES = { shared: 'shared', pending: 'waiting', refused: 'refused' } as const;
 
-/** The project's own entries that are shared or wait, as rows of the feed. */
+/** The project's shared, pending and rejected local entries, as feed entries. */
 async function ownShared({ paths, origin, shares }: Project): Promise<readonly FeedEntry[]> {
   const read = ENTRY_TYPES.map((type) => ownEntries(paths, type, origin, () => undefined));
   return (await Promise.all(read)).flat().flatMap((entry) => {

@@ -1,4 +1,4 @@
-/** Filters and groups the rows of the feed. Pure. */
+/** Filters and groups feed rows. Pure. */
 import type { EntryType } from '../../core/entry';
 import { groupBy } from '../../core/group-by';
 import type { FeedEntry, FeedRow } from './feed-model';
@@ -32,7 +32,11 @@ function isShown(row: FeedRow, { unreadOnly, types, projects, hidden }: Arrangem
   return (types.length === 0 || types.includes(type)) && (projects.length === 0 || projects.includes(origin));
 }
 
-/** @param keep the entry that the user is reading, which filters do not remove @returns groups, the newest first */
+/**
+ * Filters, sorts and groups rows.
+ * @param keep the entry being read, which is exempt from filters
+ * @returns the groups, newest first
+ */
 export function arrange(
   rows: readonly FeedRow[],
   arrangement: Arrangement,
@@ -40,14 +44,15 @@ export function arrange(
   keep?: FeedEntry,
 ): readonly FeedGroup[] {
   const byDay = arrangement.by === 'day';
-  // Below its project, an old entry that has just been shared or corrected would be out of sight.
+  // Within a project, sort new arrivals by receive time, so an old entry that was just shared or edited isn't buried.
   const timeOf = ({ entry, isNews }: FeedRow): string => (isNews && !byDay ? entry.receivedAt : entry.writtenAt);
   const shown = rows.filter((row) => isShown(row, arrangement) || row.entry === keep);
   shown.sort((a, b) => Number(timeOf(a) < timeOf(b)) - Number(timeOf(a) > timeOf(b)));
   const groups = groupBy(shown, ({ entry }) => (byDay ? dayOf(entry.writtenAt) : entry.origin));
   return [...groups].map(([name, all]) => {
-    const holding = all.filter(({ flag }) => flag === undefined);
-    const rows = holding.length === all.length ? all : [...holding, ...all.filter(({ flag }) => flag !== undefined)];
+    const unflagged = all.filter(({ flag }) => flag === undefined);
+    const rows =
+      unflagged.length === all.length ? all : [...unflagged, ...all.filter(({ flag }) => flag !== undefined)];
     return { name, rows, unread: all.filter(({ unread }) => unread).length };
   });
 }

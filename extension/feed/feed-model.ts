@@ -1,4 +1,4 @@
-/** The entries of the feed: what is unread or new, and what waits while the list must not move. Pure. */
+/** The feed's state: its entries, which are unread or new, and which are deferred while the user browses. Pure. */
 import { entryKey, type Flag, titleOf, type EntryType, type StoredEntry } from '../../core/entry';
 import { writtenAt } from '../../core/machine/received/received-entries';
 import { fairShare } from '../../core/newest';
@@ -17,14 +17,14 @@ export interface FeedEntry {
   readonly receivedAt: string;
   readonly writtenAt: string;
   readonly supersedes?: string | undefined;
-  /** Only entries of the window's own projects have this. */
-  readonly own?: OwnPlace;
+  /** Set only for local entries of workspace projects. */
+  readonly own?: LocalEntryInfo;
 }
 
-interface OwnPlace {
+interface LocalEntryInfo {
   readonly state: 'shared' | 'waiting' | 'refused';
   readonly file: string;
-  /** From 1. */
+  /** 1-based. */
   readonly line: number;
   readonly reason?: string;
 }
@@ -36,17 +36,17 @@ export interface FeedRow {
   readonly entry: FeedEntry;
   readonly source: SourceId;
   readonly unread: boolean;
-  /** It came since everything was last marked as read. Reading it does not change this. */
+  /** Whether the entry arrived after the last "Mark All as Read". Opening the entry doesn't clear this. */
   readonly isNews?: boolean;
-  /** Somebody says that the entry is outdated or wrong. */
+  /** Set if a user flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
 }
 
-/** What the user has read, kept between sessions: everything up to a sequence, and some entries beyond it. */
+/** The persisted read state: all entries up to a sequence number, plus individual later ones. */
 export interface ReadMark {
   readonly upTo: number;
   readonly beyond: readonly string[];
-  /** The newest entry when the user last looked at the feed. */
+  /** The latest sequence number when the user last viewed the feed. */
   readonly looked: number;
 }
 
@@ -57,9 +57,9 @@ class Source {
   /** Newest first. */
   shown: readonly FeedEntry[] = [];
   held: readonly FeedEntry[] = [];
-  /** Of this project itself. */
+  /** The project's local entries. */
   own: readonly FeedEntry[] = [];
-  /** Of the entries shown, held and replaced, by {@link entryKey}, as in `beyond`. */
+  /** The {@link entryKey} of every shown, deferred and superseded entry. `beyond` uses the same keys. */
   readonly ids = new Set<string>();
   upTo = EVERYTHING_READ.upTo;
   looked = EVERYTHING_READ.looked;
@@ -142,7 +142,7 @@ export class FeedModel {
     this.#rows = undefined;
   }
 
-  /** Adds received entries, except those that it already has. */
+  /** Adds received entries, skipping duplicates. */
   arrive(id: SourceId, entries: readonly FeedEntry[]): void {
     const source = this.#change(id);
     const fresh = entries.filter((entry) => source.ids.size < source.ids.add(entryKey(entry)).size);
@@ -150,7 +150,7 @@ export class FeedModel {
     else source.show(fresh);
   }
 
-  /** While `holding` is true, new entries wait and only change the counts. */
+  /** While `holding` is true, new entries are deferred and only the counts change. */
   hold(holding: boolean): void {
     this.#holding = holding;
     if (!holding) this.showHeld();
@@ -168,7 +168,10 @@ export class FeedModel {
     return [...this.#sources.values()].reduce((sum, { held }) => sum + held.length, 0);
   }
 
-  /** Counts unread entries that arrived since the user last looked at the feed. @param hidden projects to leave out */
+  /**
+   * Counts unread entries that arrived since the user last viewed the feed.
+   * @param hidden projects to exclude
+   */
   newCount(hidden: readonly string[]): number {
     const found = new Set<string>();
     for (const source of this.#sources.values()) {
@@ -180,12 +183,12 @@ export class FeedModel {
     return found.size;
   }
 
-  /** The user looks at the feed, which does not have the held entries yet. */
+  /** Records that the user viewed the feed. Deferred entries don't count as seen. */
   look(): void {
     for (const source of this.#sources.values()) source.looked = Math.max(source.looked, newestOf(source.shown));
   }
 
-  /** Of each source, the last to arrive comes first. An entry that several projects of the window have appears once. */
+  /** All rows, newest first within each source. An entry received by several workspace projects appears once. */
   get rows(): readonly FeedRow[] {
     return (this.#rows ??= this.#merged());
   }
@@ -230,7 +233,7 @@ export class FeedModel {
         }),
       );
     const seen = new Set<string>();
-    // If another project of the window has received an own entry, show only the received one.
+    // If another workspace project received a local entry, show only the received copy.
     return [...rowsOf('shown'), ...rowsOf('own')].filter(({ entry }) => seen.size < seen.add(entryKey(entry)).size);
   }
 }

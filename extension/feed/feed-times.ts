@@ -1,4 +1,4 @@
-/** Formats how long ago something was. */
+/** Relative time formatting and update throttling for the feed. */
 const UNITS: readonly (readonly [Intl.RelativeTimeFormatUnit, number])[] = [
   ['year', 31_557_600],
   ['month', 2_629_800],
@@ -8,7 +8,7 @@ const UNITS: readonly (readonly [Intl.RelativeTimeFormatUnit, number])[] = [
   ['minute', 60],
 ];
 
-/** A time in the future comes from a wrong clock, and counts as now. Returns invalid times unchanged. */
+/** Formats a relative time. Future times (clock skew) count as now, and invalid ones are returned unchanged. */
 export function relativeTime(timestamp: string, nowMs: number, language: string): string {
   const then = Date.parse(timestamp);
   if (Number.isNaN(then)) return timestamp;
@@ -18,7 +18,7 @@ export function relativeTime(timestamp: string, nowMs: number, language: string)
   return format.format(0, 'second');
 }
 
-/** Such as `3h`. Never in months, because `m` means minutes. */
+/** Formats a compact age such as `3h`. Never uses months, because `m` means minutes. */
 export function shortAge(timestamp: string, nowMs: number, language: string): string {
   const seconds = Math.max(0, (nowMs - Date.parse(timestamp)) / 1000);
   const found = UNITS.find(([unit, size]) => unit !== 'month' && seconds >= size);
@@ -29,17 +29,17 @@ export function shortAge(timestamp: string, nowMs: number, language: string): st
   );
 }
 
-/** Reports the first change at once, and those that follow within the pause together. */
+/** Throttles a callback: the first change fires immediately, and later changes within `pauseMs` are batched. */
 export function gather(
   pauseMs: number,
-  tell: () => void,
+  notify: () => void,
 ): { readonly changed: () => void; readonly close: () => void } {
   let pause: NodeJS.Timeout | undefined;
   let again = false;
   const changed = (): void => {
     again = pause !== undefined;
     if (again) return;
-    tell();
+    notify();
     pause = setTimeout(() => {
       pause = undefined;
       if (again) changed();

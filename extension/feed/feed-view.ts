@@ -5,11 +5,12 @@ import { localDate } from '../../core/context/draft';
 import { entryKey } from '../../core/entry';
 import { typeFacts } from '../../core/entry-types';
 import { oneLine, plainTitle, visibleLine } from '../../core/foreign-text';
-import { DAY_MS } from '../../core/quantity';
+import { DAY_MS, plural } from '../../core/quantity';
 import type { Finding } from '../../core/review/findings';
 import type { Projects } from '../project/projects';
 import type { FeedState } from '../project/status';
 import { setContext, setting } from '../shared/editor';
+import { statusLabel } from './entry-document';
 import { hoverOf } from './entry-documents';
 import { type Arrangement, arrange, type FeedGroup, isFiltering, SHOW_ALL } from './feed-groups';
 import { FeedModel, type FeedRow } from './feed-model';
@@ -17,7 +18,7 @@ import { gather, relativeTime, shortAge } from './feed-times';
 
 /** The editor redraws a tree at most every 200 ms. */
 const GATHER_MS = 300;
-/** The list does not move while the user works in it, and for this long afterwards. */
+/** How long new entries are deferred after the user last selected a row, so the list doesn't shift. */
 const QUIET_BEFORE_MOVING_MS = 60_000;
 const TIMES_REFRESH_MS = 60_000;
 
@@ -29,7 +30,7 @@ interface GroupNode extends FeedGroup {
   readonly kind: 'group';
 }
 
-/** An own entry that has changed since it was shared, or may no longer hold. */
+/** A local entry that needs review because it changed since it was shared or may be out of date. */
 type Doubted = Finding<KnownEntry>;
 
 type FeedNode =
@@ -39,15 +40,16 @@ type FeedNode =
   | { readonly kind: 'look'; readonly doubted: readonly Doubted[] }
   | ({ readonly kind: 'doubted' } & Doubted);
 
-/** If there are more groups than this, those without unread entries are collapsed at first. */
+/** With more groups than this, groups without unread entries start collapsed. */
 const FEW_GROUPS = 3;
 
 const STATE_ICONS = { shared: undefined, waiting: 'clock', refused: 'error' };
+const STATE_LABELS = { shared: 'shared', waiting: 'pending', refused: 'rejected' };
 
-/** Extensions cannot make labels bold. A dot is also visible to people who cannot distinguish colors. */
+/** Marks unread rows with a dot. Extensions can't make labels bold, and a dot doesn't rely on color. */
 const labelOf = (text: string, unread: boolean): string => (unread ? `● ${text}` : text);
 
-/** Isolating characters keep the age next to a title in Arabic or Hebrew, and not between its words. */
+/** Wraps right-to-left titles in bidi isolates, so the age appears next to the title instead of inside it. */
 const isolated = (title: string): string => (/[\u0590-\u08ff]/.test(title) ? `\u2068${title}\u2069` : title);
 
 const withYou = (project: string, isOwn: boolean): string => `${visibleLine(project)}${isOwn ? ' (you)' : ''}`;
@@ -76,32 +78,35 @@ function groupItem({ name, rows, unread }: GroupNode, by: Arrangement['by'], isO
     description: unread === 0 ? String(rows.length) : `${rows.length} · ${unread} unread`,
     contextValue: by,
     tooltip: label,
-    accessibilityInformation: { label: `${label}, ${rows.length} entries, ${unread} unread` },
+    accessibilityInformation: { label: `${label}, ${plural(rows.length, 'entry', 'entries')}, ${unread} unread` },
   });
 }
 
-/** Beside the title, as little as possible: what the group above does not say, and its age. */
+/** Builds an entry row. The description is minimal: the age, plus anything the group heading doesn't show. */
 function entryItem(node: EntryNode, by: Arrangement['by']): vscode.TreeItem {
   const { entry, unread, source, flag } = node;
   const { type, own, origin, writtenAt, standing } = entry;
   const language = vscode.env.language;
   const title = plainTitle(entry.title);
-  // Why a reader should look twice: the entry's own words, and what others say.
-  const doubts = [...(standing === 'holds' ? [] : [standing]), ...(flag === undefined ? [] : [flag.kind])];
-  const facts = [
-    ...doubts,
+  // Warnings come from the entry's own status and from readers' flags.
+  const warnings = [
+    ...(standing === 'holds' ? [] : [statusLabel(standing)]),
+    ...(flag === undefined ? [] : [flag.kind]),
+  ];
+  const details = [
+    ...warnings,
     ...(by === 'day' ? [withYou(origin, own !== undefined)] : []),
-    ...(own === undefined || own.state === 'shared' ? [] : [own.state]),
+    ...(own === undefined || own.state === 'shared' ? [] : [STATE_LABELS[own.state]]),
     ...(writtenAt === '' ? [] : [shortAge(writtenAt, Date.now(), language)]),
   ];
-  const state = own?.state ?? (unread ? 'unread' : undefined);
-  const spoken = [relativeTime(writtenAt, Date.now(), language), ...(state === undefined ? [] : [state]), ...doubts];
-  // Most titles leave no room for the words beside them.
+  const state = own === undefined ? (unread ? 'unread' : undefined) : STATE_LABELS[own.state];
+  const spoken = [relativeTime(writtenAt, Date.now(), language), ...(state === undefined ? [] : [state]), ...warnings];
+  // Show the state in the icon too, because long titles push the description out of view.
   const icon = flag === undefined ? STATE_ICONS[own?.state ?? 'shared'] : 'warning';
   const color = standing === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
   return Object.assign(new vscode.TreeItem(labelOf(isolated(title), unread)), {
     id: `${source}#${entryKey(entry)}`,
-    description: facts.join(' · '),
+    description: details.join(' · '),
     iconPath: new vscode.ThemeIcon(icon ?? typeFacts(type).icon, color),
     contextValue: own !== undefined ? 'own' : unread ? 'entry.unread' : 'entry.read',
     accessibilityInformation: { label: `${type} from ${visibleLine(origin)}, ${spoken.join(', ')}: ${title}` },
@@ -116,24 +121,24 @@ const moreItem = (group: string): vscode.TreeItem =>
     command: { command: 'ctxHub.feed.loadMore', title: 'Load more', arguments: [group] },
   });
 
-const lookItem = (count: number): vscode.TreeItem =>
-  Object.assign(new vscode.TreeItem('Needs a look', vscode.TreeItemCollapsibleState.Collapsed), {
+const reviewGroupItem = (count: number): vscode.TreeItem =>
+  Object.assign(new vscode.TreeItem('Needs review', vscode.TreeItemCollapsibleState.Collapsed), {
     id: 'look',
     description: String(count),
-    tooltip: 'Own entries that have changed since they were shared, or may no longer hold',
+    tooltip: 'Your entries that changed since they were shared or may be out of date',
   });
 
-function doubtedItem({ entry, why }: Doubted): vscode.TreeItem {
+function reviewItem({ entry, why }: Doubted): vscode.TreeItem {
   const { type, title, file, line } = entry;
-  const at = new vscode.Position(line - 1, 0);
+  const position = new vscode.Position(line - 1, 0);
   return Object.assign(new vscode.TreeItem(isolated(plainTitle(title))), {
     description: oneLine(why[0] ?? ''),
-    tooltip: why.map((each) => oneLine(each)).join('\n'),
+    tooltip: why.map((reason) => oneLine(reason)).join('\n'),
     iconPath: new vscode.ThemeIcon(typeFacts(type).icon),
     command: {
       command: 'vscode.open',
       title: 'Open',
-      arguments: [vscode.Uri.file(file), { selection: new vscode.Range(at, at) }],
+      arguments: [vscode.Uri.file(file), { selection: new vscode.Range(position, position) }],
     },
   });
 }
@@ -145,7 +150,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   readonly #tree = vscode.window.createTreeView<FeedNode>('ctxHub.feed', { treeDataProvider: this });
   readonly #name = this.#tree.title ?? 'Shared Feed';
   readonly #gatherer = gather(GATHER_MS, () => this.#redraw());
-  /** Called when the user looks at the feed. */
+  /** Called when the user views the feed. */
   onLook: () => void = () => undefined;
   #quiet: NodeJS.Timeout | undefined;
   #arrangement: Arrangement = { ...SHOW_ALL, by: 'project' };
@@ -153,13 +158,13 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   readonly #pageSize = setting('ctxHub.feed.pageSize');
   /** How many entries a group shows, if the user has loaded more. */
   readonly #limits = new Map<string, number>();
-  /** Whether a group was expanded at first. The editor remembers what the user changes. */
+  /** Each group's initial expanded state. VS Code remembers later changes by the user. */
   readonly #opened = new Map<string, boolean>();
   readonly #subscriptions: vscode.Disposable;
 
   constructor(
     private readonly projects: Projects,
-    /** Gets how many entries arrived since the user last looked. */
+    /** Receives the number of entries that arrived since the user last viewed the feed. */
     private readonly tellNew: (count: number) => void,
   ) {
     const times = setInterval(() => {
@@ -185,7 +190,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     return this.#tree.selection.find((node) => node.kind === 'entry');
   }
 
-  /** Shows a change of the model at once, or together with the next ones. */
+  /** Schedules a throttled redraw after the model changes. */
   changed(): void {
     this.#gatherer.changed();
   }
@@ -199,7 +204,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     setContext('ctxHub.feedByDay', arrangement.by === 'day');
   }
 
-  /** @param reason why nothing arrives; beside the title, because a message would hide the buttons of an empty feed */
+  /** @param reason why syncing has stopped; shown next to the title, because a message would hide the welcome view */
   setState(state: FeedState, message: string | undefined, reason: string | undefined): void {
     setContext('ctxHub.feedState', state);
     const { unreadOnly, types, projects } = this.arrangement;
@@ -234,14 +239,14 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
       case 'more':
         return moreItem(node.group);
       case 'look':
-        return lookItem(node.doubted.length);
+        return reviewGroupItem(node.doubted.length);
       case 'doubted':
-        return doubtedItem(node);
+        return reviewItem(node);
     }
   }
 
   async resolveTreeItem(item: vscode.TreeItem, node: FeedNode): Promise<vscode.TreeItem> {
-    // A title is plain text, so that it cannot contain Markdown.
+    // The fallback tooltip is a plain string, so Markdown in the title isn't rendered.
     if (node.kind === 'entry') item.tooltip = (await hoverOf(this.projects, node)) ?? oneLine(node.entry.title, 400);
     return item;
   }
@@ -249,11 +254,11 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   getChildren(node?: FeedNode): FeedNode[] {
     if (node === undefined) {
       const groups = this.#groups();
-      // Alone, it would hide the first steps, and a filter is for something else.
+      // Omit "Needs review" from a filtered feed, and from an empty one, where it would hide the welcome view.
       const isShown = this.#doubted.length > 0 && groups.length > 0 && !isFiltering(this.arrangement);
       return isShown ? [{ kind: 'look', doubted: this.#doubted }, ...groups] : groups;
     }
-    if (node.kind === 'look') return node.doubted.map((each) => ({ kind: 'doubted', ...each }));
+    if (node.kind === 'look') return node.doubted.map((finding) => ({ kind: 'doubted', ...finding }));
     if (node.kind !== 'group') return [];
     const limit = this.#limitOf(node.name);
     const rows = node.rows.slice(0, limit).map((row): FeedNode => ({ kind: 'entry', ...row }));
@@ -278,7 +283,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     return this.#limits.get(group) ?? this.#pageSize;
   }
 
-  /** While the user works in the list, new entries wait, so that no row moves under the cursor. */
+  /** Defers new entries while the user is browsing the list, so rows don't move under the cursor. */
   #hold(working: boolean): void {
     clearTimeout(this.#quiet);
     this.model.hold(working);

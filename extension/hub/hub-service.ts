@@ -1,4 +1,4 @@
-/** Runs the local hub with the editor's settings, and remembers whether the user wants it to run. */
+/** Runs the local hub using the extension's settings, and remembers whether the user wants it running. */
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { HubError, messageOf } from '../../core/errors';
@@ -18,14 +18,14 @@ import {
 } from './local-hub';
 
 const WANTED = 'localHubWanted';
-/** The version for which the user was offered a restart of the running hub. */
+/** Storage key for the extension version that last offered to restart the hub. */
 const SKEW_TOLD = 'versionSkewTold';
-/** After more crashes, the user must find the cause. */
-const MAX_REVIVALS = 3;
-const REVIVALS_WITHIN_MS = 10 * 60_000;
+/** Automatic restarts stop after this many crashes, so the user can investigate. */
+const MAX_RESTARTS = 3;
+const RESTART_WINDOW_MS = 10 * 60_000;
 
 export class HubService {
-  /** When a crashed hub was started again. */
+  /** Timestamps of recent automatic restarts. */
   #revivals: readonly number[] = [];
   #reviving: Promise<boolean> | undefined;
 
@@ -36,8 +36,8 @@ export class HubService {
   ) {}
 
   get dataDir(): string {
-    const own = setting('ctxHub.localHub.dataDirectory').trim();
-    return own === '' ? ctxHome(process.env, 'hub-data') : path.resolve(own);
+    const configured = setting('ctxHub.localHub.dataDirectory').trim();
+    return configured === '' ? ctxHome(process.env, 'hub-data') : path.resolve(configured);
   }
 
   async find(): Promise<RunningHub | undefined> {
@@ -46,12 +46,12 @@ export class HubService {
     return running;
   }
 
-  /** Starts the hub if it does not run. From now on the extension starts it again after a crash or a reboot. */
+  /** Starts the hub if needed, and enables automatic restarts after a crash or reboot. */
   async start(): Promise<RunningHub> {
     await this.#want(true);
     const progress = { location: vscode.ProgressLocation.Window, title: 'Starting the local hub' };
     const hub = await vscode.window.withProgress(progress, () => ensureLocalHub(this.#options()));
-    this.log.info(`the local hub runs on ${hub.address} (pid ${hub.pid}, version ${hub.version})`);
+    this.log.info(`the local hub is running on ${hub.address} (pid ${hub.pid}, version ${hub.version})`);
     return hub;
   }
 
@@ -64,12 +64,15 @@ export class HubService {
   /** Starts the hub, for example after a reboot, if the user has not stopped it. */
   async startOnDemand(): Promise<RunningHub | undefined> {
     if (this.#isWanted) return this.start();
-    this.log.info('the local hub is not running, and was not started');
+    this.log.info('the local hub is not running, and automatic start is off');
     setContext('ctxHub.localHubLeft', true);
     return undefined;
   }
 
-  /** Starts the hub again if it has crashed. @returns whether it runs now */
+  /**
+   * Restarts the hub if it crashed.
+   * @returns whether it was restarted
+   */
   revive(): Promise<boolean> {
     this.#reviving ??= this.#revive().finally(() => (this.#reviving = undefined));
     return this.#reviving;
@@ -77,23 +80,23 @@ export class HubService {
 
   async #revive(): Promise<boolean> {
     if (!this.#isWanted || !(await hasCrashed(this.dataDir))) return false;
-    const recent = this.#revivals.filter((at) => at > Date.now() - REVIVALS_WITHIN_MS);
-    if (recent.length === MAX_REVIVALS) {
+    const recent = this.#revivals.filter((time) => time > Date.now() - RESTART_WINDOW_MS);
+    if (recent.length === MAX_RESTARTS) {
       setContext('ctxHub.localHubLeft', true);
       return false;
     }
     this.#revivals = [...recent, Date.now()];
-    this.log.warn('the local hub has crashed and is started again');
+    this.log.warn('the local hub crashed; restarting it');
     try {
       await this.start();
       return true;
     } catch (error) {
-      this.log.error(`the local hub was not started: ${messageOf(error)}`);
+      this.log.error(`failed to start the local hub: ${messageOf(error)}`);
       return false;
     } finally {
       const file = vscode.Uri.file(path.join(this.dataDir, 'hub.log'));
-      if (this.#revivals.length === MAX_REVIVALS) {
-        void warn(`The local hub has crashed ${MAX_REVIVALS} times. The log of the hub says why.`, {
+      if (this.#revivals.length === MAX_RESTARTS) {
+        void warn(`The local hub has crashed ${MAX_RESTARTS} times. Check its log for the cause.`, {
           title: 'Show Log',
           run: () => vscode.window.showTextDocument(file),
         });
@@ -111,15 +114,15 @@ export class HubService {
     setContext('ctxHub.localHubLeft', !wanted);
   }
 
-  /** After an update of the extension, the old version of the hub runs until the user restarts it. */
+  /** Offers to restart the hub, which keeps running the old version after an extension update. */
   async offerRestart({ version }: RunningHub): Promise<void> {
-    const told = this.context.globalState.get(SKEW_TOLD) === this.version;
-    // Another editor started a newer one. An older version might not read its data.
-    if (told || !isOlder(version, this.version)) return;
+    const alreadyOffered = this.context.globalState.get(SKEW_TOLD) === this.version;
+    // Never downgrade a newer hub started by another editor: this version might not be able to read its data.
+    if (alreadyOffered || !isOlder(version, this.version)) return;
     await this.context.globalState.update(SKEW_TOLD, this.version);
-    const which = `The local hub still runs version ${version}; this extension has version ${this.version}.`;
-    await inform(`${which} Restarting it loses nothing.`, {
-      title: 'Restart the Hub',
+    const mismatch = `The local hub is running version ${version}, but the extension is version ${this.version}.`;
+    await inform(`${mismatch} Restart the hub to update it. No data will be lost.`, {
+      title: 'Restart Hub',
       run: async () => {
         await stopLocalHub(this.#options());
         await this.start();
@@ -135,25 +138,28 @@ export class HubService {
     return readHubText(this.dataDir, 'admin.token');
   }
 
-  /** `ctx` of this version, in a folder that an update of the extension does not delete. */
+  /** This version's copy of the CLI, in a folder that survives extension updates. */
   commandLine(): Promise<BundleCopy> {
     const { distDir, home, version } = this.#options();
     return copyBundles(distDir, home, version);
   }
 
-  /** Runs a command of `ctx` in a folder. @param isPartFine whether an answer counts although something failed */
-  async ask<T>(cwd: string, words: readonly string[], timeoutMs: number, isPartFine = false): Promise<T> {
+  /**
+   * Runs a `ctx` command and parses its JSON output.
+   * @param allowPartial accept the output even if the command exits with an error
+   */
+  async ask<T>(cwd: string, args: readonly string[], timeoutMs: number, allowPartial = false): Promise<T> {
     const { script } = await this.commandLine();
-    const { code, stdout, stderr } = await runCtx(script, [...words, '--json'], timeoutMs, cwd);
-    if (stdout !== '' && (code === 0 || isPartFine)) return JSON.parse(stdout) as T;
+    const { code, stdout, stderr } = await runCtx(script, [...args, '--json'], timeoutMs, cwd);
+    if (stdout !== '' && (code === 0 || allowPartial)) return JSON.parse(stdout) as T;
     throw new HubError('bad_data', stderr.replaceAll(/^ctx: /gm, '').trim() || `exit code ${code}`);
   }
 
-  /** Appends `ctx` to the PATH of integrated terminals, so that other programs of that name come first. */
+  /** Adds `ctx` to the end of the integrated terminal's PATH, so another program named ctx takes precedence. */
   async offerCommandLine(): Promise<void> {
     const { binDir } = await this.commandLine();
     const variables = this.context.environmentVariableCollection;
-    variables.description = 'Adds the command ctx';
+    variables.description = 'Adds the ctx command to the PATH';
     variables.append('PATH', path.delimiter + binDir);
     await removeOldCopies(ctxHome(process.env), (await this.find())?.version);
   }

@@ -1,4 +1,4 @@
-/** The hub of this machine, which all windows share. It runs detached, from a copy. Does not import `vscode`. */
+/** Manages the local hub that all windows share. It runs detached, from a copy of the CLI. Does not import `vscode`. */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs/promises';
 import net from 'node:net';
@@ -11,7 +11,7 @@ import { findLocalHub } from '../../core/machine/local-hub/local-control';
 import { copyBundles, noteStarted } from './bundle-copy';
 
 export interface RunningHub extends HubFile {
-  /** It answers, but reports a problem. */
+  /** The hub responds but reports a health problem. */
   readonly degraded: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface LocalHubOptions {
 }
 
 const PORTS_TO_TRY = 20;
-/** The hub verifies its log first, which may be long. */
+/** Generous, because the hub verifies its whole log at startup. */
 const START_TIMEOUT_MS = 130_000;
 const STOP_TIMEOUT_MS = 20_000;
 const ANSWER_TIMEOUT_MS = 15_000;
@@ -40,7 +40,7 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-/** @param withinMs how long it may still need to answer */
+/** @param withinMs how long to wait for the hub to respond */
 export async function findRunningHub(dataDir: string, withinMs = 0): Promise<RunningHub | undefined> {
   const end = performance.now() + withinMs;
   for (;;) {
@@ -51,31 +51,37 @@ export async function findRunningHub(dataDir: string, withinMs = 0): Promise<Run
   }
 }
 
-/** A hub that crashes leaves its file behind. One that is stopped removes it. */
+/** Detects a crash: a clean shutdown removes the hub file, but a crash leaves it behind. */
 export const hasCrashed = async (dataDir: string): Promise<boolean> =>
   readHubFile(dataDir) !== undefined && (await findLocalHub(dataDir)).kind === 'stopped';
 
-/** @returns `undefined` if another program has taken the port meanwhile */
+/** @returns `undefined` if another program took the port in the meantime */
 async function startOnce(script: string, port: number, options: LocalHubOptions): Promise<RunningHub | undefined> {
   const args = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', options.dataDir];
   options.log(`starting: ctx ${args.join(' ')}`);
   const { code, stderr } = await runCtx(script, args, START_TIMEOUT_MS);
-  // Another window may have started it first, and it may need a moment.
-  const comes = code === 0 || code === CODE_FACTS.locked.exit;
-  const running = await findRunningHub(options.dataDir, comes ? ANSWER_TIMEOUT_MS : 0);
+  // Another window may have started the hub first, and it may not be ready yet.
+  const isStarting = code === 0 || code === CODE_FACTS.locked.exit;
+  const running = await findRunningHub(options.dataDir, isStarting ? ANSWER_TIMEOUT_MS : 0);
   if (running !== undefined || (code !== 0 && !(await isFree(port)))) return running;
-  const silent = code === 0 ? 'it does not answer' : `it ended with exit code ${code}`;
-  throw new HubError('unreachable', `The local hub did not start: ${stderr.trim() === '' ? silent : stderr.trim()}`);
+  const fallback = code === 0 ? 'it is not responding' : `it exited with code ${code}`;
+  throw new HubError('unreachable', `The local hub did not start: ${stderr.trim() === '' ? fallback : stderr.trim()}`);
 }
 
-/** Starts the hub if it does not run. @throws HubError that says why it did not start */
+/**
+ * Starts the hub unless it is already running.
+ * @throws HubError with the reason it failed to start
+ */
 export async function ensureLocalHub(options: LocalHubOptions): Promise<RunningHub> {
-  const { dataDir, home, port: wanted } = options;
+  const { dataDir, home, port: preferredPort } = options;
   const running = await findRunningHub(dataDir);
   if (running !== undefined) return running;
   const { script } = await copyBundles(options.distDir, home, options.version);
-  // The port of the last run comes first, because projects may know its address.
-  const ports = [readHubFile(dataDir)?.port ?? wanted, ...Array.from({ length: PORTS_TO_TRY }, (_, at) => wanted + at)];
+  // Try the previous port first, because projects may have stored that address.
+  const ports = [
+    readHubFile(dataDir)?.port ?? preferredPort,
+    ...Array.from({ length: PORTS_TO_TRY }, (_, offset) => preferredPort + offset),
+  ];
   for (const port of new Set(ports)) {
     if (port > 65_535 || !(await isFree(port))) continue;
     const started = await startOnce(script, port, options);
@@ -83,8 +89,8 @@ export async function ensureLocalHub(options: LocalHubOptions): Promise<RunningH
     await noteStarted(home, { dataDir, nonce: started.nonce });
     return started;
   }
-  const advice = 'choose another one in the setting "ctxHub.localHub.port".';
-  throw new HubError('unreachable', `No free port from ${wanted} on: ${advice}`);
+  const advice = 'Choose a different port in the "ctxHub.localHub.port" setting.';
+  throw new HubError('unreachable', `No free port found starting at ${preferredPort}. ${advice}`);
 }
 
 /** @returns false when none was running */
@@ -96,12 +102,12 @@ export async function stopLocalHub({ dataDir, distDir, home, version }: LocalHub
   return true;
 }
 
-/** The hub's id, or its admin token, which this user may read; `undefined` when the hub keeps none. */
+/** Reads the hub ID or admin token from the data directory. Returns `undefined` if the file is missing. */
 export async function readHubText(dataDir: string, name: 'hub.id' | 'admin.token'): Promise<string | undefined> {
   return (await fs.readFile(path.join(dataDir, name), 'utf8').catch(ignoring('ENOENT')))?.trim();
 }
 
-/** By `major.minor.patch`; a preview (`1.2.0-beta`) comes before its release. */
+/** Compares versions by `major.minor.patch`. A prerelease (`1.2.0-beta`) is older than its release. */
 export function isOlder(version: string, than: string): boolean {
   const [[release = '', ...preview], [other = '', ...otherPreview]] = [version.split('-'), than.split('-')];
   const order = release.localeCompare(other, 'en', { numeric: true });
@@ -110,14 +116,14 @@ export function isOlder(version: string, than: string): boolean {
 
 const PIPE_GRACE_MS = 500;
 
-/** Runs `ctx` with the editor's own Node, until it has ended. Do not log its output, which may contain the admin token. */
+/** Runs `ctx` to completion using VS Code's Node.js. Don't log the output: it may contain the admin token. */
 export function runCtx(
   script: string,
   args: readonly string[],
   timeoutMs: number,
   cwd?: string,
 ): Promise<{ readonly code: number | null; readonly stdout: string; readonly stderr: string }> {
-  // The editor's variables would change how the child's Node behaves.
+  // VS Code's environment variables would change how the child process behaves.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(VSCODE_|ELECTRON_)/.test(name)));
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [script, ...args], {

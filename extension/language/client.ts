@@ -1,4 +1,4 @@
-/** Starts the language server for the editor, and tells it which entries are shared. */
+/** Starts the language server and keeps it informed of which entries are shared. */
 import * as vscode from 'vscode';
 import { LanguageClient, TransportKind } from 'vscode-languageclient/node';
 import { SHARES_NOTIFICATION, type ProjectShares } from './share-states';
@@ -7,7 +7,7 @@ const PATTERN = '**/.context/**/*.md';
 
 type Symbols = vscode.DocumentSymbol[] | vscode.SymbolInformation[] | null | undefined;
 
-/** The editor lists the headings of a Markdown file by itself, but not its list items. */
+/** Keeps only list item symbols, because VS Code already lists Markdown headings. */
 function withoutHeadings(symbols: Symbols): vscode.DocumentSymbol[] {
   return (symbols ?? []).flatMap((symbol) => {
     if (!('children' in symbol)) return [];
@@ -16,23 +16,23 @@ function withoutHeadings(symbols: Symbols): vscode.DocumentSymbol[] {
   });
 }
 
-/** What every new entry lacks at first. */
-const AT_FIRST: readonly unknown[] = ['missing-field', 'placeholder'];
-const BEGINS = /^(?:#{1,3} |- \[)/;
+/** Diagnostic codes that every new entry triggers until it is filled in. */
+const INCOMPLETE_CODES: readonly unknown[] = ['missing-field', 'placeholder'];
+const ENTRY_START = /^(?:#{1,3} |- \[)/;
 
 type Show = (uri: vscode.Uri, diagnostics: vscode.Diagnostic[]) => void;
 
-/** The line at which the entry around this line begins. */
+/** Finds the first line of the entry that contains `line`. */
 function entryAt(document: vscode.TextDocument, line: number): number {
-  let at = Math.min(line, document.lineCount - 1);
-  while (at > 0 && !BEGINS.test(document.lineAt(at).text)) at--;
-  return at;
+  let start = Math.min(line, document.lineCount - 1);
+  while (start > 0 && !ENTRY_START.test(document.lineAt(start).text)) start--;
+  return start;
 }
 
-/** Nobody is told that a field is empty before they could fill it in: that waits until the cursor leaves the entry. */
-class WhileWriting implements vscode.Disposable {
+/** Suppresses empty-field warnings until the cursor leaves the entry, so the user has a chance to fill it in. */
+class DeferredDiagnostics implements vscode.Disposable {
   readonly #found = new Map<string, { readonly diagnostics: vscode.Diagnostic[]; readonly show: Show }>();
-  /** The entry with the cursor: the file, and the line where it begins. */
+  /** The file and first line of the entry under the cursor. */
   #at = '';
   readonly #watching = vscode.window.onDidChangeTextEditorSelection(({ textEditor: { document, selection } }) => {
     const uri = document.uri.toString();
@@ -51,10 +51,10 @@ class WhileWriting implements vscode.Disposable {
     const { document, selection } = editor;
     const here = entryAt(document, selection.active.line);
     const isEarly = ({ code, range }: vscode.Diagnostic): boolean =>
-      AT_FIRST.includes(code) && entryAt(document, range.start.line) === here;
+      INCOMPLETE_CODES.includes(code) && entryAt(document, range.start.line) === here;
     show(
       uri,
-      diagnostics.filter((each) => !isEarly(each)),
+      diagnostics.filter((diagnostic) => !isEarly(diagnostic)),
     );
   }
 
@@ -65,7 +65,7 @@ class WhileWriting implements vscode.Disposable {
 
 export class LanguageService implements vscode.Disposable {
   readonly #client: LanguageClient;
-  readonly #whileWriting = new WhileWriting();
+  readonly #whileWriting = new DeferredDiagnostics();
   #started: Promise<void> | undefined;
 
   constructor(

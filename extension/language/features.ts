@@ -1,4 +1,4 @@
-/** What the editor shows for a `.context` file: symbols, folds, problems and their fixes, completion, lenses. */
+/** Language features for `.context` files: symbols, folding, diagnostics, quick fixes, completion and CodeLens. */
 import {
   CodeActionKind,
   CompletionItemKind,
@@ -46,7 +46,7 @@ function rangeOf(text: TextDocument, span: Span): Range {
   return { start: text.positionAt(span.start), end: text.positionAt(span.end) };
 }
 
-/** Each entry is below the innermost section that contains it. */
+/** Builds the outline, nesting each entry under its innermost section. */
 export function symbolsOf(text: TextDocument, { sections, entries }: ContextDocument): DocumentSymbol[] {
   const top: DocumentSymbol[] = [];
   const open = [{ end: Infinity, children: top }];
@@ -87,7 +87,7 @@ export function diagnosticsOf(text: TextDocument, problems: readonly Problem[]):
   }));
 }
 
-/** One for each entry that seems to contain a secret, at the line where it is. */
+/** Warns about each entry that appears to contain a secret, on the line with the secret. */
 export function secretsOf(text: TextDocument, { entries }: ContextDocument): Diagnostic[] {
   return entries.flatMap(({ span }) => {
     const range = rangeOf(text, span);
@@ -95,8 +95,8 @@ export function secretsOf(text: TextDocument, { entries }: ContextDocument): Dia
     if (secret === undefined) return [];
     const start = { line: range.start.line + secret.line - 1, character: 0 };
     const message = secret.isOwnToken
-      ? 'This is a token of ctx. No hub accepts an entry that contains one.'
-      : `This looks like ${secret.kind}. Everyone who can read the hub would see it.`;
+      ? 'This is a ctx token. Hubs reject entries that contain one.'
+      : `This looks like ${secret.kind}. If you share this entry, everyone on the hub can see it.`;
     return {
       range: { start, end: { line: start.line + 1, character: 0 } },
       severity: DiagnosticSeverity.Warning,
@@ -117,7 +117,7 @@ const quickFix = (
   edit: { documentChanges: [TextDocumentEdit.create({ uri, version }, edits)] },
 });
 
-/** "Add the missing fields", for entries in the range. */
+/** The "Add Missing Fields" quick fix, for entries in the range. */
 export function fixesOf(
   text: TextDocument,
   { entries, type }: ContextDocument,
@@ -132,14 +132,14 @@ export function fixesOf(
         ? { range: rangeOf(text, span), snippet: { kind: 'snippet' as const, value: snippetOf(type, added) } }
         : { range: rangeOf(text, span), newText: plainOf(type, added) },
     );
-    return edits.length === 0 ? [] : { ...quickFix(text, 'Add the missing fields', edits), isPreferred: true };
+    return edits.length === 0 ? [] : { ...quickFix(text, 'Add Missing Fields', edits), isPreferred: true };
   });
 }
 
-/** What a second look may end with, for the entry at the cursor. */
+/** Review actions for the entry under the cursor: add search questions, confirm or retire. */
 export function reviewsOf(text: TextDocument, { entries }: ContextDocument, range: Range, today: string): CodeAction[] {
-  const at = text.offsetAt(range.start);
-  const entry = entries.find(({ span }) => span.start <= at && at <= span.end);
+  const offset = text.offsetAt(range.start);
+  const entry = entries.find(({ span }) => span.start <= offset && offset <= span.end);
   if (entry === undefined || standingOf(entry) === 'past') return [];
   const action = (title: string, notes: Notes): CodeAction => {
     const splices = setNotes(text.getText(), entry, notes);
@@ -149,17 +149,17 @@ export function reviewsOf(text: TextDocument, { entries }: ContextDocument, rang
       splices.map(({ span, text: newText }) => ({ range: rangeOf(text, span), newText })),
     );
   };
-  const questions = { questions: '[Who needs this, and asks what?]' };
+  const questions = { questions: '[What question does this entry answer?]' };
   return [
-    ...(noteIn(entry.content, 'questions') === undefined ? [action('Add questions that it answers', questions)] : []),
-    action('It still holds', confirmed(today)),
-    action('It no longer holds', retired(today)),
+    ...(noteIn(entry.content, 'questions') === undefined ? [action('Add Search Questions', questions)] : []),
+    action('Confirm Still Valid', confirmed(today)),
+    action('Retire Entry', retired(today)),
   ];
 }
 
 const PRIORITIES = ['high', 'medium', 'low'];
 
-/** A new entry at the beginning of a line, the missing fields of the entry around it, and a task's priority. */
+/** Completes a new entry at the start of a line, the current entry's missing fields, or a task priority. */
 export function completionsOf(
   text: TextDocument,
   { entries, type }: ContextDocument,
@@ -191,19 +191,19 @@ export function completionsOf(
   ];
 }
 
-/** A click passes the file and the offset of the entry to the command. */
+/** Builds a share CodeLens for each entry. Clicking it passes the file and entry offset to the command. */
 export function lensesOf(text: TextDocument, document: ContextDocument, shares: ProjectShares): CodeLens[] {
   return document.entries.map((entry) => {
     const state = shares.states[localIdOf(entry, shares.project)];
     const title = lensTitle(state, sha256Hex(sharedContent(entry)));
-    const place = { uri: text.uri, offset: entry.span.start };
+    const location = { uri: text.uri, offset: entry.span.start };
     return {
       range: rangeOf(text, { start: entry.span.start, end: entry.span.start }),
       command: {
         title,
         tooltip: state?.kind === 'refused' ? state.reason : title,
         command: 'ctxHub.shareEntry',
-        arguments: [place],
+        arguments: [location],
       },
     };
   });

@@ -23,7 +23,7 @@ const connection = createConnection(ProposedFeatures.all);
 const documents = new TextDocuments(TextDocument);
 const shares = new Map<string, ProjectShares>();
 let canRefreshLenses = false;
-/** What the client can do with tab stops. */
+/** Where the client supports snippets. */
 let snippets = { completion: false, edit: false };
 
 interface Scanned {
@@ -47,7 +47,7 @@ function scan(uri: string): Scanned | undefined {
   return scanned;
 }
 
-/** Scans only files that people write, not the mirror. */
+/** Scans a user-edited file, skipping generated mirrors and archives. */
 function scanOwn(uri: string): Scanned | undefined {
   const scanned = scan(uri);
   return scanned?.file.role === 'truth' ? scanned : undefined;
@@ -74,7 +74,7 @@ connection.onInitialize(({ capabilities }): InitializeResult => {
       foldingRangeProvider: true,
       codeLensProvider: {},
       codeActionProvider: { codeActionKinds: [CodeActionKind.QuickFix] },
-      // In Markdown, editors suggest only when asked, or after these.
+      // In Markdown, editors show suggestions only on request or after a trigger character.
       completionProvider: { triggerCharacters: ['#', '*'] },
     },
   };

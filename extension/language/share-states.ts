@@ -1,7 +1,7 @@
-/** The states of own entries, which the extension sends to the language server after each change. Pure. */
+/** The share state of local entries, which the extension sends to the language server after each change. Pure. */
 
 export type ShareState =
-  /** `id` is that of the newest version. The local file may have the id of an earlier one. */
+  /** `id` belongs to the latest version. The local file may still have a previous version's ID. */
   | { readonly kind: 'shared'; readonly id: string; readonly sequence: number; readonly sha256: string }
   | { readonly kind: 'pending'; readonly sha256: string }
   | { readonly kind: 'refused'; readonly reason: string };
@@ -9,7 +9,7 @@ export type ShareState =
 export interface ProjectShares {
   /** The folder that contains `.context`, as a file path. */
   readonly root: string;
-  /** Its name on the hub. Derived ids depend on it. */
+  /** The project's name on the hub, which derived IDs depend on. */
   readonly project: string;
   /** By entry id. */
   readonly states: Readonly<Record<string, ShareState>>;
@@ -17,10 +17,10 @@ export interface ProjectShares {
 
 export const SHARES_NOTIFICATION = 'ctxHub/shares';
 
-/** @param sha256 of the local entry, which may have been edited since it was shared */
+/** @param sha256 the hash of the local entry, which may have been edited since it was shared */
 export function lensTitle(state: ShareState | undefined, sha256: string): string {
   if (state === undefined) return 'Share';
   if (state.kind === 'pending') return 'Pending';
-  if (state.kind === 'refused') return 'Share again · refused';
+  if (state.kind === 'refused') return 'Share again · rejected';
   return state.sha256 === sha256 ? `Shared as #${state.sequence}` : `Share again · changed since #${state.sequence}`;
 }

@@ -1,35 +1,35 @@
-/** Entries to fill in, as snippets with a tab stop for each text that is missing. Pure. */
+/** Entry templates, as snippets with a tab stop for each missing value. Pure. */
 import { capitalized, fieldKey, isPlaceholder } from '../../core/context/fields';
 import type { ContextEntry, Draft, Splice } from '../../core/context/model';
 import { typeFacts } from '../../core/entry-types';
 import { FIELD_STEPS } from '../shared/fields';
 
-/** They enclose the name of a field where its tab stop will be. No file contains these characters. */
+/** Private-use characters that mark where a field's tab stop goes. They don't occur in real files. */
 const [OPEN, CLOSE] = ['\uE000', '\uE001'];
 const STOP = new RegExp(`${OPEN}(\\w+)${CLOSE}`, 'g');
 
-/** A draft with only the given texts. After it is rendered, {@link snippetOf} turns it into a snippet. */
-export function emptyDraft(own: Pick<Draft, 'type' | 'id' | 'date'>, given: Readonly<Record<string, string>>): Draft {
+/** Creates a draft with placeholders for missing values. {@link snippetOf} turns its rendering into a snippet. */
+export function emptyDraft(base: Pick<Draft, 'type' | 'id' | 'date'>, values: Readonly<Record<string, string>>): Draft {
   const text = Object.fromEntries(
-    FIELD_STEPS[own.type].map(([name]) => [name, given[name] ?? `${OPEN}${name}${CLOSE}`]),
+    FIELD_STEPS[base.type].map(([name]) => [name, values[name] ?? `${OPEN}${name}${CLOSE}`]),
   );
   const { title = '', ...fields } = text;
-  return { ...own, title, fields };
+  return { ...base, title, fields };
 }
 
 const escaped = (text: string): string => text.replaceAll(/[$}\\]/g, String.raw`\$&`);
 
-/** In brackets it counts as a placeholder, so nobody shares it by mistake. */
+/** A field's prompt. The brackets mark it as a placeholder, which prevents sharing it by mistake. */
 function promptOf(type: ContextEntry['type'], name: string): string {
-  const [, prompt = name] = FIELD_STEPS[type].find(([each]) => each === name) ?? [];
+  const [, prompt = name] = FIELD_STEPS[type].find(([field]) => field === name) ?? [];
   return `[${prompt}]`;
 }
 
-/** @returns a snippet in the syntax of VS Code and of the Language Server Protocol */
+/** @returns a snippet in VS Code and Language Server Protocol syntax */
 export function snippetOf(type: ContextEntry['type'], rendered: string): string {
   const stops: string[] = [];
   return escaped(rendered).replaceAll(STOP, (_, name: string) => {
-    // If a text occurs in two places, the user types it only once.
+    // Link repeated fields, so the user types the value only once.
     if (stops.includes(name)) return `$${stops.indexOf(name) + 1}`;
     stops.push(name);
     return `\${${stops.length}:${escaped(promptOf(type, name))}}`;
@@ -40,7 +40,7 @@ export function snippetOf(type: ContextEntry['type'], rendered: string): string 
 export const plainOf = (type: ContextEntry['type'], rendered: string): string =>
   rendered.replaceAll(STOP, (_, name: string) => promptOf(type, name));
 
-/** Required fields that an entry lacks, or fills with a placeholder. */
+/** Lists required fields that are missing or still contain a placeholder. */
 export function missingIn(entry: ContextEntry): readonly string[] {
   const filled = new Set(entry.fields.filter(({ value }) => !isPlaceholder(value)).map(({ name }) => fieldKey(name)));
   return typeFacts(entry.type).required.filter((name) => !filled.has(name));
@@ -48,18 +48,18 @@ export function missingIn(entry: ContextEntry): readonly string[] {
 
 export const emptyField = (name: string): string => `**${capitalized(name)}**: ${OPEN}${name}${CLOSE}`;
 
-/** The required fields that an entry does not have, each after the one that usually precedes it. */
+/** Builds edits that insert each missing required field in its usual position. */
 export function missingFields(entry: ContextEntry): Splice[] {
   const order = typeFacts(entry.type).fields;
   const names = entry.fields.map(({ name }) => fieldKey(name));
-  const places = new Map<number, string[]>();
-  for (const name of typeFacts(entry.type).required.filter((each) => !names.includes(each))) {
-    const before = entry.fields.findLast((_, at) => order.indexOf(names[at] ?? '') < order.indexOf(name));
-    const place = before?.span.end ?? entry.span.end;
-    places.set(place, [...(places.get(place) ?? []), name]);
+  const insertions = new Map<number, string[]>();
+  for (const name of typeFacts(entry.type).required.filter((field) => !names.includes(field))) {
+    const before = entry.fields.findLast((_, index) => order.indexOf(names[index] ?? '') < order.indexOf(name));
+    const offset = before?.span.end ?? entry.span.end;
+    insertions.set(offset, [...(insertions.get(offset) ?? []), name]);
   }
-  return [...places].map(([at, missing]) => ({
-    span: { start: at, end: at },
+  return [...insertions].map(([offset, missing]) => ({
+    span: { start: offset, end: offset },
     text: missing.map((name) => `\n\n${emptyField(name)}`).join(''),
   }));
 }

@@ -1,4 +1,4 @@
-/** A project of the window: its `.context`, its connection, and the state of its entries on the hub. */
+/** A workspace project: its `.context` folder, hub connection and share state. */
 import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { type Connection, earlierFolder, readConnection, writeConnection } from '../../core/client/connection-file';
@@ -23,26 +23,26 @@ import { inform, watch } from '../shared/editor';
 import { readShares, type Shares } from './shares';
 import { type ConnectionFacts, MAX_FEED_ENTRIES, type ProjectStatus } from './status';
 
-/** What happens to the entries of other projects. */
+/** An event about entries received from other projects. */
 export type News =
-  /** These are all that the feed shows. */
+  /** `loaded` replaces the feed's entries; `received` adds to them. */
   | { readonly kind: 'loaded' | 'received'; readonly entries: readonly StoredEntry[] }
-  /** Somebody has marked entries, or taken them back. */
+  /** Entries were flagged, hidden or retracted. */
   | { readonly kind: 'marked'; readonly marks: readonly PlacedMark[] }
-  /** The window does not have the project any more. */
+  /** The project was removed from the workspace. */
   | { readonly kind: 'gone' };
 
 interface ProjectServices {
   readonly log: vscode.LogOutputChannel;
   readonly hub: HubService;
-  /** The status or the shares have changed. */
+  /** Called when the status or share state changes. */
   readonly changed: (project: Project) => void;
   readonly tell: (project: Project, news: News) => void;
 }
 
 const { env } = process;
 
-/** Others only read its state. */
+/** The read-only view of a project that other modules use. */
 export type Project = Readonly<OpenProject>;
 
 export class OpenProject {
@@ -50,17 +50,17 @@ export class OpenProject {
   shares: Shares = { pending: 0, states: {}, times: {} };
   flags: Flags = {};
   readonly id: string;
-  /** Every entry that the project has on this machine. */
+  /** All local and received entries available to the project. */
   readonly knowledge: Knowledge;
   readonly #watchers: vscode.Disposable[];
   readonly #note: (message: string) => void;
   #link: { readonly client: SyncClient; readonly key: string } | undefined;
   #work: Promise<void> = Promise.resolve();
-  /** What arrives while the received entries are read may not be among them, so it is told afterwards. */
+  /** Events buffered while the local cache is loading, since the loaded snapshot may not include them. */
   #late: News[] | undefined;
   #watched: { readonly file: string; readonly end: () => void } | undefined;
   #closed = false;
-  /** Whether the user was asked about an earlier connection. */
+  /** Whether the user has been offered a previous connection. */
   #asked = false;
 
   constructor(
@@ -78,7 +78,7 @@ export class OpenProject {
     ];
   }
 
-  /** Where this user's ctx keeps the connection and received entries. */
+  /** The folder that stores this user's connection and received entries. */
   get folder(): HubFolder {
     return hubFolder(this.paths, env);
   }
@@ -87,25 +87,28 @@ export class OpenProject {
     return this.status.kind === 'connected' ? this.status.connection : undefined;
   }
 
-  /** Its name on the hub. */
+  /** The project's name on the hub. */
   get origin(): string {
     return this.connection?.project ?? this.name;
   }
 
-  /** Reads the files again, and connects or disconnects accordingly. @param isWhole reads the received entries, too */
-  refresh(isWhole = false): Promise<void> {
+  /**
+   * Reloads the project's files, and connects or disconnects as needed.
+   * @param reloadEntries also reloads the received entries
+   */
+  refresh(reloadEntries = false): Promise<void> {
     return this.#queue(async () => {
       await this.#load();
-      if (isWhole) await this.#showReceived();
+      if (reloadEntries) await this.#showReceived();
     });
   }
 
-  /** Reads again which entries are shared and which ones wait, before the editor notices the changed files. */
+  /** Reloads the share state without waiting for the file watcher. */
   refreshShares(): Promise<void> {
     return this.#queue(() => this.#readShares());
   }
 
-  /** Sends waiting entries now, and connects without waiting for the next attempt. */
+  /** Sends pending entries now, reconnecting immediately if necessary. */
   nudge(): void {
     this.#link?.client.flush();
   }
@@ -113,7 +116,7 @@ export class OpenProject {
   findReceived({ type, origin, id }: EntryName): Promise<FlaggedEntry | undefined> {
     return this.#readReceived((sql, view) => {
       const named = entriesNamed(sql, { ...view, types: [type] }, id).map(({ entry }) => entry);
-      const entry = named.find((each) => each.id === id && each.origin === origin);
+      const entry = named.find((candidate) => candidate.id === id && candidate.origin === origin);
       const flag = flagsIn(sql)[entryKey({ origin, id })];
       return entry && (flag === undefined ? entry : { ...entry, flag });
     });
@@ -151,7 +154,7 @@ export class OpenProject {
     if (this.#closed) return;
     await this.#readShares();
     const exists = fs.existsSync(this.paths.contextDir);
-    // An untrusted workspace only shows what is on disk.
+    // An untrusted workspace shows cached entries only.
     if (!exists || !vscode.workspace.isTrusted) return this.#letGo({ kind: exists ? 'notConnected' : 'noContext' });
     try {
       const connection = await readConnection(this.paths, env);
@@ -169,13 +172,13 @@ export class OpenProject {
 
   /** If the folder was connected before it was moved or copied, asks once whether to use that connection. */
   async #noteNotConnected(): Promise<void> {
-    const earlier = await earlierFolder(this.paths, env);
+    const previous = await earlierFolder(this.paths, env);
     await this.#letGo({ kind: 'notConnected' });
-    if (earlier === undefined || this.#asked) return;
+    if (previous === undefined || this.#asked) return;
     this.#asked = true;
-    void inform(`${this.name} was connected to a hub when its folder was ${earlier.place}.`, {
-      title: 'Use That Connection',
-      run: () => this.#queue(() => takeAlong(earlier, env).then(() => this.#load())),
+    void inform(`${this.name} was connected to a hub at its previous location, ${previous.place}.`, {
+      title: 'Reuse Connection',
+      run: () => this.#queue(() => takeAlong(previous, env).then(() => this.#load())),
     });
   }
 
@@ -210,23 +213,23 @@ export class OpenProject {
     if (this.#link?.key === key) return;
     await this.#disconnect();
     const { project, client: name, hub_id: hubId, types = ENTRY_TYPES } = connection;
-    const facts = { address, project, client: name, hubId, isLocal, types };
+    const info = { address, project, client: name, hubId, isLocal, types };
     const idle = { phase: 'idle', address: undefined, cursor: undefined, head: undefined, outbox: 0 } as const;
-    this.#set({ kind: 'connected', connection: facts, sync: idle });
+    this.#set({ kind: 'connected', connection: info, sync: idle });
     await this.#showReceived();
     const client = new SyncClient({
       projectDir: this.paths.root,
       env,
       onChange: (sync) => {
-        this.#set({ kind: 'connected', connection: facts, sync });
-        // Another window may have started it on another port.
+        this.#set({ kind: 'connected', connection: info, sync });
+        // Another window may have restarted the local hub on a different port.
         if (sync.phase === 'waiting') void this.refresh();
       },
       onEntries: (entries) => this.#tell({ kind: 'received', entries }),
       onMarks: (marks) => {
         this.flags = withMarks(this.flags, marks);
         this.#tell({ kind: 'marked', marks });
-        // Entries that are visible again are not received again.
+        // The hub doesn't resend unhidden entries, so reload them from the cache.
         if (marks.some(({ kind }) => kind === 'shown')) void this.#queue(() => this.#showReceived());
       },
       onStartedOver: () => {
@@ -248,7 +251,7 @@ export class OpenProject {
 
   async #readShares(): Promise<void> {
     const folder = findHubFolder(this.paths, env);
-    // The editor's reports of changed files get lost when it is busy, and people turn them off.
+    // Watch this file directly: VS Code drops file events under load, and users can disable its watcher.
     const file = folder?.connection.file ?? keyFile(env);
     if (!this.#closed && this.#watched?.file !== file) {
       this.#watched?.end();

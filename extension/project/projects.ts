@@ -1,4 +1,4 @@
-/** The projects of the window, one for each `.context` folder. Several workspace folders can be in the same project. */
+/** The workspace's projects, one per `.context` folder. Several workspace folders can belong to one project. */
 import path from 'node:path';
 import * as vscode from 'vscode';
 import {
@@ -11,7 +11,7 @@ import { userHome } from '../../core/machine/files/platform';
 import type { HubService } from '../hub/hub-service';
 import { type News, OpenProject, type Project } from './project';
 
-/** The project that contains the folder, or the place where a new one would be created. */
+/** The paths of the project that contains `dir`, or of the project that would be created there. */
 const pathsOf = (dir: string): ProjectPaths =>
   findProject(dir, userHome(process.env)) ?? projectPaths(newProjectRoot(dir));
 
@@ -20,7 +20,7 @@ export class Projects implements vscode.Disposable {
   readonly #changed = new vscode.EventEmitter<Project | undefined>();
   readonly #news = new vscode.EventEmitter<readonly [Project, News]>();
   readonly #watching = vscode.workspace.onDidChangeWorkspaceFolders(() => this.update());
-  /** A project has changed; `undefined`: one was added or removed. */
+  /** Fires with the project that changed, or with `undefined` when one is added or removed. */
   readonly onDidChange = this.#changed.event;
   readonly onNews = this.#news.event;
 
@@ -57,15 +57,15 @@ export class Projects implements vscode.Disposable {
   /** Adds and removes projects to match the workspace's folders. */
   async update(): Promise<void> {
     const folders = (vscode.workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');
-    const wanted = folders.map(({ uri, name }) => ({ paths: pathsOf(uri.fsPath), name }));
+    const current = folders.map(({ uri, name }) => ({ paths: pathsOf(uri.fsPath), name }));
     for (const [root, project] of this.#byRoot) {
-      if (wanted.some(({ paths }) => paths.root === root)) continue;
+      if (current.some(({ paths }) => paths.root === root)) continue;
       this.#byRoot.delete(root);
       this.#news.fire([project, { kind: 'gone' }]);
       void project.close();
     }
-    const fresh: Project[] = [];
-    for (const { paths, name } of wanted) {
+    const added: Project[] = [];
+    for (const { paths, name } of current) {
       if (this.#byRoot.has(paths.root)) continue;
       const project = new OpenProject(paths, name, {
         log: this.log,
@@ -74,15 +74,18 @@ export class Projects implements vscode.Disposable {
         tell: (from, news) => this.#news.fire([from, news]),
       });
       this.#byRoot.set(paths.root, project);
-      fresh.push(project);
+      added.push(project);
     }
     this.#changed.fire(undefined);
-    await Promise.all(fresh.map((project) => project.refresh()));
+    await Promise.all(added.map((project) => project.refresh()));
   }
 
-  /** Reads all files again, and connects without waiting for the next attempt. @param isWhole see {@link Project.refresh} */
-  async refreshAll(isWhole = false): Promise<void> {
-    await Promise.all(this.all.map((project) => project.refresh(isWhole)));
+  /**
+   * Reloads all projects and reconnects immediately.
+   * @param reloadEntries see {@link Project.refresh}
+   */
+  async refreshAll(reloadEntries = false): Promise<void> {
+    await Promise.all(this.all.map((project) => project.refresh(reloadEntries)));
     for (const project of this.all) project.nudge();
   }
 

@@ -1,4 +1,4 @@
-/** The status item: the state of the current project's connection, and what is new or waits. A click opens a menu. */
+/** The status bar item: shows connection status and new and pending counts, and opens a menu when clicked. */
 import * as vscode from 'vscode';
 import { typeFacts } from '../../core/entry-types';
 import { visibleLine } from '../../core/foreign-text';
@@ -6,21 +6,21 @@ import type { Projects } from './projects';
 import type { Project } from './project';
 import { lagOf, phaseWords, statusText } from './status';
 
-/** What somebody who looks for a fault asks first. Contains no token. */
+/** Connection details for the tooltip and diagnostics. Never includes a token. */
 export function factsOf({ origin, status, shares }: Project): readonly (readonly [label: string, value: string])[] {
-  const facts = [['Project', origin] as const, ['State', phaseWords(status)] as const];
-  const waiting = shares.pending === 0 ? [] : [['Waiting to be shared', String(shares.pending)] as const];
-  if (status.kind !== 'connected') return [...facts, ...waiting];
+  const details = [['Project', origin] as const, ['Status', phaseWords(status)] as const];
+  const pending = shares.pending === 0 ? [] : [['Pending entries', String(shares.pending)] as const];
+  if (status.kind !== 'connected') return [...details, ...pending];
   const { connection, sync } = status;
   const lag = lagOf(sync);
   return [
-    ...facts,
+    ...details,
     ['Hub', sync.address ?? connection.address],
     ['Connected as', connection.client],
-    ['Received', `up to #${sync.cursor?.sequence ?? 0}${lag === 0 ? '' : `, ${lag} to go`}`],
-    ['Subscribed', connection.types.map((type) => typeFacts(type).plural).join(', ')],
+    ['Received', `up to #${sync.cursor?.sequence ?? 0}${lag === 0 ? '' : `, ${lag} remaining`}`],
+    ['Subscriptions', connection.types.map((type) => typeFacts(type).plural).join(', ')],
     ...(sync.lastError === undefined ? [] : [['Last error', sync.lastError.message] as const]),
-    ...waiting,
+    ...pending,
   ];
 }
 
@@ -54,7 +54,7 @@ export class StatusBar implements vscode.Disposable {
     return this.#item.text;
   }
 
-  /** @param fresh entries that arrived since the user last looked at the feed */
+  /** @param fresh the number of entries that arrived since the user last viewed the feed */
   showNew(fresh: number): void {
     if (fresh === this.#fresh) return;
     this.#fresh = fresh;
@@ -72,7 +72,7 @@ export class StatusBar implements vscode.Disposable {
     if (project === undefined || shown === undefined) return this.#item.hide();
     this.#item.text = shown.text;
     this.#item.tooltip = tooltip(project);
-    const words = [phaseWords(project.status), `${this.#fresh} new`, `${waiting} waiting`];
+    const words = [phaseWords(project.status), `${this.#fresh} new`, `${waiting} pending`];
     this.#item.accessibilityInformation = { label: `ctx Hub: ${words.join(', ')}` };
     this.#item.backgroundColor = shown.problem ? new vscode.ThemeColor('statusBarItem.warningBackground') : undefined;
     this.#item.show();

@@ -1,8 +1,8 @@
-/** The state of a project's connection, and how the feed and the status item describe it. Pure. */
+/** A project's connection status, and how the feed and status bar describe it. Pure. */
 import type { EntryType } from '../../core/entry';
 import type { SyncSnapshot } from '../../core/sync/state';
 
-/** With more entries, the feed keeps the newest ones of each project. The file in `~/.ctx/received` keeps them all. */
+/** Above this limit, the feed shows only each project's newest entries. The local cache keeps them all. */
 export const MAX_FEED_ENTRIES = 5_000;
 
 export interface ConnectionFacts {
@@ -18,21 +18,21 @@ export interface ConnectionFacts {
 export type ProjectStatus =
   | { readonly kind: 'noContext' }
   | { readonly kind: 'notConnected' }
-  /** There is a connection file, but ctx does not use it. */
+  /** A connection file exists, but ctx doesn't trust it. */
   | { readonly kind: 'foreign'; readonly reason: string }
   | { readonly kind: 'connected'; readonly connection: ConnectionFacts; readonly sync: SyncSnapshot };
 
-/** The states of the feed, the closest to working first, with the reason why no new entries can arrive. */
+/** Feed states, healthiest first, each with the reason why new entries can't arrive. */
 const FEED = {
   filtered: undefined,
   filling: undefined,
   empty: undefined,
   connecting: undefined,
-  nothingSubscribed: 'No types are subscribed',
-  localUnreachable: 'The hub cannot be reached',
-  unreachable: 'The hub cannot be reached',
-  notStarted: 'ctx Hub cannot use its files on this machine',
-  refused: 'The hub refused this project',
+  nothingSubscribed: 'No subscriptions',
+  localUnreachable: 'The hub is unreachable',
+  unreachable: 'The hub is unreachable',
+  notStarted: "ctx Hub can't access its local files",
+  refused: 'The hub denied access',
   foreign: 'Not connected',
   notConnected: 'Not connected',
   noContext: 'Not connected',
@@ -42,31 +42,31 @@ const FEED = {
 export type FeedState = keyof typeof FEED;
 export const FEED_STATES = Object.keys(FEED) as readonly FeedState[];
 
-/** A note above earlier entries while no new ones can arrive. */
+/** The note shown above cached entries while syncing is stopped. */
 export const cachedNote = (state: FeedState): string | undefined =>
-  FEED[state] && `${FEED[state]}: showing earlier entries.`;
+  FEED[state] && `${FEED[state]}. Showing cached entries.`;
 
-/** How many entries the client still has to read. */
+/** The number of entries the client has yet to receive. */
 export const lagOf = ({ cursor, head }: SyncSnapshot): number =>
   Math.max(0, (head?.sequence ?? 0) - (cursor?.sequence ?? 0));
 
-/** The client could not use its files, and has not asked any hub. */
+/** Whether the client failed to open its local files before contacting any hub. */
 const hasNotStarted = ({ phase, address }: SyncSnapshot): boolean => phase === 'stopped' && address === undefined;
 
 function stateOf(status: ProjectStatus): FeedState {
   if (status.kind !== 'connected') return status.kind;
   const { connection, sync } = status;
-  const away = connection.isLocal ? 'localUnreachable' : 'unreachable';
+  const offline = connection.isLocal ? 'localUnreachable' : 'unreachable';
   if (sync.phase === 'live') return connection.types.length === 0 ? 'nothingSubscribed' : 'empty';
-  if (sync.phase === 'waiting') return away;
+  if (sync.phase === 'waiting') return offline;
   if (sync.phase !== 'stopped') return 'connecting';
-  return hasNotStarted(sync) ? 'notStarted' : sync.lastError === undefined ? away : 'refused';
+  return hasNotStarted(sync) ? 'notStarted' : sync.lastError === undefined ? offline : 'refused';
 }
 
-/** If the window has several projects, the empty feed shows the state that is closest to working. */
+/** The state of an empty feed. With several projects, the healthiest state wins. */
 export function feedState(statuses: readonly ProjectStatus[], trusted: boolean): FeedState {
   const states = statuses.map(stateOf);
-  const best = FEED_STATES.find((each) => states.includes(each)) ?? 'noFolder';
+  const best = FEED_STATES.find((state) => states.includes(state)) ?? 'noFolder';
   return trusted || best === 'noContext' || best === 'noFolder' ? best : 'untrusted';
 }
 
@@ -81,25 +81,25 @@ function shownAs(status: ProjectStatus): Shown {
   if (status.kind === 'noContext') return { icon: '', words: 'no .context folder' };
   if (status.kind === 'notConnected') return { icon: 'debug-disconnect', words: 'not connected to a hub' };
   if (status.kind === 'foreign')
-    return { icon: 'warning', words: `connection not used. ${status.reason}`, problem: true };
+    return { icon: 'warning', words: `connection file ignored. ${status.reason}`, problem: true };
   const { sync } = status;
   switch (sync.phase) {
     case 'idle':
     case 'connecting':
       return { icon: 'sync~spin', words: 'connecting' };
     case 'replaying':
-      return { icon: 'sync~spin', words: `catching up, ${lagOf(sync)} to go` };
+      return { icon: 'sync~spin', words: `catching up, ${lagOf(sync)} remaining` };
     case 'live':
       return {
         icon: 'broadcast',
-        words: sync.waitsForApproval === true ? "waiting for the operator's approval" : 'connected',
+        words: sync.waitsForApproval === true ? 'waiting for operator approval' : 'connected',
       };
     case 'waiting': {
       const seconds = Math.ceil((sync.retryInMs ?? 0) / 1000);
-      return { icon: 'cloud', words: `not reachable, next try in ${seconds} s`, problem: true };
+      return { icon: 'cloud', words: `unreachable, retrying in ${seconds}s`, problem: true };
     }
     case 'stopped': {
-      const words = hasNotStarted(sync) ? 'not connected, because of files of this machine' : 'refused by the hub';
+      const words = hasNotStarted(sync) ? "not connected, can't access local files" : 'access denied by the hub';
       return { icon: 'error', words, problem: true };
     }
   }
@@ -107,7 +107,10 @@ function shownAs(status: ProjectStatus): Shown {
 
 export const phaseWords = (status: ProjectStatus): string => shownAs(status).words;
 
-/** @param fresh new entries of others @param waiting own ones that are not sent yet @returns `undefined` to hide it */
+/**
+ * Builds the status bar text from the counts of new (`fresh`) and pending (`waiting`) entries.
+ * @returns `undefined` to hide the item
+ */
 export function statusText(
   status: ProjectStatus | undefined,
   trusted: boolean,
@@ -115,11 +118,11 @@ export function statusText(
 ): { readonly text: string; readonly problem: boolean } | undefined {
   if (status === undefined || status.kind === 'noContext') return undefined;
   const { icon, problem = false } = trusted ? shownAs(status) : { icon: 'shield' };
-  const counts = [...(fresh > 0 ? [`${fresh} new`] : []), ...(waiting > 0 ? [`${waiting} waiting`] : [])];
+  const counts = [...(fresh > 0 ? [`${fresh} new`] : []), ...(waiting > 0 ? [`${waiting} pending`] : [])];
   return { text: [`$(${icon}) ctx Hub`, ...counts].join(' · '), problem };
 }
 
-/** Why nothing arrives. */
+/** The reason why syncing has stopped, if it has. */
 export function reasonOf(status: ProjectStatus): string | undefined {
   if (status.kind === 'foreign') return status.reason;
   const isDown = status.kind === 'connected' && ['waiting', 'stopped'].includes(status.sync.phase);

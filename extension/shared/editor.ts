@@ -1,4 +1,4 @@
-/** What all parts use of the editor: messages, settings, conditions of menus, commands. */
+/** Shared wrappers around the VS Code API: notifications, settings, context keys and commands. */
 import * as vscode from 'vscode';
 import { HubError, messageOf } from '../../core/errors';
 import { oneLine, withoutIcons } from './one-line';
@@ -10,15 +10,15 @@ export interface Offer {
   readonly run: () => unknown;
 }
 
-/** An offer that runs one of our commands. */
-export const offer = (title: string, command: `ctxHub.${string}`, ...given: unknown[]): Offer => ({
+/** A notification button that runs one of the extension's commands. */
+export const offer = (title: string, command: `ctxHub.${string}`, ...args: unknown[]): Offer => ({
   title,
-  run: () => vscode.commands.executeCommand(command, ...given),
+  run: () => vscode.commands.executeCommand(command, ...args),
 });
 
 type Show = (message: string, ...titles: string[]) => Thenable<string | undefined>;
 
-/** Resolves when the user has closed the message, and the chosen offer has run. Links in the message do not work. */
+/** Shows a notification with links disabled. Resolves once it is dismissed or the chosen action has run. */
 const messages =
   (show: Show) =>
   async (message: string, ...offers: Offer[]): Promise<void> => {
@@ -48,18 +48,18 @@ interface Settings {
   readonly 'ctxHub.feed.pageSize': number;
 }
 
-/** @returns the default if a settings file has a value of another type */
+/** Reads a setting, falling back to its default if the configured value has the wrong type. */
 export function setting<N extends keyof Settings>(name: N): Settings[N] {
   const settings = vscode.workspace.getConfiguration();
-  const [value, usual] = [settings.get(name), settings.inspect(name)?.defaultValue];
-  return (typeof value === typeof usual ? value : usual) as Settings[N];
+  const [value, defaultValue] = [settings.get(name), settings.inspect(name)?.defaultValue];
+  return (typeof value === typeof defaultValue ? value : defaultValue) as Settings[N];
 }
 
-/** Sets what the conditions of menus and welcome texts in the manifest ask for. */
+/** Sets a context key used by the manifest's `when` clauses. */
 export const setContext = (key: `ctxHub.${string}`, value: unknown): void =>
   void vscode.commands.executeCommand('setContext', key, value);
 
-/** Tells when a file in the folder is created, changed or deleted. */
+/** Calls `changed` when a matching file is created, changed or deleted. */
 export function watch(dir: string, pattern: string, changed: () => unknown): vscode.Disposable {
   const watcher = vscode.workspace.createFileSystemWatcher(new vscode.RelativePattern(vscode.Uri.file(dir), pattern));
   const events = [watcher.onDidCreate, watcher.onDidChange, watcher.onDidDelete];
@@ -68,7 +68,9 @@ export function watch(dir: string, pattern: string, changed: () => unknown): vsc
 
 export type Handler = (...args: unknown[]) => unknown;
 
-/** If a command fails, the user sees why. What is no HubError is a bug, and the log has its stack. */
+/**
+ * Registers commands and reports their errors to the user. Anything but a HubError is a bug, so its stack is logged.
+ */
 export function registerCommands(
   table: Readonly<Record<`ctxHub.${string}`, Handler>>,
   log: vscode.LogOutputChannel,

@@ -1,25 +1,25 @@
-/** The questions for each type of entry, in order. Pure. */
+/** The prompts for each entry type, in order. Pure. */
 import type { EntryType } from '../../core/entry';
 
-/** The name is `title`, or that of a field in the file in lower case. */
+/** `name` is `title` or a lowercase field name. */
 type FieldStep = readonly [name: string, prompt: string, example: string];
 
-/** The texts that readers need. People write a section or a priority in the file. */
+/** The required fields. Optional ones, such as section and priority, are edited in the file. */
 export const FIELD_STEPS: Readonly<Record<EntryType, readonly FieldStep[]>> = {
   decision: [
     ['title', 'What was decided?', 'Store timestamps in UTC'],
-    ['context', 'Why was a decision necessary?', 'Two services disagreed by an hour after a clock change'],
-    ['rationale', 'Why this and not something else?', 'UTC has no clock changes'],
-    ['consequence', 'What follows from it?', 'Local time is for display only'],
+    ['context', 'What problem prompted this?', 'Two services disagreed by an hour after a clock change'],
+    ['rationale', 'Why this option?', 'UTC has no clock changes'],
+    ['consequence', 'What are the consequences?', 'Local time is for display only'],
   ],
   learning: [
-    ['title', 'What was learned?', 'The build cache ignores environment variables'],
+    ['title', 'What did you learn?', 'The build cache ignores environment variables'],
     ['context', 'What happened?', 'A release was built with the staging address'],
-    ['lesson', 'What is the lesson?', 'Name every variable that changes the output in the cache key'],
+    ['lesson', 'What is the lesson?', 'Include every variable that affects the output in the cache key'],
     ['application', 'What will you do differently from now on?', 'New build steps declare their variables'],
   ],
   convention: [['title', 'What is the convention?', 'Error messages say what to do next']],
-  task: [['title', 'What is there to do?', 'Write the upgrade guide']],
+  task: [['title', 'What needs to be done?', 'Write the upgrade guide']],
 };
 
 /** Reads the values that a keybinding or another extension passes to the command. Ignores everything else. */

@@ -1,7 +1,7 @@
-/** Makes text from entries safe to show in the editor: without invisible characters, commands and Markdown marks. */
+/** Sanitizes entry text for the VS Code UI by removing invisible characters, command links and Markdown formatting. */
 import { oneLine as visibleOneLine, plainTitle } from '../../core/foreign-text';
 
-/** Notifications and input boxes make `[text](command:…)` a link that runs a command, but not with a space in it. */
+/** Flattens text and breaks `[text](command:…)` links, which notifications and input boxes would make clickable. */
 export function oneLine(text: string, maxLength = 200): string {
   return visibleOneLine(text.replaceAll('](', '] ('), maxLength);
 }
@@ -9,8 +9,8 @@ export function oneLine(text: string, maxLength = 200): string {
 /** `**Context**: …` becomes `Context: …`. */
 const plainFields = (content: string): string => content.replaceAll(/^\*\*([^*\n]{1,60})\*\*(?=:)/gm, '$1');
 
-/** Text like `$(zap)` in a title does not become an icon. */
+/** Escapes text like `$(zap)`, which VS Code would render as an icon. */
 export const withoutIcons = (text: string): string => text.replaceAll(/\$\([a-z\d~-]+\)/gi, String.raw`\$&`);
 
-/** A title, or a passage of an entry, for a list to choose from. */
+/** Formats a title or excerpt for a quick pick. */
 export const listed = (text: string): string => withoutIcons(plainTitle(plainFields(text)));

@@ -1,4 +1,4 @@
-/** Dialogs, and what operators do with an entry: hide it, or take back its text. Same rules as for `ctx hub …`. */
+/** Dialogs, and the operator actions that hide or redact an entry. The same rules apply as for `ctx hub`. */
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren, JSX, RenderableProps, TargetedSubmitEvent } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
@@ -27,13 +27,13 @@ export const Close = ({ children = 'Close' }: { readonly children?: string }): J
 interface QuestionProps {
   readonly title: string;
   readonly verb: string;
-  /** @param given the fields of the form, by name @returns what the hub answered, in words */
-  readonly send: (given: Readonly<Partial<Record<string, string>>>) => Promise<ComponentChildren>;
+  /** Submits the form fields and returns a description of the result. */
+  readonly send: (fields: Readonly<Partial<Record<string, string>>>) => Promise<ComponentChildren>;
 }
 
-/** A dialog that asks, and then shows the answer in the same place. */
+/** A form dialog that replaces the form with the result after it is submitted. */
 export function Question({ title, verb, send, children }: RenderableProps<QuestionProps>): JSX.Element {
-  const answer = useSignal<ComponentChildren>(undefined);
+  const result = useSignal<ComponentChildren>(undefined);
   const problem = useSignal('');
   const isBusy = useSignal(false);
   const submit = async (event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
@@ -41,7 +41,7 @@ export function Question({ title, verb, send, children }: RenderableProps<Questi
     isBusy.value = true;
     problem.value = '';
     try {
-      answer.value = await send(Object.fromEntries(new FormData(event.currentTarget) as Iterable<[string, string]>));
+      result.value = await send(Object.fromEntries(new FormData(event.currentTarget) as Iterable<[string, string]>));
     } catch (error) {
       problem.value = messageOf(error);
     }
@@ -49,7 +49,7 @@ export function Question({ title, verb, send, children }: RenderableProps<Questi
   };
   return (
     <Dialog title={title}>
-      {answer.value === undefined ? (
+      {result.value === undefined ? (
         <form onSubmit={(event) => void submit(event)}>
           {children}
           <p role="alert">{problem.value}</p>
@@ -62,7 +62,7 @@ export function Question({ title, verb, send, children }: RenderableProps<Questi
         </form>
       ) : (
         <div role="status">
-          {answer.value}
+          {result.value}
           <div class="buttons">
             <Close />
           </div>
@@ -77,22 +77,22 @@ function Redact({ entry: { sequence, origin, id } }: { readonly entry: WholeEntr
     const { count } = await state.order('mark', { mark: 'redacted', reason: '', of: { origin, id } });
     return (
       <>
-        <p>Took back the text of {entriesIn(count)}.</p>
+        <p>Redacted {entriesIn(count)}.</p>
         <p>
-          Not reached: <code>.context</code> files and their git history, journals, backups, what AI agents have noted,
-          and readers that never connect again.
+          Copies may remain in <code>.context</code> files, Git history, journals, backups, AI agent notes, and on
+          clients that never reconnect.
         </p>
       </>
     );
   };
   return (
-    <Question title={`Take back the text of #${sequence}?`} verb="Take Back" send={send}>
+    <Question title={`Redact entry #${sequence}?`} verb="Redact" send={send}>
       <p class="notice">
-        <b>Change the secret first,</b> if it was one: somebody may have read it.
+        <b>If it contains a secret, rotate the secret first.</b> Someone may already have read it.
       </p>
-      <p>The text disappears from the hub and from all connected projects, in all versions. This cannot be undone.</p>
+      <p>All versions will be deleted from the hub and all connected projects. This cannot be undone.</p>
       <label>
-        To go on, type {sequence}
+        To confirm, type {sequence}
         <input name="number" required pattern={String(sequence)} inputMode="numeric" autocomplete="off" />
       </label>
     </Question>
@@ -103,13 +103,13 @@ export function OperatorActions({ entry }: { readonly entry: WholeEntry }): JSX.
   const { sequence, origin, id, flags } = entry;
   const isHidden = flags.includes('hidden');
   const setHidden = (): void => {
-    // It leaves the lists, but stays open, so that one more click shows it again.
+    // Keep the entry open after it leaves the list, so one click can unhide it.
     state.go(state.entryHref(sequence), true);
     state
       .order('mark', { mark: isHidden ? 'shown' : 'hidden', reason: '', of: { origin, id } })
       .catch((error: unknown) => {
         state.dialog.value = (
-          <Dialog title="Nothing was changed">
+          <Dialog title="Couldn’t update the entry">
             <p>{messageOf(error)}</p>
             <Close />
           </Dialog>
@@ -120,7 +120,7 @@ export function OperatorActions({ entry }: { readonly entry: WholeEntry }): JSX.
     <>
       <button type="button" onClick={setHidden}>
         <Icon name="hide" />
-        <span>{isHidden ? 'Show' : 'Hide'}</span>
+        <span>{isHidden ? 'Unhide' : 'Hide'}</span>
       </button>
       <button type="button" onClick={() => (state.dialog.value = <Redact entry={entry} />)}>
         <Icon name="redact" />

@@ -1,4 +1,4 @@
-/** The newest entries or search results on the left, one entry in full on the right. */
+/** The Entries screen: recent entries or search results on the left, the selected entry on the right. */
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
@@ -53,7 +53,7 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
   const { sequence, type, origin, written_at, standing, title, passage } = row;
   const kind = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
   const time = timeOf(written_at);
-  // Of an entry that has only a day, such as an imported one, the time says nothing.
+  // Omit the time for date-only entries, such as imported ones.
   const when = isSearch ? shortDate(written_at) : time === '00:00' ? '' : time;
   return (
     <li>
@@ -68,47 +68,48 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
         </span>
         <time dateTime={written_at}>{when}</time>
         <span class="passage">
-          <b>{origin}</b> {standing === 'holds' ? null : <i>{standing}</i>} <Marked text={passage} />
+          <b>{origin}</b> {standing === 'holds' ? null : <i>{standing === 'past' ? 'obsolete' : standing}</i>}{' '}
+          <Marked text={passage} />
         </span>
       </Link>
     </li>
   );
 }
 
-function Nothing({ all }: { readonly all: number }): JSX.Element {
+function EmptyState({ all }: { readonly all: number }): JSX.Element {
   const { q, ...others } = state.filters.value;
-  const isFiltered = Object.values(others).some((each) => each !== undefined);
+  const isFiltered = Object.values(others).some((value) => value !== undefined);
   return all === 0 ? (
     <div class="nothing">
-      <h2>Nothing is shared yet</h2>
-      <p>In the folder of a project:</p>
+      <h2>No shared entries yet</h2>
+      <p>To share one, run this in a project folder:</p>
       <pre tabIndex={0}>
-        ctx init{'\n'}ctx connection register{'\n'}ctx add convention "Dates are written as 2026-01-31" --share
+        ctx init{'\n'}ctx connection register{'\n'}ctx add convention "Write dates as YYYY-MM-DD" --share
       </pre>
     </div>
   ) : (
     <div class="nothing">
-      <p>{q === '' ? 'No entry is of this kind.' : 'No entry has these words. Try the name of a technology.'}</p>
-      {isFiltered ? <Link href={`/?${new URLSearchParams({ q }).toString()}`}>Search everything</Link> : null}
+      <p>{q === '' ? 'No entries match the filter.' : 'No results. Try other keywords, such as a technology name.'}</p>
+      {isFiltered ? <Link href={`/?${new URLSearchParams({ q }).toString()}`}>Clear filters</Link> : null}
     </div>
   );
 }
 
-/** The result of a search, or the newest entries by day. */
-function Found(): JSX.Element {
+/** Search results, or the newest entries grouped by day. */
+function Results(): JSX.Element {
   const found = state.list.value;
   if (!found) return <></>;
   const { total, rows, incomplete, all } = found;
-  if (total === 0 && !incomplete) return <Nothing all={all} />;
+  if (total === 0 && !incomplete) return <EmptyState all={all} />;
   const isSearch = state.filters.value.q !== '';
-  const groups = isSearch ? [['Found', rows] as const] : groupBy(rows, (row) => dayName(row.written_at));
+  const groups = isSearch ? [['Results', rows] as const] : groupBy(rows, (row) => dayName(row.written_at));
   const fresh = rows.filter(state.isNew).length;
   const isMore = rows.length < total;
   const about = isSearch ? (
     <>
       <span role="status">
-        {total < BEST ? `${entriesIn(total)}, best first` : 'Best first'}
-        {incomplete ? '. The hub still reads its log …' : ''}
+        {total < BEST ? `${entriesIn(total)}, most relevant first` : 'Most relevant'}
+        {incomplete ? '. The hub is still indexing…' : ''}
       </span>
       <Link href={state.listHref({ q: '' })}>Clear</Link>
     </>
@@ -120,14 +121,14 @@ function Found(): JSX.Element {
   );
   return (
     <>
-      {[...groups].map(([name, own], at) => (
+      {[...groups].map(([name, groupRows], index) => (
         <section key={name} aria-label={name}>
           <div class="above">
             {isSearch ? null : <h2>{name}</h2>}
-            {at === 0 ? about : null}
+            {index === 0 ? about : null}
           </div>
           <ul>
-            {own.map((row) => (
+            {groupRows.map((row) => (
               <Row key={row.sequence} row={row} isSearch={isSearch} />
             ))}
           </ul>
@@ -142,8 +143,8 @@ function Found(): JSX.Element {
   );
 }
 
-/** After a click in the overview. */
-function Days(): JSX.Element {
+/** The date range filter, set by clicking a week in the overview. */
+function DateRange(): JSX.Element {
   const { from, to } = state.filters.value;
   if (from === undefined && to === undefined) return <></>;
   return (
@@ -152,7 +153,7 @@ function Days(): JSX.Element {
         Written{from === undefined ? '' : ` from ${wholeDay(from)}`}
         {to === undefined ? '' : ` to ${wholeDay(to)}`}
       </span>
-      <Link href={state.listHref({ from: undefined, to: undefined })}>All days</Link>
+      <Link href={state.listHref({ from: undefined, to: undefined })}>All dates</Link>
     </p>
   );
 }
@@ -161,16 +162,16 @@ function Days(): JSX.Element {
 const NEAR_PX = 600;
 
 function List(): JSX.Element {
-  const scrolled = ({ currentTarget: at }: { readonly currentTarget: HTMLElement }): void => {
-    if (at.scrollTop + at.clientHeight >= at.scrollHeight - NEAR_PX) void state.loadMore();
+  const scrolled = ({ currentTarget: list }: { readonly currentTarget: HTMLElement }): void => {
+    if (list.scrollTop + list.clientHeight >= list.scrollHeight - NEAR_PX) void state.loadMore();
   };
   return (
     <section class="list" aria-label="Entries" onScroll={scrolled}>
       <h1 class="unseen">Entries</h1>
       <SearchField />
       <FacetMenu />
-      <Days />
-      <Found />
+      <DateRange />
+      <Results />
     </section>
   );
 }
@@ -179,7 +180,7 @@ function List(): JSX.Element {
 
 const markdown = signal<typeof Markdown | undefined>(undefined);
 
-/** Longer texts are shortened at first. */
+/** Longer text is truncated until the user expands it. */
 const LONG_TEXT = 16 * 1024;
 
 function Text({ text }: { readonly text: string }): JSX.Element {
@@ -201,7 +202,7 @@ function Text({ text }: { readonly text: string }): JSX.Element {
   );
 }
 
-/** What was copied last, shown for a moment. */
+/** Which copy button was last used, for brief feedback. */
 const copied = signal('');
 const COPIED_MS = 2_000;
 
@@ -226,7 +227,7 @@ function asMarkdown(entry: WholeEntry): string {
   return `${[`## ${title}`, ...body, `**Source**: ${source}, ${linkTo(entry)}`].join('\n\n')}\n`;
 }
 
-/** Who sent it, when, and its place in the log: rarely needed, so it is behind a click. */
+/** The sender, timestamps and log position. Collapsed by default because they are rarely needed. */
 function Details({ entry }: { readonly entry: WholeEntry }): JSX.Element {
   const { client, origin, received_at, timestamp, sequence, last, digest } = entry;
   return (
@@ -235,13 +236,13 @@ function Details({ entry }: { readonly entry: WholeEntry }): JSX.Element {
       <dl>
         <dt>Shared by</dt>
         <dd>
-          {client} for {origin} <small>Named by the token, not by the text</small>
+          {client} for {origin} <small>Verified by token</small>
         </dd>
         <dt>Received</dt>
         <dd>
           {longDate(received_at)} <small>written {longDate(timestamp)}</small>
         </dd>
-        <dt>Place</dt>
+        <dt>Position</dt>
         <dd>
           #{sequence} of {last} <small class="digest">{digest}</small>
         </dd>
@@ -251,13 +252,13 @@ function Details({ entry }: { readonly entry: WholeEntry }): JSX.Element {
 }
 
 const NOTICES = {
-  past: 'This entry says that it no longer holds.',
-  hidden: 'Hidden: only operators see this entry.',
+  past: 'This entry is obsolete.',
+  hidden: 'Hidden: only operators can see this entry.',
   outdated: 'Marked as outdated.',
   wrong: 'Marked as wrong.',
 };
 
-function Whole({ entry }: { readonly entry: WholeEntry }): JSX.Element {
+function EntryArticle({ entry }: { readonly entry: WholeEntry }): JSX.Element {
   const { sequence, title, origin, client, written_at, status, fields, replaces, replaced_by: newer, others } = entry;
   const isPast = entry.standing === 'past' && newer === undefined;
   return (
@@ -267,13 +268,15 @@ function Whole({ entry }: { readonly entry: WholeEntry }): JSX.Element {
           There is a newer version: <Link href={state.entryHref(newer.sequence)}>{newer.title}</Link>
         </p>
       )}
-      {[...(isPast ? (['past'] as const) : []), ...entry.flags].map((each) => (
-        <p key={each} class="notice">
-          {NOTICES[each]}
+      {[...(isPast ? (['past'] as const) : []), ...entry.flags].map((notice) => (
+        <p key={notice} class="notice">
+          {NOTICES[notice]}
         </p>
       ))}
       <h1 id="title" tabIndex={-1}>
-        <bdi>{title.split(/`([^`]+)`/).map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>))}</bdi>
+        <bdi>
+          {title.split(/`([^`]+)`/).map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}
+        </bdi>
       </h1>
       <p class="facts">
         <Link href={state.listHref({ q: '', type: undefined, project: origin })}>{origin}</Link>
@@ -288,8 +291,8 @@ function Whole({ entry }: { readonly entry: WholeEntry }): JSX.Element {
       )}
       {fields.length === 0 ? null : (
         <div class="fields">
-          {fields.map(({ name, text }, at) => (
-            <section key={at} class={name === '' ? 'unnamed' : undefined}>
+          {fields.map(({ name, text }, index) => (
+            <section key={index} class={name === '' ? 'unnamed' : undefined}>
               {name === '' ? <h2 class="unseen">Text</h2> : <h2>{name}</h2>}
               <Text text={text} />
             </section>
@@ -345,9 +348,9 @@ function Pane(): JSX.Element {
         {entry === null ? null : <Actions entry={entry} />}
       </header>
       {entry === null ? (
-        <p class="nothing">There is no entry #{state.chosen.value} here that you may read.</p>
+        <p class="nothing">Entry #{state.chosen.value} doesn’t exist, or you don’t have access to it.</p>
       ) : (
-        <Whole entry={entry} />
+        <EntryArticle entry={entry} />
       )}
     </section>
   );

@@ -1,4 +1,4 @@
-/** Narrows the list of entries to a type or a project: beside the list, or above it on small screens. */
+/** Type and project filters, shown next to the entry list, or above it on small screens. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { type EntryType, typeFacts } from '../../core/entry-types';
@@ -7,7 +7,7 @@ import * as state from './state';
 
 type Facet = 'type' | 'project';
 
-/** Further projects are behind a button. */
+/** The number of projects shown before the "Show all" button. */
 const FEW = 11;
 
 export function Facets(): JSX.Element {
@@ -35,7 +35,7 @@ export function Facets(): JSX.Element {
         {found.projects.length > few.length ? (
           <li>
             <button type="button" onClick={() => (all.value = true)}>
-              All {found.projects.length}
+              Show all {found.projects.length}
             </button>
           </li>
         ) : null}
@@ -44,7 +44,7 @@ export function Facets(): JSX.Element {
   );
 }
 
-/** For small screens. It closes when something was chosen. */
+/** The filter menu for small screens. It closes after a selection. */
 export function FacetMenu(): JSX.Element {
   const { type, project } = state.filters.value;
   const chosen = `${type === undefined ? 'All types' : typeFacts(type).plural}, ${project ?? 'all projects'}`;

@@ -1,4 +1,4 @@
-/** The hub itself, for operators: a verdict in words, and one time axis for everything. */
+/** The Hub screen for operators: a health summary and charts on a shared time axis. */
 import { signal } from '@preact/signals';
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
@@ -8,78 +8,84 @@ import { People } from './people';
 import * as state from './state';
 
 const REFRESH_MS = 15_000;
-/** More problems say nothing new. */
-const MOST_NOTICES = 6;
+/** Further alerts are usually redundant. */
+const MAX_NOTICES = 6;
 
-/* Verdict. */
+/* Health summary. */
 
-function verdictOf({ nodes, head, problems, database }: HubOverview): readonly [heading: string, more: string] {
+function summarizeHealth({ nodes, head, problems, database }: HubOverview): readonly [heading: string, more: string] {
   if (nodes.length === 1) {
-    const place = database === undefined ? '' : ` The entries are in ${database}.`;
+    const storage = database === undefined ? '' : ` Entries are stored in ${database}.`;
     return [
-      problems.length === 0 ? 'All is well' : 'Something needs attention',
-      `The newest entry is #${head}.${place}`,
+      problems.length === 0 ? 'The hub is healthy' : 'The hub needs attention',
+      `The latest entry is #${head}.${storage}`,
     ];
   }
-  const namesOf = (wanted: HubNode['state']): readonly string[] =>
-    nodes.filter((node) => node.state === wanted).map(({ name }) => name);
-  const [[leader], away, late] = [namesOf('leads'), namesOf('away'), namesOf('behind')];
+  const namesOf = (nodeState: HubNode['state']): readonly string[] =>
+    nodes.filter((node) => node.state === nodeState).map(({ name }) => name);
+  const [[leader], offline, lagging] = [namesOf('leads'), namesOf('offline'), namesOf('behind')];
   if (leader === undefined) {
-    const missing = away.length === 0 ? '' : ` ${away.join(' and ')} cannot be reached.`;
-    return ['Nothing can be shared: no leader', `Reading goes on; entries wait in their projects.${missing}`];
-  }
-  const spare = Math.floor((nodes.length - 1) / 2) - away.length;
-  if (away.length > 0) {
-    const next = spare > 0 ? 'Sharing goes on.' : 'One more, and sharing stops.';
+    const missing = offline.length === 0 ? '' : ` Unreachable: ${offline.join(', ')}.`;
     return [
-      `${nodes.length - away.length} of ${nodes.length} nodes, ${leader} leads`,
-      `${away.join(' and ')} ${away.length === 1 ? 'is' : 'are'} away. ${next}`,
+      'No leader: sharing is paused',
+      `Reads still work. Projects queue new entries until a leader is elected.${missing}`,
     ];
   }
-  return late.length === 0
+  const spare = Math.floor((nodes.length - 1) / 2) - offline.length;
+  if (offline.length > 0) {
+    const next = spare > 0 ? 'Sharing still works.' : 'If another node fails, sharing will stop.';
+    return [
+      `${nodes.length - offline.length} of ${nodes.length} nodes online, ${leader} is the leader`,
+      `${offline.join(' and ')} ${offline.length === 1 ? 'is' : 'are'} offline. ${next}`,
+    ];
+  }
+  return lagging.length === 0
     ? [
-        `${nodes.length} nodes in step at #${head}, ${leader} leads`,
-        `Any ${spare === 1 ? 'one' : spare} of them may fail and sharing goes on.`,
+        `${nodes.length} nodes in sync at #${head}, ${leader} is the leader`,
+        `The cluster can tolerate ${plural(spare, 'node failure')}.`,
       ]
-    : [`${nodes.length} nodes at #${head}, ${leader} leads`, `${late.join(' and ')} catches up.`];
+    : [
+        `${nodes.length} nodes at #${head}, ${leader} is the leader`,
+        `${lagging.join(' and ')} ${lagging.length === 1 ? 'is' : 'are'} catching up.`,
+      ];
 }
 
 const GIB = 1024 ** 3;
 const bytes = (count: number): string =>
   `${count < 10 * GIB ? (count / GIB).toFixed(1) : number(Math.round(count / GIB))} GiB`;
 
-/** Problems of this node, and what can be seen of the others, with what to do. */
+/** Alerts for this node and its peers, each with a suggested fix. */
 function noticesOf({ nodes, problems }: HubOverview): readonly (readonly [subject: string, text: string])[] {
   const notices = problems.map((text): readonly [string, string] => ['', text]);
   for (const { name, state, why = '', free_bytes: free = Infinity } of nodes) {
     const advice = 'Start it, or check the network between the nodes.';
-    if (state === 'away') notices.push([`${name} does not answer.`, `${why} ${advice}`]);
+    if (state === 'away') notices.push([`${name} isn’t responding.`, `${why} ${advice}`]);
     else if (why !== '') notices.push([`${name}:`, why]);
     if (nodes.length === 1 || free >= GIB) continue;
-    const next = 'Free some more: when it is full, this node stops taking entries.';
-    notices.push([`${name} is short of disk.`, `${bytes(free)} are free. ${next}`]);
+    const next = 'Free up space: this node stops accepting entries when its disk is full.';
+    notices.push([`${name} is low on disk space.`, `${bytes(free)} free. ${next}`]);
   }
-  return notices.slice(0, MOST_NOTICES);
+  return notices.slice(0, MAX_NOTICES);
 }
 
 /* Charts. All rows have the same time axis. */
 
-/** The sample below the pointer, counted from the newest. */
+/** The index of the sample under the pointer, counting back from the newest. */
 const pointed = signal<number | undefined>(undefined);
 
 function point(event: PointerEvent): void {
   const chart = (event.target as Element).closest('td')?.querySelector('svg')?.getBoundingClientRect();
-  const at = chart && Math.round(((chart.right - event.clientX) / chart.width) * SAMPLES);
-  pointed.value = at && Math.min(SAMPLES - 1, Math.max(0, at));
+  const index = chart && Math.round(((chart.right - event.clientX) / chart.width) * SAMPLES);
+  pointed.value = index && Math.min(SAMPLES - 1, Math.max(0, index));
 }
 
-/** A part of a column: its colour, and where it begins and ends, from 0 at the bottom to 1. */
-type Part = readonly [colour: string, from: number, to: number];
+/** A column segment: its color and vertical extent, from 0 (bottom) to 1 (top). */
+type Part = readonly [color: string, from: number, to: number];
 
 interface ChartProps {
   readonly label: string;
   readonly height: number;
-  /** One for each sample, the newest last. */
+  /** One column per sample, oldest first. */
   readonly columns: readonly (readonly Part[])[];
 }
 
@@ -92,19 +98,20 @@ const Chart = ({ label, height, columns }: ChartProps): JSX.Element => (
     aria-label={label}
     height={height}
   >
-    {columns.map((parts, at) =>
-      parts.map(([colour, from, to]) => (
-        <rect key={colour} class={colour} x={SAMPLES - columns.length + at} y={1 - to} width={1} height={to - from} />
+    {columns.map((parts, index) =>
+      parts.map(([color, from, to]) => (
+        <rect key={color} class={color} x={SAMPLES - columns.length + index} y={1 - to} width={1} height={to - from} />
       )),
     )}
     {pointed.value === undefined ? null : <path d={`M${SAMPLES - pointed.value} 0V1`} />}
   </svg>
 );
 
+const NODE_STATES = { leads: 'leader', follows: 'in sync', behind: 'catching up', away: 'offline' };
 const percent = (samples: number): string => `${(100 * samples) / SAMPLES}%`;
 
 function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.Element {
-  // From what it was to what it was then: a node that was away, and came back.
+  // Find the most recent outage that the node recovered from.
   const gap = [...lane.matchAll(/[^-](-+)(?=[^-])/g)].at(-1);
   const gapEnd = gap === undefined ? 0 : SAMPLES - lane.length + gap.index + gap[0].length;
   // The leader has the thicker line.
@@ -113,17 +120,17 @@ function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.
   );
   return (
     <div class="lane">
-      <Chart height={22} label={`${name} ${state === 'away' ? 'is away' : state}`} columns={columns} />
+      <Chart height={22} label={`${name}: ${NODE_STATES[state]}`} columns={columns} />
       {gap?.[1] === undefined ? null : (
         <span style={gapEnd < SAMPLES / 2 ? { left: percent(gapEnd) } : { right: percent(SAMPLES - gapEnd) }}>
-          back after {plural(Math.ceil((gap[1].length * SAMPLE_MS) / 60_000), 'minute')}
+          offline for {plural(Math.ceil((gap[1].length * SAMPLE_MS) / 60_000), 'minute')}
         </span>
       )}
     </div>
   );
 }
 
-/** What the lines of the scale for times mean. It is logarithmic. */
+/** Gridline labels for the logarithmic latency scale. */
 const SCALE = ['1 s', '100', '10', '1 ms'];
 const partOf = (ms: number): number => Math.min(1, Math.max(0.04, Math.log10(ms) / 3));
 const timesOf = (times: readonly [number, number] | null): readonly Part[] =>
@@ -135,29 +142,29 @@ const timesOf = (times: readonly [number, number] | null): readonly Part[] =>
       ];
 
 function Counts({ counts, label }: { readonly counts: readonly number[]; readonly label: string }): JSX.Element {
-  const most = Math.max(4, ...counts);
-  return <Chart height={20} label={label} columns={counts.map((count) => [['l', 0, count / most]])} />;
+  const max = Math.max(4, ...counts);
+  return <Chart height={20} label={label} columns={counts.map((count) => [['l', 0, count / max]])} />;
 }
 
-/* What the figures mean, in words. */
+/* Text descriptions of the metrics. */
 
 const ms = (time: number): string => `${time < 10 ? time.toFixed(1) : Math.round(time)} ms`;
 
-function wordsOf({ state, behind, free_bytes, write_ms, network_ms }: HubNode, isAlone: boolean): string {
-  if (state === 'away') return 'Does not answer.';
-  const task = { leads: isAlone ? '' : 'Leads', follows: 'has everything', behind: `lacks ${number(behind)} entries` };
-  const facts = [
-    task[state],
-    free_bytes === undefined ? '' : `${bytes(free_bytes)} of disk are free`,
-    write_ms === undefined ? '' : `saves in ${ms(write_ms)}`,
-    network_ms === undefined ? '' : `answers in ${ms(network_ms)}`,
+function describeNode({ state, behind, free_bytes, write_ms, network_ms }: HubNode, isAlone: boolean): string {
+  if (state === 'offline') return 'Not responding';
+  const status = { leads: isAlone ? '' : 'Leader', follows: 'in sync', behind: `${entriesIn(behind)} behind` };
+  const details = [
+    status[state],
+    free_bytes === undefined ? '' : `${bytes(free_bytes)} free`,
+    write_ms === undefined ? '' : `disk write ${ms(write_ms)}`,
+    network_ms === undefined ? '' : `network ${ms(network_ms)}`,
   ];
-  const text = facts.filter((fact) => fact !== '').join(', ');
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+  const text = details.filter((detail) => detail !== '').join(', ');
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }
 
-const timesInWords = (times: readonly [number, number] | null | undefined): string =>
-  times ? `An entry is safe after ${ms(times[0])}. One of 100 takes ${ms(times[1])} or more.` : 'Nothing was shared.';
+const describeLatency = (times: readonly [number, number] | null | undefined): string =>
+  times ? `Median ${ms(times[0])}, p99 ${ms(times[1])}` : 'No writes';
 
 const TICKS = 6;
 
@@ -180,7 +187,7 @@ function Charts({ overview }: { readonly overview: HubOverview }): JSX.Element {
   const end = Date.parse(at);
   const moment = pointed.value;
   const then = <T,>(values: readonly T[]): T | undefined => (moment === undefined ? undefined : values.at(-1 - moment));
-  const times = moment === undefined ? publish.findLast((each) => each !== null) : then(publish);
+  const times = moment === undefined ? publish.findLast((sample) => sample !== null) : then(publish);
   const during = moment === undefined ? 'in the last hour' : `in ${SAMPLE_MS / 1_000} seconds`;
   const connected = then(listening) ?? listening.at(-1) ?? 0;
   return (
@@ -201,23 +208,23 @@ function Charts({ overview }: { readonly overview: HubOverview }): JSX.Element {
       </thead>
       <tbody>
         {nodes.map((node) => (
-          <Row key={node.name} name={node.name} words={wordsOf(node, nodes.length === 1)}>
+          <Row key={node.name} name={node.name} words={describeNode(node, nodes.length === 1)}>
             <Lane node={node} />
           </Row>
         ))}
-        <Row name="Time to share" words={timesInWords(times)}>
+        <Row name="Write latency" words={describeLatency(times)}>
           <div class="scale" aria-hidden="true">
             {SCALE.map((label) => (
               <span key={label}>{label}</span>
             ))}
           </div>
-          <Chart height={62} label="Time to publish" columns={publish.map(timesOf)} />
+          <Chart height={62} label="Write latency" columns={publish.map(timesOf)} />
         </Row>
-        <Row name="Shared" words={`${entriesIn(then(shared) ?? sumOf(shared))} ${during}.`}>
+        <Row name="Shared" words={`${entriesIn(then(shared) ?? sumOf(shared))} ${during}`}>
           <Counts counts={shared} label="Entries shared" />
         </Row>
-        <Row name="Listening" words={`Projects, editors and pages that get new entries at once: ${number(connected)}.`}>
-          <Counts counts={listening} label="Connections that listen" />
+        <Row name="Connections" words={plural(connected, 'live connection')}>
+          <Counts counts={listening} label="Live connections" />
         </Row>
       </tbody>
     </table>
@@ -231,7 +238,7 @@ export function Hub(): JSX.Element {
     return () => clearInterval(timer);
   }, []);
   if (!overview) return <main class="wide-screen" />;
-  const [heading, more] = verdictOf(overview);
+  const [heading, more] = summarizeHealth(overview);
   return (
     <main class="wide-screen hub-screen">
       <div class="verdict" role="status">

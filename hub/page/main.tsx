@@ -1,4 +1,4 @@
-/** The hub's page: its frame, signing in, and the keyboard. */
+/** The web UI entry point: layout, sign-in and keyboard shortcuts. */
 import { signal } from '@preact/signals';
 import { type JSX, render } from 'preact';
 import { useEffect } from 'preact/hooks';
@@ -15,9 +15,9 @@ import { Projects } from './projects';
 import { Invited, SignIn, Waiting } from './sign-in';
 import * as state from './state';
 
-/* Frame. */
+/* Layout. */
 
-/** The first letter of the name is the key after `g`. */
+/** Each screen's shortcut is `g` followed by the first letter of its name. */
 const SCREENS = [
   { name: 'Entries', href: '/', screen: 'entries', View: Entries },
   { name: 'Overview', href: '/overview', screen: 'overview', View: Overview },
@@ -68,15 +68,15 @@ function Side(): JSX.Element {
 const KEYS = [
   ['/', 'Search'],
   ['j k', 'Next and previous entry'],
-  ['↓ ↑', 'The same, from the search field'],
-  ['Enter', 'Read the entry'],
+  ['↓ ↑', 'Next and previous entry, from the search box'],
+  ['Enter', 'Open the entry'],
   ['Esc', 'Back'],
   ['c', 'Copy the link'],
   ['g e, g o, g p, g h', 'Entries, overview, projects, hub'],
-  ['?', 'These keys'],
+  ['?', 'Show keyboard shortcuts'],
 ] as const;
 
-/** Software for speech input triggers single letters, so they can be turned off (WCAG 2.1.4). */
+/** Single-key shortcuts can be turned off, because speech input software triggers them (WCAG 2.1.4). */
 const LETTERS = 'ctx-letters-off';
 const lettersOff = signal(localStorage.getItem(LETTERS) !== null);
 
@@ -87,19 +87,19 @@ function Keys(): JSX.Element {
     else localStorage.removeItem(LETTERS);
   };
   return (
-    <Dialog title="Keys">
+    <Dialog title="Keyboard shortcuts">
       <dl>
-        {KEYS.map(([key, what]) => (
+        {KEYS.map(([key, description]) => (
           <div key={key}>
             <dt>
               <kbd>{key}</kbd>
             </dt>
-            <dd>{what}</dd>
+            <dd>{description}</dd>
           </div>
         ))}
       </dl>
       <label>
-        <input type="checkbox" checked={!lettersOff.value} onChange={toggle} /> Single letters work as keys
+        <input type="checkbox" checked={!lettersOff.value} onChange={toggle} /> Enable single-key shortcuts
       </label>
       <Close />
     </Dialog>
@@ -108,11 +108,11 @@ function Keys(): JSX.Element {
 
 function step(by: number): void {
   const rows = state.list.peek()?.rows ?? [];
-  const at = rows.findIndex(({ sequence }) => sequence === state.entry.peek()?.sequence);
-  const next = rows[Math.max(0, at + by)];
+  const index = rows.findIndex(({ sequence }) => sequence === state.entry.peek()?.sequence);
+  const next = rows[Math.max(0, index + by)];
   if (next === undefined) return;
   state.go(state.entryHref(next.sequence), true);
-  if (at + by > rows.length - 5) void state.loadMore();
+  if (index + by > rows.length - 5) void state.loadMore();
   requestAnimationFrame(() => document.querySelector('.row[aria-current]')?.scrollIntoView({ block: 'nearest' }));
 }
 
@@ -161,7 +161,7 @@ addEventListener('keydown', (event) => {
 
 /* Start. */
 
-/** Reads the sign-in code after `#`, which browsers send to no server, and removes it from the address at once. */
+/** Reads the sign-in code from the URL fragment, which is never sent to a server, and immediately removes it. */
 function takeCode(): string {
   const code = location.hash.slice(1);
   if (code !== '') state.go(location.pathname + location.search, true);
@@ -169,9 +169,9 @@ function takeCode(): string {
 }
 
 const linked = signal(takeCode());
-/** On the hub's own machine, the page has a name of its own. */
+/** On the hub's own machine, the web UI uses a dedicated hostname. */
 const hubNames = location.hostname === PAGE_HOST ? ['127.0.0.1', 'localhost', '[::1]'] : [location.hostname];
-/** Anybody can make a link with any text, but this page only vouches for its own hub. */
+/** Anyone can put any invitation in a link, so accept only invitations to this hub. */
 const invitation = invitesTo(hubNames, linked.peek()) ? linked.peek() : undefined;
 
 function Page(): JSX.Element {

@@ -1,12 +1,12 @@
 /**
- * Renders Markdown that other people wrote. It becomes tokens, and the tokens become elements with text in them. HTML
- * is never inserted, so a text can only create the elements listed here. Loaded with the first entry.
+ * Renders untrusted Markdown by mapping tokens to elements. Raw HTML is never inserted, so an entry can create only the
+ * elements listed here. Loaded lazily with the first entry.
  */
 import { Lexer, type Token, type Tokens } from 'marked';
 import type { ComponentChildren, JSX } from 'preact';
 import { decoded, linkTarget, MAX_DEPTH } from '../../core/foreign-markdown';
 
-/** What a reader of the source sees beside a link or a picture: its address, and its title if it has one. */
+/** Shows a link's or image's URL and title, which would otherwise be visible only in the source. */
 const addressOf = ({ href, title }: Tokens.Link | Tokens.Image): JSX.Element => (
   <span class="host"> ({[href, ...(title ? [`"${title}"`] : [])].join(' ')})</span>
 );
@@ -29,8 +29,8 @@ function linkOf(link: Tokens.Link, children: ComponentChildren): JSX.Element {
 }
 
 function listOf({ ordered, start, items }: Tokens.List, depth: number): JSX.Element {
-  const children = items.map((item, at) => (
-    <li key={at} class={item.task ? 'task' : undefined}>
+  const children = items.map((item, index) => (
+    <li key={index} class={item.task ? 'task' : undefined}>
       {item.task ? <span class="box">{item.checked === true ? '☑ ' : '☐ '}</span> : null}
       {contentOf(item.tokens, depth)}
     </li>
@@ -41,8 +41,8 @@ function listOf({ ordered, start, items }: Tokens.List, depth: number): JSX.Elem
 function tableOf({ header, rows }: Tokens.Table, depth: number): JSX.Element {
   const line = (cells: readonly Tokens.TableCell[], Cell: 'th' | 'td', key?: number): JSX.Element => (
     <tr key={key}>
-      {cells.map((cell, at) => (
-        <Cell key={at}>{contentOf(cell.tokens, depth)}</Cell>
+      {cells.map((cell, index) => (
+        <Cell key={index}>{contentOf(cell.tokens, depth)}</Cell>
       ))}
     </tr>
   );
@@ -50,13 +50,13 @@ function tableOf({ header, rows }: Tokens.Table, depth: number): JSX.Element {
     <div class="wide" tabIndex={0} role="group" aria-label="Table">
       <table>
         <thead>{line(header, 'th')}</thead>
-        <tbody>{rows.map((row, at) => line(row, 'td', at))}</tbody>
+        <tbody>{rows.map((row, index) => line(row, 'td', index))}</tbody>
       </table>
     </div>
   );
 }
 
-/** Elements that only hold others. */
+/** Tokens that map directly to a container element. */
 const PLAIN: Readonly<Partial<Record<string, 'p' | 'h3' | 'strong' | 'em' | 'del' | 'blockquote'>>> = {
   paragraph: 'p',
   heading: 'h3',
@@ -76,7 +76,7 @@ function elementOf(token: Token, depth: number): ComponentChildren {
     case 'space':
     case 'checkbox':
       return null;
-    // Agents read the source, so people must see there what a browser would hide.
+    // Agents read the raw source, so show people the parts that rendering would hide.
     case 'def':
       return <p class="host">{token.raw.trim()}</p>;
     case 'text':
@@ -121,7 +121,7 @@ export function Markdown({ text }: { readonly text: string }): JSX.Element {
   try {
     return contentOf(Lexer.lex(text), 0);
   } catch {
-    // The lexer fails on some texts, such as a thousand nested quotes.
+    // The lexer throws on some input, such as a thousand nested block quotes.
     return <pre tabIndex={0}>{text}</pre>;
   }
 }

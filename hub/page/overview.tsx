@@ -1,4 +1,4 @@
-/** For people who would rather look than read: the last year of all projects, what was decided, and what needs a look. */
+/** The Overview screen: a year of activity across all projects, recent decisions and entries that need review. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { ENTRY_TYPES, typeFacts } from '../../core/entry-types';
@@ -10,18 +10,18 @@ import * as state from './state';
 
 const LINES = 3;
 
-/** The distance of the lines: a round number, so that the highest bar fits. */
-function stepFor(most: number): number {
-  const unit = 10 ** Math.floor(Math.log10(Math.max(1, most / LINES)));
-  return [1, 2, 5, 10].map((each) => each * unit).find((each) => each * LINES >= most) ?? unit;
+/** Picks a round gridline interval that fits the tallest bar. */
+function stepFor(max: number): number {
+  const unit = 10 ** Math.floor(Math.log10(Math.max(1, max / LINES)));
+  return [1, 2, 5, 10].map((factor) => factor * unit).find((step) => step * LINES >= max) ?? unit;
 }
 
 const lastDayOf = (monday: string): string => new Date(Date.parse(monday) + 6 * DAY_MS).toISOString().slice(0, 10);
 
-/** One stop for the Tab key; the arrow keys go from week to week. */
+/** Moves between weeks with the arrow keys. The chart is a single tab stop. */
 function move(event: KeyboardEvent): void {
   const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-  const all = [...document.querySelectorAll<HTMLElement>('.year a')].filter((each) => each.offsetParent !== null);
+  const all = [...document.querySelectorAll<HTMLElement>('.year a')].filter((link) => link.offsetParent !== null);
   if (by !== undefined) all[all.indexOf(event.target as HTMLElement) + by]?.focus();
 }
 
@@ -31,13 +31,13 @@ function Year({ weeks }: Pick<Found, 'weeks'>): JSX.Element {
   const last = weeks.findLast(({ counts }) => sumOf(counts) > 0);
   return (
     <div class="year">
-      {Array.from({ length: LINES }, (_, at) => (
-        <span key={at} class="level" style={{ bottom: partOf(step * (at + 1)) }}>
-          {number(step * (at + 1))}
+      {Array.from({ length: LINES }, (_, index) => (
+        <span key={index} class="level" style={{ bottom: partOf(step * (index + 1)) }}>
+          {number(step * (index + 1))}
         </span>
       ))}
       <ol aria-label="Entries per week" onKeyDown={move}>
-        {weeks.map((week, at) => {
+        {weeks.map((week, index) => {
           const { day, counts } = week;
           const month = monthOf(day);
           return (
@@ -53,7 +53,7 @@ function Year({ weeks }: Pick<Found, 'weeks'>): JSX.Element {
                   ))}
                 </Link>
               )}
-              {month === monthOf(weeks[at - 1]?.day ?? day) ? null : <small>{month}</small>}
+              {month === monthOf(weeks[index - 1]?.day ?? day) ? null : <small>{month}</small>}
             </li>
           );
         })}
@@ -71,20 +71,20 @@ function Rows({ entries: rows, factsOf }: BriefProps<OverviewRow>): JSX.Element 
       <Brief entries={all.value ? rows : rows.slice(0, FEW)} factsOf={factsOf} />
       {all.value ? null : (
         <button type="button" class="more" onClick={() => (all.value = true)}>
-          All {number(rows.length)}
+          Show all {number(rows.length)}
         </button>
       )}
     </>
   );
 }
 
-const HowFound = (): JSX.Element => (
-  <Dialog title="What needs a look">
-    <p>An entry that somebody has marked as outdated or wrong, and a task that has been open for half a year.</p>
-    <p>The list has at most 200 of each, so there may be more.</p>
+const ReviewHelp = (): JSX.Element => (
+  <Dialog title="Which entries need review?">
+    <p>Entries marked as outdated or wrong, and tasks that have been open for six months.</p>
+    <p>The list shows up to 200 of each kind.</p>
     <p>
-      In its own project, <code>ctx review</code> also finds entries whose code is gone, and helps to confirm, change or
-      retire each of them.
+      Run <code>ctx review</code> in a project to also find entries that refer to deleted code, and to confirm, edit or
+      retire them.
     </p>
     <Close />
   </Dialog>
@@ -94,22 +94,22 @@ export function Overview(): JSX.Element {
   const found = state.overview.value;
   if (!found) return <main class="wide-screen" />;
   const { projects, weeks, decided, look } = found;
-  const counts = ENTRY_TYPES.map((_, at) => sumOf(weeks.map((week) => week.counts[at] ?? 0)));
+  const counts = ENTRY_TYPES.map((_, index) => sumOf(weeks.map((week) => week.counts[index] ?? 0)));
   return (
     <main class="wide-screen">
       <h1>Overview</h1>
       <p class="summary">
-        {plural(projects, 'project')} wrote {entriesIn(sumOf(counts))} in a year,{' '}
+        {plural(projects, 'project')} wrote {entriesIn(sumOf(counts))} in the past year,{' '}
         {number(sumOf(weeks.at(-1)?.counts ?? []))} of them this week.{' '}
         {look.length === 0 ? null : (
           <button type="button" class="accent" onClick={() => document.getElementById('look')?.focus()}>
-            {number(look.length)} {look.length === 1 ? 'needs' : 'need'} a look.
+            {number(look.length)} {look.length === 1 ? 'needs' : 'need'} review.
           </button>
         )}
       </p>
       <ul class="legend">
-        {ENTRY_TYPES.map((type, at) => {
-          const [count = 0, { name, plural: many }] = [counts[at], typeFacts(type)];
+        {ENTRY_TYPES.map((type, index) => {
+          const [count = 0, { name, plural: many }] = [counts[index], typeFacts(type)];
           return count === 0 ? null : (
             <li key={type}>
               <Link href={`/?type=${type}&from=${weeks[0]?.day ?? ''}`}>
@@ -124,26 +124,26 @@ export function Overview(): JSX.Element {
       <div class="halves">
         <section>
           <div class="above">
-            <h2>Decided lately</h2>
+            <h2>Recent decisions</h2>
             <Link href="/?type=decision">All decisions</Link>
           </div>
           <Rows
             entries={decided}
             factsOf={({ origin, written_at, note = '' }) => (
-              <bdi>{[origin, shortDate(written_at), note].filter((each) => each !== '').join(' · ')}</bdi>
+              <bdi>{[origin, shortDate(written_at), note].filter((part) => part !== '').join(' · ')}</bdi>
             )}
           />
         </section>
         <section class="look">
           <div class="above">
             <h2 id="look" tabIndex={-1}>
-              Needs a look
+              Needs review
             </h2>
-            <button type="button" class="accent" onClick={() => (state.dialog.value = <HowFound />)}>
-              How this is found
+            <button type="button" class="accent" onClick={() => (state.dialog.value = <ReviewHelp />)}>
+              How this works
             </button>
           </div>
-          {look.length === 0 ? <p class="summary">Nothing: no entry is marked, and no task is old.</p> : null}
+          {look.length === 0 ? <p class="summary">No flagged entries or stale tasks.</p> : null}
           <Rows
             entries={look}
             factsOf={({ origin, note }) => (

@@ -1,4 +1,4 @@
-/** Small parts that several screens use: icons, links inside the page, short lists of entries, dates. */
+/** Components and helpers shared by several screens: icons, internal links, compact entry lists and date formats. */
 import type { ComponentChildren, JSX, RenderableProps } from 'preact';
 import { type EntryType, typeFacts } from '../../core/entry-types';
 import type { EntryLink, MarkedText } from '../../core/page';
@@ -36,7 +36,7 @@ export const TypeIcon = ({ type }: { readonly type: EntryType }): JSX.Element =>
 );
 
 export const Marked = ({ text }: { readonly text: MarkedText }): JSX.Element => (
-  <bdi>{text.map((part, at) => (at % 2 === 0 ? part : <mark key={at}>{part}</mark>))}</bdi>
+  <bdi>{text.map((part, index) => (index % 2 === 0 ? part : <mark key={index}>{part}</mark>))}</bdi>
 );
 
 interface LinkProps {
@@ -47,14 +47,14 @@ interface LinkProps {
   readonly tabIndex?: number;
 }
 
-/** A link to another state of the page. With a modifier key it opens a new tab, like any link. */
-export function Link({ href, current, label, ...given }: RenderableProps<LinkProps>): JSX.Element {
+/** An internal link. With a modifier key, it opens a new tab like any other link. */
+export function Link({ href, current, label, ...props }: RenderableProps<LinkProps>): JSX.Element {
   const follow = (event: MouseEvent): void => {
     if (event.metaKey || event.ctrlKey || event.shiftKey || event.button !== 0) return;
     event.preventDefault();
     go(href);
   };
-  return <a {...given} href={href} aria-label={label} onClick={follow} aria-current={current === true || undefined} />;
+  return <a {...props} href={href} aria-label={label} onClick={follow} aria-current={current === true || undefined} />;
 }
 
 export interface BriefProps<E extends EntryLink> {
@@ -76,27 +76,27 @@ export const Brief = <E extends EntryLink>({ entries, factsOf }: BriefProps<E>):
   </ul>
 );
 
-/** A day without a time would be taken for UTC, and so for the day before in America. */
+/** Parses a date in local time. A bare date would be parsed as UTC, which is the previous day in the Americas. */
 const dateOf = (text: string): Date => new Date(text.includes('T') ? text : `${text}T00:00`);
 
-const format = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => new Intl.DateTimeFormat('en-GB', options);
-const clock = format({ hour: '2-digit', minute: '2-digit' });
+const format = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => new Intl.DateTimeFormat('en-US', options);
+const clock = format({ hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
 const shortDay = format({ day: 'numeric', month: 'short' });
 const month = format({ month: 'short' });
 const monthAndYear = format({ month: 'short', year: 'numeric' });
 const dayAndYear = format({ day: 'numeric', month: 'short', year: 'numeric' });
 const weekday = format({ weekday: 'long', day: 'numeric', month: 'long' });
 
-/** Half a year. For older dates, the year says more than the day. */
+/** Six months. For older dates, the year is more useful than the day. */
 const LONG_MS = 182 * DAY_MS;
 
-export const timeOf = (at: string | number): string => clock.format(new Date(at));
+export const timeOf = (time: string | number): string => clock.format(new Date(time));
 
-/** `15:33` or `today`, then `16 Dec`, then `Mar 2025`. */
+/** Formats a date by age: `15:33` or `today`, then `Dec 16`, then `Mar 2025`. */
 export function shortDate(text: string): string {
-  const at = dateOf(text);
-  if (at.toDateString() === new Date().toDateString()) return text.includes('T') ? clock.format(at) : 'today';
-  return Date.now() - at.getTime() < LONG_MS ? shortDay.format(at) : monthAndYear.format(at);
+  const date = dateOf(text);
+  if (date.toDateString() === new Date().toDateString()) return text.includes('T') ? clock.format(date) : 'today';
+  return Date.now() - date.getTime() < LONG_MS ? shortDay.format(date) : monthAndYear.format(date);
 }
 
 export const monthOf = (text: string): string => month.format(dateOf(text));
@@ -104,14 +104,14 @@ export const wholeDay = (text: string): string => dayAndYear.format(dateOf(text)
 export const longDate = (text: string): string => `${wholeDay(text)}, ${timeOf(text)}`;
 
 export function dayName(text: string): string {
-  const at = new Date(text);
+  const date = new Date(text);
   const ago = (days: number): string => new Date(Date.now() - days * DAY_MS).toDateString();
-  if (at.toDateString() === ago(0)) return 'Today';
-  if (at.toDateString() === ago(1)) return 'Yesterday';
-  return Date.now() - at.getTime() < LONG_MS ? weekday.format(at) : wholeDay(text);
+  if (date.toDateString() === ago(0)) return 'Today';
+  if (date.toDateString() === ago(1)) return 'Yesterday';
+  return Date.now() - date.getTime() < LONG_MS ? weekday.format(date) : wholeDay(text);
 }
 
-export const number = (value: number): string => value.toLocaleString('en-GB');
+export const number = (value: number): string => value.toLocaleString('en-US');
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   `${number(count)} ${count === 1 ? one : many}`;
 export const entriesIn = (count: number): string => plural(count, 'entry', 'entries');

@@ -1,4 +1,4 @@
-/** The people of a hub, for operators: who they are, and dialogs that invite and remove them. */
+/** User management for operators: the People table, and the invite and remove dialogs. */
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { invitationLink } from '../../core/invitation';
@@ -9,46 +9,46 @@ import { Question } from './dialogs';
 import { entriesIn, Icon, longDate, number, plural, shortDate } from './parts';
 import * as state from './state';
 
-function Line({ name, text }: { readonly name: string; readonly text: string }): JSX.Element {
+function CopyField({ name, text }: { readonly name: string; readonly text: string }): JSX.Element {
   const isCopied = useSignal(false);
   const copy = (): void => void navigator.clipboard.writeText(text).then(() => (isCopied.value = true));
   return (
     <div class="line">
       <span>{name}</span>
       <code>{text}</code>
-      <button type="button" onClick={copy} aria-label={`Copy the line: ${name}`}>
+      <button type="button" onClick={copy} aria-label={`Copy invitation: ${name}`}>
         <Icon name="copy" /> {isCopied.value ? 'Copied' : 'Copy'}
       </button>
     </div>
   );
 }
 
-/** The line is shown once: the hub keeps only its digest. */
+/** Creates an invitation. The code is shown only once, because the hub stores only its digest. */
 async function invite({ name: typed = '', role }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> {
   const name = typed.trim();
-  const isKnown = state.hub.peek()?.people.some((each) => each.name === name && each.role !== undefined) === true;
-  const wanted = isKnown ? {} : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
-  const { line, expires_at, only_here, adopted } = await state.order('person_invite', { name, ...wanted });
+  const isKnown = state.hub.peek()?.people.some((person) => person.name === name && person.role !== undefined) === true;
+  const options = isKnown ? {} : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
+  const { line, expires_at, only_here, adopted } = await state.order('person_invite', { name, ...options });
   return (
     <>
       <p>
-        Send {name} one of these lines. It works once, on one machine, until {longDate(expires_at)}. It is not shown
-        again.
+        Send {name} one of the following. The invitation works once, on one machine, and expires {longDate(expires_at)}.
+        It won’t be shown again.
       </p>
-      <Line name="For VS Code" text={invitationLink(line)} />
-      <Line name="For a terminal" text={`ctx join ${line}`} />
+      <CopyField name="For VS Code" text={invitationLink(line)} />
+      <CopyField name="For a terminal" text={`ctx join ${line}`} />
       {location.protocol === 'https:' ? (
-        <Line name="For a browser, which says what to install" text={`${location.origin}/join#${line}`} />
+        <CopyField name="For a browser (with setup steps)" text={`${location.origin}/join#${line}`} />
       ) : null}
       {only_here ? (
         <p class="notice">
-          This hub listens only on its own machine, so nobody elsewhere can use the line. Start it with{' '}
-          <code>--host 0.0.0.0</code>, and invite again.
+          This hub listens on localhost only, so the invitation won’t work from other machines. Restart the hub with{' '}
+          <code>--host 0.0.0.0</code> and create a new invitation.
         </p>
       ) : null}
       {adopted.length === 0 ? null : (
         <p>
-          These clients had this name, and now belong to {name}: {adopted.join(', ')}
+          Existing clients with this name now belong to {name}: {adopted.join(', ')}
         </p>
       )}
     </>
@@ -56,28 +56,28 @@ async function invite({ name: typed = '', role }: Readonly<Partial<Record<string
 }
 
 const Invite = (): JSX.Element => (
-  <Question title="Invite somebody" verb="Invite" send={invite}>
+  <Question title="Invite a user" verb="Invite" send={invite}>
     <label>
       Name
       <input name="name" required maxLength={64} placeholder="ada" autocomplete="off" spellcheck={false} />
     </label>
     <fieldset>
-      <legend>May</legend>
+      <legend>Access</legend>
       <label>
-        <input type="radio" name="role" value="writer" checked /> read and share
+        <input type="radio" name="role" value="writer" checked /> Read and share
       </label>
       <label>
-        <input type="radio" name="role" value="reader" /> only read
+        <input type="radio" name="role" value="reader" /> Read only
       </label>
     </fieldset>
   </Question>
 );
 
-/** @returns what became of it, in words: by then the person is removed */
+/** Hides a removed user's entries. Reports a failure as text, because the removal has already succeeded. */
 const hideAll = (person: string): Promise<string> =>
   state.order('mark', { mark: 'hidden', reason: `${person} was removed`, of: { person } }).then(
-    ({ count }) => `Hid ${entriesIn(count)}. To show them again: ctx hub show --person ${person}`,
-    (error: unknown) => `Nothing was hidden: ${messageOf(error)}`,
+    ({ count }) => `Hid ${entriesIn(count)}. To unhide them, run: ctx hub show --person ${person}`,
+    (error: unknown) => `Couldn’t hide the entries: ${messageOf(error)}`,
   );
 
 function Remove({ name }: { readonly name: string }): JSX.Element {
@@ -86,11 +86,11 @@ function Remove({ name }: { readonly name: string }): JSX.Element {
     const hidden = hide === undefined ? undefined : await hideAll(name);
     return (
       <>
-        <p>No token of {name} works any more, and all connections are closed.</p>
+        <p>{name}’s tokens have been revoked and their connections closed.</p>
         {hidden === undefined ? null : <p>{hidden}</p>}
         {invited.length === 0 ? null : (
           <p class="notice">
-            {name} had invited {invited.join(', ')}, who can still connect.
+            {name} invited {invited.join(', ')}, who can still connect.
           </p>
         )}
       </>
@@ -98,9 +98,11 @@ function Remove({ name }: { readonly name: string }): JSX.Element {
   };
   return (
     <Question title={`Remove ${name}?`} verb="Remove" send={send}>
-      <p>This ends all machines of {name}, and open invitations. Nobody else can get this name.</p>
+      <p>
+        This revokes access for all of {name}’s machines and cancels their pending invitations. The name stays reserved.
+      </p>
       <label>
-        <input type="checkbox" name="hide" /> Also hide what {name} shared
+        <input type="checkbox" name="hide" /> Also hide the entries {name} shared
       </label>
     </Question>
   );
@@ -114,9 +116,9 @@ const onlyUnused = signal(false);
 const isUnused = ({ invited, last_seen = '' }: PersonRow): boolean =>
   invited === undefined && last_seen < new Date(Date.now() - UNUSED_DAYS * DAY_MS).toISOString().slice(0, 10);
 
-function openFor(until: string): string {
+function formatTimeLeft(until: string): string {
   const hours = Math.max(1, Math.round((Date.parse(until) - Date.now()) / HOUR_MS));
-  return hours < 48 ? `${hours} h` : plural(Math.round(hours / 24), 'day');
+  return hours < 48 ? plural(hours, 'hour') : plural(Math.round(hours / 24), 'day');
 }
 
 function Row({ person: { name, projects, role, last_seen, invited } }: { readonly person: PersonRow }): JSX.Element {
@@ -127,7 +129,7 @@ function Row({ person: { name, projects, role, last_seen, invited } }: { readonl
       <td class="people">{projects.join(', ')}</td>
       <td class="role">
         {role ?? 'writer'}
-        {invited === undefined ? '' : `, invited${by}, open for ${openFor(invited.expires_at)}`}
+        {invited === undefined ? '' : `, invited${by}, expires in ${formatTimeLeft(invited.expires_at)}`}
       </td>
       <td class="last">{last_seen === undefined ? '' : shortDate(last_seen)}</td>
       <td class="action">
@@ -141,7 +143,7 @@ function Row({ person: { name, projects, role, last_seen, invited } }: { readonl
   );
 }
 
-const COLUMNS = { Person: '', 'Shares from': 'people', Role: '', 'Last seen': 'last' };
+const COLUMNS = { Person: '', Projects: 'people', Role: '', 'Last seen': 'last' };
 
 export function People({ people }: Pick<HubOverview, 'people'>): JSX.Element {
   const projects = new Set(people.flatMap((person) => person.projects));
@@ -153,12 +155,12 @@ export function People({ people }: Pick<HubOverview, 'people'>): JSX.Element {
         <h2 id="people">People</h2>
         <p>
           {plural(people.length, 'person', 'people')}, {plural(projects.size, 'project')}
-          {open === 0 ? '' : `, ${plural(open, 'open invitation')}`}
+          {open === 0 ? '' : `, ${plural(open, 'pending invitation')}`}
         </p>
         {unused.length === 0 && !onlyUnused.value ? null : (
           <label>
             <input type="checkbox" checked={onlyUnused} onChange={() => (onlyUnused.value = !onlyUnused.value)} />{' '}
-            {number(unused.length)} unused for {UNUSED_DAYS} days
+            {number(unused.length)} inactive for {UNUSED_DAYS} days
           </label>
         )}
         <button type="button" class="main" onClick={() => (state.dialog.value = <Invite />)}>

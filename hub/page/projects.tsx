@@ -1,4 +1,4 @@
-/** The projects: what each one shares, and which have become quiet. */
+/** The Projects screen: how much each project shares, and which are inactive. */
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { typeFacts } from '../../core/entry-types';
@@ -6,16 +6,16 @@ import type { ProjectRow } from '../../core/page';
 import { entriesIn, Link, number, plural, shortDate, sumOf } from './parts';
 import { projects } from './state';
 
-/** A project without new entries for this long is called quiet. */
+/** A project with no new entries for this many weeks counts as inactive. */
 const QUIET_WEEKS = 9;
 
 function Weeks({ weeks }: Pick<ProjectRow, 'weeks'>): JSX.Element {
-  const most = Math.max(4, ...weeks);
-  const label = `${entriesIn(sumOf(weeks))} in half a year, ${weeks.at(-1) ?? 0} this week`;
+  const max = Math.max(4, ...weeks);
+  const label = `${entriesIn(sumOf(weeks))} in the past six months, ${weeks.at(-1) ?? 0} this week`;
   return (
     <div class="weeks" role="img" aria-label={label}>
-      {weeks.map((count, at) => (
-        <i key={at} style={{ height: `${(100 * count) / most}%` }} />
+      {weeks.map((count, index) => (
+        <i key={index} style={{ height: `${(100 * count) / max}%` }} />
       ))}
     </div>
   );
@@ -23,9 +23,9 @@ function Weeks({ weeks }: Pick<ProjectRow, 'weeks'>): JSX.Element {
 
 const COLUMNS: readonly (readonly [name: string, kind: string, order?: (a: ProjectRow, b: ProjectRow) => number])[] = [
   ['Project', 'name', (a, b) => (a.project < b.project ? -1 : 1)],
-  ['Written per week', 'bars'],
+  ['Entries per week', 'bars'],
   ['Entries', 'count', (a, b) => b.total - a.total],
-  ['Of these', 'kinds'],
+  ['By type', 'kinds'],
   ['People', 'people', (a, b) => b.people.length - a.people.length],
   ['Last entry', 'last', (a, b) => (a.last_at < b.last_at ? 1 : -1)],
 ];
@@ -34,9 +34,9 @@ const sortedBy = signal('Last entry');
 function summary(rows: readonly ProjectRow[]): string {
   const active = rows.filter(({ weeks }) => (weeks.at(-1) ?? 0) > 0).length;
   const quiet = rows.filter(({ weeks }) => sumOf(weeks.slice(-QUIET_WEEKS)) === 0).length;
-  const shared = `${plural(rows.length, 'project shares', 'projects share')} ${entriesIn(sumOf(rows.map(({ total }) => total)))}`;
-  const silent = quiet === 0 ? '' : ` ${quiet} wrote nothing for two months.`;
-  return `${shared}. ${active} of them wrote something this week.${silent}`;
+  const shared = `${plural(rows.length, 'project has shared', 'projects have shared')} ${entriesIn(sumOf(rows.map(({ total }) => total)))}`;
+  const silent = quiet === 0 ? '' : `, ${quiet} inactive for two months`;
+  return `${shared}. ${active} active this week${silent}.`;
 }
 
 const Row = ({ row: { project, weeks, total, types, people, last_at } }: { readonly row: ProjectRow }): JSX.Element => (

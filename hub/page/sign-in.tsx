@@ -1,4 +1,4 @@
-/** What strangers see: how to sign in, and what to do with an invitation. */
+/** Screens for visitors without access: sign-in, pending approval and invitation instructions. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
@@ -14,13 +14,15 @@ export function SignIn(): JSX.Element {
     problem.value = '';
     const worked = await state.signIn(code).catch(() => undefined);
     if (worked === true) state.refresh();
-    else if (worked === undefined) problem.value = 'The hub does not answer. Try again in a moment.';
-    else problem.value = 'This code does not work any more. Each works once, within a minute: get a new one.';
+    else if (worked === undefined) problem.value = 'The hub isn’t responding. Try again in a moment.';
+    else
+      problem.value =
+        'This code is invalid or has expired. Codes work once and last one minute. Run ctx open to get a new one.';
   };
   return (
     <main class="center">
       <h1>Sign in to {location.hostname}</h1>
-      <p>In a folder that is connected to this hub, run:</p>
+      <p>In a project connected to this hub, run:</p>
       <pre tabIndex={0}>ctx open</pre>
       <form
         onSubmit={(event) => {
@@ -28,7 +30,7 @@ export function SignIn(): JSX.Element {
           void send(field.current?.value ?? '');
         }}
       >
-        <label for="code">Or type the code that it prints:</label>
+        <label for="code">Or enter the code it prints:</label>
         <input id="code" ref={field} autocomplete="one-time-code" spellcheck={false} maxLength={20} required />
         <button type="submit" class="main">
           Sign in
@@ -42,25 +44,25 @@ export function SignIn(): JSX.Element {
 export function Waiting(): JSX.Element {
   return (
     <main class="center">
-      <h1>You may not read yet</h1>
-      <p>The hub’s operator has to approve your client first. Then load this page again.</p>
+      <h1>Waiting for approval</h1>
+      <p>A hub operator needs to approve your client. Reload this page once you’re approved.</p>
     </main>
   );
 }
 
-/** Somebody has opened an invitation in a browser. Nothing was sent, so it still works. */
+/** Instructions for an invite link opened in a browser. The code is never sent to the hub, so it stays valid. */
 export function Invited({ line }: { readonly line: string }): JSX.Element {
   return (
     <main class="center">
-      <h1>You are invited to {location.hostname}</h1>
+      <h1>You’re invited to {location.hostname}</h1>
       <p>
-        This hub shows your projects, and the AI agents in them, what other projects of your team have decided and
-        learned. The invitation works once, on one machine.
+        This hub shares your team’s decisions and lessons across projects and AI agents. The invitation works once, on
+        one machine.
       </p>
-      <h2>With VS Code</h2>
+      <h2>In VS Code</h2>
       <ol>
         <li>
-          Install the file <code>ctx-hub.vsix</code>: <em>Extensions: Install from VSIX…</em>
+          Run <em>Extensions: Install from VSIX…</em> and select <code>ctx-hub.vsix</code>
         </li>
         <li>
           <a href={invitationLink(line)}>Join in VS Code</a>
@@ -71,7 +73,7 @@ export function Invited({ line }: { readonly line: string }): JSX.Element {
         npm install -g ./ctx-hub-{CTX_VERSION}.tgz{'\n'}ctx join {line}
       </pre>
       <p>
-        The person who invited you has both files. They are made from the source of ctx Hub, by{' '}
+        Get these files from the person who invited you, or build them from the ctx Hub source with{' '}
         <code>npm run package</code> and <code>npm pack</code>.
       </p>
     </main>

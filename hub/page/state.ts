@@ -1,4 +1,4 @@
-/** The state of the page: its address, the hub's answers, and whether the hub can be reached. */
+/** Web UI state: the current URL, cached API responses and connection status. */
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { ENTRY_TYPES } from '../../core/entry-types';
@@ -6,11 +6,11 @@ import type * as page from '../../core/page';
 import type { Request } from '../../core/requests';
 import type { Answer } from '../../core/wire';
 
-/* Address: every state of the page is a link. */
+/* Routing. Every UI state has its own URL. */
 
 const address = signal(new URL(location.href));
 
-/** @param replace for states that need no history entry, such as each letter of a search */
+/** @param replace skips the history entry, for example on each keystroke of a search */
 export function go(href: string, replace = false): void {
   if (replace) history.replaceState(null, '', href);
   else history.pushState(null, '', href);
@@ -20,84 +20,85 @@ addEventListener('popstate', () => (address.value = new URL(location.href)));
 
 const SCREENS = ['entries', 'overview', 'projects', 'hub', 'join'] as const;
 export const screen = computed(
-  () => SCREENS.find((each) => each === address.value.pathname.split('/')[1]) ?? 'entries',
+  () => SCREENS.find((name) => name === address.value.pathname.split('/')[1]) ?? 'entries',
 );
-/** The entry in the address; 0 = none. */
+/** The sequence number of the entry in the URL, or 0 if there is none. */
 export const chosen = computed(() => Number(/^\/e\/(\d+)$/.exec(address.value.pathname)?.[1] ?? 0));
 
 type Filters = Omit<page.EntryQuestion, 'after'>;
 
 export const filters = computed<Filters>(() => {
-  const given = address.value.searchParams;
-  const [project, from, to] = ['project', 'from', 'to'].map((name) => given.get(name) ?? undefined);
-  return { q: given.get('q') ?? '', type: ENTRY_TYPES.find((type) => type === given.get('type')), project, from, to };
+  const params = address.value.searchParams;
+  const [project, from, to] = ['project', 'from', 'to'].map((name) => params.get(name) ?? undefined);
+  return { q: params.get('q') ?? '', type: ENTRY_TYPES.find((type) => type === params.get('type')), project, from, to };
 });
 
-function queryOf(wanted: Filters): string {
-  const given = Object.entries(wanted).filter(([, value]) => value !== undefined && value !== '');
-  return given.length === 0 ? '' : `?${new URLSearchParams(given as [string, string][]).toString()}`;
+function queryOf(filter: Filters): string {
+  const params = Object.entries(filter).filter(([, value]) => value !== undefined && value !== '');
+  return params.length === 0 ? '' : `?${new URLSearchParams(params as [string, string][]).toString()}`;
 }
 
 export const listHref = (changes: Partial<Filters> = {}): string => `/${queryOf({ ...filters.value, ...changes })}`;
 export const entryHref = (sequence: number): string => `/e/${sequence}${queryOf(filters.value)}`;
 
-/* The hub's answers. */
+/* API responses. */
 
-/** By path; null = this reader may not read it, or it does not exist. */
-const answers = signal<ReadonlyMap<string, unknown>>(new Map());
-const answerTo = <T>(path: string): ReadonlySignal<T | null | undefined> =>
-  computed(() => answers.value.get(path) as T | null | undefined);
-const keep = (path: string, answer: unknown): void => void (answers.value = new Map(answers.value).set(path, answer));
+/** Cached responses by path. Null means not found or not accessible. */
+const responses = signal<ReadonlyMap<string, unknown>>(new Map());
+const responseFor = <T>(path: string): ReadonlySignal<T | null | undefined> =>
+  computed(() => responses.value.get(path) as T | null | undefined);
+const cache = (path: string, response: unknown): void =>
+  void (responses.value = new Map(responses.value).set(path, response));
 
 const SIGN_IN = '/v1/page/sign-in';
 const ENTRIES = '/v1/entries';
 const pathOf = (sequence: number | ''): string => `${ENTRIES}/${sequence}`;
 
 /** Null = not signed in. */
-export const me = answerTo<page.SignedIn>(SIGN_IN);
-export const list = answerTo<page.EntryList>(ENTRIES);
-export const projects = answerTo<readonly page.ProjectRow[]>('/v1/projects');
-export const overview = answerTo<page.Overview>('/v1/overview');
-export const hub = answerTo<page.HubOverview>('/v1/hub');
-/** The open entry: the one in the address, or the best search result. */
+export const me = responseFor<page.SignedIn>(SIGN_IN);
+export const list = responseFor<page.EntryList>(ENTRIES);
+export const projects = responseFor<readonly page.ProjectRow[]>('/v1/projects');
+export const overview = responseFor<page.Overview>('/v1/overview');
+export const hub = responseFor<page.HubOverview>('/v1/hub');
+/** The open entry: the one in the URL, or the top search result. */
 export const entry = computed(() => {
   const sequence = chosen.value || (list.value?.first?.sequence ?? 0);
-  return answers.value.get(pathOf(sequence)) as page.WholeEntry | null | undefined;
+  return responses.value.get(pathOf(sequence)) as page.WholeEntry | null | undefined;
 });
-/** Whether an operator should look at the hub. */
+/** Whether the hub needs an operator's attention. */
 export const hasProblems = computed(
   () => (hub.value?.problems.length ?? 0) > 0 || hub.value?.nodes.some(({ state }) => state === 'away') === true,
 );
-/** Whether nothing can be shown, because the operator has not approved this client yet. */
+/** Whether access is denied because an operator hasn't approved this client yet. */
 export const forbidden = signal(false);
 export const offlineSince = signal<Date | undefined>(undefined);
 /** The open dialog. It may show an invitation. */
 export const dialog = signal<JSX.Element | undefined>(undefined);
 
-/** The newest entry at the last visit. */
+/** Storage key for the latest entry seen on the previous visit. */
 const SEEN = 'ctx-seen';
 const seenBefore = Number(localStorage.getItem(SEEN) ?? Infinity);
 export const isNew = ({ sequence }: page.EntryRow): boolean => sequence > seenBefore;
 
-/** Nothing of the hub's stays in a tab whose user was signed out. */
+/** Clears all hub data from the tab after sign-out. */
 export function forgetAll(): void {
   dialog.value = undefined;
-  answers.value = new Map([[SIGN_IN, null]]);
+  responses.value = new Map([[SIGN_IN, null]]);
 }
 
 const UNAUTHENTICATED = 401;
 const FORBIDDEN = 403;
 const NOT_FOUND = 404;
 
-/** @returns null if there is nothing, undefined if there is no answer; the page then shows the reason */
-async function ask<T>(path: string, signal?: AbortSignal): Promise<T | null | undefined> {
+/** @returns null if not found, or undefined if the request failed, in which case the UI shows why */
+async function getJson<T>(path: string, signal?: AbortSignal): Promise<T | null | undefined> {
   try {
     const response = await fetch(path, { signal: signal ?? null });
-    const answer = response.ok ? ((await response.json()) as T) : undefined;
+    const body = response.ok ? ((await response.json()) as T) : undefined;
     offlineSince.value = undefined;
     forbidden.value = response.status === FORBIDDEN;
     if (response.status === UNAUTHENTICATED) forgetAll();
-    return response.status === NOT_FOUND ? null : answer;
+    return response.status === NOT_FOUND ? null : body;
   } catch {
     if (signal?.aborted !== true) offlineSince.value ??= new Date();
     return undefined;
@@ -105,29 +106,29 @@ async function ask<T>(path: string, signal?: AbortSignal): Promise<T | null | un
 }
 
 export async function load(path: string): Promise<void> {
-  const answer = await ask(path);
-  if (answer !== undefined) keep(path, answer);
+  const body = await getJson(path);
+  if (body !== undefined) cache(path, body);
 }
 
 /** Cancels a query when the next one starts. */
-let asking = new AbortController();
+let listRequest = new AbortController();
 const RETRY_MS = 400;
-/** The query of the list, while all its rows may stay. */
+/** The query behind the current list. Cleared when its rows may be stale. */
 let listed: string | undefined;
 
 async function loadList(): Promise<void> {
-  asking.abort();
-  const { signal } = (asking = new AbortController());
+  listRequest.abort();
+  const { signal } = (listRequest = new AbortController());
   const query = queryOf(filters.peek());
-  const found = await ask<page.EntryList>(ENTRIES + query, signal);
+  const found = await getJson<page.EntryList>(ENTRIES + query, signal);
   if (!found || signal.aborted) return;
   const { first, incomplete } = found;
-  if (first !== undefined) keep(pathOf(first.sequence), first);
+  if (first !== undefined) cache(pathOf(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(SEEN, String(first.last));
-  // Somebody who has scrolled down keeps their place when an entry arrives.
+  // Keep rows loaded by scrolling, so the user doesn't lose their place when an entry arrives.
   const before = listed === query ? (list.peek()?.rows ?? []) : [];
   const end = before.findIndex(({ sequence }) => sequence === found.rows.at(-1)?.sequence);
-  keep(ENTRIES, { ...found, rows: [...found.rows, ...(end === -1 ? [] : before.slice(end + 1))] });
+  cache(ENTRIES, { ...found, rows: [...found.rows, ...(end === -1 ? [] : before.slice(end + 1))] });
   listed = query;
   if (incomplete) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
 }
@@ -139,13 +140,15 @@ export async function loadMore(): Promise<void> {
   if (isLoadingMore || !before || before.rows.length >= before.total) return;
   isLoadingMore = true;
   const query = queryOf(filters.peek());
-  const more = await ask<page.EntryList>(`${ENTRIES}${query}${query === '' ? '?' : '&'}after=${before.rows.length}`);
+  const more = await getJson<page.EntryList>(
+    `${ENTRIES}${query}${query === '' ? '?' : '&'}after=${before.rows.length}`,
+  );
   isLoadingMore = false;
-  // Ignore the answer if the list has changed, because new entries may have moved the others down.
+  // Discard the response if the list changed, because new entries may have shifted the offsets.
   if (!more || list.peek() !== before) return;
   const known = new Set(before.rows.map(({ sequence }) => sequence));
   const rows = [...before.rows, ...more.rows.filter(({ sequence }) => !known.has(sequence))];
-  keep(ENTRIES, { ...before, total: more.total, rows });
+  cache(ENTRIES, { ...before, total: more.total, rows });
 }
 
 export function refresh(): void {
@@ -155,10 +158,10 @@ export function refresh(): void {
 export async function start(): Promise<void> {
   computed(() => (screen.value === 'entries' ? queryOf(filters.value) : screen.value)).subscribe(refresh);
   chosen.subscribe((sequence) => {
-    if (sequence > 0 && !answers.peek().has(pathOf(sequence))) void load(pathOf(sequence));
+    if (sequence > 0 && !responses.peek().has(pathOf(sequence))) void load(pathOf(sequence));
   });
   if (me.peek() !== undefined) return;
-  const known = await ask<page.SignedIn>(SIGN_IN);
+  const known = await getJson<page.SignedIn>(SIGN_IN);
   if (!known) return;
   if (screen.peek() === 'join') go('/', true);
   signedIn(known);
@@ -170,16 +173,19 @@ const post = (path: string, body: unknown): Promise<Response> =>
 type Order = Extract<Request, { kind: 'person_invite' | 'person_remove' | 'mark' }>;
 type Answers = { readonly person_invite: 'invited'; readonly person_remove: 'removed'; readonly mark: 'marked' };
 
-/** Sends an operator's request, as `ctx hub …` does. @throws Error with what the hub has against it */
+/**
+ * Sends an operator request, as `ctx hub` does.
+ * @throws Error with the hub's error message
+ */
 export async function order<K extends Order['kind']>(
   kind: K,
   body: Omit<Extract<Order, { kind: K }>, 'kind' | 'request'>,
 ): Promise<Extract<Answer, { kind: Answers[K] }>> {
   const response = await post('/v1/hub', { kind, ...body }).catch(() => {
-    throw new Error('The hub does not answer. Try again in a moment.');
+    throw new Error('The hub isn’t responding. Try again in a moment.');
   });
   if (response.status === UNAUTHENTICATED) forgetAll();
-  if (response.status === NOT_FOUND) throw new Error('Your rights as an operator have ended. Sign in again.');
+  if (response.status === NOT_FOUND) throw new Error('You no longer have operator permissions. Sign in again.');
   const answer: unknown = await response.json();
   if (!response.ok) throw new Error((answer as { error: { message: string } }).error.message);
   refresh();
@@ -204,18 +210,18 @@ export async function signOut(): Promise<void> {
 }
 
 function signedIn(known: page.SignedIn): void {
-  keep(SIGN_IN, known);
+  cache(SIGN_IN, known);
   if (known.operator) void load('/v1/hub');
   connect();
 }
 
-/* New entries arrive over the WebSocket that all clients use. A hidden tab needs no connection. */
+/* Live updates use the same WebSocket as other clients. Hidden tabs disconnect. */
 
 let socket: WebSocket | undefined;
 let waitMs = 1_000;
 const MAX_WAIT_MS = 15_000;
-/** Many entries in a row cause only one request. */
-const CALM_MS = 250;
+/** Batches a burst of entries into one request. */
+const REFRESH_DELAY_MS = 250;
 let refreshing: ReturnType<typeof setTimeout> | undefined;
 
 interface ServerMessage {
@@ -230,17 +236,17 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
     waitMs = 1_000;
     offlineSince.value = undefined;
   } else if (kind !== 'entries' || entries.length === 0) return;
-  // What was taken back or hidden has to go at once. That may also have happened before the page listened.
+  // Drop redacted or hidden entries immediately, including any that changed while the tab was disconnected.
   if (kind === 'hello' || entries.some(({ mark }) => mark !== undefined)) {
     const open = kind === 'hello' ? pathOf(entry.peek()?.sequence ?? 0) : undefined;
-    answers.value = new Map([...answers.value].filter(([path]) => path === open || !path.startsWith(pathOf(''))));
+    responses.value = new Map([...responses.value].filter(([path]) => path === open || !path.startsWith(pathOf(''))));
     if (chosen.peek() > 0) void load(pathOf(chosen.peek()));
     listed = undefined;
   }
   refreshing ??= setTimeout(() => {
     refreshing = undefined;
     refresh();
-  }, CALM_MS);
+  }, REFRESH_DELAY_MS);
 }
 
 function connect(): void {
@@ -253,7 +259,7 @@ function connect(): void {
     if (document.hidden || me.peek() === null) return;
     offlineSince.value ??= new Date();
     // Finds out whether the hub is unreachable or the user was signed out.
-    setTimeout(() => void ask(SIGN_IN).then(connect), waitMs);
+    setTimeout(() => void getJson(SIGN_IN).then(connect), waitMs);
     waitMs = Math.min(waitMs * 2, MAX_WAIT_MS);
   };
 }

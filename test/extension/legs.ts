@@ -27,7 +27,7 @@ interface Leg {
   readonly run: () => Promise<Counts>;
 }
 
-/** Several times what it takes on a busy machine: a run that hangs must end some day. */
+/** A generous limit, even on a busy machine, that stops a hung run. */
 const HOST_DEADLINE_MS = 1_200_000;
 
 function packageVsix(root: string, dir: string): string {

@@ -1,4 +1,4 @@
-/** The main ways through the hub's page in Firefox. Not run where there is none. */
+/** The main web UI workflows in Firefox. Skipped if Firefox isn't installed. */
 import assert from 'node:assert/strict';
 import { openSession } from '../../core/client/hub-session';
 import { FIREFOX, type Firefox, startFirefox } from '../support/firefox';
@@ -6,7 +6,7 @@ import { type HubProcess, registerClient, startHub } from '../support/hub-proces
 import { removeTempDirs } from '../support/processes';
 import { shared } from '../support/shared-entry';
 
-describe("the hub's page in Firefox", function () {
+describe('the web UI in Firefox', function () {
   this.timeout(120_000);
   let hub: HubProcess | undefined;
   let firefox: Firefox | undefined;
@@ -17,7 +17,7 @@ describe("the hub's page in Firefox", function () {
     removeTempDirs();
   });
 
-  it('signs in, searches with the keyboard, reads an entry, and has its charts and tables on a phone', async function () {
+  it('signs in, searches by keyboard, opens an entry, and fits charts and tables on a phone', async function () {
     if (FIREFOX === undefined) return this.skip();
     hub = await startHub();
     const { token } = await registerClient(hub, 'billing', 'ada@laptop');

@@ -1,4 +1,4 @@
-/** The page's words about a cluster and about hubs that share a database. Not run where there is no Chromium or Chrome. */
+/** The Hub screen for clusters and PostgreSQL hubs. Skipped if Chromium or Chrome isn't installed. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
@@ -9,7 +9,7 @@ import { type HubProcess, startHub } from '../support/hub-process';
 import { isPostgresHere, PostgresServer } from '../support/postgres-server';
 import { ctx, until, userEnv } from '../support/processes';
 
-describe("the page of several hubs' operator", function () {
+describe('the Hub screen with multiple nodes', function () {
   this.timeout(180_000);
   const cluster = sharedCluster(3);
   let browser: Browser | undefined;
@@ -32,12 +32,12 @@ describe("the page of several hubs' operator", function () {
     return page;
   }
 
-  it('names the leader of a cluster; after its kill -9, the next one and who is away; and says when nothing can be shared', async () => {
+  it('shows the leader, the failover after kill -9, and the loss of quorum', async () => {
     const leader = await whoLeads(cluster.nodes);
     const [own, third] = cluster.nodes.filter((node) => node !== leader);
     assert.ok(own !== undefined && third !== undefined);
     const page = await openScreen(own.hub);
-    /** The page asks by itself every 15 seconds; its clock is put forward so that the test need not wait for that. */
+    /** Waits for a heading, fast-forwarding the clock past the 15-second polling interval. */
     const says = (name: string | RegExp): Promise<unknown> =>
       until(
         `the page says ${String(name)}`,
@@ -48,23 +48,23 @@ describe("the page of several hubs' operator", function () {
         },
         60_000,
       );
-    await says(new RegExp(`^3 nodes in step at #\\d+, ${leader.address} leads$`));
+    await says(new RegExp(`^3 nodes in sync at #\\d+, ${leader.address} is the leader$`));
     await leader.hub.kill9();
     const next = await whoLeads([own, third]);
-    await says(`2 of 3 nodes, ${next.address} leads`);
-    await page.getByText(`${leader.address} is away. One more, and sharing stops.`).waitFor();
+    await says(`2 of 3 nodes online, ${next.address} is the leader`);
+    await page.getByText(`${leader.address} is offline. If another node fails, sharing will stop.`).waitFor();
     await third.hub.kill9();
-    await says('Nothing can be shared: no leader');
+    await says('No leader: sharing is paused');
   });
 
-  it('says in which database the entries are', async function () {
+  it('shows which database stores the entries', async function () {
     if (!isPostgresHere) return this.skip();
     const server = await PostgresServer.start();
     const env = { CTX_HUB_ENGINE: 'postgres', CTX_HUB_ENGINE_URL: server.url('page') };
     const hub = await startHub({ env, deadlineMs: 60_000 });
     const page = await openScreen(hub);
-    await page.getByRole('heading', { name: 'All is well' }).waitFor();
-    await page.getByText(/The entries are in PostgreSQL/).waitFor();
+    await page.getByRole('heading', { name: 'The hub is healthy' }).waitFor();
+    await page.getByText(/Entries are stored in PostgreSQL/).waitFor();
     await hub.stop();
     await server.stop();
   });

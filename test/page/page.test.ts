@@ -1,4 +1,4 @@
-/** The hub's page in a real browser, with a real hub. Skipped if there is no Chromium or Chrome. */
+/** The web UI in a real browser with a real hub. Skipped if Chromium or Chrome isn't installed. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
@@ -36,13 +36,13 @@ const DECISION = `Store timestamps in UTC
 
 **Consequence**: Local time is for display only`;
 
-describe("the hub's page", function () {
+describe('the web UI', function () {
   this.timeout(180_000);
 
   let hub: HubProcess;
   let browser: Browser;
   let home: string;
-  /** Errors and refusals that any page of the hub reported. */
+  /** Console messages, errors and cross-origin requests from all tabs. */
   const complaints: string[] = [];
   const contexts: BrowserContext[] = [];
 
@@ -74,7 +74,7 @@ describe("the hub's page", function () {
     contexts.push(context);
     context.on('page', (page) => {
       page.on('console', (message) => {
-        // The browser reports every refusal, and some tests cause refusals on purpose.
+        // The browser logs every 4xx response, and some tests trigger them on purpose.
         if (!/with a status of 40[134]/.test(message.text())) complaints.push(`${message.type()}: ${message.text()}`);
       });
       page.on('pageerror', (error) => complaints.push(`error: ${error.message}`));
@@ -104,7 +104,7 @@ describe("the hub's page", function () {
       return { status: response.status, text: await response.text() };
     }, url);
 
-  /** What `axe-core` finds; it has to be in the page. */
+  /** Lists accessibility violations. `axe-core` must already be loaded in the page. */
   async function violations(page: Page): Promise<readonly string[]> {
     const { violations: found } = await page.evaluate(() =>
       (globalThis as unknown as { axe: { run: () => Promise<AxeResults> } }).axe.run(),
@@ -118,7 +118,7 @@ describe("the hub's page", function () {
       dispatchEvent(new PopStateEvent('popstate'));
     }, url);
 
-  /** The browser hides a dialog at once, but tells the page later. Until then the page takes no keys. */
+  /** Closes a dialog and waits for its asynchronous close event. Shortcuts are ignored until then. */
   async function closeDialog(page: Page): Promise<void> {
     await page.keyboard.press('Escape');
     await page.locator('dialog').waitFor({ state: 'detached' });
@@ -147,7 +147,7 @@ describe("the hub's page", function () {
     await Promise.all(contexts.splice(0).map((context) => context.close()));
   });
 
-  it('shows strangers how to sign in, and nothing else', async () => {
+  it('shows only the sign-in screen to anonymous visitors', async () => {
     const page = await (await visitor()).newPage();
     await page.goto(`${home}/e/1`);
     await page.getByRole('heading', { name: 'Sign in to' }).waitFor();
@@ -157,23 +157,23 @@ describe("the hub's page", function () {
     }
     await page.fill('#code', '00000-00000');
     await page.keyboard.press('Enter');
-    await page.getByText('This code does not work any more').waitFor();
+    await page.getByText('This code is invalid or has expired').waitFor();
   });
 
-  it('an invitation shows what to install, and is neither used nor sent', async () => {
+  it('shows setup steps for an invitation without using or sending the code', async () => {
     const place = { cwd: path.dirname(hub.dataDir), env: userEnv(path.dirname(hub.dataDir)) };
     const { stdout } = await ctx(['hub', 'invite', 'nora', '--data-dir', hub.dataDir], place);
     const line = /^ctx join (\S+)$/m.exec(stdout)?.[1] ?? '';
     const page = await (await visitor()).newPage();
     await page.goto(`${home}/join#${line}`);
-    await page.getByRole('heading', { name: 'You are invited to' }).waitFor();
+    await page.getByRole('heading', { name: 'You’re invited to' }).waitFor();
     assert.equal(page.url(), `${home}/join`);
     const link = page.getByRole('link', { name: 'Join in VS Code' });
     assert.equal(await link.getAttribute('href'), `vscode://ctx-hub.ctx-hub/join?${line}`);
     assert.match(await page.locator('pre').innerText(), /npm install -g \.\/ctx-hub-\d+\.\d+\.\d+\.tgz\nctx join /);
     await page.evaluate(AXE);
     assert.deepEqual(await violations(page), []);
-    // Anybody can make a link to the hub's page.
+    // Anyone can craft a link to the web UI.
     for (const other of ['a/b;curl${IFS}evil.example|sh', line.replace(/^[^/]+/, 'evil.example:9900')]) {
       await page.goto('about:blank');
       await page.goto(`${home}/join#${other}`);
@@ -186,7 +186,7 @@ describe("the hub's page", function () {
     assert.equal((await ctx(['join', line], place)).code, 0);
   });
 
-  it('a code works once, leaves the address, and is in no log; a code can be typed', async () => {
+  it('accepts a sign-in code once, by link or typed, and keeps it out of the URL and logs', async () => {
     const { token } = await registerClient(hub, 'billing', 'once@laptop');
     const code = await codeFor(token);
     const page = await (await visitor()).newPage();
@@ -210,7 +210,7 @@ describe("the hub's page", function () {
     }
   });
 
-  it('other origins cannot use the cookie, and it ends when the client is revoked', async () => {
+  it('rejects the cookie from other origins and after the client is revoked', async () => {
     const { page, clientId } = await signedIn('billing', 'leaving@laptop');
     const cookies = await page.context().cookies();
     const cookie = cookies.map(({ name, value }) => `${name}=${value}`).join('; ');
@@ -232,7 +232,7 @@ describe("the hub's page", function () {
     assert.equal(await status({ 'sec-fetch-site': 'same-origin' }), 401);
   });
 
-  it('finds, filters and opens entries; every state is a link; new entries appear by themselves', async () => {
+  it('searches, filters and opens entries, with shareable URLs and live updates', async () => {
     const { page } = await signedIn('shop');
     assert.equal(await page.locator('article h1').innerText(), 'Store timestamps in UTC');
     await page.fill('#search', 'how do we store timestamps');
@@ -253,7 +253,7 @@ describe("the hub's page", function () {
     await page.getByRole('link', { name: /Ship on Fridays/ }).waitFor();
   });
 
-  it('ctx open relays the page of a hub on another machine, whose key no browser can check', async function () {
+  it('ctx open relays the web UI of a remote hub, whose key a browser cannot verify', async function () {
     const interfaces = Object.values(os.networkInterfaces()).flatMap((each) => each ?? []);
     const outside = interfaces.find(({ internal, family }) => !internal && family === 'IPv4')?.address;
     if (outside === undefined) return this.skip();
@@ -267,7 +267,7 @@ describe("the hub's page", function () {
     await relay.says(/press Ctrl-C/);
     const page = await browser.newPage();
     await page.goto(`${relay.stdout().trim()}/join#${code}`);
-    await page.getByRole('heading', { name: 'Nothing is shared yet' }).waitFor();
+    await page.getByRole('heading', { name: 'No shared entries yet' }).waitFor();
     await page.locator('.live').waitFor();
     await page.close();
     relay.process.kill('SIGTERM');
@@ -305,7 +305,7 @@ describe("the hub's page", function () {
     assert.equal(there.status, 404);
   });
 
-  it('shows hostile texts as text', async function () {
+  it('renders hostile content as plain text', async function () {
     this.timeout(180_000);
     const { page } = await signedIn('shop');
     const allowed = new Set(
@@ -390,19 +390,19 @@ describe("the hub's page", function () {
     return page;
   }
 
-  it('shows operators how the hub does, and nobody else', async () => {
+  it('shows hub health to operators only', async () => {
     const page = await operator();
     await page.getByRole('link', { name: 'Hub' }).click();
-    await page.getByRole('heading', { name: 'All is well' }).waitFor();
-    await page.getByText(/^An entry is safe after [\d.]+ ms\./).waitFor();
-    await page.getByText(/GiB of disk are free/).waitFor();
+    await page.getByRole('heading', { name: 'The hub is healthy' }).waitFor();
+    await page.getByText(/^Median [\d.]+ ms, p99 /).waitFor();
+    await page.getByText(/GiB free/).waitFor();
     await page.getByRole('rowheader', { name: 'billing' }).waitFor();
     const reader = await signedIn('shop');
     assert.equal((await fetched(reader.page, '/v1/hub')).status, 404);
     assert.equal(await reader.page.getByRole('link', { name: 'Hub' }).count(), 0);
   });
 
-  /** Opens a dialog, and answers it. */
+  /** Opens a dialog and submits it. */
   async function answer(page: Page, button: string, fill: (dialog: Locator) => Promise<void>): Promise<Locator> {
     await page.getByRole('button', { name: button }).click();
     const dialog = page.getByRole('dialog');
@@ -412,13 +412,13 @@ describe("the hub's page", function () {
     return dialog;
   }
 
-  it('an operator invites and removes people; the line works, and is in no log', async () => {
+  it('lets an operator invite and remove users, and never logs the invite code', async () => {
     const page = await operator();
     await open(page, '/hub');
     const invited = await answer(page, 'Invite…', (dialog) => dialog.getByLabel('Name').fill('lena'));
     const line = (await invited.locator('.line code').last().innerText()).replace('ctx join ', '');
     await closeDialog(page);
-    await page.getByRole('row', { name: /lena.*invited, open for 7 days/ }).waitFor();
+    await page.getByRole('row', { name: /lena.*invited, expires in 7 days/ }).waitFor();
     const place = { cwd: path.dirname(hub.dataDir), env: userEnv(path.dirname(hub.dataDir)) };
     const joined = await ctx(['join', line], place);
     assert.equal(joined.code, 0, joined.stderr);
@@ -429,7 +429,7 @@ describe("the hub's page", function () {
     const feed = await signedIn('shop');
     await feed.page.getByRole('link', { name: /Lena was here/ }).waitFor();
     const removed = await answer(page, 'Remove… lena', (dialog) => dialog.getByRole('checkbox').check());
-    assert.match(await removed.innerText(), /No token of lena works any more[\s\S]*Hid 1 entry/);
+    assert.match(await removed.innerText(), /lena’s tokens have been revoked[\s\S]*Hid 1 entry/);
     await feed.page.getByRole('link', { name: /Lena was here/ }).waitFor({ state: 'detached' });
     assert.notEqual((await ctx(['connection', 'sync'], project)).code, 0);
     const audit = fs.readFileSync(path.join(hub.dataDir, 'audit.jsonl'), 'utf8');
@@ -438,7 +438,7 @@ describe("the hub's page", function () {
     assert.ok(![audit, hub.process.stderr()].some((text) => text.includes(code)));
   });
 
-  it('an operator hides an entry, shows it again, and takes back its text; others cannot', async () => {
+  it('lets only operators hide, unhide and redact an entry', async () => {
     await share('billing', [shared('leak', { content: 'The password is on the wall' })]);
     const page = await operator();
     const reader = await signedIn('shop');
@@ -449,18 +449,18 @@ describe("the hub's page", function () {
     assert.equal(await reader.page.getByRole('button', { name: /Hide|Redact/ }).count(), 0);
     await open(page, url);
     await page.getByRole('button', { name: 'Hide' }).click();
-    await page.getByText('Hidden: only operators see this entry.').waitFor();
-    const gone = reader.page.getByText('There is no entry');
+    await page.getByText('Hidden: only operators can see this entry.').waitFor();
+    const gone = reader.page.getByText('doesn’t exist');
     await gone.waitFor();
-    await page.getByRole('button', { name: 'Show', exact: true }).click();
+    await page.getByRole('button', { name: 'Unhide', exact: true }).click();
     await gone.waitFor({ state: 'detached' });
     await row.waitFor();
     const sequence = url.slice('/e/'.length);
     const done = await answer(page, 'Redact…', async (dialog) => {
-      assert.match(await dialog.innerText(), /Change the secret first/);
+      assert.match(await dialog.innerText(), /rotate the secret first/);
       await dialog.getByRole('textbox').fill(sequence);
     });
-    assert.match(await done.innerText(), /Took back the text of 1 entry/);
+    assert.match(await done.innerText(), /Redacted 1 entry/);
     await gone.waitFor();
     assert.doesNotMatch(fs.readFileSync(path.join(hub.dataDir, 'entries.jsonl'), 'utf8'), /password is on the wall/);
     const refused = await reader.page.evaluate(async () => {
@@ -470,7 +470,7 @@ describe("the hub's page", function () {
     assert.equal(refused, 404);
   });
 
-  it('shows every text that agents read, also what a browser would hide', async () => {
+  it('shows all text that agents can read, including what a browser would hide', async () => {
     const parts = [
       `A title so long that lists cut it ${'and so on '.repeat(20)}seen-title`,
       `**Status**: Accepted by everybody who was there on that day, with one more word: seen-status`,
@@ -501,11 +501,11 @@ describe("the hub's page", function () {
     );
   });
 
-  it('said nothing in the console, broke no rule of its policy, and asked no other host', () => {
+  it('logged no console messages, violated no CSP rule and contacted no other host', () => {
     assert.deepEqual(complaints, []);
   });
 
-  it('shows entries by the day on which they were written, and their digest only when asked', async () => {
+  it('groups entries by the date written, and shows the digest only on request', async () => {
     const day = (ago: number): string => new Date(Date.now() - ago * 24 * 60 * 60 * 1_000).toISOString();
     await share('archive', [
       shared('old-1', { content: 'Imported, of yesterday', timestamp: day(1) }),
@@ -516,7 +516,7 @@ describe("the hub's page", function () {
     const groups = page.getByRole('region', { name: 'Entries' }).locator('section');
     await page.locator('.side .facets a[aria-current]', { hasText: 'archive' }).waitFor();
     await until('the list has only this project', async () => (await page.locator('.row').count()) === 2);
-    assert.deepEqual(await groups.locator('h2').allInnerTexts(), ['Yesterday', '5 Mar 2025']);
+    assert.deepEqual(await groups.locator('h2').allInnerTexts(), ['Yesterday', 'Mar 5, 2025']);
     assert.match(await groups.last().innerText(), /of last year/);
     const digest = page.locator('.digest');
     assert.equal(await digest.isVisible(), false);
@@ -524,7 +524,7 @@ describe("the hub's page", function () {
     assert.match(await digest.innerText(), /^\d+\.[\w-]{22}$/);
   });
 
-  it('has wide code and tables in frames of their own, filters and whole projects, at every width', async () => {
+  it('scrolls wide code and tables, and shows filters and project rows at every width', async () => {
     const cells = (text: string): string => `|${Array.from({ length: 14 }, () => ` ${text} `).join('|')}|`;
     const wide = ['Wide', '```', 'x'.repeat(400), '```', '', cells('configuration'), cells('---'), cells('value')];
     await share('wide', [shared('wide', { content: wide.join('\n') })]);
@@ -552,7 +552,7 @@ describe("the hub's page", function () {
     }
   });
 
-  it('shows charts and the current screen also where the reader’s colours replace ours', async () => {
+  it('keeps charts and the current screen visible in forced colors mode', async () => {
     const { page } = await signedIn('shop');
     await page.emulateMedia({ forcedColors: 'active' });
     await page.getByRole('link', { name: 'Overview' }).click();
@@ -568,7 +568,7 @@ describe("the hub's page", function () {
     assert.deepEqual([await outlineOf('Overview'), await outlineOf('Projects')], ['solid', 'none']);
   });
 
-  it('gives an overview of a year, in which everything leads to its entries', async () => {
+  it('shows a yearly overview that links to the entries', async () => {
     const now = new Date().toISOString();
     const task = { type: 'task', timestamp: new Date(Date.now() - 400 * 24 * 60 * 60 * 1_000).toISOString() } as const;
     await share('warehouse', [
@@ -599,7 +599,7 @@ describe("the hub's page", function () {
       const edge = getComputedStyle(level).borderTopStyle === 'none' ? 'bottom' : 'top';
       return [level.getBoundingClientRect()[edge], document.querySelector('.year ol')?.getBoundingClientRect().top];
     });
-    assert.equal(line, top, 'the highest line is where a bar of that many entries ends');
+    assert.equal(line, top, 'the top gridline aligns with the top of the chart');
     await page
       .getByRole('link', { name: /^Week of .*: \d+ entr/ })
       .last()
@@ -609,14 +609,14 @@ describe("the hub's page", function () {
     assert.equal(await page.getByRole('link', { name: /Rotate the signing key/ }).count(), 0);
   });
 
-  it('names the days of a week as they are, also west of Greenwich', async () => {
+  it('shows the correct dates in time zones behind UTC', async () => {
     const { token } = await registerClient(hub, 'shop');
     const page = await (await visitor({ timezoneId: 'America/Los_Angeles' })).newPage();
     await page.goto(`${home}/?from=2026-01-26&to=2026-02-01#${await codeFor(token)}`);
-    assert.equal(await page.getByText(/^Written from/).innerText(), 'Written from 26 Jan 2026 to 1 Feb 2026');
+    assert.equal(await page.getByText(/^Written from/).innerText(), 'Written from Jan 26, 2026 to Feb 1, 2026');
   });
 
-  it('has what was shared or taken back while it did not listen, and keeps its place in a long list', async () => {
+  it('catches up on changes made while disconnected, and keeps the scroll position', async () => {
     await share('moon', [shared('slip', { content: 'A slip of the pen', timestamp: new Date().toISOString() })]);
     const { page } = await signedIn('shop');
     const hide = (hidden: boolean): Promise<unknown> =>
@@ -633,7 +633,7 @@ describe("the hub's page", function () {
     });
     await session.ask({ kind: 'mark', mark: 'redacted', reason: '', of: { origin: 'moon', id: 'slip' } }, 'marked');
     await hide(false);
-    await page.getByText('There is no entry').waitFor();
+    await page.getByText('doesn’t exist').waitFor();
     const arrives = async (content: string): Promise<void> => {
       await session.publish([shared(uuid(), { content, timestamp: new Date().toISOString() })]);
       await page.getByRole('link', { name: content }).waitFor();
@@ -656,7 +656,7 @@ describe("the hub's page", function () {
       JSON.parse((await fetched(page, '/v1/entries?q=timestamps')).text) as { rows: { sequence: number }[] }
     ).rows[0];
     await page.evaluate(AXE);
-    // Each with something that is there only when the hub has answered.
+    // Each screen has a selector that matches only after its data has loaded.
     const screens: readonly (readonly [url: string, last: string, button?: string])[] = [
       ['/', '.row:not(.hit)'],
       ['/?q=store+timestamps', '.hit'],
@@ -693,7 +693,7 @@ describe("the hub's page", function () {
     assert.deepEqual(problems, []);
   });
 
-  it('is small: at most 60 KB, all files together', async () => {
+  it('totals at most 60 KB gzipped', async () => {
     const get = async (url: string): Promise<string> =>
       (
         await fetch(`${home.replace('ctx-hub.localhost', '127.0.0.1')}${url}`, { headers: { host: home.slice(7) } })

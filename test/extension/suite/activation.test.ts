@@ -8,7 +8,7 @@ const contributes = z.looseObject({
 });
 
 describe('activation', () => {
-  it('happens by itself in a workspace with a .context folder', async () => {
+  it('is automatic in a workspace with a .context folder', async () => {
     const extension = vscode.extensions.getExtension('ctx-hub.ctx-hub');
     assert.ok(extension, 'the extension is installed');
     const deadline = Date.now() + 20_000;

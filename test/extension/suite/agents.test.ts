@@ -1,4 +1,4 @@
-/** Agents in the editor: the MCP servers that they use for searches, and the files of agents outside the editor. */
+/** AI agent support: the MCP servers for agents in VS Code, and the setup files for external agents. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -19,7 +19,7 @@ describe('agents', () => {
     }
   });
 
-  it('search with it what the project knows, as soon as the editor has started it', async () => {
+  it('can search the project’s entries once VS Code starts the server', async () => {
     const [server] = await (await extensionApi()).agentServers();
     const id = `ctx-hub.ctx-hub/${server?.label}`;
     await vscode.commands.executeCommand('workbench.mcp.startServer', id, { autoTrustChanges: true });
@@ -31,7 +31,7 @@ describe('agents', () => {
     assert.match(JSON.stringify(content), /Use UTC everywhere/);
   });
 
-  it('beside the editor are set up by the code that the terminal runs, in the project that is meant', async () => {
+  it('outside VS Code are set up by the CLI, in the current project only', async () => {
     await show(project('alpha').files.decision);
     await run('setUpAgents');
     const pointers = (['alpha', 'beta'] as const).map((name) => path.join(project(name).root, 'AGENTS.md'));

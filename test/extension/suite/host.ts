@@ -76,7 +76,7 @@ export const homeDir = (): string => {
 /** Opens one more project in the window, which already has its connection. */
 export async function openProject(dir: string): Promise<void> {
   const { length } = vscode.workspace.workspaceFolders ?? [];
-  // The editor refuses while it still works on an earlier change.
+  // VS Code rejects the change while a previous one is still in progress.
   await until('the editor takes the folder', () =>
     vscode.workspace.updateWorkspaceFolders(length, 0, { uri: vscode.Uri.file(dir) }),
   );
@@ -84,7 +84,7 @@ export async function openProject(dir: string): Promise<void> {
   await until('the folder is open', () => vscode.workspace.workspaceFolders?.[length]?.name === name);
 }
 
-/** Leaves `alpha` and `beta`. */
+/** Closes every project except `alpha` and `beta`. */
 export async function closeOpened(): Promise<void> {
   const count = (): number => vscode.workspace.workspaceFolders?.length ?? 0;
   if (count() > 2) vscode.workspace.updateWorkspaceFolders(2, count() - 2);

@@ -1,4 +1,4 @@
-/** The hub in the editor: started for the projects of the window, and connected without typing a token. */
+/** The local hub in VS Code: started for the workspace's projects and connected without a token prompt. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -18,7 +18,7 @@ function filesBelow(dir: string): string[] {
 describe('local hub', () => {
   before(connectBoth);
 
-  it('runs from a copy outside the extension, as a process of its own', () => {
+  it('runs as a separate process from a copy outside the extension', () => {
     const hub = readHub(homeDir());
     assert.ok(hub);
     assert.notEqual(hub.pid, process.pid);
@@ -27,11 +27,11 @@ describe('local hub', () => {
     assert.ok(script.startsWith(path.join(homeDir(), '.ctx', 'bin')), script);
   });
 
-  it('is on the port that the machine’s settings name', () => {
+  it('listens on the port from the machine settings', () => {
     assert.equal(String(readHub(homeDir())?.port), process.env['CTX_TEST_PORT']);
   });
 
-  it('connects each project on its own, under its own name', async () => {
+  it('connects each project separately under its own name', async () => {
     for (const name of ['alpha', 'beta'] as const) {
       const { status } = await statusOf(name);
       assert.equal(status.kind, 'connected');
@@ -47,7 +47,7 @@ describe('local hub', () => {
     fs.rmSync(path.join(root, '.git'), { recursive: true });
   });
 
-  it('says so in the status bar', async () => {
+  it('shows the connection in the status bar', async () => {
     const api = await extensionApi();
     assert.match(api.statusBarText(), /^\$\(broadcast\) ctx Hub( · \d+ new)?$/);
   });
@@ -65,11 +65,11 @@ describe('local hub', () => {
     assert.deepEqual(holders, []);
   });
 
-  it('takes nothing from the workspace’s settings about where data goes or what runs (S34)', async () => {
+  it('ignores workspace settings that control where data goes or what runs (S34)', async () => {
     const { settings } = JSON.parse(fs.readFileSync(vscode.workspace.workspaceFile?.fsPath ?? '', 'utf8')) as {
       settings: Record<string, unknown>;
     };
-    assert.deepEqual(settings, HOSTILE_SETTINGS, 'the fixture tries');
+    assert.deepEqual(settings, HOSTILE_SETTINGS, 'the fixture contains hostile settings');
     await vscode.commands.executeCommand('ctxHub.copyDiagnostics');
     assert.doesNotMatch(await vscode.env.clipboard.readText(), /evil|localHub\.port: 1$/m);
   });

@@ -26,7 +26,7 @@ async function lensTitles(uri: vscode.Uri): Promise<readonly string[]> {
 }
 
 describe('language server', () => {
-  it('names what is missing in an entry, at its place', async () => {
+  it('reports missing fields on the entry title', async () => {
     const uri = uriOf('beta', 'decision');
     const { document } = await show(uri.fsPath);
     const found = await until('problems are reported', () => {
@@ -38,7 +38,7 @@ describe('language server', () => {
     assert.equal(document.getText(found[0]?.range), 'A decision without its reasons');
   });
 
-  it('says nothing of the kind while somebody writes the entry', async () => {
+  it('suppresses those warnings while the cursor is in the entry', async () => {
     const uri = uriOf('beta', 'decision');
     const editor = await show(uri.fsPath);
     const problems = (): number =>
@@ -63,7 +63,7 @@ describe('language server', () => {
       uri,
       new vscode.Range(at, at),
     );
-    const fix = actions.find(({ title }) => title === 'Add the missing fields');
+    const fix = actions.find(({ title }) => title === 'Add Missing Fields');
     assert.ok(fix?.edit);
     assert.ok(await vscode.workspace.applyEdit(fix.edit));
     assert.match(editor.document.getText(), /Something happened\n\n\*\*Rationale\*\*: .*\n\n\*\*Consequence\*\*: /);
@@ -87,7 +87,7 @@ describe('language server', () => {
     assert.ok(folds.some((fold) => fold.start === start && fold.end > start));
   });
 
-  it('offers to share each entry, and says when it is shared', async () => {
+  it('shows a Share CodeLens that updates after sharing', async () => {
     await connectBoth();
     const uri = uriOf('beta', 'convention');
     const { document } = await show(uri.fsPath);

@@ -1,4 +1,4 @@
-/** The manifest fits the schema with which the editor itself checks the manifests of extensions. */
+/** Validates the manifest against VS Code's own extension manifest schema. */
 import Ajv, { type AnySchemaObject } from 'ajv';
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -10,7 +10,7 @@ describe('the manifest', () => {
     const schema = await vscode.workspace.openTextDocument(vscode.Uri.parse('vscode://schemas/vscode-extensions'));
     const ajv = new Ajv({
       ...{ strict: false, validateSchema: false, validateFormats: false, logger: false },
-      // It refers to others only for defaults of settings and for tools, of which the manifest has none.
+      // External references cover only setting defaults and tools, which this manifest doesn't use.
       loadSchema: () => Promise.resolve({}),
     });
     const validate = await ajv.compileAsync(JSON.parse(schema.getText()) as AnySchemaObject);

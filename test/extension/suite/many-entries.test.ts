@@ -1,4 +1,7 @@
-/** How fast the extension host answers with 10,000 entries of 30 projects. The fastest of a few tries counts: others may use the machine. */
+/**
+ * Extension host latency with 10,000 entries from 30 projects. Takes the best of several runs, because the machine may
+ * be busy.
+ */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
@@ -31,7 +34,7 @@ const bodyOf = (project: number, at: number): string =>
 async function fastest(work: () => unknown): Promise<number> {
   const times: number[] = [];
   for (let tries = 0; tries < TRIES; tries++) {
-    // Processor time, because others use the machine.
+    // Measure CPU time, because the machine may be busy.
     const began = process.cpuUsage();
     await work();
     const { user, system } = process.cpuUsage(began);
@@ -72,11 +75,11 @@ describe('10,000 entries of 30 projects', function () {
     removeTempDirs();
   });
 
-  it('the view has its rows within 200 ms', async () => {
+  it('builds the feed rows within 200 ms', async () => {
     const { feed, feedTree } = await extensionApi();
     const projects = new Set<unknown>();
     const ms = await fastest(() => {
-      // As after a change: nothing is prepared.
+      // Invalidate the cached rows, as any change would.
       feed.showHeld();
       for (const group of feedTree.getChildren()) {
         const { id, collapsibleState } = feedTree.getTreeItem(group);
@@ -90,7 +93,7 @@ describe('10,000 entries of 30 projects', function () {
     assert.ok(ms < VIEW_GOAL_MS, `${ms} ms`);
   });
 
-  it('a refresh keeps what arrives in the meantime', async () => {
+  it('keeps entries that arrive during a refresh', async () => {
     const { feed } = await extensionApi();
     const { token } = await registerClient(hub, 'late');
     const session = await openSession({ address: hub.address, token });
@@ -104,7 +107,7 @@ describe('10,000 entries of 30 projects', function () {
     await session.close();
   });
 
-  it('the search has its first hits within 100 ms, once it has read the entries', async () => {
+  it('returns search results within 100 ms once the entries are loaded', async () => {
     const knowledge = new Knowledge({ cwd: dir, env: process.env, note: say });
     for (const question of ['r', 'backoff', 'which backoff for a webhook']) {
       const ms = await fastest(() => knowledge.search(parseQuestion(question), { limit: 50 }));

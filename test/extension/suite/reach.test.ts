@@ -1,6 +1,6 @@
 /**
- * Connections to hubs from inside the editor, which replaces Node's `http` with its own: the hub proves its identity as
- * on a terminal, and each session uses one connection.
+ * Hub connections from inside VS Code, which patches Node's `http` module. The hub's identity must still be verified,
+ * and each session must use one connection.
  */
 import assert from 'node:assert/strict';
 import path from 'node:path';
@@ -35,7 +35,7 @@ const HUBS: Readonly<Record<string, () => Promise<HubProcess>>> = {
 const MB = 1024 * 1024;
 const MAX_MORE_HEAP = 3 * MB;
 
-/** What is left after a garbage collection. */
+/** Heap usage after a garbage collection. */
 function usedHeap(): number {
   v8.setFlagsFromString('--expose-gc');
   const collect = vm.runInNewContext('gc') as () => void;
@@ -43,7 +43,7 @@ function usedHeap(): number {
   return process.memoryUsage().heapUsed;
 }
 
-describe('a hub that was registered on a terminal', () => {
+describe('a hub registered with the CLI', () => {
   let hub: HubProcess | undefined;
   let proxy: TcpProxy | undefined;
 
@@ -77,7 +77,7 @@ describe('a hub that was registered on a terminal', () => {
     });
   }
 
-  it('a client with limited access connects once, although it then notes what it may read', async () => {
+  it('connects a restricted client only once, even though it then saves its permissions', async () => {
     const name = 'limited';
     const started = await startHub();
     let before = 0;
@@ -91,7 +91,7 @@ describe('a hub that was registered on a terminal', () => {
     assert.equal(line.accepted, before + 1);
   });
 
-  it('however often the connection is lost, the editor needs no more memory', async () => {
+  it('does not leak memory across reconnects', async () => {
     const name = 'often-lost';
     const line = await openOver(name, await startHub());
     const reconnect = async (times: number): Promise<void> => {
@@ -102,7 +102,7 @@ describe('a hub that was registered on a terminal', () => {
         await until('the project is live again', () => isLive(name), 20_000);
       }
     };
-    // What is loaded on the first loss stays.
+    // Warm up first: code loaded for the first reconnect stays in memory.
     await reconnect(10);
     const before = usedHeap();
     const times = scaled(50, 1_000);
@@ -113,7 +113,7 @@ describe('a hub that was registered on a terminal', () => {
     assert.ok(more < MAX_MORE_HEAP, `${more} bytes`);
   }).timeout(280_000);
 
-  it('restored from a backup: what it lost leaves the feed, and what is new there is unread', async () => {
+  it('after a restore from backup, removes lost entries and shows new ones as unread', async () => {
     const titles = ['Lost 1', 'Lost 2', 'Lost 3'];
     const share = (by: string, ...contents: readonly string[]): Promise<void> =>
       shareAs(
@@ -139,7 +139,7 @@ describe('a hub that was registered on a terminal', () => {
     assert.equal((await until('it arrives', () => found('New'))).unread, true);
   }).timeout(60_000);
 
-  it('it is found when it is the hub of this machine', async () => {
+  it('is detected as the local hub', async () => {
     hub = await startHub();
     assert.equal((await findRunningHub(hub.dataDir))?.address, hub.address);
   });

@@ -53,7 +53,7 @@ function shared(outcome: unknown): Extract<ShareOutcome, { kind: 'shared' }> {
   return it;
 }
 
-/** As the lens above the entry passes it. */
+/** The argument that an entry's CodeLens passes to the command. */
 const placeIn = (document: vscode.TextDocument, title: string): unknown => ({
   uri: document.uri.toString(),
   offset: document.getText().indexOf(title),
@@ -77,13 +77,13 @@ describe('sharing', () => {
     assert.equal(row.unread, true);
   });
 
-  it('refuses a placeholder and writes nothing', async () => {
+  it('rejects a placeholder and writes nothing', async () => {
     const before = fs.readFileSync(project('alpha').files.decision, 'utf8');
     assert.equal(await run('newDecision', { ...DECISION, rationale: 'tbd' }), undefined);
     assert.equal(fs.readFileSync(project('alpha').files.decision, 'utf8'), before);
   });
 
-  it('keeps unsaved changes of the file it writes to', async () => {
+  it('preserves unsaved changes in the target file', async () => {
     const editor = await show(project('alpha').files.learning);
     await editor.edit((edit) => edit.insert(new vscode.Position(1, 0), '\nTyped, not saved.\n'));
     assert.equal(editor.document.isDirty, true);
@@ -101,18 +101,14 @@ describe('sharing', () => {
     assert.equal(editor.document.isDirty, false);
   });
 
-  it('shares an entry that is in the file already, and an edited one again in its place', async () => {
+  it('shares an existing entry, and supersedes it after an edit', async () => {
     const file = project('alpha').files.decision;
     const editor = await show(file);
     const offset = (): number => editor.document.getText().indexOf('Use UTC everywhere');
     const place = (): unknown => ({ uri: editor.document.uri.toString(), offset: offset() });
     const first = shared(await run('shareEntry', place()));
     const { id, sequence } = shared(await run('shareEntry', place()));
-    assert.deepEqual(
-      { id, sequence },
-      { id: first.id, sequence: first.sequence },
-      'once, however often it is asked for',
-    );
+    assert.deepEqual({ id, sequence }, { id: first.id, sequence: first.sequence }, 'sharing twice is idempotent');
     const at = editor.document.positionAt(editor.document.getText().indexOf('Local time is for display only'));
     await editor.edit((edit) => edit.insert(at, 'Always: '));
     const second = shared(await run('shareEntry', place()));
@@ -167,15 +163,15 @@ describe('sharing', () => {
     await closeOpened();
   });
 
-  it('does not share an entry that lacks its reasons or its title', async () => {
+  it('does not share an entry with a missing title or required field', async () => {
     const { document } = await show(project('alpha').files.decision);
     const title = 'A decision without its reasons';
     // Not awaited: the confirmation message waits for an answer, which never comes here.
     void run('shareEntry', placeIn(document, title));
     const tasks = await show(project('alpha').files.task);
     const end = tasks.document.lineAt(tasks.document.lineCount - 1).range.end;
-    await tasks.edit((change) => change.insert(end, '- [ ] [What is there to do?]\n'));
-    void run('shareEntry', placeIn(tasks.document, '[What is there'));
+    await tasks.edit((change) => change.insert(end, '- [ ] [What needs to be done?]\n'));
+    void run('shareEntry', placeIn(tasks.document, '[What needs to'));
     await until('the file is saved', () => !tasks.document.isDirty);
     shared(await run('shareTask', { title: 'Come after it' }));
     await rowOf('Come after it');
@@ -187,7 +183,7 @@ describe('sharing', () => {
     );
   });
 
-  it('shares no secret before somebody allows it, and no token of a hub at all (T15)', async () => {
+  it('requires confirmation to share a secret, and never shares a hub token (T15)', async () => {
     const [sample] = secretSamples(6);
     // Not awaited: the question waits for an answer, which never comes here.
     void run('shareTask', { title: `Retire ${sample?.text ?? ''}` });
@@ -204,7 +200,7 @@ describe('sharing', () => {
     assert.ok(fs.readFileSync(project('alpha').files.task, 'utf8').includes(sample?.text ?? ''));
   });
 
-  it('shows an entry as a read-only document in which nothing acts (S33)', async () => {
+  it('shows an entry as a sanitized read-only document (S33)', async () => {
     const content = [
       'Innocent [title](command:workbench.action.terminal.new)',
       '',
@@ -217,7 +213,7 @@ describe('sharing', () => {
     shared(await shareEntry(project('alpha').root, entry, { env: process.env }));
     const row = await rowOf(content.split('\n')[0] ?? '');
     const document = await vscode.workspace.openTextDocument(entryUri(row.source, row.entry));
-    assert.match(document.getText(), /^Decision of \*\*alpha\*\* · /);
+    assert.match(document.getText(), /^Decision from \*\*alpha\*\* · /);
     const html = await vscode.commands.executeCommand<string>('markdown.api.render', document.getText());
     assert.match(html, /<h1[^>]*>Innocent title/);
     assert.doesNotMatch(html, /<(img|script|a)\b/i);
@@ -227,7 +223,7 @@ describe('sharing', () => {
     assert.ok(tab?.input instanceof vscode.TabInputCustom || tab?.input instanceof vscode.TabInputText);
   });
 
-  it('shows beside an entry what others say of it, and nothing of it once it was taken back (T16)', async () => {
+  it('updates an open entry when it is flagged or retracted (T16)', async () => {
     const [title, id, env] = ['The gate opens at noon', uuid(), process.env];
     const entry = { id, type: 'convention', content: title, timestamp: new Date().toISOString() } as const;
     shared(await shareEntry(project('alpha').root, entry, { env }));
@@ -243,12 +239,12 @@ describe('sharing', () => {
     await until('it is gone from the open document', () => !document.getText().includes(title));
   });
 
-  it('copies an entry of the feed into the project in front once its text was shown, and says where it is from (T21)', async () => {
+  it('copies a feed entry into the current project after a preview, and records its source (T21)', async () => {
     const file = project('beta').files.decision;
     await show(file);
     const before = fs.readFileSync(file, 'utf8');
     const row = await rowOf(DECISION.title);
-    /** @param answer answer to the question that follows */
+    /** @param answer the command that responds to the confirmation prompt */
     const copy = async (answer: string): Promise<string> => {
       let isDone = false;
       const copying = run('feed.copyIntoProject', nodeOf(row)).then(() => (isDone = true));
@@ -276,7 +272,7 @@ describe('sharing', () => {
     assert.doesNotMatch(text, new RegExp(row.entry.id));
   });
 
-  it('New Decision keeps its template when another file comes to the front meanwhile', async () => {
+  it('New Decision keeps its template if the user switches files', async () => {
     const { files } = project('alpha');
     const { document } = await show(files.decision);
     await document.save();
@@ -295,7 +291,7 @@ describe('sharing', () => {
     assert.ok((await extensionApi()).feed.rows.every((row) => !row.unread));
   });
 
-  it('keeps an entry that cannot be shared now, and sends it by itself when the hub is back', async () => {
+  it('queues an entry during an outage and sends it automatically afterward', async () => {
     await show(project('alpha').files.convention);
     const stopped = await stopHub(homeDir());
     await until('the outage is noticed', async () => {
@@ -311,12 +307,12 @@ describe('sharing', () => {
     );
     await until('it is counted', async () => (await statusOf('alpha')).pending === 1);
     const { feed, feedTree, statusBarText } = await extensionApi();
-    assert.match(statusBarText(), /1 waiting/);
+    assert.match(statusBarText(), /1 pending/);
     const waiting = await until('it is in the feed', () => feed.rows.find(({ entry }) => entry.title === title));
     const { description, iconPath } = feedTree.getTreeItem({ kind: 'entry', ...waiting });
-    assert.match(String(description), /^waiting/);
+    assert.match(String(description), /^pending/);
     assert.equal((iconPath as vscode.ThemeIcon).id, 'clock', 'a long title leaves no room for the word');
-    assert.ok(feed.rows.length > 0, 'what arrived before stays');
+    assert.ok(feed.rows.length > 0, 'cached entries remain');
     await run('startLocalHub');
     assert.notEqual(readHub(homeDir())?.pid, stopped.pid);
     assert.equal(readHub(homeDir())?.port, stopped.port, 'the address that projects know');

@@ -5,7 +5,7 @@ import { connectBoth, extensionApi, project, run, show } from './host';
 import { say } from './say';
 
 const SHARES = 20;
-/** Limit for one share that was lost, not only slow. */
+/** The timeout after which a share counts as lost rather than slow. */
 const DEADLINE_MS = 30_000;
 
 const quantile = (sorted: readonly number[], part: number): number =>
@@ -22,7 +22,7 @@ describe('from share to feed', () => {
       const title = `Measured share ${at}`;
       const began = performance.now();
       const command = run('shareTask', { title });
-      // Checked between any two turns of the event loop, because new entries arrive there.
+      // Poll on every event loop turn, so the arrival time is accurate.
       const isThere = (): boolean =>
         feed.rows.some(({ entry }) => entry.title === title && entry.own === undefined) || feed.heldCount > 0;
       while (!isThere()) {

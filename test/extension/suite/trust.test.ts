@@ -1,4 +1,4 @@
-/** A connection that this user's ctx did not create here, or that git tracks, is never used silently (S34). */
+/** A connection file that was created elsewhere or is tracked by Git is never used silently (S34). */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -13,8 +13,8 @@ const reasonOf = async (): Promise<string | undefined> => {
   return status.kind === 'foreign' ? status.reason : undefined;
 };
 
-describe('connections of others (S34)', () => {
-  /** The editor's reports of changed files get lost when it is busy, and people turn them off. */
+describe('untrusted connection files (S34)', () => {
+  /** Disables the file watcher, since VS Code drops events under load and users can turn it off. */
   const unwatch = (patterns: Record<string, boolean> | undefined): Thenable<void> =>
     vscode.workspace.getConfiguration('files').update('watcherExclude', patterns, vscode.ConfigurationTarget.Global);
 
@@ -22,7 +22,7 @@ describe('connections of others (S34)', () => {
   before(() => unwatch({ '**/.context/**': true, '**/*.jsonl': true }));
   after(() => unwatch(undefined));
 
-  it('one that this user did not make in this folder is left alone, and said', async () => {
+  it('reports a connection file created elsewhere and leaves it unchanged', async () => {
     const file = (name: 'alpha' | 'beta'): string => hubFolder(project(name), process.env).connection.file;
     const own = fs.readFileSync(file('beta'));
     const foreign = fs.readFileSync(file('alpha'));
@@ -36,7 +36,7 @@ describe('connections of others (S34)', () => {
     await until('beta is live again', () => isLive('beta'), 20_000);
   });
 
-  it('where git tracks something of .context/hub, nothing is connected', async () => {
+  it('does not connect when Git tracks a file in .context/hub', async () => {
     const { root } = project('beta');
     const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: root, stdio: 'pipe' });
     git('init', '-q');

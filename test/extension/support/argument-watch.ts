@@ -4,7 +4,7 @@ import fs from 'node:fs';
 const EVERY_MS = 10;
 
 export interface ArgumentWatch {
-  /** @returns how often was looked, and every command line that held the secret */
+  /** @returns the number of scans, and every command line that contained the secret */
   readonly end: () => { readonly looks: number; readonly seen: readonly string[] };
 }
 

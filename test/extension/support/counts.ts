@@ -19,8 +19,8 @@ export const plus = (a: Counts, b: Counts): Counts => ({
 const stats = z.object({ passes: z.int(), failures: z.int(), pending: z.int() });
 
 /**
- * The counts that a suite in the host left behind. A pass needs the host's exit code 0 and a test that passed: a suite that
- * did not load looks green otherwise.
+ * Reads the counts written by a suite in the extension host. Passing requires exit code 0 and at least one passed test;
+ * otherwise a suite that failed to load would look green.
  */
 export function readCounts(file: string, exitCode: number): Counts {
   if (!fs.existsSync(file)) throw new Error(`the host exited with ${exitCode} and left no counts: did the suite load?`);

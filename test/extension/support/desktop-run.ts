@@ -11,7 +11,7 @@ import { makeWorkspace } from './fixture';
 
 const OFFLINE = /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|getaddrinfo|timed out/i;
 
-/** @returns `undefined` when VS Code cannot be had here */
+/** @returns `undefined` if VS Code can't be downloaded */
 export async function runOnDesktop(root: string): Promise<Counts | undefined> {
   const dir = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-desk-')));
   const home = path.join(dir, 'home');

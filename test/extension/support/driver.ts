@@ -6,10 +6,10 @@ import { until } from '../../support/processes';
 
 const DEADLINE_MS = 60_000;
 
-const PALETTE_PATIENCE_MS = 5_000;
-/** Until then a click on a row has had its effect, or was lost. */
-const CLICK_TAKES_MS = 10_000;
-const MENU_TAKES_MS = 500;
+const PALETTE_TIMEOUT_MS = 5_000;
+/** After this long, a click on a row is considered lost. */
+const CLICK_TIMEOUT_MS = 10_000;
+const MENU_TIMEOUT_MS = 500;
 
 /** Runs in the window. A message stays in the status bar for only four seconds, which a busy machine can miss. */
 const NOTE_STATUS = `{
@@ -40,11 +40,11 @@ export class Driver {
     // A window behind another one is not painted.
     await this.page.bringToFront();
     await this.page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
-    // Stop animations, so that the picture shows the final state.
+    // Stop animations, so that the screenshot shows the final state.
     await this.page.screenshot({ path: path.join(this.shots, `${name}.png`), animations: 'disabled' });
   }
 
-  /** The workbench is there and takes keys. */
+  /** Waits until the workbench has loaded and accepts input. */
   async ready(): Promise<void> {
     await this.page.locator('.monaco-workbench .statusbar').waitFor();
     await this.page.evaluate(NOTE_STATUS);
@@ -57,12 +57,12 @@ export class Driver {
     await dialog.waitFor({ state: 'detached' });
   }
 
-  /** Where the editor asks whether the folder is trusted. */
+  /** The Workspace Trust editor. */
   get trustPage(): Locator {
     return this.page.locator('.workspace-trust-editor');
   }
 
-  /** Runs a command of ours by its title. */
+  /** Runs a command from the Command Palette by its title. */
   async palette(title: string, category = 'ctx Hub'): Promise<void> {
     await this.page.evaluate('said.clear()');
     // Before the list is filtered it may have the row too, but Enter would choose another one.
@@ -73,7 +73,7 @@ export class Driver {
         await this.page.keyboard.press('F1');
         await this.input.waitFor();
         await this.page.keyboard.insertText(`${category}: ${title}`);
-        if (await isIn(row, 'visible', PALETTE_PATIENCE_MS)) return true;
+        if (await isIn(row, 'visible', PALETTE_TIMEOUT_MS)) return true;
         // The open list does not show an extension that was installed since. Close it and open a new one.
         await this.page.keyboard.press('Escape');
         return false;
@@ -83,7 +83,7 @@ export class Driver {
     await this.page.keyboard.press('Enter');
   }
 
-  /** As the system does for a link that somebody clicks elsewhere. */
+  /** Opens a link as if the user had clicked it in another application. */
   async openLink(link: string): Promise<void> {
     await this.palette('Open URL', 'Developer');
     await this.answer([['URL to open', link]]);
@@ -102,7 +102,7 @@ export class Driver {
     await this.page.locator('.editor-instance .monaco-editor.focused').first().waitFor();
   }
 
-  /** A question that must be answered first. */
+  /** A modal dialog. */
   dialog(text: string): Locator {
     return this.page.locator('.monaco-dialog-box', { hasText: text });
   }
@@ -113,7 +113,7 @@ export class Driver {
     await box.waitFor({ state: 'detached' });
   }
 
-  /** Walks through the menu behind the right button of the mouse, until it has closed. */
+  /** Clicks through a context menu and waits for it to close. */
   async contextMenu(target: Locator, ...labels: readonly string[]): Promise<void> {
     const item = (label: string): Locator => this.page.locator('.monaco-menu .action-item', { hasText: label }).last();
     await target.click({ button: 'right' });
@@ -125,9 +125,9 @@ export class Driver {
       // A menu that has just opened ignores clicks for 100 ms, so that a long press does not choose.
       const clickOnce = async (): Promise<boolean> => {
         await item(label)
-          .click({ timeout: PALETTE_PATIENCE_MS })
+          .click({ timeout: PALETTE_TIMEOUT_MS })
           .catch(() => undefined);
-        return isIn(after, state, MENU_TAKES_MS);
+        return isIn(after, state, MENU_TIMEOUT_MS);
       };
       await until(`the menu takes "${label}"`, clickOnce, DEADLINE_MS);
     }
@@ -161,19 +161,19 @@ export class Driver {
     }
   }
 
-  /** The link above an entry in its file. */
+  /** The CodeLens above an entry. */
   lens(title: string): Locator {
     return this.page.locator('.codelens-decoration a', { hasText: title }).first();
   }
 
-  /** Ticks or unticks lines of a list, and is done with it. */
+  /** Toggles items in a multi-select quick pick, then confirms it. */
   async toggle(...labels: readonly string[]): Promise<void> {
     for (const label of labels) {
       const row = this.page.locator('.quick-input-list .monaco-list-row', { hasText: label }).first();
       const box = row.locator('[role=checkbox], input[type=checkbox]').first();
       const before = await box.isChecked();
       await box.click();
-      await until(`"${label}" is another way`, async () => (await box.isChecked()) !== before);
+      await until(`"${label}" is toggled`, async () => (await box.isChecked()) !== before);
     }
     await this.page.locator('.quick-input-widget:visible .monaco-button', { hasText: 'OK' }).click();
     await this.page.locator('.quick-input-widget:visible').waitFor({ state: 'detached' });
@@ -192,7 +192,7 @@ export class Driver {
     return this.page.locator('.sidebar .title-label', { hasText: pattern });
   }
 
-  /** Waits until the status bar says this, or has said it since the last command. */
+  /** Waits for a status bar message, including any shown since the last command. */
   async status(pattern: RegExp): Promise<void> {
     const texts = `[...said, ...[...document.querySelectorAll('.statusbar-item a')].map((item) => item.textContent)]`;
     const says = async (): Promise<boolean> =>
@@ -200,7 +200,7 @@ export class Driver {
     await until(`the status bar says ${String(pattern)}`, says, DEADLINE_MS);
   }
 
-  /** The project is connected and has everything from the hub. */
+  /** Waits until the project is connected and in sync. */
   async connected(): Promise<void> {
     await this.page.locator('.statusbar-item[aria-label^="ctx Hub: connected"]').waitFor();
   }
@@ -209,27 +209,27 @@ export class Driver {
     return this.page.locator('.sidebar .monaco-list-row', { hasText: title }).first();
   }
 
-  /** What a row shows while the mouse is over it. The workbench takes it away whenever the view changes. */
+  /** Shows a row's hover, retrying because VS Code dismisses it whenever the view changes. */
   async hover(title: string, text: string): Promise<Locator> {
     const hover = this.page.locator('.monaco-hover:visible', { hasText: text });
     const point = async (): Promise<boolean> => {
       await this.page.mouse.move(0, 0);
       await this.row(title).hover();
-      return isIn(hover, 'visible', PALETTE_PATIENCE_MS);
+      return isIn(hover, 'visible', PALETTE_TIMEOUT_MS);
     };
     await until(`"${title}" shows "${text}"`, point, DEADLINE_MS);
     return hover;
   }
 
   /**
-   * A button at the end of a row, which is there while the mouse is. The workbench makes it anew when the view changes, and a
-   * click that meets this is lost: then it is clicked again.
+   * Clicks a row's inline action, which appears on hover. VS Code recreates the button when the view changes, which can
+   * swallow the click, so this retries.
    */
   async clickRowAction(title: string, label: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
     for (let clicks = 0; clicks < 3; clicks++) {
       await this.row(title).hover();
       await this.row(title).locator(`.action-label[aria-label*="${label}"]`).click();
-      if (await until(label, isDone, CLICK_TAKES_MS).catch(() => false)) return;
+      if (await until(label, isDone, CLICK_TIMEOUT_MS).catch(() => false)) return;
     }
     throw new Error(`${label} did nothing, three times`);
   }
@@ -250,7 +250,7 @@ export class Driver {
     await this.toasts(text).locator('.monaco-button', { hasText: label }).click();
   }
 
-  /** With a command, because a toast may leave by itself while the mouse is on its way. */
+  /** Uses a command, because a notification can disappear before the mouse reaches it. */
   async clearToasts(): Promise<void> {
     await this.palette('Clear All Notifications', 'Notifications');
     await this.page.locator('.notification-toast').first().waitFor({ state: 'detached' });

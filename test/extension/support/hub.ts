@@ -20,7 +20,7 @@ export function readHub(home: string): HubProcess | undefined {
   }
 }
 
-/** As a crash or a power cut would end it. */
+/** Kills the hub, simulating a crash or power failure. */
 export function killHub(home: string): HubProcess {
   const hub = readHub(home);
   if (hub === undefined) throw new Error(`no hub runs for ${home}`);
@@ -28,7 +28,7 @@ export function killHub(home: string): HubProcess {
   return hub;
 }
 
-/** As `ctx hub stop` ends it. */
+/** Stops the hub gracefully, like `ctx hub stop`. */
 export async function stopHub(home: string): Promise<HubProcess> {
   const hub = readHub(home);
   if (hub === undefined) throw new Error(`no hub runs for ${home}`);

@@ -1,7 +1,4 @@
-/**
- * A local hub of an earlier version, as it exists before an update of the extension: today's bundles with an older
- * version number.
- */
+/** Simulates the local hub from before an extension update: the current bundles with an older version number. */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -14,7 +11,10 @@ const manifest = z.object({ version: z.string() });
 export const CURRENT_VERSION = manifest.parse(JSON.parse(fs.readFileSync('package.json', 'utf8'))).version;
 export const OLD_VERSION = '0.0.1';
 
-/** Starts it detached for the user of `home`. @param dir where its bundles go */
+/**
+ * Starts the hub detached, using `home` as the home directory.
+ * @param dir where to copy its bundles
+ */
 export function startOldHub(home: string, dir: string, port: number): void {
   fs.mkdirSync(dir, { recursive: true });
   const dist = path.dirname(CTX);

@@ -12,7 +12,7 @@ import { registerClient, startHub, type HubProcess } from '../../support/hub-pro
 
 const line = z.looseObject({ id: z.string(), type: z.string(), origin: z.string(), content: z.string() });
 
-/** Shares the entries as a project of their own. */
+/** Registers a project and shares the entries from it. */
 export async function shareAs(
   hub: HubProcess,
   project: string,
@@ -37,7 +37,7 @@ export interface TeamHub {
   readonly share: (type: EntryType, ...titles: readonly string[]) => Promise<void>;
   readonly log: () => readonly z.infer<typeof line>[];
   readonly stop: () => Promise<void>;
-  /** Again on the same port, with the same data. */
+  /** Restarts the hub with the same port and data. */
   readonly startAgain: () => Promise<void>;
 }
 

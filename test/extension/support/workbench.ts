@@ -26,13 +26,13 @@ export interface WorkbenchOptions {
   readonly vsix?: string | undefined;
   readonly env?: Readonly<Record<string, string>>;
   readonly settings?: Readonly<Record<string, unknown>>;
-  /** A new profile, in which nothing is set. */
+  /** Uses a default profile with no settings. */
   readonly asItComes?: boolean;
-  /** Settings of the machine. The editor reads settings from here that a workspace must not change. */
+  /** Machine-scoped settings, which a workspace can't override. */
   readonly machineSettings?: Readonly<Record<string, unknown>>;
   /**
-   * Lets a window load an extension under development and run tests. Newer servers want this flag for it; the same flag
-   * hides notifications, so a run that looks at the screen goes without.
+   * Lets a window load an extension under development and run tests. Newer servers require a flag for this, which also
+   * hides notifications, so UI tests leave it off.
    */
   readonly development?: boolean;
   /** Ask whether a folder is trusted, as a user's editor does. */
@@ -43,7 +43,7 @@ export interface WindowOptions {
   /** A folder, or a `.code-workspace` file. */
   readonly open: string;
   readonly payload?: readonly (readonly [string, string])[];
-  /** Before the page goes to the workbench. */
+  /** Runs before the page navigates to the workbench. */
   readonly prepare?: (page: Page) => Promise<void>;
 }
 
@@ -54,7 +54,7 @@ export interface Workbench {
   readonly log: () => string;
   readonly uri: (file: string) => string;
   readonly openWindow: (options: WindowOptions) => Promise<Page>;
-  /** Ends the editor and uninstalls an extension, whose last script then runs when the editor starts again. */
+  /** Stops VS Code, uninstalls an extension and restarts VS Code to run its uninstall hook. */
   readonly uninstall: (extension: string, isDone: () => boolean) => Promise<void>;
   readonly close: () => Promise<void>;
 }
@@ -118,7 +118,7 @@ function listeningPort(server: ChildProcess, log: () => string): Promise<number>
   });
 }
 
-/** The server leads its own process group: extension hosts and language servers end with it. */
+/** The server leads its own process group: this also stops extension hosts and language servers. */
 function signalGroup(server: ChildProcess, name: NodeJS.Signals): void {
   try {
     if (server.pid !== undefined) process.kill(-server.pid, name);
@@ -137,7 +137,7 @@ async function endGroup(server: ChildProcess): Promise<void> {
   signalGroup(server, 'SIGKILL');
 }
 
-/** Ends the hub that a test started. It is meant to outlive its window, so it is found through its own hub.json. */
+/** Stops the hub that a test started. It outlives its window by design, so this finds it through hub.json. */
 async function endHub(home: string): Promise<void> {
   const hub = readHub(home);
   if (hub === undefined || !isProcessAlive(hub.pid)) return;
@@ -165,7 +165,7 @@ function layOut({ settings, machineSettings, asItComes }: WorkbenchOptions): Lay
   const writeJson = (folder: string, value: unknown): void =>
     fs.writeFileSync(path.join(make(folder), 'settings.json'), JSON.stringify(value, null, 2));
   writeJson('user/User', { ...(asItComes === true ? {} : QUIET_SETTINGS), ...settings });
-  // To its pages this server is a remote machine, and has that machine's settings.
+  // Browser windows treat this server as a remote machine with its own settings.
   writeJson('user/Machine', machineSettings ?? {});
   const args = ['--server-data-dir', make('server'), '--user-data-dir', user, '--extensions-dir', make('extensions')];
   return { dir, home: make('home'), args };
@@ -208,7 +208,7 @@ export async function openWorkbench(options: WorkbenchOptions): Promise<Workbenc
     execFileSync(node, [main, '--uninstall-extension', extension, ...layout.args], { env, stdio: 'pipe' });
     const next = start();
     for (const stream of [next.stdout, next.stderr]) stream.resume();
-    await until('the last script has run', isDone, 60_000).finally(() => endGroup(next));
+    await until('the uninstall hook has run', isDone, 60_000).finally(() => endGroup(next));
   };
   try {
     const port = await within(

@@ -1,4 +1,4 @@
-/** The first minutes in VS Code as it comes: a new profile in which nothing is set, and folders that nobody has trusted. */
+/** The first-run experience in a default VS Code profile, with untrusted folders. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,11 +10,11 @@ import { shareAs } from '../support/team-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
-/** From opening the folder to the shared entry. */
-const MOST_CLICKS = 6;
+/** The click budget from opening a folder to sharing an entry. */
+const MAX_CLICKS = 6;
 const SIDE_BAR_PX = 220;
 
-describe('VS Code as it comes', function () {
+describe('a default VS Code profile', function () {
   this.timeout(300_000);
   let bench: Workbench;
   let hub: HubProcess;
@@ -23,7 +23,7 @@ describe('VS Code as it comes', function () {
 
   before(async () => {
     bench = await openWorkbench({ ...setup, workspaceTrust: true, asItComes: true });
-    // Another project of this machine shares already.
+    // Another project on this machine is already sharing.
     const dataDir = hubDataDir(bench.home);
     fs.mkdirSync(path.dirname(dataDir), { recursive: true });
     hub = await startHub({ dataDir });
@@ -56,7 +56,7 @@ describe('VS Code as it comes', function () {
   const trustIt = ({ trustPage }: Driver): Locator => trustPage.locator('.monaco-button', { hasText: /^Trust$/ });
   const FIELDS = ['Weeks start on Saturday', 'Reports differed', 'Customers count so', 'All reports follow'] as const;
 
-  it(`a second project shares its first entry after at most ${MOST_CLICKS} clicks, on a narrow side bar`, async () => {
+  it(`a second project shares its first entry after at most ${MAX_CLICKS} clicks, on a narrow side bar`, async () => {
     const window = await open('second');
     const { page } = window;
     await page.evaluate('globalThis.clicks = 0; addEventListener("mousedown", () => clicks++, true)');
@@ -73,7 +73,7 @@ describe('VS Code as it comes', function () {
     await window.status(/Shared as #\d/);
     const clicks = await page.evaluate<number>('clicks');
     console.log(`      ${clicks} clicks`);
-    assert.ok(clicks <= MOST_CLICKS, `${clicks} clicks`);
+    assert.ok(clicks <= MAX_CLICKS, `${clicks} clicks`);
     const bar = await page.locator('.part.sidebar').boundingBox();
     assert.ok(bar !== null);
     await page.mouse.move(bar.x + bar.width, bar.y + 300);
@@ -88,7 +88,7 @@ describe('VS Code as it comes', function () {
     await window.screenshot('51-narrow-entry');
   });
 
-  it('everything works with the keyboard alone, in high contrast', async () => {
+  it('works with only the keyboard, in high contrast mode', async () => {
     const window = await open('third');
     const { page } = window;
     await page.emulateMedia({ forcedColors: 'active', colorScheme: 'dark' });
@@ -105,7 +105,7 @@ describe('VS Code as it comes', function () {
     const focused = page.locator('.sidebar .monaco-list:focus .monaco-list-row.focused');
     await window.row('third (you)').waitFor();
     await window.row('Primary keys are ULIDs').waitFor();
-    // The first time, the editor gives the focus to the view before it has asked for the rows.
+    // On first use, VS Code focuses the view before loading its rows.
     await window.palette('Focus on Shared Feed View');
     await page.locator('.sidebar .monaco-list:focus').waitFor();
     await page.keyboard.press('End');

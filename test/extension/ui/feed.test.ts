@@ -1,4 +1,4 @@
-/** The feed and the search with entries of many projects, by keyboard and mouse, with the packaged VSIX installed. */
+/** UI tests of the feed and search with entries from many projects, using the packaged VSIX. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -46,7 +46,7 @@ const bodyOf = (title: string): string =>
     '**Consequence**: New services follow it, old ones when they are touched',
   ].join('\n');
 
-describe('the feed of many projects', function () {
+describe('a feed with many projects', function () {
   this.timeout(STEP_DEADLINE_MS);
   // Each step depends on the previous one.
   this.bail(true);
@@ -96,33 +96,37 @@ describe('the feed of many projects', function () {
     removeTempDirs();
   });
 
-  it('shows projects with their counts, a dot at what is unread, and own entries', async () => {
+  it('shows projects with entry counts, unread markers and local entries', async () => {
     const { page } = shop;
     const group = (name: string): ReturnType<typeof page.locator> =>
       page.locator('.sidebar .monaco-list-row[aria-level="1"]', { hasText: name });
     await group('billing').filter({ hasText: '13' }).waitFor();
-    // It comes later than the others, and moves them down.
-    await group('Needs a look').filter({ hasText: '1' }).waitFor();
-    assert.equal(await page.locator('.sidebar .monaco-list-row[aria-level="2"]').count(), 0, 'old ones start closed');
+    // This group loads last and shifts the others down.
+    await group('Needs review').filter({ hasText: '1' }).waitFor();
+    assert.equal(
+      await page.locator('.sidebar .monaco-list-row[aria-level="2"]').count(),
+      0,
+      'read groups start collapsed',
+    );
     await shareAs(hub, 'mobile-app', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
     await group('mobile-app').filter({ hasText: '14 · 1 unread' }).waitFor();
     await shop.screenshot('43-feed-projects');
     await group('mobile-app').click();
     await shop.row('● Crash reports need consent').waitFor();
     await shop.palette('Share Task');
-    await shop.answer([['What is there to do?', 'Answer the auditors']]);
+    await shop.answer([['What needs to be done?', 'Answer the auditors']]);
     await shop.clickDialog('Share');
     await group('shop (you)').waitFor();
     await group('shop (you)').click();
-    await shop.row('Answer the auditors').filter({ hasNotText: 'waiting' }).waitFor();
+    await shop.row('Answer the auditors').filter({ hasNotText: 'pending' }).waitFor();
     await shop.screenshot('44-feed-own');
-    await group('Needs a look').click();
+    await group('Needs review').click();
     await shop.row('Write the manual').filter({ hasText: 'Open since' }).waitFor();
-    await group('Needs a look').click();
+    await group('Needs review').click();
     await shop.row('Write the manual').waitFor({ state: 'detached' });
   });
 
-  it('the mouse over a row shows the beginning of the entry, in which nothing acts, and opens it', async () => {
+  it('shows a sanitized preview on hover, with a link that opens the entry', async () => {
     const { page } = shop;
     await until(
       'the entry is opened',
@@ -130,7 +134,7 @@ describe('the feed of many projects', function () {
         const hover = await shop.hover('Crash reports need consent', 'Two teams had solved this');
         const links = await hover.filter({ hasText: 'mobile-app' }).locator('a').allTextContents();
         if (links.length === 0) return false;
-        assert.deepEqual(links, ['Open', 'Copy into This Project', 'Outdated?']);
+        assert.deepEqual(links, ['Open', 'Copy into This Project', 'Mark as Outdated']);
         await shop.screenshot('47-hover');
         const click = hover.locator('a', { hasText: 'Open' }).click({ timeout: 5_000 });
         return click.then(() => true).catch(() => false);
@@ -143,31 +147,31 @@ describe('the feed of many projects', function () {
     await page.locator('.tab').first().waitFor({ state: 'detached' });
   });
 
-  it('marks an entry of others as outdated, and takes an own one back', async () => {
+  it('marks a received entry as outdated and retracts a local one', async () => {
     const { page } = shop;
     await shop.contextMenu(shop.row('Crash reports need consent'), 'Mark as Outdated');
-    await shop.answer([['What is true now?', 'The app store asks for it now']]);
+    await shop.answer([['What changed?', 'The app store asks for it now']]);
     await shop.status(/Marked as outdated/);
     await shop.row('Crash reports need consent').filter({ hasText: 'outdated' }).waitFor();
     await shop.row('Crash reports need consent').locator('.codicon-warning').waitFor();
     await shop.hover('Crash reports need consent', 'The app store asks for it now');
     await shop.screenshot('48-outdated');
     await shop.palette('Share Task');
-    await shop.answer([['What is there to do?', 'Shared by mistake']]);
-    await shop.row('Shared by mistake').filter({ hasNotText: 'waiting' }).waitFor();
-    // On a busy machine, the menu can close without a choice.
+    await shop.answer([['What needs to be done?', 'Shared by mistake']]);
+    await shop.row('Shared by mistake').filter({ hasNotText: 'pending' }).waitFor();
+    // On a busy machine, the menu can close before the click registers.
     await until('it asks', async () => {
-      await shop.contextMenu(shop.row('Shared by mistake'), 'Take Back');
-      return isIn(shop.dialog('It stays in your own file'), 'visible', 10_000);
+      await shop.contextMenu(shop.row('Shared by mistake'), 'Retract');
+      return isIn(shop.dialog('Your local copy is kept'), 'visible', 10_000);
     });
-    await shop.clickDialog('Take Back');
-    await shop.toasts('Taken back').waitFor();
+    await shop.clickDialog('Retract');
+    await shop.toasts('Entry retracted').waitFor();
     await shop.row('Shared by mistake').waitFor({ state: 'detached' });
     await shop.clearToasts();
     await page.keyboard.press('Escape');
   });
 
-  it('has what was typed in its box again if the file could not be written', async () => {
+  it('restores the typed text after the file could not be written', async () => {
     const file = path.join(bench.dir, 'shop', '.context', 'CONVENTIONS.md');
     const prompt = 'What is the convention?';
     fs.renameSync(file, `${file}.aside`);
@@ -180,7 +184,7 @@ describe('the feed of many projects', function () {
     await shop.palette('Share Convention');
     await shop.page.locator('.quick-input-widget:visible', { hasText: prompt }).waitFor();
     await shop.page.keyboard.press('Enter');
-    await shop.row('Type it only once').filter({ hasNotText: 'waiting' }).waitFor();
+    await shop.row('Type it only once').filter({ hasNotText: 'pending' }).waitFor();
     assert.match(fs.readFileSync(file, 'utf8'), /^- Type it only once/m);
     await shop.clearToasts();
   });
@@ -207,16 +211,16 @@ describe('the feed of many projects', function () {
     await groups.filter({ hasText: 'billing' }).waitFor();
   });
 
-  it('Search Shared Entries finds while somebody types, shows where they move, and opens on Enter', async () => {
+  it('searches as the user types, previews the highlighted result and opens it on Enter', async () => {
     const { page } = shop;
     const hits = page.locator('.quick-input-list .monaco-list-row');
     const tab = (title: string): ReturnType<typeof page.locator> => page.locator('.tab.active', { hasText: title });
     await page.locator('.sidebar .action-label[aria-label^="Search Shared Entries"]').first().click();
     // The command palette has its own input, which may still be open.
-    const search = page.locator('.quick-input-widget input[placeholder^="Search what"]');
+    const search = page.locator('.quick-input-widget input[placeholder^="Search entries"]');
     await search.waitFor();
     await page.keyboard.insertText('zeppelin');
-    await page.locator('.quick-input-widget', { hasText: 'Nothing found' }).waitFor();
+    await page.locator('.quick-input-widget', { hasText: 'No results' }).waitFor();
     await page.keyboard.press('Control+A');
     await page.keyboard.insertText('advis');
     await hits
@@ -229,7 +233,7 @@ describe('the feed of many projects', function () {
     await hits.filter({ hasText: 'Retry webhooks' }).first().waitFor();
     console.log(`      first hits on the screen after ${Math.round(performance.now() - began)} ms`);
     await shop.screenshot('40-search');
-    assert.equal(await page.locator('.tab').count(), 0, 'nothing opens before somebody moves');
+    assert.equal(await page.locator('.tab').count(), 0, 'nothing is previewed until the user moves the selection');
     const second = (await hits.nth(1).locator('.label-name').first().textContent()) ?? '';
     await page.keyboard.press('ArrowDown');
     await tab('Retry webhooks').waitFor();
@@ -244,7 +248,7 @@ describe('the feed of many projects', function () {
     await page.keyboard.press('Enter');
     await tab('DECISIONS.md').waitFor();
     await shop.screenshot('42-search-own');
-    // Somebody who types faster than the search gets the hit for the whole text.
+    // Pressing Enter before the search catches up opens the top result for the full query.
     await shop.palette('Search Shared Entries');
     await search.waitFor();
     await page.keyboard.insertText('UTC everywhere');
@@ -255,7 +259,7 @@ describe('the feed of many projects', function () {
     await tab('Postgres advisory locks').waitFor();
   });
 
-  it('an entry that was found can be marked from its document, whatever row is selected', async () => {
+  it('flags a search result from its document, regardless of the selected row', async () => {
     const { page } = shop;
     await page.locator('.editor-actions .action-label[aria-label^="Mark as Outdated"]').click();
     await page

@@ -1,6 +1,5 @@
 /**
- * The local hub over several days, by keyboard and mouse, with the packaged VSIX installed: an update of the extension,
- * a reboot, and a hub that its user has stopped.
+ * UI tests of the local hub's lifecycle, using the packaged VSIX: extension update, reboot, manual stop and uninstall.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -17,7 +16,7 @@ import { openWorkbench, type Workbench } from '../support/workbench';
 const STEP_DEADLINE_MS = 120_000;
 const START_DEADLINE_MS = 60_000;
 
-describe('the local hub through time', function () {
+describe('the local hub lifecycle', function () {
   this.timeout(STEP_DEADLINE_MS);
   // Each step depends on the previous one.
   this.bail(true);
@@ -33,7 +32,7 @@ describe('the local hub through time', function () {
     return alpha;
   }
 
-  /** Closes the window as a shutdown of the machine does: the editor ends cleanly, but the hub may not. */
+  /** Closes the window like a machine shutdown: VS Code exits cleanly, but the hub may not. */
   async function closeWindow(): Promise<void> {
     await alpha?.page.close({ runBeforeUnload: true });
     await until('the window is closed', () => alpha?.page.isClosed());
@@ -56,16 +55,16 @@ describe('the local hub through time', function () {
 
   after(() => (bench as Workbench | undefined)?.close());
 
-  it('a hub older than the extension runs on until its user wants the restart that is offered', async () => {
+  it('keeps an older hub running until the user accepts the restart', async () => {
     const old = readHub(bench.home);
     assert.equal(old?.version, OLD_VERSION, 'it is older');
     const window = await open();
     await window.connected();
-    const offer = `The local hub still runs version ${OLD_VERSION}; this extension has version ${CURRENT_VERSION}`;
+    const offer = `The local hub is running version ${OLD_VERSION}, but the extension is version ${CURRENT_VERSION}`;
     await window.toasts(offer).waitFor();
     await window.screenshot('30-version-skew');
-    assert.equal(readHub(bench.home)?.pid, old.pid, 'nothing happens unasked');
-    await window.clickToast(offer, 'Restart the Hub');
+    assert.equal(readHub(bench.home)?.pid, old.pid, 'the hub is not restarted without consent');
+    await window.clickToast(offer, 'Restart Hub');
     const hub = await until(
       'the new one runs',
       () => [readHub(bench.home)].find((each) => each?.version === CURRENT_VERSION),
@@ -76,7 +75,7 @@ describe('the local hub through time', function () {
     await window.connected();
   });
 
-  it('after a reboot it is started again when a project of it is opened', async () => {
+  it('restarts the hub after a reboot when a connected project is opened', async () => {
     await closeWindow();
     const gone = killHub(bench.home);
     await until('it is dead', () => !isProcessAlive(gone.pid));
@@ -90,12 +89,12 @@ describe('the local hub through time', function () {
     await window.connected();
   });
 
-  it('one that its user has stopped stays stopped', async () => {
+  it('does not restart a hub that the user stopped', async () => {
     const window = alpha;
     const running = readHub(bench.home);
     assert.ok(window !== undefined && running !== undefined);
     await window.palette('Stop Local Hub');
-    await window.dialog('All projects on this machine use it').waitFor();
+    await window.dialog('All projects on this machine use this hub').waitFor();
     await window.screenshot('31-stop');
     await window.clickDialog('Stop');
     await until('it has ended', () => !isProcessAlive(running.pid), START_DEADLINE_MS);
@@ -110,7 +109,7 @@ describe('the local hub through time', function () {
     await again.connected();
   });
 
-  it('ends with the extension, which takes its copies along and leaves the entries', async () => {
+  it('stops the hub and removes the CLI copies on uninstall, but keeps the entries', async () => {
     const running = readHub(bench.home);
     const copies = path.join(bench.home, '.ctx', 'bin');
     assert.ok(running !== undefined && isProcessAlive(running.pid) && fs.existsSync(copies));

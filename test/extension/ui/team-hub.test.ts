@@ -1,7 +1,6 @@
 /**
- * A team's hub, by keyboard and mouse, with the packaged VSIX installed: connecting with address and token,
- * subscriptions, sharing a selection, pages of the feed, the question before a first share, an outage, and folders that
- * each have their own hub.
+ * UI tests with a team hub, using the packaged VSIX: connecting, subscriptions, sharing a selection, feed paging, the
+ * first-share prompt, an outage, and workspace folders on different hubs.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -21,7 +20,7 @@ import { openWorkbench, type Workbench } from '../support/workbench';
 
 const STEP_DEADLINE_MS = 120_000;
 
-describe('the hub of a team', function () {
+describe('a team hub', function () {
   this.timeout(STEP_DEADLINE_MS);
   // Each step depends on the previous one.
   this.bail(true);
@@ -44,7 +43,7 @@ describe('the hub of a team', function () {
     return driver;
   }
 
-  /** Connects a project as a person does in a terminal. */
+  /** Connects a project using the CLI. */
   async function connectOnTerminal(project: string): Promise<void> {
     const token = path.join(team.process.dataDir, 'admin.token');
     const args = ['connection', 'register', team.typed, '--token-file', token];
@@ -85,59 +84,63 @@ describe('the hub of a team', function () {
     removeTempDirs();
   });
 
-  it('Connect to a Hub connects with address and token typed; what is wrong with them is said at once', async () => {
+  it('connects with an address and token, and reports invalid input immediately', async () => {
     const { token } = await registerClient(team.process, 'delta');
     const box = alpha.page.locator('.quick-input-widget:visible');
     await alpha.openFeed();
     await alpha.clickWelcome('Connect to a Hub');
-    await alpha.answer([['Address of the hub', 'no address at all']]);
+    await alpha.answer([['enter the hub address', 'no address at all']]);
     await box.filter({ hasText: 'is not a hub address' }).waitFor();
     await alpha.page.keyboard.press('Control+A');
     await alpha.page.keyboard.insertText(team.typed);
     await alpha.page.keyboard.press('Enter');
-    await alpha.answer([['Name of this project', 'alpha']]);
+    await alpha.answer([['Enter the project name', 'alpha']]);
     await box.locator('input[type=password]').waitFor();
     await alpha.answer([['Admin token', token]]);
     await box.filter({ hasText: "not the hub's admin token" }).waitFor();
     await alpha.screenshot('20-wrong-token');
     const files = fs.readdirSync(inBench('alpha', '.context'), { recursive: true, encoding: 'utf8' });
     assert.ok(!files.some((file) => file.endsWith('connection.jsonl')));
-    await alpha.answer([['Try another one', team.process.adminToken]]);
+    await alpha.answer([['Try another token', team.process.adminToken]]);
     await alpha.connected();
     await alpha.screenshot('21-connected');
   });
 
-  it('asks whether the AI agents of a project that was connected may know, and sets them up', async () => {
+  it('offers to set up AI agents after connecting', async () => {
     await alpha.clickToast('Let AI agents in this project search', 'Set Up AI Agents');
     await until('AGENTS.md says so', () => fs.existsSync(inBench('alpha', 'AGENTS.md')));
     assert.match(textOf('alpha', 'AGENTS.md'), /search_team_knowledge/);
   });
 
-  it('the token that was typed is in no setting, argument or log (S35)', async () => {
+  it('keeps the entered token out of settings, arguments and logs (S35)', async () => {
     const token = team.process.adminToken;
     const watch = watchArguments(token);
     await alpha.palette('Connect to a Hub');
     await alpha.answer([
-      ['Address of the hub', team.typed],
-      ['Name of this project', 'alpha'],
+      ['enter the hub address', team.typed],
+      ['Enter the project name', 'alpha'],
       ['Admin token', token],
     ]);
     await alpha.status(/alpha is connected to 127/);
     const { looks, seen } = watch.end();
     assert.ok(looks > 10, `looked ${looks} times`);
     assert.deepEqual(seen, []);
-    assert.deepEqual(filesWith(team.process.dataDir, token), ['admin.token'], 'it can be found where it is');
+    assert.deepEqual(
+      filesWith(team.process.dataDir, token),
+      ['admin.token'],
+      'the scan finds the token in its own file',
+    );
     assert.deepEqual(filesWith(bench.dir, token), []);
   });
 
-  it('Share Selection takes what is marked, from the menu of the editor', async () => {
+  it('shares the selected text from the editor context menu', async () => {
     await alpha.openFile('NOTES.md');
     await alpha.page.keyboard.press('Control+A');
     const line = alpha.page.locator('.editor-instance .view-line').first();
     await alpha.contextMenu(line, 'Share with ctx Hub', 'Share Selection');
     await alpha.choose('Learning');
     await alpha.page.locator('.tab.active', { hasText: 'LEARNINGS.md' }).waitFor();
-    await alpha.page.locator('.view-line', { hasText: 'What was learned?' }).first().waitFor();
+    await alpha.page.locator('.view-line', { hasText: 'What did you learn?' }).first().waitFor();
     await alpha.fillIn(
       'Caches are keyed by what they read',
       'Name every variable in the key',
@@ -154,7 +157,7 @@ describe('the hub of a team', function () {
     assert.match(entry.content, /^Caches are keyed by what they read\n/);
   });
 
-  it('Choose Subscriptions decides what arrives, and what was left out is filled in later', async () => {
+  it('receives only subscribed types, and backfills after resubscribing', async () => {
     await alpha.palette('Choose Subscriptions');
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Tasks' }).waitFor();
     await alpha.screenshot('22-subscriptions');
@@ -167,12 +170,12 @@ describe('the hub of a team', function () {
     await alpha.row(`Task ${last} of gamma`).waitFor();
   });
 
-  it('with nothing subscribed the feed says so, and what is shared still goes out', async () => {
+  it('reports having no subscriptions, and still shares entries', async () => {
     await alpha.palette('Choose Subscriptions');
     await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
-    await alpha.page.locator('.sidebar', { hasText: 'No types are subscribed' }).waitFor();
+    await alpha.page.locator('.sidebar', { hasText: 'No subscriptions' }).waitFor();
     await alpha.palette('Share Task');
-    await alpha.answer([['What is there to do?', 'Subscribe to something']]);
+    await alpha.answer([['What needs to be done?', 'Subscribe to something']]);
     await until('it is shared', () => shared('Subscribe to something') === 1, 30_000);
     await alpha.screenshot('23-nothing-subscribed');
     await alpha.palette('Choose Subscriptions');
@@ -180,12 +183,12 @@ describe('the hub of a team', function () {
     await alpha.row('Decision 1 of gamma').waitFor();
   });
 
-  it('the feed shows a page, and more when asked', async () => {
+  it('shows one page of entries and loads more on request', async () => {
     const titles = Array.from({ length: 12 }, (_, at) => `Convention number ${at + 1}`);
     await team.share('convention', ...titles);
     await alpha.row('Convention number 12').waitFor();
     await alpha.row('Load more').waitFor();
-    assert.equal(await alpha.row('Convention number 2').count(), 0, 'ten are a page here');
+    assert.equal(await alpha.row('Convention number 2').count(), 0, 'the page size is 10');
     await alpha.screenshot('24-load-more');
     await alpha.row('Load more').click();
     await alpha.page.locator('.sidebar .monaco-list-row[aria-label$="Convention number 1"]').waitFor();
@@ -193,7 +196,7 @@ describe('the hub of a team', function () {
     assert.equal(await alpha.row('Load more').count(), 0);
   });
 
-  it('Copy into This Project makes an entry of its own', async () => {
+  it('copies a received entry into the project with a new ID', async () => {
     const copied = (): boolean => textOf('alpha/.context/DECISIONS.md').includes('] Decision 1 of gamma\n');
     const yes = 'Copy into DECISIONS.md';
     const asks = (): Promise<boolean> => alpha.page.locator('.quick-input-widget', { hasText: yes }).isVisible();
@@ -206,13 +209,13 @@ describe('the hub of a team', function () {
     assert.equal(shared('Decision 1 of gamma'), 1, 'a copy is not shared');
   });
 
-  it('the first share from a connection that this window did not make names the hub it goes to', async () => {
+  it('confirms the hub before the first share over a connection made outside this window', async () => {
     await connectOnTerminal('beta');
     beta = await open(inBench('beta'));
     await beta.connected();
     const share = async (title: string): Promise<void> => {
       await beta.palette('Share Task');
-      await beta.answer([['What is there to do?', title]]);
+      await beta.answer([['What needs to be done?', title]]);
     };
     await share('Kept to ourselves');
     await beta.dialog(`Share with the hub at ${team.typed}?`).waitFor();
@@ -228,29 +231,29 @@ describe('the hub of a team', function () {
     await until('it is shared', () => shared('Not asked again') === 1, 30_000);
   });
 
-  it('Publish Pending says why it cannot, and sends once when it can', async () => {
+  it('Send Pending Entries reports an outage, then sends each entry once', async () => {
     await team.stop();
     await beta.palette('Share Convention');
     await beta.answer([['What is the convention?', 'Pending entries are sent once']]);
     await beta.toasts('Saved in .context, not shared yet').waitFor();
-    await beta.status(/1 waiting/);
+    await beta.status(/1 pending/);
     await beta.screenshot('26-outage');
     await beta.clearToasts();
-    await beta.palette('Publish Pending');
-    await beta.toasts('1 still pending').waitFor();
+    await beta.palette('Send Pending Entries');
+    await beta.toasts('1 entry is still pending').waitFor();
     await beta.clearToasts();
     await team.startAgain();
-    await beta.palette('Publish Pending');
+    await beta.palette('Send Pending Entries');
     await beta.connected();
     await until('it is shared', () => shared('Pending entries are sent once') === 1, 30_000);
     assert.equal(shared('Pending entries are sent once'), 1);
   });
 
-  it('T02: an invitation connects one folder of a window, and the local hub another one; what is shared arrives', async () => {
+  it('T02: connects two workspace folders to different hubs and shares each entry with the right one', async () => {
     const file = inBench('both.code-workspace');
     fs.writeFileSync(file, JSON.stringify({ folders: [{ path: 'delta' }, { path: 'epsilon' }] }));
     const both = await open(file);
-    // The workbench starts before it has read a workspace file, and now and then stays without its folders.
+    // The workbench starts before reading the workspace file, and occasionally never loads its folders.
     if (!(await isIn(both.row('epsilon'), 'visible', 30_000))) {
       await both.page.reload({ waitUntil: 'commit' });
       await both.ready();
@@ -269,7 +272,7 @@ describe('the hub of a team', function () {
     for (const folder of ['delta', 'epsilon']) {
       await both.palette('Share Task');
       await both.choose(folder);
-      await both.answer([['What is there to do?', `Only for the hub of ${folder}`]]);
+      await both.answer([['What needs to be done?', `Only for the hub of ${folder}`]]);
     }
     const local = (): string => {
       const log = path.join(hubDataDir(bench.home), 'entries.jsonl');
@@ -280,14 +283,14 @@ describe('the hub of a team', function () {
     assert.doesNotMatch(local(), /Only for the hub of delta/);
     assert.equal(shared('Only for the hub of epsilon'), 0);
     await both.screenshot('27-two-folders');
-    // A project that goes to another hub says what it leaves.
+    // Switching hubs warns that shared entries stay on the old one.
     await both.palette('Connect to a Hub');
     await both.choose('epsilon');
     await both.answer([['Your invitation', team.typed]]);
-    await both.toasts(`epsilon now shares with ${team.typed}. What it has shared with 127.0.0.1`).waitFor();
-    // The search asks for no project.
+    await both.toasts(`epsilon now shares with ${team.typed}. Entries already shared with 127.0.0.1`).waitFor();
+    // Search doesn't prompt for a project.
     await both.palette('Search Shared Entries');
-    await both.page.locator('.quick-input-widget input[placeholder^="Search what"]').waitFor();
+    await both.page.locator('.quick-input-widget input[placeholder^="Search entries"]').waitFor();
     await both.page.keyboard.insertText('only for the hub');
     for (const folder of ['delta', 'epsilon'])
       await both.page
@@ -297,7 +300,7 @@ describe('the hub of a team', function () {
     await both.page.keyboard.press('Escape');
   });
 
-  it('a link joins the hub after it has said where it leads, and its page opens in a browser that is signed in', async () => {
+  it('joins a hub from a link after confirming the address, and opens the web UI signed in', async () => {
     makeProject(inBench('zeta'));
     const zeta = await open(inBench('zeta'));
     const invitation = parseInvitation(await invited(team.process, 'emil'));
@@ -308,7 +311,7 @@ describe('the hub of a team', function () {
     await zeta.status(/zeta is connected to /);
     await team.share('decision', 'Browsers can read this too');
     const opened = zeta.page.context().waitForEvent('page');
-    await zeta.palette('Open Hub Page');
+    await zeta.palette('Open Web UI');
     await (await opened).getByText('Browsers can read this too').first().waitFor();
   });
 });

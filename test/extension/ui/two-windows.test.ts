@@ -1,6 +1,6 @@
 /**
- * The main use case, by keyboard and mouse, with the packaged VSIX installed: a local hub started from the palette, a
- * decision shared in one window and seen in another, an outage, and a reload.
+ * UI tests of the main workflow, using the packaged VSIX: start a local hub, share a decision in one window, read it in
+ * another, then survive a crash and a reload.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -25,7 +25,7 @@ describe('two windows', function () {
   let alpha: Driver;
   let beta: Driver;
   const windows: Driver[] = [];
-  /** Time at which the user began. */
+  /** When the user first clicked. */
   let began = 0;
   const { shots, ...setup } = uiSetup();
 
@@ -68,7 +68,7 @@ describe('two windows', function () {
 
   after(() => (bench as Workbench | undefined)?.close());
 
-  it('one click in each project is all that sharing needs', async () => {
+  it('sets up sharing with one click per project', async () => {
     await alpha.openFeed();
     await alpha.welcome('This creates a .context folder').waitFor();
     await alpha.screenshot('01-welcome');
@@ -79,7 +79,7 @@ describe('two windows', function () {
     await alpha.trustPage.locator('.monaco-button', { hasText: /^Trust$/ }).click();
     await alpha.trustPage.waitFor({ state: 'detached' });
     await alpha.connected();
-    await alpha.welcome('Nobody has shared anything yet').waitFor();
+    await alpha.welcome('Nothing has been shared yet').waitFor();
     assert.ok(readHub(bench.home));
     await alpha.screenshot('02-connected-empty');
     await beta.openFeed();
@@ -87,7 +87,7 @@ describe('two windows', function () {
     await beta.connected();
   });
 
-  it('a decision that was written in the file and shared above it appears in the other window', async () => {
+  it('shows a decision shared from its CodeLens in the other window', async () => {
     await alpha.palette('New Decision');
     await alpha.page.locator('.tab.active', { hasText: 'DECISIONS.md' }).waitFor();
     await alpha.page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
@@ -99,7 +99,7 @@ describe('two windows', function () {
     await beta.page.keyboard.press('Control+Shift+E');
     await beta.title(/explorer/i).waitFor();
     await alpha.page.evaluate(`new MutationObserver(() => {
-      globalThis.spokeOfFilter ||= document.querySelector('.sidebar').textContent.includes('passes the filter');
+      globalThis.spokeOfFilter ||= document.querySelector('.sidebar').textContent.includes('match the filter');
     }).observe(document.querySelector('.sidebar'), { subtree: true, childList: true })`);
     const shared = performance.now();
     await alpha.lens('Share').click();
@@ -119,29 +119,29 @@ describe('two windows', function () {
     assert.match(label ?? '', /^decision from alpha, now, unread: Prefer boring technology/);
   });
 
-  it('a click opens it as a read-only document', async () => {
+  it('opens an entry as a read-only document on click', async () => {
     await beta.row('Prefer boring technology').click();
     await beta.page.locator('.tab', { hasText: 'Prefer boring technology' }).waitFor();
     await beta.page.locator('.activitybar .badge-content', { hasText: '1' }).waitFor({ state: 'hidden' });
     const preview = beta.page.frameLocator('iframe.webview').frameLocator('#active-frame');
-    await preview.locator('p', { hasText: 'Decision of alpha' }).waitFor();
+    await preview.locator('p', { hasText: 'Decision from alpha' }).waitFor();
     await preview.locator('h1', { hasText: 'Prefer boring technology' }).waitFor();
     await beta.screenshot('04-entry');
   });
 
-  it('a hub that has crashed is started again by itself, and gets what was shared meanwhile', async () => {
+  it('restarts a crashed hub automatically and sends the pending entry', async () => {
     const killed = killHub(bench.home);
     await alpha.palette('Share Task');
-    await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What is there to do?' }).waitFor();
+    await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What needs to be done?' }).waitFor();
     await alpha.page.keyboard.insertText('Look at the hub #priority:high');
     await alpha.page.keyboard.press('Escape');
     await alpha.page.locator('.quick-input-widget:visible').waitFor({ state: 'detached' });
     // The typed text is still there.
     await alpha.palette('Share Task');
-    await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What is there to do?' }).waitFor();
+    await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What needs to be done?' }).waitFor();
     assert.equal(await alpha.input.inputValue(), 'Look at the hub #priority:high');
     await alpha.page.keyboard.press('Enter');
-    // The user is working in that list, so it only announces new entries, and moves on request.
+    // The user is browsing the feed, so new entries are announced but not shown until requested.
     await beta.title(/1 new/).waitFor();
     assert.equal(await beta.row('Look at the hub').count(), 0);
     await beta.screenshot('06-held');
@@ -151,34 +151,34 @@ describe('two windows', function () {
     const hub = readHub(bench.home);
     assert.equal(hub?.port, killed.port);
     assert.notEqual(hub.pid, killed.pid);
-    assert.equal(await alpha.toasts('not shared yet').count(), 0, 'the user had nothing to do');
+    assert.equal(await alpha.toasts('not shared yet').count(), 0, 'no outage warning is shown');
   });
 
-  it('a reloaded window finds the hub again, and its feed', async () => {
+  it('restores the connection and feed after a window reload', async () => {
     const hub = readHub(bench.home);
     await beta.page.reload({ waitUntil: 'commit' });
     await beta.ready();
     await beta.connected();
-    // Nobody has read it yet.
+    // The entry is still unread.
     await beta.row('● Look at the hub').waitFor();
     assert.deepEqual(readHub(bench.home), hub);
   });
 
-  it('the menu of the status item offers what there is to do', async () => {
+  it('lists the available commands in the status bar menu', async () => {
     await alpha.page.locator('.statusbar-item a', { hasText: 'ctx Hub' }).first().click();
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Stop Local Hub' }).waitFor();
     await alpha.screenshot('08-menu');
     await alpha.page.keyboard.press('Escape');
-    assert.ok(isProcessAlive(readHub(bench.home)?.pid ?? 0), 'a click never stops anything');
+    assert.ok(isProcessAlive(readHub(bench.home)?.pid ?? 0), 'opening the menu does not stop the hub');
   });
 
-  it('a file of the project shows its entries’ state', async () => {
+  it('shows the share state of each entry in its file', async () => {
     await alpha.openFile('DECISIONS.md');
     await alpha.page.locator('.codelens-decoration', { hasText: 'Shared as #1' }).first().waitFor();
     await alpha.screenshot('09-lenses');
   });
 
-  it('Import Decisions and Rules… shows what the team has written already, and writes what is ticked', async () => {
+  it('lists existing ADRs and rules, and imports the selected ones', async () => {
     const dir = path.join(bench.dir, 'alpha');
     fs.mkdirSync(path.join(dir, 'docs/adr'), { recursive: true });
     fs.writeFileSync(
@@ -195,16 +195,16 @@ describe('two windows', function () {
     assert.doesNotMatch(textOf('alpha', 'CONVENTIONS.md'), /Ask before you delete/);
   });
 
-  it('what looks like a secret is shared only when somebody says so (T15)', async () => {
+  it('shares a suspected secret only after confirmation (T15)', async () => {
     const [sample] = secretSamples(7);
     await alpha.palette('Share Task');
-    await alpha.answer([['What is there to do?', `Retire ${sample?.text ?? ''}`]]);
+    await alpha.answer([['What needs to be done?', `Retire ${sample?.text ?? ''}`]]);
     await alpha.dialog('This entry seems to contain a secret').waitFor();
     await alpha.clickDialog('Share Anyway');
     await alpha.status(/Shared as #3/);
   });
 
-  it('an untrusted workspace shows what it has and connects to nothing (S34)', async () => {
+  it('shows cached entries without connecting in an untrusted workspace (S34)', async () => {
     const copy = path.join(bench.dir, 'gamma');
     // Another name for the same folder. ctx trusts its files in a project only under the original path.
     fs.symlinkSync(path.join(bench.dir, 'beta'), copy);

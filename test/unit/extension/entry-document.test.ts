@@ -1,4 +1,4 @@
-/** How an entry reads in the editor. That nothing in it acts is checked in test/security. */
+/** How an entry is rendered in the editor. Sanitization is tested in test/security. */
 import assert from 'node:assert/strict';
 import { entryDocument } from '../../../extension/feed/entry-document';
 
@@ -10,14 +10,14 @@ const documentOf = (...paragraphs: readonly string[]): string =>
   });
 
 describe("an entry's document", () => {
-  it('names project, person and day above the title, and the machine only at its end', () => {
+  it('shows the project, author and date above the title, and the client in the footer', () => {
     const lines = documentOf().trimEnd().split('\n');
-    assert.equal(lines[0], 'Decision of **warehouse** · ida · 22 December 2025');
+    assert.equal(lines[0], 'Decision from **warehouse** · ida · December 22, 2025');
     assert.equal(lines[2], '# Keys are ULIDs');
-    assert.match(lines.at(-1) ?? '', /^\*From another project.* No\. 7, shared by ida@laptop on 1 January 2026\.$/);
+    assert.equal(lines.at(-1), '#7 · Shared by ida@laptop on January 1, 2026.');
   });
 
-  it('has the name of a field above its text', () => {
+  it('puts each field name above its value', () => {
     const document = documentOf('**Context**: - Keys `collided`', '**Decision**:\n- One', '**Only** some: bold');
     assert.match(
       document,

@@ -25,7 +25,7 @@ function shown(change: Partial<Arrangement>, keep?: FeedRow): string[] {
 }
 
 describe('feed groups', () => {
-  it('by project, the one with the newest entry first, and counts what is unread', () => {
+  it('groups by project, newest first, and counts unread entries', () => {
     assert.deepEqual(shown({}), ['web: 5 3', 'shop: 4 1', 'billing: 2']);
     const groups = arrange(ROWS, { ...SHOW_ALL, by: 'project' }, String);
     assert.deepEqual(
@@ -34,7 +34,7 @@ describe('feed groups', () => {
     );
   });
 
-  it('puts what somebody calls outdated after the others of its group', () => {
+  it('sorts flagged entries last in their group', () => {
     const flag = { kind: 'outdated', client: 'ada@laptop', reason: '' } as const;
     const rows = ROWS.map((each) => (each.entry.sequence === 5 ? { ...each, flag } : each));
     const [web] = arrange(rows, { ...SHOW_ALL, by: 'project' }, String);
@@ -44,11 +44,11 @@ describe('feed groups', () => {
     );
   });
 
-  it('by day', () => {
+  it('groups by day', () => {
     assert.deepEqual(shown({ by: 'day' }).slice(0, 2), ['2026-01-05: 5', '2026-01-04: 4']);
   });
 
-  it('goes by the day on which an entry was written, but news are at the top of their project', () => {
+  it('sorts by the date written, but puts new arrivals first within a project', () => {
     const imported = (sequence: number, day: string): FeedRow['entry'] =>
       toFeedEntry({
         ...{ id: `e-${sequence}`, type: 'decision', content: 'Title', origin: 'web', client: 'ada@laptop', digest: '' },
@@ -67,14 +67,14 @@ describe('feed groups', () => {
     assert.deepEqual(groups('project'), ['web: 4 1 3 2'], 'a row does not move when it is read');
   });
 
-  it('filters by type, project and unread, all at once, and leaves out what is hidden', () => {
+  it('combines type, project and unread filters, and omits hidden projects', () => {
     assert.deepEqual(shown({ types: ['task'] }), ['web: 5', 'shop: 1']);
     assert.deepEqual(shown({ types: ['task', 'decision'], projects: ['shop'] }), ['shop: 4 1']);
     assert.deepEqual(shown({ unreadOnly: true, projects: ['web', 'billing'] }), ['web: 3']);
     assert.deepEqual(shown({ hidden: ['web'] }), ['shop: 4 1', 'billing: 2']);
   });
 
-  it('an entry that is being read stays among the unread ones', () => {
+  it('keeps the open entry visible when showing only unread entries', () => {
     assert.deepEqual(shown({ unreadOnly: true }, ROWS[0]), ['web: 5 3', 'shop: 4']);
   });
 });

@@ -1,4 +1,4 @@
-/** The feed's model: order, pages, unread entries, and new entries that wait to be shown. */
+/** The feed model: ordering, size limit, unread state and deferred entries. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { arrange, SHOW_ALL } from '../../../extension/feed/feed-groups';
@@ -40,7 +40,7 @@ describe('feed model', () => {
     assert.deepEqual(shown(model([2, 1, 3, 5, 4])), [5, 4, 3, 2, 1]);
   });
 
-  it('a new version takes the place of the old one when it is shown, and only in its own project', () => {
+  it('replaces an entry with its new version, only within the same project', () => {
     const made = model([1, 2]);
     made.hold(true);
     made.arrive('a', [entry(3, { supersedes: 'id-1' }), entry(4, { supersedes: 'id-2', origin: 'other' })]);
@@ -52,7 +52,7 @@ describe('feed model', () => {
     assert.deepEqual(shown(made), [7, 6, 4, 2]);
   });
 
-  it('what came since somebody last looked is new, held entries too, and nothing of hidden projects', () => {
+  it('counts entries since the last view as new, including deferred ones but not hidden projects', () => {
     const made = model([1, 2]);
     assert.equal(made.newCount([]), 2);
     made.look();
@@ -60,13 +60,13 @@ describe('feed model', () => {
     made.hold(true);
     made.arrive('a', [entry(3), entry(4, { origin: 'noisy' })]);
     made.look();
-    assert.equal(made.newCount([]), 2, 'nobody has seen what is held');
+    assert.equal(made.newCount([]), 2, 'deferred entries have not been seen');
     assert.equal(made.newCount(['noisy']), 1);
     made.markRead(entry(3));
     assert.equal(made.newCount(['noisy']), 0);
   });
 
-  it('has own entries too, never unread; one that another project received, once', () => {
+  it('lists local entries as read, without duplicating ones that another project received', () => {
     const made = model([1, 3]);
     const own = { state: 'shared', file: 'DECISIONS.md', line: 3 } as const;
     made.setOwn('a', [entry(2, { id: 'mine', origin: 'shop', own }), entry(9, { id: 'id-3', own })]);
@@ -81,7 +81,7 @@ describe('feed model', () => {
     assert.equal(made.newCount([]), 2);
   });
 
-  it('knows what others say of an entry, and loses one whose text was taken back, held or not', () => {
+  it('tracks flags, and removes retracted entries even if they are deferred', () => {
     const made = model([1, 2, 3]);
     const flag = { kind: 'outdated', client: 'ada@laptop', reason: '' } as const;
     made.setFlags('a', { 'beta/id-2': flag });
@@ -102,14 +102,14 @@ describe('feed model', () => {
     assert.deepEqual(shown(made), [2, 1]);
   });
 
-  it('an entry that comes again changes nothing', () => {
+  it('ignores duplicate entries', () => {
     const made = model([1]);
     made.arrive('a', [entry(1, { title: 'other' }), entry(2), entry(2)]);
     assert.deepEqual(shown(made), [2, 1]);
     assert.equal(made.rows[1]?.entry.title, 'Title 1');
   });
 
-  it('while it holds, arrivals change counts and no row; letting go shows them', () => {
+  it('defers new entries while holding, and shows them on release', () => {
     const made = model([1]);
     made.hold(true);
     made.arrive('a', [entry(2), entry(3)]);
@@ -124,7 +124,7 @@ describe('feed model', () => {
     assert.equal(made.heldCount, 0);
   });
 
-  it('remembers what was read: one by one, and all up to a point', () => {
+  it('tracks entries read individually and with Mark All as Read', () => {
     const made = model([1, 2, 3]);
     made.markRead(entry(2));
     assert.equal(unread(made), 2);
@@ -152,7 +152,7 @@ describe('feed model', () => {
     assert.deepEqual(shown(made), [2, 1]);
   });
 
-  it('keeps the order of each source whatever the hubs’ clocks say', () => {
+  it('keeps the order of each source regardless of hub clocks', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 0, max: 50 })), { maxLength: 60 }), (arrivals) => {
         const made = new FeedModel();
@@ -175,14 +175,14 @@ describe('feed model', () => {
     );
   });
 
-  it('has a limit, and lets the oldest go', () => {
+  it('evicts the oldest entries at the limit', () => {
     const made = model(Array.from({ length: MAX_FEED_ENTRIES }, (_, at) => at + 1));
     made.arrive('a', [entry(MAX_FEED_ENTRIES + 1)]);
     assert.equal(made.rows.length, MAX_FEED_ENTRIES);
     assert.equal(made.rows.at(-1)?.entry.sequence, 2);
   });
 
-  it('lets the oldest of who writes most go, not those of others', () => {
+  it('evicts entries from the busiest project first', () => {
     const flood = Array.from({ length: MAX_FEED_ENTRIES + 10 }, (_, at) => entry(at + 2));
     const made = new FeedModel();
     made.reset('a', [entry(1, { origin: 'quiet' }), ...flood], NOTHING_READ);

@@ -1,20 +1,20 @@
-/** Bursts are combined, and times are shown in a readable form. */
+/** Update throttling and relative time formatting. */
 import assert from 'node:assert/strict';
 import { gather, relativeTime } from '../../../extension/feed/feed-times';
 import { until } from '../../support/processes';
 
-describe('gathering', () => {
-  it('tells the first change at once and the rest of a burst together', async () => {
-    let told = 0;
-    const gatherer = gather(40, () => (told += 1));
+describe('throttling', () => {
+  it('fires the first change immediately and batches the rest of a burst', async () => {
+    let calls = 0;
+    const gatherer = gather(40, () => (calls += 1));
     gatherer.changed();
-    assert.equal(told, 1, 'the first one waits for nothing');
+    assert.equal(calls, 1, 'the first change is not delayed');
     for (let at = 0; at < 100; at++) gatherer.changed();
-    assert.equal(told, 1);
-    await until('the rest is told', () => told === 2);
+    assert.equal(calls, 1);
+    await until('the batch fires', () => calls === 2);
     gatherer.changed();
-    assert.equal(told, 2, 'still within the pause after the second telling');
-    await until('the late one is told', () => told === 3);
+    assert.equal(calls, 2, 'still throttled after the second call');
+    await until('the late change fires', () => calls === 3);
     gatherer.close();
   });
 });
@@ -29,7 +29,7 @@ describe('relative time', () => {
     ]);
   });
 
-  it('takes a time ahead for now, and leaves what is no time alone', () => {
+  it('treats future times as now, and returns invalid times unchanged', () => {
     assert.equal(ago(-4000), 'now');
     assert.equal(relativeTime('soon', now, 'en'), 'soon');
   });

@@ -1,6 +1,5 @@
 /**
- * The hub that the editor starts, with real processes: shared between windows, found again, and moved to another port
- * if necessary.
+ * The local hub, with real processes: sharing it between windows, rediscovering it and falling back to another port.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -28,7 +27,7 @@ async function occupy(): Promise<{ readonly port: number; readonly free: () => P
   return { port: address.port, free: () => new Promise((resolve) => server.close(() => resolve())) };
 }
 
-describe('local hub of the editor', function () {
+describe('the local hub', function () {
   this.timeout(60_000);
   const started: LocalHubOptions[] = [];
 
@@ -47,7 +46,7 @@ describe('local hub of the editor', function () {
   });
   after(removeTempDirs);
 
-  it('takes the next free port when the wanted one is taken', async () => {
+  it('uses the next free port when the configured one is taken', async () => {
     const taken = await occupy();
     try {
       const hub = await ensureLocalHub(options(taken.port));
@@ -57,7 +56,7 @@ describe('local hub of the editor', function () {
     }
   });
 
-  it('two windows that start it at once get the same one', async () => {
+  it('starts only one hub when two windows race', async () => {
     const { port, free } = await occupy();
     await free();
     const here = options(port);
@@ -65,7 +64,7 @@ describe('local hub of the editor', function () {
     assert.equal(one.pid, other.pid);
   });
 
-  it('after a kill it is not believed, and comes back on its port with its data', async () => {
+  it('detects a killed hub and restarts it with the same port and data', async () => {
     const { port, free } = await occupy();
     await free();
     const here = options(port);
@@ -81,7 +80,7 @@ describe('local hub of the editor', function () {
     assert.equal(await readHubText(here.dataDir, 'admin.token'), token);
   });
 
-  it('a stranger on the port of a dead hub is not taken for it', async () => {
+  it('does not mistake another process on the same port for the hub', async () => {
     const { port, free } = await occupy();
     await free();
     const here = options(port);
@@ -117,7 +116,7 @@ describe('local hub of the editor', function () {
     }
   });
 
-  it('says that none runs when none runs', async () => {
+  it('reports when there is no hub to stop', async () => {
     const here = options(9900);
     assert.equal(await stopLocalHub(here), false);
   });

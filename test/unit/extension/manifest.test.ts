@@ -41,7 +41,7 @@ const manifestSchema = z.looseObject({
   }),
 });
 
-/** Others end up nowhere. */
+/** The Marketplace ignores unknown categories. */
 const CATEGORIES = ['AI', 'Chat', 'Education', 'Linters', 'Other', 'SCM Providers', 'Snippets', 'Visualization'];
 
 const text = fs.readFileSync('package.json', 'utf8');
@@ -54,14 +54,14 @@ const code = fs
   .filter((name) => name.endsWith('.ts'))
   .map((name) => fs.readFileSync(`extension/${name}`, 'utf8'))
   .join('\n');
-/** The names of ours in the code that match. */
+/** Finds the extension's identifiers in the source code that match a pattern. */
 const inCode = (pattern: RegExp): string[] => sorted([...code.matchAll(pattern)].map(([, name = '']) => name));
 const FEED_VIEW = 'ctxHub.feed';
-/** Keys of the table of commands. */
+/** The keys of the command table. */
 const known = inCode(/^ {4}'(ctxHub\.[\w.]+)': /gm);
 const conditionsInCode = inCode(/(?:setContext|\bset)\('(ctxHub\.\w+)'/g);
 const settings = contributes.configuration.flatMap(({ properties }) => Object.entries(properties));
-/** They decide where data goes or what runs. */
+/** Settings that control where data goes or what runs. */
 const RESTRICTED = /^ctxHub\.(?:localHub|connection)\./;
 
 describe('manifest and code', () => {
@@ -69,14 +69,14 @@ describe('manifest and code', () => {
     assert.deepEqual(sorted(contributes.commands.map((each) => each.command)), known);
   });
 
-  it('the code has no name of ours that nothing has', () => {
+  it('the code uses no undeclared identifiers', () => {
     const servers = contributes.mcpServerDefinitionProviders.map(({ id }) => id);
     const others = [FEED_VIEW, 'ctxHub.status', ...servers, ...conditionsInCode, ...settings.map(([name]) => name)];
     const unknown = inCode(/'(ctxHub\.[\w.]+)'/g).filter((name) => !known.includes(name) && !others.includes(name));
     assert.deepEqual(unknown, []);
   });
 
-  it('menus and welcome texts name only commands that exist', () => {
+  it('menus and welcome views refer only to existing commands', () => {
     const inMenus = Object.values(contributes.menus).flatMap((items) => items.flatMap((item) => item.command ?? []));
     const inTexts = contributes.viewsWelcome.flatMap(({ contents }) =>
       [...contents.matchAll(/\(command:(ctxHub\.[\w.]+)\)/g)].map((match) => match[1] ?? ''),
@@ -90,7 +90,7 @@ describe('manifest and code', () => {
     assert.deepEqual(sorted([...new Set(shown)]), sorted(declared));
   });
 
-  it('commands of rows in the feed are hidden from the palette', () => {
+  it('feed row commands are hidden from the Command Palette', () => {
     const hidden = (contributes.menus['commandPalette'] ?? []).filter((each) => each.when === 'false');
     const names = hidden.map((each) => each.command);
     const ofRows = known.filter((name) => name.startsWith('ctxHub.feed.'));
@@ -111,14 +111,14 @@ describe('manifest and code', () => {
     );
   });
 
-  it('name the same provider of servers for agents', () => {
+  it('declare the same MCP server provider', () => {
     assert.deepEqual(
       contributes.mcpServerDefinitionProviders.map(({ id }) => id),
       inCode(/registerMcpServerDefinitionProvider\('(.+?)'/g),
     );
   });
 
-  it('the empty feed has a text for each state', () => {
+  it('the empty feed has a welcome view for each state', () => {
     const states = contributes.viewsWelcome.map(({ view, when }) => {
       assert.equal(view, FEED_VIEW);
       const [first = '', ...more] = when.split(' && ');
@@ -128,7 +128,7 @@ describe('manifest and code', () => {
     assert.deepEqual(sorted([...new Set(states)]), sorted(FEED_STATES));
   });
 
-  it('the menu of the feed needs a filter only for the command that ends it', () => {
+  it('only Show All Entries requires an active filter', () => {
     const items = contributes.menus['view/title'] ?? [];
     assert.deepEqual(
       items
@@ -145,7 +145,7 @@ describe('manifest and code', () => {
     );
   });
 
-  it('settings that say where data goes or what runs are machine-scoped and restricted', () => {
+  it('settings that control where data goes or what runs are machine-scoped and restricted', () => {
     const { untrustedWorkspaces } = manifest.capabilities;
     assert.equal(untrustedWorkspaces.supported, 'limited');
     const restricted = settings.map(([name]) => name).filter((name) => RESTRICTED.test(name));
@@ -153,14 +153,14 @@ describe('manifest and code', () => {
     for (const [name, { scope }] of settings) assert.equal(scope === 'machine', restricted.includes(name), name);
   });
 
-  it('conditions name only context keys that the code sets', () => {
+  it('when clauses use only context keys that the code sets', () => {
     const conditions = [...text.matchAll(/"(?:when|enablement)": "([^"]*)"/g)].map((match) => match[1] ?? '');
     const used = new Set(conditions.flatMap((when) => when.match(/ctxHub\.\w+/g) ?? []));
     used.delete(FEED_VIEW);
     assert.deepEqual(sorted(used), conditionsInCode);
   });
 
-  it('activates only where there is a .context or an invitation is opened, runs beside the files, and has its pictures', () => {
+  it('activates only for a .context folder or invite link, runs in the workspace, and includes its images', () => {
     assert.deepEqual(manifest.activationEvents, ['workspaceContains:.context/*', 'onUri']);
     assert.deepEqual(manifest.extensionKind, ['workspace']);
     const steps = contributes.walkthroughs.flatMap((walkthrough) => walkthrough.steps);
@@ -178,17 +178,17 @@ describe('manifest and code', () => {
     assert.ok(png.readUInt32BE(16) >= 256 && png.readUInt32BE(20) >= 256, 'the icon is at least 256 × 256');
   });
 
-  it('has what the Marketplace and Open VSX show', () => {
+  it('has the metadata that the Marketplace and Open VSX display', () => {
     const { displayName, description, publisher, categories, keywords, galleryBanner } = manifest;
     assert.equal(displayName, 'ctx Hub');
-    assert.ok(description.length <= 200, 'the list of search results cuts longer ones');
-    // Otherwise the links of invitations open nothing.
+    assert.ok(description.length <= 200, 'search results truncate longer descriptions');
+    // Otherwise invite links wouldn't open the extension.
     assert.ok(invitationLink('').startsWith(`vscode://${publisher}.${manifest.name}/join?`));
     assert.deepEqual(
       categories.filter((each) => !CATEGORIES.includes(each)),
       [],
     );
-    assert.ok(keywords.length > 0 && keywords.length <= 30, 'the Marketplace refuses more than 30');
+    assert.ok(keywords.length > 0 && keywords.length <= 30, 'the Marketplace allows at most 30');
     assert.match(galleryBanner.color, /^#[\da-f]{6}$/);
   });
 });

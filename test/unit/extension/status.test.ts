@@ -1,4 +1,4 @@
-/** The texts of the feed and the status bar in each state of a project. */
+/** Feed and status bar text for each project state. */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../core/errors';
 import type { SyncPhase, SyncSnapshot } from '../../../core/sync/state';
@@ -40,8 +40,8 @@ const foreign: ProjectStatus = { kind: 'foreign', reason: 'another key' };
 const none: ProjectStatus = { kind: 'noContext' };
 const NOTHING = { fresh: 0, waiting: 0 };
 
-describe('state of the feed', () => {
-  it('names the next step for each situation', () => {
+describe('feed state', () => {
+  it('maps each connection status to a state', () => {
     const cases: readonly (readonly [ProjectStatus[], string])[] = [
       [[], 'noFolder'],
       [[none], 'noContext'],
@@ -60,62 +60,62 @@ describe('state of the feed', () => {
     for (const [statuses, state] of cases) assert.equal(feedState(statuses, true), state);
   });
 
-  it('in an untrusted workspace it is that, unless there is nothing at all', () => {
+  it('is untrusted in Restricted Mode, unless there is no .context folder', () => {
     assert.equal(feedState([{ kind: 'notConnected' }], false), 'untrusted');
     assert.equal(feedState([none], false), 'noContext');
   });
 
-  it('of several projects the one that works best speaks', () => {
+  it('uses the healthiest of several projects', () => {
     assert.equal(feedState([none, foreign, connected('live')], true), 'empty');
     assert.equal(feedState([foreign, connected('waiting')], true), 'unreachable');
   });
 });
 
-describe('what stands above entries of before', () => {
-  it('is nothing while they come in, and else why none do', () => {
+describe('the note above cached entries', () => {
+  it('is absent while syncing, and otherwise explains why syncing stopped', () => {
     const silent = FEED_STATES.filter((state) => cachedNote(state) === undefined);
     assert.deepEqual(silent, ['filtered', 'filling', 'empty', 'connecting']);
-    assert.match(cachedNote('nothingSubscribed') ?? '', /No types are subscribed/);
+    assert.match(cachedNote('nothingSubscribed') ?? '', /No subscriptions/);
     assert.match(cachedNote('untrusted') ?? '', /Restricted Mode/);
-    assert.match(cachedNote('localUnreachable') ?? '', /cannot be reached/);
+    assert.match(cachedNote('localUnreachable') ?? '', /unreachable/);
   });
 });
 
 describe('status item', () => {
-  it('is hidden where there is nothing to say', () => {
+  it('is hidden without a .context folder', () => {
     assert.equal(statusText(undefined, true, NOTHING), undefined);
     assert.equal(statusText(none, true, NOTHING), undefined);
   });
 
-  it('says what is new and what waits', () => {
+  it('shows the status and the new and pending counts', () => {
     assert.equal(statusText(connected('live'), true, NOTHING)?.text, '$(broadcast) ctx Hub');
     assert.equal(statusText(connected('live'), true, { fresh: 3, waiting: 0 })?.text, '$(broadcast) ctx Hub · 3 new');
     assert.equal(statusText(connected('replaying'), true, NOTHING)?.text, '$(sync~spin) ctx Hub');
     assert.deepEqual(statusText(connected('waiting'), true, { fresh: 1, waiting: 2 }), {
-      text: '$(cloud) ctx Hub · 1 new · 2 waiting',
+      text: '$(cloud) ctx Hub · 1 new · 2 pending',
       problem: true,
     });
-    assert.equal(phaseWords(connected('waiting', { retryInMs: 1_200 })), 'not reachable, next try in 2 s');
-    assert.match(phaseWords(connected('live', { waitsForApproval: true })), /operator's approval/);
+    assert.equal(phaseWords(connected('waiting', { retryInMs: 1_200 })), 'unreachable, retrying in 2s');
+    assert.match(phaseWords(connected('live', { waitsForApproval: true })), /operator approval/);
     assert.match(phaseWords(foreign), /another key/);
-    assert.equal(phaseWords(connected('stopped')), 'refused by the hub');
-    assert.match(phaseWords(connected('stopped', { address: undefined })), /files of this machine/);
+    assert.equal(phaseWords(connected('stopped')), 'access denied by the hub');
+    assert.match(phaseWords(connected('stopped', { address: undefined })), /can't access local files/);
   });
 });
 
 describe('state of a local entry', () => {
-  it('follows the text: what was edited since is not what was shared', () => {
+  it('distinguishes unshared, shared, edited, pending and rejected entries', () => {
     const shared = { kind: 'shared', id: 'a', sequence: 12, sha256: 'aa' } as const;
     assert.equal(lensTitle(undefined, 'aa'), 'Share');
     assert.equal(lensTitle(shared, 'aa'), 'Shared as #12');
     assert.equal(lensTitle(shared, 'bb'), 'Share again · changed since #12');
     assert.equal(lensTitle({ kind: 'pending', sha256: 'aa' }, 'bb'), 'Pending');
-    assert.equal(lensTitle({ kind: 'refused', reason: 'too large' }, 'aa'), 'Share again · refused');
+    assert.equal(lensTitle({ kind: 'refused', reason: 'too large' }, 'aa'), 'Share again · rejected');
   });
 });
 
-describe('files of the language server', () => {
-  it('are the truth, the mirror, or put away', () => {
+describe('context files', () => {
+  it('are classified as source, mirror or archive', () => {
     assert.deepEqual(contextFile('/p/.context/DECISIONS.md'), { root: '/p', type: 'decision', role: 'truth' });
     assert.equal(contextFile('/p/.context/hub/tasks.md')?.role, 'mirror');
     assert.equal(contextFile('/p/.context/archive/decisions-2026.md')?.role, 'archive');
