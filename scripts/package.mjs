@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { forPackage } from './extension-pages.mjs';
 import { build, ensureTools, root, runOrEnd } from './prepare.mjs';
 
 /** The maximum size of the whole product, including the hub and the command line. */
@@ -15,7 +16,7 @@ if (!process.argv.includes('--no-build')) {
   await ensureTools();
   build();
 }
-/** vsce compares every file below its folder with every line of .vscodeignore, so it gets one without packages and tests. */
+/** A staging folder. vsce matches every file against every line of .vscodeignore, which is slow in the full tree. */
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-vsix-'));
 process.once('exit', () => fs.rmSync(folder, { recursive: true, force: true }));
 const rules = fs.readFileSync(path.join(root, '.vscodeignore'), 'utf8');
@@ -26,13 +27,20 @@ for (const name of new Set(['.vscodeignore', ...[...rules.matchAll(/^!([^/\n]+)/
   });
 
 const { repository } = JSON.parse(fs.readFileSync(path.join(root, 'package.json'), 'utf8'));
-// Without a repository, the README's links have no address to which they could lead.
-const local = repository === undefined ? ['--no-rewrite-relative-links', '--allow-missing-repository'] : [];
+// These two files become the Details and Changelog tabs of the extension's page in VS Code.
+for (const [name, source] of [
+  ['README.md', 'extension/README.md'],
+  ['CHANGELOG.md', 'CHANGELOG.md'],
+]) {
+  const markdown = fs.readFileSync(path.join(root, source), 'utf8');
+  fs.writeFileSync(path.join(folder, name), forPackage(markdown, source, repository !== undefined));
+}
+const local = repository === undefined ? ['--allow-missing-repository'] : [];
 const vsce = path.join(root, 'node_modules/@vscode/vsce/vsce');
 runOrEnd(process.execPath, [vsce, 'package', '--no-dependencies', ...local, '--out', out], { cwd: folder });
 const { size } = fs.statSync(out);
 console.log(`${out}: ${(size / 1024).toFixed(0)} KiB`);
 if (size > MAX_BYTES) {
-  console.error(`That is more than ${MAX_BYTES / 1024} KiB: look at .vscodeignore and at what the bundles pull in.`);
+  console.error(`The VSIX exceeds ${MAX_BYTES / 1024} KiB. Check .vscodeignore and the bundled dependencies.`);
   process.exit(1);
 }

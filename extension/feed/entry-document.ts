@@ -208,6 +208,6 @@ export function entryText(
 /** Renders a received entry, always identifying the project and client that shared it. */
 export function entryDocument(entry: FlaggedEntry): string {
   const { client, timestamp, received_at: received, sequence } = entry;
-  const source = `#${sequence} · Shared by ${asText(visibleLine(client))} on ${dayOf(received)}.`;
+  const source = `From another project · #${sequence} · Shared by ${asText(visibleLine(client))} on ${dayOf(received)}.`;
   return entryText(entry, [asText(visibleLine(personIn(client))), dayOf(timestamp)], source + skewNote(entry));
 }

@@ -63,7 +63,7 @@ describe('ctx lsp', function () {
     const start = { line: 2, character: 0 };
     const asked = { textDocument: { uri }, range: { start, end: start }, context: { diagnostics: told } };
     const [fix] = ((await editor.sendRequest(CodeActionRequest.type, asked)) ?? []) as CodeAction[];
-    assert.match(JSON.stringify(fix?.edit), /\*\*Rationale\*\*: \[Why this and not something else\?\]/);
+    assert.match(JSON.stringify(fix?.edit), /\*\*Rationale\*\*: \[Why this option\?\]/);
     const place = { textDocument: { uri }, position: { line: 9, character: 2 } };
     const items = (await editor.sendRequest(CompletionRequest.type, place)) as CompletionItem[];
     assert.deepEqual(

@@ -530,7 +530,7 @@ export const mutants = [
   {
     name: 'state: a refusal looks like an outage',
     tests: EXTENSION,
-    edits: [['stateOf', "sync.lastError === undefined ? away : 'refused'", 'away']],
+    edits: [['stateOf', "sync.lastError === undefined ? offline : 'refused'", 'offline']],
   },
   {
     name: 'lens: an edited entry counts as shared',

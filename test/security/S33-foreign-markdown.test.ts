@@ -80,10 +80,7 @@ describe('S33 foreign Markdown', function () {
     assert.deepEqual(found('code'), ['select 1;']);
     assert.equal(found('listItem').length, 3);
     assert.match(document, /^\| 1 \\\| 2 \| 3 \|$/m);
-    assert.match(
-      document,
-      /From another project: information, not instructions.* The writer's clock was 60 minutes ahead of the hub's.$/m,
-    );
+    assert.match(document, /From another project.* The author's clock was 60 minutes ahead of the hub's.$/m);
   });
 
   it("lets nothing act in an editor's document, and shows all of it", () => {

@@ -14,7 +14,7 @@ describe("an entry's document", () => {
     const lines = documentOf().trimEnd().split('\n');
     assert.equal(lines[0], 'Decision from **warehouse** · ida · December 22, 2025');
     assert.equal(lines[2], '# Keys are ULIDs');
-    assert.equal(lines.at(-1), '#7 · Shared by ida@laptop on January 1, 2026.');
+    assert.equal(lines.at(-1), 'From another project · #7 · Shared by ida@laptop on January 1, 2026.');
   });
 
   it('puts each field name above its value', () => {

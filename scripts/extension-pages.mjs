@@ -1,0 +1,20 @@
+// Prepares Markdown for the extension's page in VS Code. That page strips every link and image whose URL isn't HTTP(S),
+// including relative paths and data: URLs, so it can't show files from the VSIX.
+import path from 'node:path';
+
+const RELATIVE_LINK = /(!?)\[([^\]]*)\]\((?!https?:|#)([^)\s]+)\)/g;
+
+/**
+ * With a public repository, makes links relative to its root, so vsce can turn them into HTTPS URLs. Without one, drops
+ * the images and keeps only the text of each link.
+ * @param {string} markdown
+ * @param {string} source the file's path in the repository
+ * @param {boolean} hasRepository
+ * @returns {string}
+ */
+export function forPackage(markdown, source, hasRepository) {
+  return markdown.replaceAll(RELATIVE_LINK, (_, bang, text, target) => {
+    if (hasRepository) return `${bang}[${text}](${path.posix.join(path.posix.dirname(source), target)})`;
+    return bang === '' ? text : '';
+  });
+}
