@@ -1,4 +1,4 @@
-/** What the editor lets `ctx` do: set up agents outside the editor, and import what a team has written already. */
+/** Commands that run the CLI to set up AI agents and import existing ADRs and rules, plus the MCP server provider. */
 import * as vscode from 'vscode';
 import { plural } from '../../core/quantity';
 import type { HubService } from '../hub/hub-service';
@@ -8,14 +8,14 @@ import { inform, offer, tick } from '../shared/editor';
 import { messageOf } from '../../core/errors';
 import type { App } from './app';
 
-/** Folders of the projects for which the user was asked. */
+/** Storage key for the projects that have already been shown the first-run prompts. */
 const ASKED = 'agentsAsked';
 const SETUP_TIMEOUT_MS = 20_000;
 
 interface Installed {
-  /** The files that it changed or, with `--dry-run`, would change. */
+  /** The files that were changed, or that would be with `--dry-run`. */
   readonly changed: readonly string[];
-  /** What the user has to do, so that agents outside the editor can start `ctx`. */
+  /** A step the user must take before external agents can run `ctx`. */
   readonly next: string | null;
 }
 
@@ -28,7 +28,7 @@ const namesOf = (files: readonly string[]): string =>
 export async function setUpAgents(app: App, project: Project): Promise<void> {
   const { changed, next } = await install(app, project);
   if (next !== null) {
-    void inform(`Agents outside the editor cannot start ctx yet. ${next}`, {
+    void inform(`Agents outside VS Code can't run ctx yet. ${next}`, {
       title: 'Copy',
       run: () => vscode.env.clipboard.writeText(next.replace(/^[^:]+: /, '')),
     });
@@ -36,12 +36,12 @@ export async function setUpAgents(app: App, project: Project): Promise<void> {
   const { name } = project;
   tick(
     changed.length === 0
-      ? `The AI agents of ${name} are already set up`
+      ? `AI agents are already set up for ${name}`
       : `AI agents set up for ${name}: ${namesOf(changed)}`,
   );
 }
 
-/** Once for each project: what the repository has already, and agents that nobody has set up. */
+/** Offers, once per project, to import existing ADRs and rules and to set up AI agents. */
 export async function firstOffers(app: App, project: Project): Promise<void> {
   const { globalState } = app.context;
   const asked = globalState.get<readonly string[]>(ASKED, []);
@@ -51,24 +51,24 @@ export async function firstOffers(app: App, project: Project): Promise<void> {
     const count = freshIn(await importWith(app, project)).length;
     if (count > 0) {
       const found = plural(count, 'decision or rule', 'decisions and rules');
-      const what = `${project.name} has ${found} that other projects and AI agents cannot find yet.`;
-      void inform(what, offer('Import…', 'ctxHub.importEntries'));
+      const message = `${project.name} has ${found} that you can import and share.`;
+      void inform(message, offer('Import…', 'ctxHub.importEntries'));
     }
     const { changed } = await install(app, project, '--dry-run');
     if (changed.length === 0) return;
-    const question = 'Let AI agents in this project search what other projects share?';
+    const question = 'Let AI agents in this project search entries from other projects?';
     const setUp = offer('Set Up AI Agents', 'ctxHub.setUpAgents', project.id);
     await inform(`${question} This changes ${namesOf(changed)}.`, setUp);
   } catch (error) {
-    app.log.error(`${project.name}: could not check what to offer: ${messageOf(error)}`);
+    app.log.error(`${project.name}: first-run checks failed: ${messageOf(error)}`);
   }
 }
 
-/** Registers `ctx mcp` of every project in the window with the editor, so that its agents need no configuration. */
+/** Registers a `ctx mcp` server for each workspace project, so agents in VS Code need no configuration. */
 export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.McpStdioServerDefinition> {
   readonly #changed = new vscode.EventEmitter<void>();
   readonly onDidChangeMcpServerDefinitions = this.#changed.event;
-  /** Folders of the projects that the editor knows. */
+  /** The project folders last reported to VS Code. */
   #roots = '';
 
   constructor(
@@ -93,14 +93,14 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
     const env = { ELECTRON_RUN_AS_NODE: '1' };
     return served.map(({ name, paths }) => {
       const { McpStdioServerDefinition } = vscode;
-      const words = [script, 'mcp'];
-      const server = new McpStdioServerDefinition(`ctx ${name}`, process.execPath, words, env, this.hub.version);
+      const args = [script, 'mcp'];
+      const server = new McpStdioServerDefinition(`ctx ${name}`, process.execPath, args, env, this.hub.version);
       server.cwd = vscode.Uri.file(paths.root);
       return server;
     });
   }
 
-  /** None in Restricted Mode. */
+  /** The projects that get a server. Empty in Restricted Mode. */
   get #served(): Projects['all'] {
     return vscode.workspace.isTrusted ? this.projects.all.filter(({ status }) => status.kind !== 'noContext') : [];
   }
@@ -119,22 +119,22 @@ interface Imported {
   readonly notes: readonly { readonly source: string; readonly text: string; readonly unsure: boolean }[];
 }
 
-/** Some files may be faulty. Their messages are in the answer, and the others come in. */
-const importWith = ({ hub }: App, { paths }: Project, ...words: readonly string[]): Promise<Imported> =>
-  hub.ask(paths.root, ['import', ...words], IMPORT_TIMEOUT_MS, true);
+/** Runs `ctx import`. Invalid files are reported in the result, and the rest are still imported. */
+const importWith = ({ hub }: App, { paths }: Project, ...args: readonly string[]): Promise<Imported> =>
+  hub.ask(paths.root, ['import', ...args], IMPORT_TIMEOUT_MS, true);
 
 const freshIn = ({ entries }: Imported): Imported['entries'] =>
   entries.filter(({ added, updated }) => added || updated);
 
-/** One row for each folder with what is new there, and why a person should look. */
+/** Builds one quick pick item per folder, with counts of new entries and any import warnings. */
 function rowsOf(found: Imported): readonly (vscode.QuickPickItem & { readonly files: readonly string[] })[] {
   const fresh = freshIn(found);
   const folderOf = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
   return [...new Set(fresh.map(({ source }) => folderOf(source)))].map((folder) => {
-    const own = fresh.filter(({ source }) => folderOf(source) === folder);
-    const files = [...new Set(own.map(({ source }) => source))];
-    const types = [...new Set(own.map(({ type }) => type))];
-    const counts = types.map((type) => `${type}s: ${own.filter((entry) => entry.type === type).length}`);
+    const inFolder = fresh.filter(({ source }) => folderOf(source) === folder);
+    const files = [...new Set(inFolder.map(({ source }) => source))];
+    const types = [...new Set(inFolder.map(({ type }) => type))];
+    const counts = types.map((type) => plural(inFolder.filter((entry) => entry.type === type).length, type));
     const unsure = found.notes.filter((note) => note.unsure && files.includes(note.source));
     const detail = unsure.map(({ source, text }) => `${source}: ${text}`).join(' · ');
     const label = files.length === 1 ? (files[0] ?? folder) : folder;
@@ -142,20 +142,20 @@ function rowsOf(found: Imported): readonly (vscode.QuickPickItem & { readonly fi
   });
 }
 
-/** Shows what `ctx import` finds, as a list to choose from, and writes that. */
+/** Lists the results of `ctx import` in a quick pick, and imports the selected ones. */
 export async function importEntries(app: App, project: Project): Promise<void> {
   const { name, paths } = project;
   const rows = rowsOf(await importWith(app, project));
-  if (rows.length === 0) return inform(`${name} has no decision records or rules for agents that are not here yet.`);
+  if (rows.length === 0) return inform(`Nothing new to import in ${name}.`);
   const picked = await vscode.window.showQuickPick(rows, {
     canPickMany: true,
     title: 'Import into .context',
-    placeHolder: 'The originals stay as they are',
+    placeHolder: "Your original files won't be changed",
   });
   if (picked === undefined || picked.length === 0) return;
-  const words = picked.length === rows.length ? ['--yes'] : picked.flatMap(({ files }) => files);
-  const count = freshIn(await importWith(app, project, ...words)).length;
-  await inform(`Imported into ${name}: ${count}`, {
+  const args = picked.length === rows.length ? ['--yes'] : picked.flatMap(({ files }) => files);
+  const count = freshIn(await importWith(app, project, ...args)).length;
+  await inform(`Imported ${plural(count, 'entry', 'entries')} into ${name}.`, {
     title: 'Open',
     run: () => vscode.window.showTextDocument(vscode.Uri.file(paths.files.decision)),
   });

@@ -1,4 +1,4 @@
-/** The commands that write and share entries: a new one of each type, the selection, or one in the file. */
+/** Commands that create and share entries: new entries, the selected text and existing entries. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
@@ -31,41 +31,43 @@ import { type App, requireProject } from './app';
 
 type Values = Readonly<Record<string, string>>;
 
-/** Shares the entry if all required texts are given. Otherwise asks for them, or lets the user fill them in. */
-export async function create(app: App, type: EntryType, given: Values): Promise<unknown> {
+/**
+ * Creates an entry. Shares it if all required values are provided; otherwise prompts for them or inserts a template.
+ */
+export async function create(app: App, type: EntryType, values: Values): Promise<unknown> {
   const project = await requireProject(app);
   if (project === undefined) return undefined;
-  const isComplete = FIELD_STEPS[type].every(([name]) => (given[name] ?? '') !== '');
-  if (!isComplete && hasHeadingEntries(type)) return writeInFile(project, type, given);
+  const isComplete = FIELD_STEPS[type].every(([name]) => (values[name] ?? '') !== '');
+  if (!isComplete && hasHeadingEntries(type)) return writeInFile(project, type, values);
   const { workspaceState } = app.context;
-  const keep = (text?: string): void => void workspaceState.update(`title.${type}`, text);
-  const title = isComplete ? given['title'] : await askTitle(type, workspaceState.get(`title.${type}`, ''), keep);
+  const saveDraft = (text?: string): void => void workspaceState.update(`title.${type}`, text);
+  const title = isComplete ? values['title'] : await askTitle(type, workspaceState.get(`title.${type}`, ''), saveDraft);
   if (title === undefined) return undefined;
-  const entry = await addLocally(project, type, { ...given, title });
-  keep();
-  // Another extension may give all texts at once. Then there is nothing to ask.
+  const entry = await addLocally(project, type, { ...values, title });
+  saveDraft();
+  // Skip the prompts when a keybinding or another extension provides every value.
   return app.sharing.send(project, isComplete ? entry : await withReplaced(project, entry, app.sharing), title);
 }
 
 /**
- * Escape, and a file that cannot be written, lose nothing of what was typed.
- * @param keep gets every change at once; `showInputBox` would tell the last one too late
+ * Prompts for a title, restoring the previous draft if the user pressed Escape or the write failed.
+ * @param saveDraft called on every change; `showInputBox` would report the last one too late
  */
-function askTitle(type: EntryType, kept: string, keep: (text: string) => void): Promise<string | undefined> {
+function askTitle(type: EntryType, draft: string, saveDraft: (text: string) => void): Promise<string | undefined> {
   const box = vscode.window.createInputBox();
   const [[, prompt, example] = []] = FIELD_STEPS[type];
   box.title = `Share ${typeFacts(type).name}`;
   box.prompt = prompt;
   box.placeholder = example;
-  box.value = kept;
+  box.value = draft;
   box.ignoreFocusOut = true;
   const asked = new Promise<string | undefined>((resolve) => {
     box.onDidChangeValue((text) => {
       box.validationMessage = undefined;
-      keep(text);
+      saveDraft(text);
     });
     box.onDidAccept(() => {
-      if (isPlaceholder(box.value)) box.validationMessage = 'Write a sentence.';
+      if (isPlaceholder(box.value)) box.validationMessage = 'Enter a descriptive title.';
       else resolve(box.value.trim());
     });
     box.onDidHide(() => resolve(undefined));
@@ -74,23 +76,23 @@ function askTitle(type: EntryType, kept: string, keep: (text: string) => void): 
   return asked.finally(() => box.dispose());
 }
 
-/** Inserts the entry with tab stops for the missing texts. The user shares it with the lens above it. */
-async function writeInFile(project: Project, type: EntryType, given: Values): Promise<void> {
+/** Inserts a template with tab stops for the missing values. The user shares it from its CodeLens. */
+async function writeInFile(project: Project, type: EntryType, values: Values): Promise<void> {
   const file = project.paths.files[type];
   if (!fs.existsSync(file)) await createContextFiles(project.paths);
   const document = await vscode.workspace.openTextDocument(file);
   const editor = await vscode.window.showTextDocument(document, { preview: false });
-  const draft = cleanDraft(emptyDraft({ type, id: uuid(), date: localDate(new Date()) }, given));
+  const draft = cleanDraft(emptyDraft({ type, id: uuid(), date: localDate(new Date()) }, values));
   checkFits(draft, (field) => field);
   const { span, text } = insertEntry(document.getText(), draft);
   const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
   if (!(await editor.insertSnippet(new vscode.SnippetString(snippetOf(type, text)), range))) {
-    // The editor refuses a snippet when the user has opened another file meanwhile.
+    // VS Code rejects the snippet if the user has switched to another file.
     const edit = new vscode.WorkspaceEdit();
     edit.replace(document.uri, range, plainOf(type, text));
     await vscode.workspace.applyEdit(edit);
   }
-  // The lens is above the heading, and the editor may just have scrolled it out of view.
+  // Reveal the CodeLens above the heading, which may have scrolled out of view.
   const above = new vscode.Position(Math.max(0, range.start.line - 1), 0);
   editor.revealRange(new vscode.Range(above, above), vscode.TextEditorRevealType.AtTop);
 }
@@ -100,15 +102,15 @@ export async function shareSelection(app: App): Promise<unknown> {
   const text = editor?.document.getText(editor.selection).trim() ?? '';
   if (text === '') return inform('Select the text to share first.');
   const items = ENTRY_TYPES.map((type) => ({ label: typeFacts(type).name, type }));
-  const options = { title: 'Share Selection', placeHolder: 'What do you want to share it as?' };
+  const options = { title: 'Share Selection', placeHolder: 'Select an entry type' };
   const type = (await vscode.window.showQuickPick(items, options))?.type;
   if (type === undefined) return undefined;
-  // Items have only a title, and a title has only one line.
+  // Conventions and tasks have only a title, which must be a single line.
   return create(app, type, hasHeadingEntries(type) ? { context: text } : { title: text.replaceAll(/\s+/g, ' ') });
 }
 
-/** The place that the code lens passes, otherwise the cursor. */
-function placeOf(argument: unknown): { readonly uri: vscode.Uri; readonly offset: number } | undefined {
+/** The location passed by the CodeLens, or the cursor position. */
+function getLocation(argument: unknown): { readonly uri: vscode.Uri; readonly offset: number } | undefined {
   if (typeof argument === 'object' && argument !== null && 'uri' in argument && 'offset' in argument) {
     const { uri, offset } = argument;
     if (typeof uri === 'string' && typeof offset === 'number') return { uri: vscode.Uri.parse(uri, true), offset };
@@ -118,22 +120,21 @@ function placeOf(argument: unknown): { readonly uri: vscode.Uri; readonly offset
 }
 
 export async function shareExisting(app: App, argument: unknown): Promise<unknown> {
-  const place = placeOf(argument);
-  const file = place && contextFile(place.uri.fsPath);
-  const project = place && app.projects.of(place.uri);
-  if (place === undefined || file?.role !== 'truth' || project === undefined)
-    return inform('Put the cursor into an entry in a .context file first.');
-  if (path.relative(project.paths.contextDir, path.dirname(place.uri.fsPath)) !== '')
-    return inform(`This entry is from another project than ${project.name}. Open its folder to share it.`);
-  const entry = await savedEntryAt(file.type, place.uri, place.offset);
+  const location = getLocation(argument);
+  const file = location && contextFile(location.uri.fsPath);
+  const project = location && app.projects.of(location.uri);
+  if (location === undefined || file?.role !== 'truth' || project === undefined)
+    return inform('Place the cursor in an entry in a .context file first.');
+  if (path.relative(project.paths.contextDir, path.dirname(location.uri.fsPath)) !== '')
+    return inform(`This entry doesn't belong to ${project.name}. Open its project folder to share it.`);
+  const entry = await savedEntryAt(file.type, location.uri, location.offset);
   if (entry === undefined) return inform('There is no entry at the cursor.');
   const missing = [...(isPlaceholder(entry.title) ? ['title'] : []), ...missingIn(entry)].join(', ');
-  if (missing !== '')
-    return inform(`Fill in ${missing} first: readers in other projects need it to understand the entry.`);
+  if (missing !== '') return inform(`Fill in these fields before sharing: ${missing}.`);
   return shareEntryOf(app, project, entry);
 }
 
-/** If another machine has shared the entry with other text, asks before this text supersedes it. */
+/** Shares an entry, asking first if that would supersede different text shared from another machine. */
 async function shareEntryOf({ sharing }: App, project: Project, entry: ContextEntry): Promise<unknown> {
   try {
     const published = await publishable(project, entry);
@@ -143,24 +144,27 @@ async function shareEntryOf({ sharing }: App, project: Project, entry: ContextEn
   } catch (error) {
     if (!(error instanceof HubError) || error.code !== 'id_conflict') throw error;
   }
-  const question = 'Another machine of this project has shared this entry with different text.';
-  const detail = 'You can make yours the newest version. Readers then see it instead of the other one.';
-  if (!(await confirm(question, detail, 'Make Mine the Newest'))) return undefined;
+  const question = 'A different version of this entry was shared from another machine.';
+  const detail = 'If you overwrite it, readers will see your version instead.';
+  if (!(await confirm(question, detail, 'Overwrite with My Version'))) return undefined;
   return sharing.send(project, await publishable(project, entry, true), entry.title);
 }
 
-/** Nobody knows ids by heart: the user ticks which of the nearest own entries it replaces. @returns what to share */
+/**
+ * Lists similar local entries and asks which ones the new entry replaces.
+ * @returns the entry to share
+ */
 async function withReplaced(project: Project, entry: PublishedEntry, sharing: Sharing): Promise<PublishedEntry> {
   const { paths, origin } = project;
   const { id, content } = entry;
   const title = titleOf(content);
-  const like = await entriesLike(paths, { id, title, content }, { project: origin, env: process.env });
-  const own = like.filter((each) => each.source === 'local' && standingOf(each) !== 'past');
-  if (own.length === 0) return entry;
-  const items = own.map((each) => ({ label: listed(each.title), description: each.type, each }));
+  const similar = await entriesLike(paths, { id, title, content }, { project: origin, env: process.env });
+  const candidates = similar.filter((candidate) => candidate.source === 'local' && standingOf(candidate) !== 'past');
+  if (candidates.length === 0) return entry;
+  const items = candidates.map((each) => ({ label: listed(each.title), description: each.type, each }));
   const picked = await vscode.window.showQuickPick(items, {
     title: 'Does the new entry replace one of these?',
-    placeHolder: 'Tick what no longer holds, if any',
+    placeHolder: 'Select any entries this replaces',
     canPickMany: true,
   });
   if (picked === undefined || picked.length === 0) return entry;
@@ -181,24 +185,24 @@ async function withReplaced(project: Project, entry: PublishedEntry, sharing: Sh
   return now === undefined ? entry : publishable(project, now);
 }
 
-/** Nothing that has changed is sent by itself: an edit can hold what is not for everybody. */
+/** Lets the user choose which edited entries to share. Edits are never sent automatically: they may be private. */
 export async function shareChanges({ sharing }: App, project: Project): Promise<void> {
   const { changed } = await ownChanges(project.folder, project.origin, new Date());
   if (changed.length === 0) {
-    tick('Nothing has changed since it was shared');
+    tick('No edited entries to share');
     return;
   }
   const items = changed.map(({ type, title, state = 'open', next }) => ({
     label: listed(title),
     description: state === 'open' ? type : `${type}, ${state}`,
-    // The beginning of what readers will get below the title.
+    // Preview the start of the text that readers will receive.
     detail: listed(/\n[^]*/.exec(next.content)?.[0] ?? ''),
     picked: true,
     send: () => sharing.send(project, next, title),
   }));
   const picked = await vscode.window.showQuickPick(items, {
-    title: 'Changed since they were shared',
-    placeHolder: 'Other projects get the new text of these',
+    title: 'Share Edited Entries',
+    placeHolder: 'Select the entries to update in other projects',
     canPickMany: true,
   });
   for (const { send } of picked ?? []) await send();

@@ -1,37 +1,37 @@
-/** Copies `ctx` to a folder that an update of the extension does not delete. Does not import `vscode`. */
+/** Copies the CLI to a folder that survives extension updates. Does not import `vscode`. */
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import path from 'node:path';
 import { makePrivateDir, replaceFile } from '../../core/machine/files/platform';
 
-/** Only the editor loads these. All others are parts of `ctx` and load one another from the same folder. */
+/** Bundles that only VS Code loads. The rest make up the CLI and must stay in one folder. */
 const EDITOR_BUNDLES = ['extension.js', 'uninstall.js'];
-/** Each start of an editor touches the folder that it uses. */
+/** When a copy counts as unused. VS Code touches the folder it uses on every start. */
 const UNUSED_AFTER_MS = 7 * 24 * 60 * 60_000;
 
-/** Another process may start from the folder at the same time, and mostly nothing has changed. */
+/** Writes a file atomically, and only if it changed, because another process may be running it. */
 async function put(file: string, data: Buffer, mode: number): Promise<void> {
-  const there = await fs.readFile(file).catch(() => undefined);
-  if (there?.equals(data) === true) return;
-  const aside = `${file}.${randomUUID()}.tmp`;
-  await fs.writeFile(aside, data, { mode });
-  await replaceFile(aside, file);
+  const existing = await fs.readFile(file).catch(() => undefined);
+  if (existing?.equals(data) === true) return;
+  const temporary = `${file}.${randomUUID()}.tmp`;
+  await fs.writeFile(temporary, data, { mode });
+  await replaceFile(temporary, file);
 }
 
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
-/** The second is for users who have another program called ctx. */
+/** `ctx-hub` is for users who already have another program named ctx. */
 const COMMANDS = ['ctx', 'ctx-hub'];
 
 export interface BundleCopy {
   /** `ctx.js` of the copy. */
   readonly script: string;
-  /** Holds the launchers, for the PATH of the integrated terminal. */
+  /** The folder with the launchers, which is added to the integrated terminal's PATH. */
   readonly binDir: string;
 }
 
-/** Copies what is missing or differs, and writes launchers that run it with the editor's own Node. */
+/** Copies missing or changed bundles, and writes launchers that run them with VS Code's Node.js. */
 export async function copyBundles(distDir: string, home: string, version: string): Promise<BundleCopy> {
   await makePrivateDir(home);
   const binDir = path.join(home, 'bin', version);
@@ -46,27 +46,33 @@ export async function copyBundles(distDir: string, home: string, version: string
   const node = process.execPath;
   const forShells = `#!/bin/sh\nELECTRON_RUN_AS_NODE=1 exec ${quoted(node)} ${quoted(script)} "$@"\n`;
   const forWindows = `@echo off\r\nsetlocal\r\nset ELECTRON_RUN_AS_NODE=1\r\n"${node}" "${script}" %*\r\n`;
-  // Those in the folder above keep their place when the extension is updated, so that users can link to them.
-  for (const name of [binDir, path.dirname(binDir)].flatMap((dir) => COMMANDS.map((each) => path.join(dir, each)))) {
+  // Launchers in the parent folder have stable paths across updates, so users can link to them.
+  for (const name of [binDir, path.dirname(binDir)].flatMap((dir) =>
+    COMMANDS.map((command) => path.join(dir, command)),
+  )) {
     await put(name, Buffer.from(forShells), 0o755);
     await put(`${name}.cmd`, Buffer.from(forWindows), 0o644);
   }
-  // It is in use, see below.
+  // Mark the folder as in use, so `removeOldCopies` skips it.
   await fs.utimes(binDir, new Date(), new Date());
   return { script, binDir };
 }
 
-/** Removes the copies of versions that no editor has used for a week. @param kept the version that the hub runs */
-export async function removeOldCopies(home: string, kept: string | undefined): Promise<void> {
+/**
+ * Removes copies that haven't been used for a week.
+ * @param runningVersion the running hub's version, which is kept
+ */
+export async function removeOldCopies(home: string, runningVersion: string | undefined): Promise<void> {
   const bin = path.join(home, 'bin');
-  for (const { name } of (await fs.readdir(bin, { withFileTypes: true })).filter((each) => each.isDirectory())) {
+  for (const { name } of (await fs.readdir(bin, { withFileTypes: true })).filter((entry) => entry.isDirectory())) {
     const folder = path.join(bin, name);
     const { mtimeMs } = await fs.stat(folder);
-    if (name !== kept && mtimeMs < Date.now() - UNUSED_AFTER_MS) await fs.rm(folder, { recursive: true, force: true });
+    if (name !== runningVersion && mtimeMs < Date.now() - UNUSED_AFTER_MS)
+      await fs.rm(folder, { recursive: true, force: true });
   }
 }
 
-/** The hub that an extension started. Uninstalling the extension stops only this one. */
+/** Identifies the hub that the extension started. Uninstalling stops only this hub. */
 interface Started {
   readonly dataDir: string;
   readonly nonce: string;

@@ -14,13 +14,16 @@ import type { Project } from '../project/project';
 
 /** @throws HubError `io_failed` */
 async function save(document: vscode.TextDocument): Promise<void> {
-  // An automatic save may have been faster.
+  // Auto save may have saved it first.
   if ((await document.save()) || !document.isDirty) return;
   const what = `${document.fileName} has unsaved changes and could not be saved.`;
   throw new HubError('io_failed', `${what} Save it and try again.`);
 }
 
-/** Saves the file in the editor first, because its changes would conflict with one on disk. @returns the file */
+/**
+ * Adds the draft to its file, saving any unsaved edits first to avoid a conflict.
+ * @returns the file path
+ */
 async function write(project: Project, draft: Draft): Promise<string> {
   const file = project.paths.files[draft.type];
   const open = vscode.workspace.textDocuments.find(({ uri, isDirty }) => isDirty && uri.fsPath === file);
@@ -29,33 +32,43 @@ async function write(project: Project, draft: Draft): Promise<string> {
   return file;
 }
 
-/** Writes the entry into its file. @returns what to share */
+/**
+ * Writes a new entry to its file.
+ * @returns the entry to share
+ */
 export async function addLocally(
   project: Project,
   type: EntryType,
   { title = '', section, priority, ...fields }: Readonly<Record<string, string>>,
 ): Promise<PublishedEntry> {
-  const own = { type, id: uuid(), date: localDate(new Date()) };
-  const draft = cleanDraft({ ...own, title, fields, section, priority: priority === '' ? undefined : priority });
+  const base = { type, id: uuid(), date: localDate(new Date()) };
+  const draft = cleanDraft({ ...base, title, fields, section, priority: priority === '' ? undefined : priority });
   checkDraft(draft, (field) => field);
   await write(project, draft);
   const written = (await localEntries(project.paths, project.origin)).find(({ id }) => id === draft.id);
-  if (written === undefined) throw new Error(`entry ${draft.id} was written and is not there`);
+  if (written === undefined) throw new Error(`entry ${draft.id} is missing from the file it was just written to`);
   return publishable(project, written.entry);
 }
 
-/** With a new id. @param agrees shows the user the text as it will be in the file, and asks @returns the file */
+/**
+ * Copies a received entry into the project with a new ID.
+ * @param confirm previews the text and asks for confirmation
+ * @returns the file path, or `undefined` if the user canceled
+ */
 export async function copyLocally(
   project: Project,
   entry: StoredEntry,
-  agrees: (text: string, file: string) => Promise<boolean>,
+  confirm: (text: string, file: string) => Promise<boolean>,
 ): Promise<string | undefined> {
   const draft = copiedEntry(entry, { id: uuid(), date: localDate(new Date()) });
   const file = project.paths.files[draft.type];
-  return (await agrees(renderDraft(draft), file)) ? write(project, draft) : undefined;
+  return (await confirm(renderDraft(draft), file)) ? write(project, draft) : undefined;
 }
 
-/** Saves the file first, so that others with the same repository find what was shared. @throws while it has a conflict */
+/**
+ * Saves the file, so it matches what is shared, and returns the entry at the offset.
+ * @throws if the file has a merge conflict
+ */
 export async function savedEntryAt(
   type: EntryType,
   uri: vscode.Uri,
@@ -72,9 +85,10 @@ export async function savedEntryAt(
 }
 
 /**
- * What to send: if the entry was edited since it was shared, a new one that supersedes it.
- * @param replace even if another machine of the project has shared other text
- * @throws HubError `id_conflict` when another machine did and `replace` is not set; others when no hub would accept it
+ * Prepares an entry for sharing. If it was edited since it was shared, returns a new version that supersedes it.
+ * @param replace supersede the latest version even if another machine shared it
+ * @throws HubError `id_conflict` if another machine shared different text and `replace` is not set, or another code if
+ * the entry is invalid
  */
 export function publishable(project: Project, entry: ContextEntry, replace = false): Promise<PublishedEntry> {
   const id = localIdOf(entry, project.origin);

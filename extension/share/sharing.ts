@@ -1,4 +1,4 @@
-/** Shares an entry that is in its file already. While the hub is away it waits, and the user gets one warning. */
+/** Shares an entry that is already saved. If the hub is unreachable, queues it and warns once per outage. */
 import * as vscode from 'vscode';
 import { shareEntry, type ShareOutcome } from '../../core/client/share';
 import type { PublishedEntry } from '../../core/entry';
@@ -20,17 +20,17 @@ export const WAYS_TO_CONNECT = [
 
 async function mayShareSecret(content: string): Promise<boolean | undefined> {
   const secret = findSecret(content);
-  // `shareEntry` refuses a token of ctx by itself.
+  // No prompt is needed for a ctx token: `shareEntry` always rejects those.
   if (secret === undefined || secret.isOwnToken) return undefined;
   return confirm(
-    'This entry seems to contain a secret. Share it anyway?',
-    `Line ${secret.line} looks like ${secret.kind}. The entry is saved in .context. If you share it, everyone on the hub can read it, and the hub records that you allowed this.`,
+    'This entry appears to contain a secret. Share it anyway?',
+    `Line ${secret.line} looks like ${secret.kind}. The entry is saved in .context. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
     'Share Anyway',
   );
 }
 
 export class Sharing {
-  /** Ids of the hubs whose outage was reported to the user. */
+  /** IDs of the hubs whose current outage has been reported to the user. */
   readonly #told = new Set<string>();
   readonly #log: Offer;
 
@@ -42,7 +42,7 @@ export class Sharing {
   ) {
     this.#log = { title: 'Show Log', run: () => log.show() };
     projects.onDidChange((project) => {
-      // An outage ends when the hub answers. After that, the next one is reported.
+      // Once the hub responds, the outage is over and the next one should be reported.
       const { status } = project ?? {};
       if (status?.kind === 'connected' && status.sync.phase === 'live') this.#told.delete(status.connection.hubId);
     });
@@ -51,7 +51,7 @@ export class Sharing {
   async send(project: Project, entry: PublishedEntry, title: string): Promise<ShareOutcome | undefined> {
     const { connection, name } = project;
     if (connection === undefined) {
-      const why = `${name} is not connected to a hub, so other projects cannot see it yet.`;
+      const why = `${name} is not connected to a hub, so other projects can't see this entry yet.`;
       void inform(`Saved in .context. ${why}`, ...WAYS_TO_CONNECT);
       return undefined;
     }
@@ -61,7 +61,7 @@ export class Sharing {
     const allowed: PublishedEntry = isAllowed === true ? { ...entry, allow_secret: true } : entry;
     const outcome = await shareEntry(project.paths.root, allowed, { env: process.env });
     const isBack = outcome.kind === 'pending' && connection.isLocal && (await this.hub.revive());
-    // Tells the running connection that the outbox has changed.
+    // Notify the running connection that the outbox changed.
     project.nudge();
     await project.refreshShares();
     if (outcome.kind === 'shared') tick(`Shared as #${outcome.sequence}: ${plainTitle(title)}`);
@@ -74,15 +74,15 @@ export class Sharing {
     return outcome;
   }
 
-  /** The user has just chosen this hub by name, so the first share does not ask. */
+  /** Records that the user chose this hub explicitly, so the first share needs no confirmation. */
   async nameHub(project: Project, address: string): Promise<void> {
     await this.memory.update(NAMED_HUBS, { ...this.memory.get(NAMED_HUBS, {}), [project.id]: address });
   }
 
-  /** Asks before the first share from a workspace, and names the hub. */
+  /** Confirms the hub's address before the first share from a workspace. */
   async #hubIsKnown(project: Project, { address, project: name }: ConnectionFacts): Promise<boolean> {
     if (this.memory.get<Readonly<Record<string, unknown>>>(NAMED_HUBS, {})[project.id] === address) return true;
-    const detail = `It is shared as project "${name}", and everyone connected to that hub can read it. You are asked only once.`;
+    const detail = `The entry will be shared from project "${name}", and everyone connected to that hub can read it. You won't be asked again.`;
     if (!(await confirm(`Share with the hub at ${address}?`, detail, 'Share'))) return false;
     await this.nameHub(project, address);
     return true;
@@ -91,10 +91,10 @@ export class Sharing {
   #tellOutage(project: Project, { hubId, isLocal }: ConnectionFacts, reason: string): void {
     if (this.#told.has(hubId) || !setting(WARN)) return;
     this.#told.add(hubId);
-    // The first sentence says what is wrong. The log has the rest.
-    const [what = ''] = reason.split(/(?<=\.)\s/);
+    // Show only the first sentence. The log has the details.
+    const [summary = ''] = reason.split(/(?<=\.)\s/);
     void warn(
-      `Saved in .context, not shared yet: ${what} ctx Hub sends it when the hub is back.`,
+      `Saved in .context, not shared yet: ${summary} It will be sent when the hub is back online.`,
       isLocal ? offer('Start Local Hub', 'ctxHub.startLocalHub') : { title: 'Retry', run: () => project.nudge() },
       this.#log,
       {

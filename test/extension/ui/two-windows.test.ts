@@ -190,7 +190,7 @@ describe('two windows', function () {
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'docs/adr/0001-utc.md' }).waitFor();
     await alpha.screenshot('11-import');
     await alpha.toggle('.clinerules');
-    await alpha.toasts('Imported into alpha: 1').waitFor();
+    await alpha.toasts('Imported 1 entry into alpha').waitFor();
     assert.match(textOf('alpha', 'DECISIONS.md'), /^## \[2020-05-04\] Use UTC$/m);
     assert.doesNotMatch(textOf('alpha', 'CONVENTIONS.md'), /Ask before you delete/);
   });

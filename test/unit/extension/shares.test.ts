@@ -1,4 +1,4 @@
-/** What the editor says about own entries that have several versions. */
+/** The share state of local entries that have several versions. */
 import assert from 'node:assert/strict';
 import type { PublishedEntry } from '../../../core/entry';
 import { HubError } from '../../../core/errors';
@@ -15,10 +15,10 @@ const entry = (id: string, supersedes?: string): PublishedEntry => ({
   ...(supersedes === undefined ? {} : { supersedes }),
 });
 
-describe('states of own entries', () => {
+describe('local entry share states', () => {
   after(removeTempDirs);
 
-  it('an entry has the state of its newest version, whether that is shared, waits or was refused', async () => {
+  it('follow the latest version, whether it is shared, pending or rejected', async () => {
     const { folder } = makeProject();
     const outbox = new Outbox(folder);
     const [first, second, third, fourth] = [
@@ -27,7 +27,7 @@ describe('states of own entries', () => {
       entry('ccc', 'bb'),
       entry('dddd', 'bb'),
     ] as const;
-    /** The state and the time that the entry has under its id in the file. */
+    /** The entry's state and share date, looked up by its ID in the file. */
     const now = async (): Promise<readonly unknown[]> => {
       const { states, times } = await readShares(folder);
       return [states['a']?.kind, times['a']?.slice(0, 10)];
@@ -41,7 +41,7 @@ describe('states of own entries', () => {
     assert.deepEqual(await now(), ['pending', '2026-01-03']);
     await outbox.settle({ shared: [], rejected: [{ entry: third, error: new HubError('invalid', 'No.') }] });
     assert.deepEqual(await now(), ['refused', '2026-01-03']);
-    // Without what the hub refused.
+    // A corrected version replaces the rejected one.
     await share(fourth, 3);
     assert.deepEqual(await now(), ['shared', '2026-01-04']);
   });
