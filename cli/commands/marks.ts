@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { hubFolder } from '../../core/client/hub-folder/hub-folder';
 import { ownEntries } from '../../core/client/known-entries';
-import { NOT_REACHED, retractEntry, setAsideWith } from '../../core/client/marks';
+import { NOT_REACHED, retractEntry } from '../../core/client/marks';
 import { readVersions } from '../../core/client/versions';
 import { ENTRY_TYPES, isFlagKind } from '../../core/entry';
 import { HubError, onFault } from '../../core/errors';
@@ -53,10 +53,9 @@ async function retract(wanted: string, flags: JsonFlag, io: ProgramIo): Promise<
       return;
     }
   }
-  const { count, entries, others, waited } = await retractEntry(paths.root, id, io);
+  const { count, entries, others, waited, files } = await retractEntry(paths.root, id, io);
   const taken = [id, ...entries.map((entry) => entry.id)];
   const local = placesOf(taken);
-  const aside = flags.json === true ? [] : await setAsideWith(paths.root, taken, io.env);
   const lines = [
     waited && count === 0
       ? `Entry ${shown(id)} was never sent, and will not be.`
@@ -66,12 +65,10 @@ async function retract(wanted: string, flags: JsonFlag, io: ProgramIo): Promise<
         `Left: #${sequence} by ${shown(client)}. That person, or an operator, can take it back.`,
     ),
     ...local.map((each) => `Still in your own file: ${shown(each)}`),
-    ...aside.map(
-      (file) => `Still in ${shown(path.relative(io.cwd, file))}, which ctx does not use any more: delete it.`,
-    ),
+    ...files.map((file) => `Still in ${shown(path.relative(io.cwd, file))}, which ctx didn't erase. Remove it there.`),
     NOT_REACHED,
   ];
-  answer(flags, io, 'retracted', { id, count, entries, others, waited, local }, lines.join('\n'));
+  answer(flags, io, 'retracted', { id, count, entries, others, waited, local, files }, lines.join('\n'));
 }
 
 async function flag(wanted: string, kind: string, reason: string, flags: JsonFlag, io: ProgramIo): Promise<void> {

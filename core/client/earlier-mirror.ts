@@ -8,7 +8,7 @@ import { accessKey, type ClientAccess } from '../access';
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../entry';
 import type { Cursor } from '../line';
 import { acquireLock } from '../machine/files/file-lock';
-import { readPlainFile } from '../machine/files/plain-file';
+import { namesIn, readPlainFile } from '../machine/files/plain-file';
 import { sha256Hex } from '../machine/files/sha256';
 import type { Flags } from '../sync/flags';
 import { isShown } from '../sync/intake';
@@ -77,6 +77,12 @@ export async function readEarlierMirror({ dir, mirrorState }: HubFolder, connect
   const { access, cursor, since, shown, flags = {} } = state;
   return entries && { entries, flags, access, reading: { cursor, since, shown } };
 }
+
+/** Lists the JSON files that can hold entries. Each Markdown file repeats one of them. */
+export const earlierMirrorFiles = ({ dir }: HubFolder): readonly string[] => [
+  ...ENTRY_TYPES.map((type) => path.join(dir, `${type}s.jsonl`)),
+  ...namesIn(path.join(dir, 'archive')).map((name) => path.join(dir, 'archive', name)),
+];
 
 /** Does nothing while an older version of ctx uses the files. */
 export async function removeEarlierMirror({ dir, mirrorLock, mirrorState }: HubFolder): Promise<void> {

@@ -14,15 +14,17 @@ import type { EntriesPush, Hello } from '../wire';
 import { asHubError } from '../machine/files/file-errors';
 import type { Env } from '../machine/files/platform';
 import { entriesOf } from '../machine/received/find-entries';
-import { isNoted, type Reading, readingIn, takenBackIn } from '../machine/received/received-entries';
+import { isNoted, isSeeded, type Reading, readingIn, retractionsIn } from '../machine/received/received-entries';
+import { freezeCache, unfreezeCache } from './cache-lifecycle';
 import type { Connection } from './connection-file';
 import type { HubFolder } from './hub-folder/hub-folder';
 import type { HubSession, Wanted } from './hub-session';
 import type { Journal } from './journal';
 import type { Outbox } from './outbox';
 import { refuseTracked } from './project/git';
-import { copiedTo, placeAt, writeCopies } from './readable-copies';
-import { openReceived, type ProjectReceived, receivedOf, viewOf } from './received';
+import { copiedTo, exportedSequence, placeAt, writeCopies } from './readable-copies';
+import { frozenFile, openReceived, type ProjectReceived, receivedOf, viewOf } from './received';
+import { eraseFromEarlierMirror, eraseRetracted } from './retracted-copies';
 
 export interface Listener {
   readonly env: Env;
@@ -34,6 +36,8 @@ export interface Listener {
   readonly onMarks?: ((marks: readonly PlacedMark[]) => void) | undefined;
   /** Everything that was received is outdated, and arrives again as far as the hub still has it. */
   readonly onStartedOver?: (() => void) | undefined;
+  /** The project now reads another database, so entries on display must be reloaded. */
+  readonly onCacheReplaced?: (() => void) | undefined;
   readonly journal?: Journal | undefined;
   /** For a command that only wants to know what is new. It leaves copies alone for which nothing arrives. */
   readonly isBrief?: boolean | undefined;
@@ -65,6 +69,9 @@ export class Intake {
   private copied: string | undefined;
   private copyLater: NodeJS.Timeout | undefined;
   private copyAfterMs = COPY_AFTER_MS;
+  /** Whether the hub has let this token read. Until then, what other projects have received isn't exported. */
+  private isAuthorized = false;
+  private needsSweep = false;
 
   private constructor(
     private readonly options: IntakeOptions,
@@ -83,7 +90,9 @@ export class Intake {
     await intake.look();
     intake.told = sequenceOf(intake.seen);
     intake.copied = copiedTo(folder.project);
-    if (intake.copied !== intake.place) intake.copySoon(ENTRY_TYPES);
+    // An export that was edited, or that comes from another database, is replaced even offline.
+    const isUsable = exportedSequence(folder.project, intake.reading?.epoch) !== undefined;
+    if (!isUsable && intake.copied !== intake.place) intake.copySoon(ENTRY_TYPES);
     return intake;
   }
 
@@ -107,6 +116,10 @@ export class Intake {
   async readUnder({ access, time, head }: Pick<Hello, 'access' | 'time' | 'head'>): Promise<void> {
     const { journal, env, log } = this.options;
     const { connection } = this.received;
+    await unfreezeCache(env, connection);
+    await this.reopen();
+    this.isAuthorized = true;
+    this.needsSweep = true;
     if (journal !== undefined && accessKey(journal.access) !== accessKey(access)) await journal.startOver(access);
     if (accessKey(connection.access) !== accessKey(access)) {
       const hadRead = this.reading?.cursor !== undefined;
@@ -119,8 +132,33 @@ export class Intake {
     const { days } = connection;
     const since = days === undefined ? undefined : new Date(Date.parse(time) - days * DAY_MS).toISOString();
     const isCurrent = head.sequence <= sequenceOf(this.reading?.cursor);
-    if (this.reading !== undefined && (isNoted(this.reading) || !isCurrent)) return;
-    this.reading = await this.received.entries.begin(since, isCurrent);
+    const isFirstSync = this.reading === undefined || (isSeeded(this.reading) && connection.types?.length !== 0);
+    if (isFirstSync || (isCurrent && !isNoted(this.reading)))
+      this.reading = await this.received.entries.begin(since, isCurrent);
+    this.copySoon(copiedTo(this.options.folder.project) === this.place ? [] : ENTRY_TYPES);
+  }
+
+  /** Called when the hub denies reading. The project keeps what it has, and gets nothing that other projects receive. */
+  async freeze(): Promise<void> {
+    const { env, folder } = this.options;
+    const upTo = this.isAuthorized ? sequenceOf(this.seen) : exportedSequence(folder.project, this.reading?.epoch);
+    this.isAuthorized = false;
+    await this.copies.run(async () => {
+      await freezeCache(env, this.received, upTo ?? 0);
+      await this.reopen();
+    });
+  }
+
+  /** Switches databases if this or another process has frozen or unfrozen the project. */
+  private async reopen(): Promise<void> {
+    const { env, log, onCacheReplaced } = this.options;
+    const received = receivedOf(env, this.connection, log);
+    if (received.entries.file === this.received.entries.file) return;
+    this.received = received;
+    await this.look();
+    this.told = sequenceOf(this.seen);
+    this.copySoon(ENTRY_TYPES);
+    onCacheReplaced?.();
   }
 
   /** Fetches entries of projects that were missing in what an older version had stored for one of them. */
@@ -175,6 +213,7 @@ export class Intake {
         return 'rebased';
       }
     }
+    if (marks.some(({ kind }) => kind === 'redacted')) this.needsSweep = true;
     await journal?.take(entries, cursor);
     await this.noteOwn(own);
     const withheld = marks.filter(
@@ -211,7 +250,7 @@ export class Intake {
     const found = await entries.read((sql) => ({
       reading: readingIn(sql),
       own: entriesOf(sql, connection.project, this.known),
-      takenBack: takenBackIn(sql, connection.project),
+      takenBack: retractionsIn(sql).filter(({ origin }) => origin === connection.project),
     }));
     this.reading = found?.reading;
     this.seen = this.reading?.cursor;
@@ -244,24 +283,47 @@ export class Intake {
   }
 
   private get place(): string {
-    return placeAt(this.reading?.epoch, this.seen);
+    const { connection, entries } = this.received;
+    // `freeze` trusts this position, so it only advances as far as this token is known to have access.
+    const isConfirmed = this.isAuthorized || entries.file === frozenFile(this.options.env, connection);
+    return placeAt(this.reading?.epoch, isConfirmed ? this.seen : undefined);
   }
 
   private copySoon(types: readonly EntryType[]): void {
     for (const type of types) this.stale.add(type);
-    if (this.stale.size > 0) this.copyLater ??= setTimeout(() => this.copy(), this.copyAfterMs).unref();
+    if (this.stale.size > 0 || this.needsSweep)
+      this.copyLater ??= setTimeout(() => this.copy(), this.copyAfterMs).unref();
   }
 
   private copy(): void {
     this.copyLater = undefined;
-    this.copies.run(() => this.writeCopies()).catch((error: unknown) => this.options.log(asHubError(error).message));
+    const report = (error: unknown): void => this.options.log(asHubError(error).message);
+    this.copies.run(() => this.writeCopies()).catch(report);
+    this.copies.run(() => this.sweep()).catch(report);
+  }
+
+  /** Applies this database's retractions to the user's other files, including those that a previous version received. */
+  private async sweep(): Promise<void> {
+    if (!this.needsSweep) return;
+    this.needsSweep = false;
+    const { env, folder, log } = this.options;
+    const { connection, entries } = this.received;
+    const found = await entries.read((sql) => ({ reading: readingIn(sql), retractions: retractionsIn(sql) }));
+    if (found?.reading === undefined) return;
+    const { reading, retractions } = found;
+    // A project that only version 0.1 had used was unknown to earlier sweeps.
+    await eraseFromEarlierMirror(folder, retractions);
+    if (reading.swept === retractions.length) return;
+    const failures = await eraseRetracted(env, connection, retractions);
+    for (const { path, reason } of failures) log(`Retracted text may remain in ${path}: ${reason}`);
+    if (failures.length === 0) await entries.markSwept(reading.epoch, retractions.length);
   }
 
   private async writeCopies(): Promise<void> {
     const types = [...this.stale];
     this.stale.clear();
     const place = this.place;
-    if (types.length === 0 && place === this.copied) return;
+    if (types.length === 0 && (place === this.copied || !this.isAuthorized)) return;
     this.copied = place;
     const began = performance.now();
     const { folder, isBrief = false } = this.options;

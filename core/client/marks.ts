@@ -1,6 +1,4 @@
 /** Lets a project take back its own entries on the hub, and flag those of others. */
-import fs from 'node:fs';
-import path from 'node:path';
 import type { EntryName, FlagChange } from '../entry';
 import { HubError, onFault } from '../errors';
 import { REQUEST_TIMEOUT_MS } from '../limits';
@@ -8,14 +6,14 @@ import { checkReason } from '../secrets';
 import type { MarkOrder } from '../requests';
 import type { MarkReport } from '../wire';
 import { withLock } from '../machine/files/file-lock';
-import { readPlainFile } from '../machine/files/plain-file';
-import { findHubFolder, hubFolder } from './hub-folder/hub-folder';
+import { type HubFolder, hubFolder } from './hub-folder/hub-folder';
 import { projectPaths } from './project/project-directory';
 import { requireConnection } from './connection-file';
 import { describeCopies, findCopies } from './copies';
 import { inSession } from './hub-session';
 import { openFor } from './open-any';
 import { Outbox } from './outbox';
+import { eraseRetracted, findRemainingCopies } from './retracted-copies';
 import type { ShareOptions } from './share';
 import { readVersions } from './versions';
 
@@ -57,7 +55,7 @@ const SENDING_MS = 10_000;
 
 /**
  * Takes back the text in all versions that the same person shared; the local file stays. The same call again is safe.
- * @returns also whether it `waited`, in the outbox or refused by the hub, and will not be sent, and the `copies` in other entries
+ * @returns also whether it `waited`, in the outbox or refused by the hub, and will not be sent, the `copies` in other entries, and the `files` that still hold the text
  */
 export async function retractEntry(projectDir: string, id: string, options: MarkOptions) {
   const outbox = new Outbox(hubFolder(projectPaths(projectDir), options.env));
@@ -65,14 +63,25 @@ export async function retractEntry(projectDir: string, id: string, options: Mark
   const waited = await withLock(outbox.folder.drainLock, alone, () => outbox.withhold(id));
   try {
     const report = await ask(projectDir, { mark: 'redacted', reason: '', of: { id } }, options);
-    await outbox.forget(report.entries.map((entry) => entry.id));
-    return { ...report, waited, copies: await findCopies(projectDir, id, options.env, report.copies) };
+    const ids = report.entries.map((entry) => entry.id);
+    await outbox.forget(ids);
+    const files = await eraseLocally(outbox.folder, options.env, ids);
+    return { ...report, waited, files, copies: await findCopies(projectDir, id, options.env, report.copies) };
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
     // The hub never had it.
     if (error.code === 'invalid' && (waited || (await outbox.rejected()).some(({ entry }) => entry.id === id))) {
       await outbox.forget([id]);
-      return { count: 0, entries: [], others: [], waited: true, copies: await findCopies(projectDir, id, options.env) };
+      const { project: origin } = await requireConnection(outbox.folder.project, options.env);
+      const files = await findRemainingCopies(outbox.folder, options.env, { origin, ids: [id] });
+      return {
+        count: 0,
+        entries: [],
+        others: [],
+        waited: true,
+        files,
+        copies: await findCopies(projectDir, id, options.env),
+      };
     }
     // The title of an entry that was never shared can still be in one that was.
     const copies = error.code === 'invalid' ? await findCopies(projectDir, id, options.env) : [];
@@ -85,21 +94,12 @@ export async function retractEntry(projectDir: string, id: string, options: Mark
   }
 }
 
-/** Finds files in `.context/hub` that ctx has set aside and no longer reads, and that may contain the texts of these entries. */
-export async function setAsideWith(projectDir: string, ids: readonly string[], env: MarkOptions['env']) {
-  const folder = findHubFolder(projectPaths(projectDir), env);
-  if (folder === undefined) return [];
-  const namesIn = (dir: string): string[] => (fs.existsSync(dir) ? fs.readdirSync(dir) : []);
-  const files = [
-    ...namesIn(folder.dir).flatMap((name) => (/^shared-.+\.jsonl$/.test(name) ? [path.join(folder.dir, name)] : [])),
-    ...namesIn(folder.asideDir).map((name) => path.join(folder.asideDir, name)),
-  ];
-  const found: string[] = [];
-  for (const file of files) {
-    const text = (await readPlainFile(file))?.bytes ?? Buffer.alloc(0);
-    if (ids.some((id) => text.includes(`"id":${JSON.stringify(id)}`))) found.push(file);
-  }
-  return found;
+/** Erases the retracted versions from this machine. @returns the paths that may still hold their text */
+async function eraseLocally(folder: HubFolder, env: MarkOptions['env'], ids: readonly string[]): Promise<string[]> {
+  const connection = await requireConnection(folder.project, env);
+  const retraction = { origin: connection.project, ids, at: new Date().toISOString() };
+  const failures = await eraseRetracted(env, connection, [retraction]);
+  return [...new Set([...failures.map(({ path }) => path), ...(await findRemainingCopies(folder, env, retraction))])];
 }
 
 /** The copies that remain after a text was taken back. Every command that takes back a text prints this. */

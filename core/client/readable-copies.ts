@@ -33,10 +33,16 @@ function written(paths: ProjectPaths) {
   return stamps === stampsOf(paths, contents) ? { place, contents: JSON.parse(contents) as Contents } : undefined;
 }
 
-export const placeAt = (epoch = '', cursor?: Cursor): string => `${epoch} ${cursor?.sequence ?? 0}`;
+export const placeAt = (epoch = '', cursor?: Pick<Cursor, 'sequence'>): string => `${epoch} ${cursor?.sequence ?? 0}`;
 
 /** How much of what was received the copies have: a process of another project may have received more. */
 export const copiedTo = (paths: ProjectPaths): string | undefined => written(paths)?.place;
+
+/** Returns the last sequence that was exported from the database with this epoch, or `undefined` if none was. */
+export function exportedSequence(paths: ProjectPaths, epoch: string | undefined): number | undefined {
+  const [exportedEpoch, sequence] = copiedTo(paths)?.split(' ') ?? [];
+  return epoch !== undefined && exportedEpoch === epoch ? Number(sequence) : undefined;
+}
 
 /** Whole entries, as lines of JSON. The same name with `.md` is for people. */
 export const copyFile = (paths: ProjectPaths, type: EntryType): string =>
@@ -78,23 +84,37 @@ async function replaceCopy(file: string, bytes: Buffer): Promise<void> {
 const appendCopy = (file: string, bytes: Buffer): Promise<void> =>
   fs.promises.appendFile(file, bytes).catch(cannot('write', file));
 
+export async function removeCopies(paths: ProjectPaths): Promise<void> {
+  // A repository can plant a link here.
+  const isReal = (dir: string): boolean => fs.lstatSync(dir, { throwIfNoEntry: false })?.isDirectory() === true;
+  if (![paths.hubDir, copiesDir(paths)].every(isReal)) return;
+  await fs.promises.rm(copiesDir(paths), { recursive: true, force: true }).catch(cannot('delete', copiesDir(paths)));
+}
+
+/**
+ * @param place the position that the export reaches. Without one, no newer entries are added: the export belongs to
+ * another project, whose token may have been revoked.
+ */
 export async function writeCopies(
   folder: HubFolder,
   { connection, entries: received }: ProjectReceived,
   types: readonly EntryType[],
-  place: string,
+  place?: string,
 ): Promise<void> {
   const paths = folder.project;
   const view = await viewOf(folder, connection, received);
   await makeIgnoredDir(paths, copiesDir(paths));
   // Every command that receives entries writes them, perhaps at the same moment.
   await withLock(inside(copiesDir(paths), '.lock'), { what: 'the received entries' }, async () => {
+    const epoch = place === undefined ? (await received.reading())?.epoch : undefined;
+    const upTo = place === undefined ? (exportedSequence(paths, epoch) ?? 0) : Infinity;
     const { contents } = written(paths) ?? {};
     const now = { ...contents };
     for (const type of contents === undefined ? ENTRY_TYPES : types)
-      now[type] = await writeCopy(paths, type, received, view, now[type]);
+      now[type] = await writeCopy(paths, type, received, { ...view, upTo }, now[type]);
     const noted = JSON.stringify(now);
-    await replaceCopy(placeFile(paths), Buffer.from([place, stampsOf(paths, noted), noted].join('\n')));
+    const reached = place ?? placeAt(epoch, { sequence: upTo });
+    await replaceCopy(placeFile(paths), Buffer.from([reached, stampsOf(paths, noted), noted].join('\n')));
   });
 }
 
@@ -103,12 +123,13 @@ async function writeCopy(
   paths: ProjectPaths,
   type: EntryType,
   received: ReceivedEntries,
-  view: View,
+  view: View & { readonly upTo: number },
   [count, hash]: NonNullable<Contents[EntryType]> = [0, ''],
 ): Promise<Contents[EntryType]> {
   // Others wait meanwhile, so everything else happens later.
   const found = await received.read((sql) => {
-    const [all, flags] = [view.types.includes(type) ? copiedSequences(sql, view, type) : [], flagsIn(sql)];
+    const sequences = view.types.includes(type) ? copiedSequences(sql, view, type) : [];
+    const [all, flags] = [sequences.filter((sequence) => sequence <= view.upTo), flagsIn(sql)];
     const epoch = readingIn(sql)?.epoch;
     const hashOf = (some: readonly number[]): string => sha256Hex(JSON.stringify([epoch, flags, some]));
     const kept = hashOf(all.slice(0, count)) === hash ? count : 0;

@@ -22,24 +22,36 @@ import { asideLedger } from './share-ledger';
 import { readVersions } from './versions';
 
 /** Anybody can create a hub with the id of another one, so its key or address counts too. */
-export function receivedFile(env: Env, connection: Omit<Connection, 'token' | 'client'>): string {
-  const { hub_id: hub, trust, hub_addr: address, project, access, types, origins, days } = connection;
+const hubKey = ({ hub_id, trust, hub_addr }: Connection): readonly string[] => [
+  hub_id,
+  trust === CERTIFICATE_AUTHORITY ? hub_addr : trust,
+];
+
+export const isSameHub = (a: Connection, b: Connection): boolean => hubKey(a).join() === hubKey(b).join();
+
+const shortHash = (key: unknown): string => sha256Hex(JSON.stringify(key)).slice(0, 16);
+const databaseFile = (env: Env, key: readonly unknown[]): string => ctxHome(env, 'received', `${shortHash(key)}.db`);
+
+/** The private database of a project whose token may not read. It exists only until the hub accepts the token. */
+export const frozenFile = (env: Env, connection: Connection): string =>
+  databaseFile(env, [...hubKey(connection), connection.token]);
+
+export function receivedFile(env: Env, connection: Connection): string {
+  const frozen = frozenFile(env, connection);
+  if (fs.existsSync(frozen)) return frozen;
+  const { project, access, types, origins, days } = connection;
   // A hub always sends a project its own entries, even if it gets only those of some others.
   const isLimited = origins !== undefined || access?.origins !== undefined;
   const wanted = accessKey({ types, origins });
-  const key = [
-    hub,
-    trust === CERTIFICATE_AUTHORITY ? address : trust,
-    accessKey(access),
-    wanted,
-    days,
-    isLimited && project,
-  ];
-  return ctxHome(env, 'received', `${sha256Hex(JSON.stringify(key)).slice(0, 16)}.db`);
+  return databaseFile(env, [...hubKey(connection), accessKey(access), wanted, days, isLimited && project]);
 }
 
-/** Exists while a process of this machine hears of every new entry at once, and is written every few seconds. */
-export const liveFile = (env: Env, connection: Connection): string => `${receivedFile(env, connection)}-live`;
+/**
+ * A heartbeat file, written every few seconds while a process listens to the hub. Each token has its own, because
+ * another project's session doesn't prove that this project may still read.
+ */
+export const liveFile = (env: Env, connection: Connection): string =>
+  `${receivedFile(env, connection)}-live-${shortHash(connection.token)}`;
 export const LIVE_EVERY_MS = 2_000;
 
 export interface ProjectReceived {
@@ -149,5 +161,7 @@ export async function readReceived<T>(
 export const readingOf = async (paths: ProjectPaths, env: Env): Promise<Reading | undefined> =>
   (await findReceived(paths, env, () => undefined))?.entries.reading();
 
-export const cursorOf = async (paths: ProjectPaths, env: Env): Promise<Cursor | undefined> =>
-  (await readingOf(paths, env))?.cursor;
+export async function cursorOf(paths: ProjectPaths, env: Env): Promise<Cursor | undefined> {
+  const reading = await readingOf(paths, env);
+  return reading?.cursor ?? reading?.seeded;
+}

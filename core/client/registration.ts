@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Subscription } from '../access';
 import { HubError, onFault } from '../errors';
 import type { Env } from '../machine/files/platform';
+import { replaceConnection } from './cache-lifecycle';
 import {
   clientIdOf,
   otherPeople,
@@ -117,7 +118,7 @@ async function connect(
     admin_token_file: issued.adminTokenFile,
     ...(others === undefined ? {} : { sharing: others }),
   };
-  await writeConnection(paths, env, connection);
+  await replaceConnection(paths, env, before, connection);
   const taken = by.length === 0 ? undefined : { by, free: await anotherName(paths.root, project) };
   const replaced = wasKnown && !wasOurs;
   const people = otherPeople(others ?? [], connection);

@@ -216,13 +216,14 @@ export class SyncClient {
     // Another node may not refuse it.
     const isFinal =
       session instanceof HubError ? failures.every(isHopeless) : isHopeless(end) && addresses.length === 1;
-    if (!isFinal) return { kind: 'lost', error: end };
-    if (end.code === 'unauthenticated' && this.options.isBrief !== true) {
+    const isRejected = end.code === 'unauthenticated';
+    if (isFinal && isRejected && this.options.isBrief !== true) {
       // Uses the new connection if it was replaced in the meantime.
       await delay(REPLACED_TOKEN_GRACE_MS, undefined, { signal }).catch(() => undefined);
       await this.noteChange();
     }
-    return { kind: 'refused', error: end };
+    if (isRejected && !signal.aborted) await intake.freeze();
+    return { kind: isFinal ? 'refused' : 'lost', error: end };
   }
 
   /** Continues where the last session ended, unless there is another connection. */
@@ -320,7 +321,8 @@ export class SyncClient {
     if (isPending && this.shown.waitsForApproval !== true) log(waitingText(clientIdOf(intake.connection)));
     this.shown = { ...this.shown, waitsForApproval: isPending };
     await this.noteSharing(session);
-    if (!isPending) {
+    if (isPending) await intake.freeze();
+    else {
       await intake.readUnder(session.hello);
       // Without the hub, it tells which entries this project may show.
       if (accessKey(this.connection?.access) !== accessKey(access)) await this.remember({ access });

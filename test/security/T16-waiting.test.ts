@@ -132,7 +132,7 @@ describe('T16 a newer version that waits', function () {
     await connect(shop, hub);
     succeeded(await shop.ctx(['connection', 'publish', '--id', 'moved']));
     const { stdout } = succeeded(await shop.ctx(['retract', 'moved']));
-    const [, left = ''] = /^Still in (\S+), which ctx does not use/m.exec(stdout) ?? [];
+    const [, left = ''] = /^Still in (\S+), which ctx didn't erase/m.exec(stdout) ?? [];
     assert.deepEqual(filesWith(path.join(shop.dir, '.context/hub'), 'opens to moved'), [
       path.relative('.context/hub', left),
     ]);

@@ -1,15 +1,11 @@
 /** `ctx connection …`: all commands about the connection of a project. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import {
-  deleteConnection,
-  earlierFolder,
-  notConnected,
-  readConnection,
-  requireConnection,
-} from '../../../core/client/connection-file';
+import { disconnect } from '../../../core/client/cache-lifecycle';
+import { earlierFolder, notConnected, readConnection, requireConnection } from '../../../core/client/connection-file';
 import { takeAlong } from '../../../core/client/earlier-folders';
 import { Journal } from '../../../core/client/journal';
+import { recordJournal } from '../../../core/client/journal-list';
 import { SyncClient } from '../../../core/client/sync-client';
 import { newProgram } from '../../../core/command-line/program';
 import { type StoredEntry, titleOf } from '../../../core/entry';
@@ -58,12 +54,12 @@ async function move(flags: JsonFlag, context: CommandContext): Promise<void> {
   answer(flags, io, 'connection_moved', { moved: taken !== undefined, from: earlier?.place ?? null }, text);
 }
 
-/** Deletes this machine's token. Waiting and shared entries stay. */
+/** Deletes this machine's token and the project's copies of received entries. Waiting and shared entries stay. */
 async function unregister(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const paths = projectOf(context);
   const connection = await readConnection(paths, io.env).catch(onFault(() => undefined, 'config'));
-  const removed = await deleteConnection(paths, io.env);
+  const removed = await disconnect(paths, io.env);
   const clientId = connection && parseToken(connection.token)?.id;
   const text = removed ? 'The project is no longer connected\n' : 'The project was not connected\n';
   answer(flags, io, 'unregistered', { removed, client_id: clientId ?? null }, text);
@@ -113,6 +109,7 @@ async function listen({ json, journal: file }: ListenFlags, context: CommandCont
   const { io } = context;
   const { root: projectDir } = projectOf(context);
   await requireConnection(projectOf(context), io.env);
+  if (file !== undefined) await recordJournal(io.env, path.resolve(io.cwd, file));
   const journal = file === undefined ? undefined : await Journal.open(path.resolve(io.cwd, file));
   const say = (message: string): void => io.stderr(`${message}\n`);
   const report = phaseReport(say);

@@ -1,7 +1,8 @@
 /** `ctx connection subscribe` and `unsubscribe` select the entries that a project receives. */
 import type { Command } from 'commander';
 import type { Subscription } from '../../../core/access';
-import { requireConnection, writeConnection } from '../../../core/client/connection-file';
+import { replaceConnection } from '../../../core/client/cache-lifecycle';
+import { requireConnection } from '../../../core/client/connection-file';
 import { ENTRY_TYPES, isProjectName } from '../../../core/entry';
 import { HubError } from '../../../core/errors';
 import { MAX_SUBSCRIBED_PROJECTS } from '../../../core/limits';
@@ -63,7 +64,7 @@ async function change(words: readonly string[], isMore: boolean, flags: Subscrip
   const wanted = isMore ? [...kept, ...named] : kept;
   const types = words.length === 0 ? connection.types : ENTRY_TYPES.filter((type) => wanted.includes(type));
   const changed = { ...connection, types, ...limits };
-  await writeConnection(paths, io.env, changed);
+  await replaceConnection(paths, io.env, connection, changed);
   const { origins = 'all', days = 'all' } = changed;
   const dropped = before.filter((type) => types?.includes(type) === false);
   const no = dropped.length === 0 ? '' : ` (no longer to ${dropped.join(', ')})`;

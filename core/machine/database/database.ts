@@ -101,8 +101,8 @@ export class Database {
 
   async remove(): Promise<void> {
     const { file } = this.options;
-    if (!fs.existsSync(file)) return;
-    await this.inTurn(() => this.withLock(() => fs.rmSync(file, { force: true })));
+    if (!fs.existsSync(file) && !fs.existsSync(`${file}-journal`)) return;
+    await this.inTurn(() => this.withLock(() => this.deleteFiles()));
   }
 
   private async inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -177,8 +177,13 @@ export class Database {
 
   /** A copy that stayed could have texts that are taken back later. */
   private discard(): void {
-    const { file, onDamaged } = this.options;
-    for (const each of [file, `${file}-journal`]) onFile('delete', file, () => fs.rmSync(each, { force: true }));
-    onDamaged?.();
+    this.deleteFiles();
+    this.options.onDamaged?.();
+  }
+
+  /** The rollback journal of a killed writer holds entry text too. */
+  private deleteFiles(): void {
+    const { file } = this.options;
+    for (const name of [file, `${file}-journal`]) onFile('delete', file, () => fs.rmSync(name, { force: true }));
   }
 }

@@ -57,6 +57,15 @@ export function readPlainFile(file: string) {
   return read.catch(ignoring('ENOENT')).catch(cannot('read', file));
 }
 
+/** Lists a directory. A directory that is missing or can't be read counts as empty. */
+export function namesIn(dir: string): readonly string[] {
+  try {
+    return fs.readdirSync(dir);
+  } catch {
+    return [];
+  }
+}
+
 /** For files that one answer needs several times: their bytes are compared, and parsed only when they have changed. */
 export function parsedOnce<T>(): (key: string, bytes: Buffer, parse: () => T) => T {
   const known = new Map<string, { readonly bytes: Buffer; readonly parsed: T }>();

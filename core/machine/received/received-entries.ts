@@ -2,6 +2,7 @@
  * The entries that a hub has sent to this machine: one file for all projects that may read the same ones. It can always
  * be read again from the hub, so a damaged file costs only time. Any number of processes may add what they receive.
  */
+import fs from 'node:fs';
 import { entryKey, type Flag, type StoredEntry, titleOf } from '../../entry';
 import type { Cursor } from '../../line';
 import { chainsOf, fairShare } from '../../newest';
@@ -29,7 +30,14 @@ export interface Reading {
   readonly adopted?: readonly string[] | undefined;
   /** When the hub last answered, by this machine's clock; RFC 3339. */
   readonly at?: string | undefined;
+  /** The cursor of the previous subscription, whose entries fill in until the first sync. Ignored once `cursor` is set. */
+  readonly seeded?: Cursor | undefined;
+  /** How many of the retractions in this database were also applied to the user's other files. */
+  readonly swept?: number | undefined;
 }
+
+export const isSeeded = (reading: Reading | undefined): boolean =>
+  reading?.seeded !== undefined && reading.cursor === undefined;
 
 /** Whether it is known exactly enough when the hub last answered. */
 export const isNoted = (reading: Reading | undefined): boolean => Date.now() - Date.parse(reading?.at ?? '') < 30_000;
@@ -51,7 +59,8 @@ export interface Adopted {
   readonly reading: Partial<Reading> & { readonly cursor: Cursor };
 }
 
-const ADOPTED_AT_ONCE = 500;
+/** Entries per transaction, so that other processes can search during a long copy. */
+const BATCH_SIZE = 500;
 
 /** Of each type, as many entries are also copied to files for people and agents: the newest of each project in turn. */
 const COPIED_PLACES = 1_000;
@@ -142,9 +151,10 @@ function chooseCopied(sql: Sqlite): void {
   }
 }
 
-/** The index needs the same text again to forget it. */
-function remove(sql: Sqlite, origin: string, id: string): void {
-  for (const { line } of sql.all('select line from entries where id = ? and origin = ?', id, origin)) {
+/** The index needs the same text again to forget it. @returns whether the entry was there */
+function remove(sql: Sqlite, origin: string, id: string): boolean {
+  const rows = sql.all('select line from entries where id = ? and origin = ?', id, origin);
+  for (const { line } of rows) {
     const entry = entryIn(line);
     const columns = "insert into words (words, rowid, telling, rest, labels) values ('delete', ?, ?, ?, ?)";
     sql.run(columns, entry.sequence, ...indexText(entry));
@@ -152,6 +162,7 @@ function remove(sql: Sqlite, origin: string, id: string): void {
     sql.run(COUNT, -1, -entry.content.length);
     sql.run('delete from copied where type = ? and sequence = ?', entry.type, entry.sequence);
   }
+  return rows.length > 0;
 }
 
 /** After the removal of entries, older versions may be the newest again. */
@@ -184,11 +195,23 @@ function mark(sql: Sqlite, placed: PlacedMark): void {
   if (kind === 'redacted') sql.run('insert into taken_back values (?, ?, ?)', origin, placed.at, JSON.stringify(ids));
 }
 
-/** The entries of a project whose text was taken back, and when. */
-export const takenBackIn = (sql: Sqlite, origin: string): readonly Pick<PlacedMark, 'ids' | 'at'>[] =>
-  sql
-    .all('select ids, at from taken_back where origin = ?', origin)
-    .map(({ ids, at }) => ({ ids: JSON.parse(String(ids)) as readonly string[], at: String(at) }));
+export type Retraction = Pick<PlacedMark, 'origin' | 'ids' | 'at'>;
+
+export const retractionsIn = (sql: Sqlite): readonly Retraction[] =>
+  sql.all('select origin, ids, at from taken_back').map(({ origin, ids, at }) => ({
+    origin: String(origin),
+    ids: JSON.parse(String(ids)) as readonly string[],
+    at: String(at),
+  }));
+
+/** Adds entries that don't come from the hub's stream. Their source may have missed a retraction. */
+function addUnlessRetracted(sql: Sqlite, entries: readonly StoredEntry[]): void {
+  const retracted = new Set(retractionsIn(sql).flatMap(({ origin, ids }) => ids.map((id) => entryKey({ origin, id }))));
+  for (const entry of entries) if (!retracted.has(entryKey(entry))) add(sql, entry);
+  chooseCopied(sql);
+}
+
+type EntryTest = (entry: StoredEntry) => boolean;
 
 export class ReceivedEntries {
   private readonly database: Database;
@@ -222,6 +245,8 @@ export class ReceivedEntries {
   begin(since: string | undefined, isCurrent: boolean): Promise<Reading> {
     return this.database.write((sql) => {
       const at = isCurrent ? { at: new Date().toISOString() } : {};
+      // Seeded entries were never checked against the hub's history, which a restore may have changed.
+      if (isSeeded(readingIn(sql))) sql.exec(EMPTY);
       const reading = { ...(readingIn(sql) ?? newReading({ since })), ...at };
       setReading(sql, reading);
       return reading;
@@ -259,8 +284,7 @@ export class ReceivedEntries {
   /** Adds entries that the file lacks, from before its cursor. @param done names a project that is complete now */
   fill(entries: readonly StoredEntry[], done?: string): Promise<void> {
     return this.database.write((sql) => {
-      for (const entry of entries) add(sql, entry);
-      chooseCopied(sql);
+      addUnlessRetracted(sql, entries);
       const reading = readingIn(sql);
       if (done === undefined || reading === undefined) return;
       setReading(sql, { ...reading, lacks: reading.lacks?.filter((origin) => origin !== done) });
@@ -273,9 +297,8 @@ export class ReceivedEntries {
    */
   async adopt(folder: string, project: string, earlier: Adopted): Promise<void> {
     const { entries, flags, reading } = earlier;
-    // In parts, because others may want to search meanwhile.
-    for (let done = 0; done < entries.length; done += ADOPTED_AT_ONCE) {
-      await this.fill(entries.slice(done, done + ADOPTED_AT_ONCE));
+    for (let done = 0; done < entries.length; done += BATCH_SIZE) {
+      await this.fill(entries.slice(done, done + BATCH_SIZE));
     }
     await this.database.write((sql) => {
       const known = readingIn(sql);
@@ -291,6 +314,74 @@ export class ReceivedEntries {
       const isAhead = reading.cursor.sequence >= known.cursor.sequence;
       const lacks = isAhead ? known.lacks?.filter((origin) => origin === project) : known.lacks;
       setReading(sql, { ...known, lacks, adopted });
+    });
+  }
+
+  /** Fills the database of a new subscription from that of the previous one. The first sync replaces these entries. */
+  async seedFrom(source: ReceivedEntries, isIncluded: EntryTest, since: string | undefined): Promise<void> {
+    const reading = await source.reading();
+    const seeded = reading?.cursor ?? reading?.seeded;
+    if (seeded === undefined) return;
+    await this.database.write((sql) => {
+      if (readingIn(sql) === undefined) setReading(sql, newReading({ since, at: reading?.at, seeded }));
+    });
+    await this.copyFrom(source, isIncluded);
+  }
+
+  /** Copies the entries up to a sequence. */
+  async snapshotFrom(source: ReceivedEntries, upTo: number): Promise<void> {
+    const reading = await source.reading();
+    const last = upTo === 0 ? undefined : await this.copyFrom(source, ({ sequence }) => sequence <= upTo);
+    const isComplete = reading?.cursor !== undefined && reading.cursor.sequence <= upTo;
+    const { cursor, at } = isComplete
+      ? reading
+      : { cursor: last && { sequence: last.sequence, digest: last.digest }, at: last?.received_at };
+    await this.database.write((sql) => setReading(sql, newReading({ cursor, at })));
+  }
+
+  /** Copies entries with their flags. @returns the last entry that was included */
+  private async copyFrom(source: ReceivedEntries, isIncluded: EntryTest): Promise<StoredEntry | undefined> {
+    const flags = (await source.read(flagsIn)) ?? {};
+    const nextBatch = 'select line from entries where sequence > ? order by sequence limit ?';
+    let last: StoredEntry | undefined;
+    for (let after = 0; ;) {
+      const rows = await source.read((sql) => sql.all(nextBatch, after, BATCH_SIZE));
+      const batch = (rows ?? []).map(({ line }) => entryIn(line));
+      if (batch.length === 0) return last;
+      after = batch.at(-1)?.sequence ?? after;
+      const included = batch.filter(isIncluded);
+      last = included.at(-1) ?? last;
+      await this.database.write((sql) => {
+        // An entry that is missing before the cursor was hidden or retracted.
+        const known = readingIn(sql)?.cursor?.sequence ?? 0;
+        const entries = included.filter(({ sequence }) => sequence > known);
+        addUnlessRetracted(sql, entries);
+        for (const entry of entries) {
+          const flag = flags[entryKey(entry)];
+          if (flag === undefined) continue;
+          sql.run('insert or ignore into flags values (?, ?, ?)', entry.origin, entry.id, JSON.stringify(flag));
+        }
+      });
+    }
+  }
+
+  /** Applies retractions that another database has received. The cursor doesn't move. */
+  async erase(retractions: readonly Retraction[]): Promise<void> {
+    if (!fs.existsSync(this.file)) return;
+    await this.database.write((sql) => {
+      for (const { origin, ids } of retractions) {
+        const removed = ids.filter((id) => remove(sql, origin, id));
+        for (const id of removed) sql.run('delete from flags where origin = ? and id = ?', origin, id);
+        if (removed.length > 0) renewVersions(sql, origin);
+      }
+    });
+  }
+
+  /** Sets {@link Reading.swept}, unless the database was emptied since `epoch`. */
+  markSwept(epoch: string, swept: number): Promise<void> {
+    return this.database.write((sql) => {
+      const reading = readingIn(sql);
+      if (reading?.epoch === epoch) setReading(sql, { ...reading, swept });
     });
   }
 
