@@ -1,4 +1,4 @@
-// `npm run bench [-- --only publish,fanout,… --quick]`: runs the bench from a clean clone. docs/performance.md lists
+// `npm run bench [-- --only publish,fanout,… --quick]`: runs the bench from a clean clone. docs/benchmarks.md lists
 // what it measures.
 import { build, checkNode, ensureTestPackages, runOrEnd } from './prepare.mjs';
 import { WITHOUT_CERTIFICATES } from './suites.mjs';

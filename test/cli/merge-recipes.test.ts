@@ -1,4 +1,4 @@
-/** The pipelines of docs/merge-requests.md, run as GitHub and GitLab would, with a stand-in for each of the two. */
+/** The pipelines of docs/pull-requests.md, run as GitHub and GitLab would, with a stand-in for each of the two. */
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -23,10 +23,7 @@ interface Job {
   readonly steps?: readonly { readonly run?: string }[];
 }
 
-const [review, reviewOnGitLab, share, shareOnGitLab] = nodesOf(
-  fs.readFileSync('docs/merge-requests.md', 'utf8'),
-  'code',
-)
+const [review, reviewOnGitLab, share, shareOnGitLab] = nodesOf(fs.readFileSync('docs/pull-requests.md', 'utf8'), 'code')
   .map(textOf)
   .filter((text) => /^(?:name|ctx[\w-]*):/.test(text))
   .map((text) => {

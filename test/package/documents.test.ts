@@ -96,7 +96,7 @@ describe('the examples of', () => {
     });
   }
 
-  it('the getting-started page are there', () => {
-    assert.ok(PAGES.some((page) => page === 'docs/getting-started.md' && examplesOf(page).length > 5));
+  it('the quick start are found', () => {
+    assert.ok(PAGES.some((page) => page === 'docs/quick-start.md' && examplesOf(page).length > 5));
   });
 });

@@ -1,6 +1,6 @@
 /**
- * docs/failure-modes.md and the tests have the same numbers: every promise has a test, and every tested failure mode is
- * documented.
+ * Checks that every guarantee and scenario in docs/failure-modes.md has a test, and that every tested failure mode is
+ * documented. docs/testing.md maps them to test IDs.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -8,8 +8,22 @@ import path from 'node:path';
 import ts from 'typescript';
 
 const DOCUMENT = fs.readFileSync('docs/failure-modes.md', 'utf8');
+const TESTING = fs.readFileSync('docs/testing.md', 'utf8');
 
-const rowsOf = (text: string): string[] => [...text.matchAll(/^\| (FM-\d\d) \|/gm)].map(([, number]) => number ?? '');
+/** The cells of all table rows in a Markdown text, without header rows. */
+function tableRows(text: string): string[][] {
+  return [...text.matchAll(/^\|[-| ]+\|\n((?:\|.*\n)+)/gm)]
+    .flatMap(([, body = '']) => body.trimEnd().split('\n'))
+    .map((line) =>
+      line
+        .split(/(?<!\\)\|/)
+        .slice(1, -1)
+        .map((cell) => cell.trim()),
+    );
+}
+
+const coverageTable = (heading: string): string[][] =>
+  tableRows(TESTING.split(`\n## ${heading}\n`)[1]?.split('\n## ')[0] ?? '');
 
 function testFiles(): string[] {
   return fs
@@ -43,16 +57,18 @@ function coveredBy(sources: readonly string[]): ReadonlySet<string> {
 const shownBy = (): ReadonlySet<string> => coveredBy(testFiles().map((file) => fs.readFileSync(file, 'utf8')));
 
 describe('docs/failure-modes.md', () => {
-  const rows = rowsOf(DOCUMENT);
+  const coverage = coverageTable('Failure mode coverage');
+  const rows = coverage.map(([id = '']) => id);
 
-  it('has each number once, in rising order within its table, with every cell filled', () => {
+  it('has one ID for each scenario, and no empty cells', () => {
     assert.ok(rows.length > 40, `only ${rows.length} rows`);
-    assert.equal(new Set(rows).size, rows.length);
-    for (const line of DOCUMENT.split('\n').filter((each) => each.startsWith('| FM-'))) {
-      const cells = line.split(/(?<!\\)\|/).slice(1, -1);
-      assert.deepEqual([cells.length, cells.every((cell) => cell.trim() !== '')], [4, true], line);
-    }
-    for (const table of DOCUMENT.split('\n## ')) assert.deepEqual(rowsOf(table), rowsOf(table).toSorted());
+    assert.deepEqual(rows, [...new Set(rows)].toSorted());
+    const scenarios = tableRows(DOCUMENT);
+    for (const cells of scenarios) assert.ok(cells.length === 3 && !cells.includes(''), cells.join(' | '));
+    assert.deepEqual(
+      coverage.map(([, scenario]) => scenario).toSorted(),
+      scenarios.map(([scenario]) => scenario).toSorted(),
+    );
   });
 
   it('every row is shown by a test', () => {
@@ -83,22 +99,21 @@ describe('docs/failure-modes.md', () => {
     );
   });
 
-  it('every promise names a test that is there', () => {
-    const table =
-      fs.readFileSync('docs/failure-modes.md', 'utf8').split('## What it promises')[1]?.split('\n## ')[0] ?? '';
-    const promises = table
-      .split('\n')
-      .filter((line) => line.startsWith('| '))
-      .slice(2);
-    assert.ok(promises.length > 5, table);
+  it('every guarantee has a test', () => {
+    const guarantees = [...DOCUMENT.matchAll(/^- \*\*(.+?)\.\*\*/gm)].map(([, title]) => title);
+    const covered = coverageTable('Guarantee coverage');
+    assert.ok(guarantees.length > 5);
+    assert.deepEqual(
+      covered.map(([title]) => title),
+      guarantees,
+    );
     const shown = shownBy();
     const security = fs.readdirSync('test/security', { encoding: 'utf8' });
-    for (const line of promises) {
-      const names = line.split('|').at(-2)?.trim().split(', ') ?? [];
-      for (const name of names) {
-        assert.match(name, /^(FM|S|T)-?\d\d$/, line);
+    for (const [title, tests = ''] of covered) {
+      for (const name of tests.split(', ')) {
+        assert.match(name, /^(FM|S|T)-?\d\d$/, title);
         const isThere = name.startsWith('FM') ? shown.has(name) : security.some((file) => file.startsWith(name));
-        assert.ok(isThere, line);
+        assert.ok(isThere, title);
       }
     }
   });

@@ -39,9 +39,9 @@ function sourcesOf(...folders: string[]): string[] {
   );
 }
 
-describe('docs/security.md', () => {
+describe('docs/testing.md', () => {
   it('names for each requirement a test with its number, and leaves none out', () => {
-    const rows = [...fs.readFileSync('docs/security.md', 'utf8').matchAll(/^\| (T\d\d) .*`(test\/\S+)`/gm)];
+    const rows = [...fs.readFileSync('docs/testing.md', 'utf8').matchAll(/^\| (T\d\d) .*`(test\/\S+)`/gm)];
     const listed = rows.map(([, number]) => number);
     for (const [, number = '', file = ''] of rows) {
       assert.match(
