@@ -84,9 +84,10 @@ export async function takeBack(app: App, { source, entry }: Row): Promise<void> 
   const detail =
     'The text will be deleted from the hub and other projects. Your local copy is kept. If it contains a secret, rotate the secret first: someone may already have read it.';
   if (!(await confirm(`Retract "${plainTitle(entry.title)}"?`, detail, 'Retract'))) return;
-  const { others } = await retractEntry(project.paths.root, entry.id, { env: process.env });
+  const { others, files } = await retractEntry(project.paths.root, entry.id, { env: process.env });
   await project.refreshShares();
-  const done = 'Entry retracted. Backups, journals and Git history may still contain the text.';
+  const kept = files.length === 0 ? '' : ` It is still in ${files.join(', ')}.`;
+  const done = `Entry retracted. Backups, journals and Git history may still contain the text.${kept}`;
   const remaining = `Versions shared by other users remain (${others.length}). Only their authors or an operator can remove them.`;
   const page = vscode.Uri.joinPath(app.context.extensionUri, 'docs', 'secret-shared.md');
   void inform(others.length === 0 ? done : `${done} ${remaining}`, {

@@ -4,7 +4,8 @@
  */
 import os from 'node:os';
 import * as vscode from 'vscode';
-import { requireConnection, writeConnection } from '../../core/client/connection-file';
+import { replaceConnection } from '../../core/client/cache-lifecycle';
+import { requireConnection } from '../../core/client/connection-file';
 import { pageLink, signInLink } from '../../core/client/page-link';
 import { shareEntries } from '../../core/client/share';
 import { ENTRY_TYPES } from '../../core/entry';
@@ -55,7 +56,7 @@ export async function chooseSubscriptions(_: App, project: Project): Promise<voi
   });
   if (picked === undefined) return;
   const stored = await requireConnection(project.paths, env);
-  await writeConnection(project.paths, env, { ...stored, types: picked.map(({ type }) => type) });
+  await replaceConnection(project.paths, env, stored, { ...stored, types: picked.map(({ type }) => type) });
   await project.refresh();
 }
 
