@@ -6,10 +6,12 @@ import { HubError } from '../../core/errors';
 import { type Progress, showProgress } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/program';
 import { refuseNode } from '../cluster/node-data';
+import { auditPath, openAudit } from '../config/audit';
 import { dataDirOf } from '../config/config';
-import { lockDataDirectory } from '../data/data-directory';
+import { dataFiles, lockDataDirectory } from '../data/data-directory';
 import { asIoError, nodeDisk } from '../data/disk';
 import { refuseInDatabase } from '../data/in-database';
+import { recordMarks } from '../engine/access-recorder';
 import type { LogEngine } from '../engine/log-engine';
 import { openFileEngine } from '../engine/single-node';
 import type { CommandContext } from '../run/serve';
@@ -87,8 +89,19 @@ export class Run<Own extends Flags = Flags> {
     this.locked(async () => {
       await refuseInDatabase(nodeDisk, this.dataDir);
       await refuseNode(nodeDisk, this.dataDir, instead);
-      return this.opened(work);
+      return this.opened((engine) => this.audited(engine, work));
     });
+
+  /** Records the marks that the work makes, if a hub keeps its audit log here. A backup's copy stays unchanged. */
+  private async audited<T>(engine: LogEngine, work: (engine: LogEngine) => Promise<T>): Promise<T> {
+    const file = auditPath(this.dataDir);
+    if (!fs.existsSync(file) || !fs.existsSync(dataFiles(this.dataDir).knownClients)) return work(engine);
+    const audit = openAudit(this.dataDir, (error) => {
+      if (error !== undefined) this.io.stderr(`ctx: warning: can't write ${file}: ${error.message}\n`);
+    });
+    recordMarks(engine, audit);
+    return work(engine).finally(audit.close);
+  }
 }
 
 export const DATA_DIR_FLAG = ['--data-dir <dir>', 'data directory of the hub (default: ~/.ctx/hub-data)'] as const;

@@ -1,32 +1,27 @@
-/** `ctx hub restore <dir>`: replaces the data of a stopped hub with a backup. People removed since stay removed. */
+/** `ctx hub restore <dir>`: replaces the data of a stopped hub with a backup. Access changes made since stay in effect. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import * as z from 'zod';
-import { HubError, onFault } from '../../core/errors';
-import { readSmallFile } from '../../core/machine/files/plain-file';
+import { HubError } from '../../core/errors';
 import { confirm } from '../../core/machine/terminal/process-io';
 import { plural } from '../../core/quantity';
-import { markOrderMembers, type MarkOrder } from '../../core/requests';
-import type { AuditLine } from '../../core/wire';
 import { refuseNode } from '../cluster/node-data';
-import { parseAudit, readAudit } from '../config/audit';
 import { whoCanConnect } from '../data/clients';
 import { prepareDataDirectory } from '../data/data-directory';
 import { asIoError, nodeDisk } from '../data/disk';
 import { placeOf } from '../data/in-database';
-import type { LogEngine } from '../engine/log-engine';
-import { markEntries, OPERATOR, withdrawAgain } from '../engine/mark-entries';
+import { replayMarks } from '../engine/replay-marks';
 import { type Withdrawn, withdrawnIn } from '../store/import';
-import { tailOf } from '../store/log-reader';
+import type { Redo } from '../store/replay/redo';
 import { planRestore, restore, type RestorePlan } from '../store/restore';
 import { addCommand, type CommandContext, type Flags, type Run } from './context';
 
-const markOrderSchema = z.object(markOrderMembers);
+type RestoreRun = Run<Flags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
 
-type RestoreRun = Run<Flags<'auditFile', 'force' | 'yes'>>;
+const formatRedo = (redo: readonly Redo[]): string =>
+  redo.length === 0 ? '' : `To finish the restore:\n${redo.map(({ message }) => `  - ${message}\n`).join('')}`;
 
 async function requireConsent(
-  { end, clients, clientsFrom, to }: RestorePlan,
+  { end, clients, clientsFrom, to, redo }: RestorePlan,
   { io, flags }: RestoreRun,
 ): Promise<void> {
   io.stderr(
@@ -34,45 +29,23 @@ async function requireConsent(
       `Who can connect afterwards, as known from ${clientsFrom}: ${whoCanConnect(clients)}.\n`,
   );
   if (flags.yes === true) return;
+  io.stderr(formatRedo(redo));
   if (!io.stdinIsTty) throw new HubError('usage', 'Nothing was restored. To go ahead without a question, give --yes.');
   if (!(await confirm('Restore it? [y/N] ', io.signal))) throw new HubError('usage', 'Nothing was restored.');
 }
 
-/** What the audit log says of a lost log. @param from when the backup ends, which has the marks before */
-function marksOf(audit: readonly AuditLine[], from: string): readonly MarkOrder[] {
-  return audit.flatMap(({ at, event, mark, origin, entry_id: id, person, since }) => {
-    const order = { mark, reason: 'Repeated after a restore', of: { origin, id, person, since } };
-    const parsed = event === 'mark' && at >= from ? markOrderSchema.safeParse(order).data : undefined;
-    return parsed ?? [];
-  });
-}
-
-/** When the hub received the last line of its log; '' if there is none. */
-async function lastReceived(engine: LogEngine): Promise<string> {
-  const { sequence } = engine.head();
-  const [line] = sequence === 0 ? [] : await engine.readAfter(sequence - 1, 1);
-  return line === undefined ? '' : tailOf(line).received_at;
-}
-
-/** Repeats what was taken back or hidden since the backup, so that it does not reappear. */
-async function withdraw({ io, dataDir, opened }: RestoreRun, audit: readonly AuditLine[]): Promise<void> {
+/** Repeats the redactions and hides since the backup, so that those entries don't reappear. */
+async function withdraw({ io, dataDir, opened }: RestoreRun, { history }: RestorePlan): Promise<readonly Redo[]> {
   // What the logs say that this restore and any interrupted ones have replaced.
   let withdrawn: Withdrawn = new Map();
   for (const name of (await nodeDisk.list(dataDir)).filter((each) => each.startsWith('before-restore-')).sort()) {
     const log = path.join(dataDir, name, 'entries.jsonl');
     if ((await nodeDisk.facts(log)) !== undefined) withdrawn = await withdrawnIn(log, withdrawn);
   }
-  if (withdrawn.size === 0 && audit.length === 0) return;
-  await opened(async (engine) => {
-    const orders = marksOf(audit, await lastReceived(engine));
-    const marked = await withdrawAgain(engine, withdrawn);
-    if (marked > 0)
-      io.stderr(`Taken back or hidden since the backup, and so again: ${plural(marked, 'entry', 'entries')}.\n`);
-    for (const order of orders) {
-      // The backup may not have the entry.
-      await markEntries(engine, new Set(), order, OPERATOR).catch(onFault(() => undefined, 'invalid'));
-    }
-  });
+  if (withdrawn.size === 0 && history.lines.length === 0) return [];
+  const { count, redo } = await opened((engine) => replayMarks(engine, withdrawn, history));
+  if (count > 0) io.stderr(`Redacted or hid ${plural(count, 'entry', 'entries')} again.\n`);
+  return redo;
 }
 
 /** A restored node is a single hub with the id and key of the cluster, which may still be running. */
@@ -99,18 +72,16 @@ async function run(given: RestoreRun, backup: string): Promise<void> {
   const work = given.locked(async () => {
     await refuseDatabase(backup, dataDir);
     if (flags.force !== true) await refuseNode(nodeDisk, dataDir, STILL_A_CLUSTER);
-    const { auditFile } = flags;
-    const exported = auditFile === undefined ? [] : parseAudit(readSmallFile(path.resolve(io.cwd, auditFile)));
-    const audit = [...(await readAudit(dataDir, {}, Infinity)), ...exported];
+    const auditFiles = (flags.auditFile ?? []).map((file) => path.resolve(io.cwd, file));
     const plan = await given.progress('Reading', trouble, (update) =>
-      planRestore(nodeDisk, path.resolve(io.cwd, backup), dataDir, audit, update),
+      planRestore(nodeDisk, path.resolve(io.cwd, backup), dataDir, auditFiles, new Date(), update),
     );
     await requireConsent(plan, given);
     const kept = await restore(nodeDisk, plan, new Date());
     const { sequence } = plan.end;
-    await withdraw(given, exported);
+    const redo = [...plan.redo, ...(await withdraw(given, plan))];
     const text = `Restored ${plural(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ctx hub start\n`;
-    answer('hub_restored', { sequence, replaced: kept ?? null }, text);
+    answer('hub_restored', { sequence, replaced: kept ?? null, redo }, text + formatRedo(redo));
     if (kept !== undefined) io.stderr(`What was replaced is in ${kept}.\n`);
   });
   await work.catch((error: unknown) => {
@@ -119,8 +90,10 @@ async function run(given: RestoreRun, backup: string): Promise<void> {
 }
 
 const HELP = `
-People and clients stay as they are now: anybody removed since the backup stays out. If the data directory is lost, give an
-audit log that you saved elsewhere, and everybody whom it names as removed stays out.
+Access changes made after the backup stay in effect: revocations, removals,
+roles, read limits, replaced tokens, used invitations and redactions. If the
+data directory is lost, pass a copy of the audit log to replay them. Rotated
+files next to it are read too. The command lists what you still have to redo.
 
 Examples:
   $ ctx hub restore /mnt/backup/ctx-hub
@@ -130,7 +103,11 @@ Examples:
 export function addRestoreCommand(hub: Command, context: CommandContext): void {
   addCommand(hub, context, 'restore', 'replace the entries of a stopped hub with those of a backup', HELP, run)
     .argument('<dir>', 'folder that "ctx hub backup" made')
-    .option('--audit-file <file>', 'audit log from elsewhere, for a hub whose data directory is lost')
+    .option(
+      '--audit-file <file>',
+      'audit log to replay if the data directory is lost (repeatable)',
+      (file: string, files: readonly string[] | undefined) => [...(files ?? []), file],
+    )
     .option('--force', 'also restore a node of a cluster, if the whole cluster is gone: it becomes a single hub')
     .option('--yes', 'do not ask');
 }

@@ -18,7 +18,16 @@ export interface AuditQuery {
 
 export type Audit = Readonly<ReturnType<typeof openAudit>>;
 
-const MAX_VALUE_LENGTH = 256;
+/** Recovery records, which `ctx hub restore` replays and `ctx hub audit` doesn't show. */
+export const ACCESS_STATE = 'access_state';
+export const MARK_STATE = 'mark_state';
+/** The events whose effect a recovery record describes. */
+export const ACCESS_EVENTS: ReadonlySet<string> = new Set([
+  ...['register', 'revoke', 'grant', 'approve'],
+  ...['invite', 'join', 'role', 'remove', 'mark'],
+]);
+
+export const MAX_VALUE_LENGTH = 256;
 /** This many lines fit into a frame. */
 export const MAX_AUDIT_LINES = 2_000;
 
@@ -28,12 +37,19 @@ function line(event: string, facts: AuditFacts = {}): string {
   return `${JSON.stringify({ at: new Date().toISOString(), event, ...facts }, short)}\n`;
 }
 
-const auditPath = (dataDir: string): string => path.join(dataDir, 'audit.jsonl');
+/** Unlike {@link line}, it keeps long values whole. */
+function recordLines(event: string, lines: readonly AuditFacts[]): string {
+  const at = new Date().toISOString();
+  return lines.map((facts) => `${JSON.stringify({ at, event, ...facts })}\n`).join('');
+}
+
+export const auditPath = (dataDir: string): string => path.join(dataDir, 'audit.jsonl');
 
 export function openAudit(dataDir: string, failed: Failed) {
   const file = new RotatingFile(auditPath(dataDir), failed);
   return {
     note: (event: string, facts?: AuditFacts): void => file.write(line(event, facts)),
+    record: (event: string, lines: readonly AuditFacts[]): void => file.write(recordLines(event, lines)),
     read: (query: AuditQuery): Promise<readonly AuditLine[]> => readAudit(dataDir, query),
     close: (): void => file.close(),
   };
@@ -43,6 +59,7 @@ export function openAudit(dataDir: string, failed: Failed) {
 export function auditToStdout(): Audit {
   return {
     note: (event, facts) => void process.stdout.write(line(event, facts)),
+    record: (event, lines) => void process.stdout.write(recordLines(event, lines)),
     read: () => {
       const where = 'This hub writes its audit log to standard output (--audit stdout), so it cannot read it';
       return Promise.reject(new HubError('invalid', `${where}. Look in the logs of its container.`));
@@ -57,24 +74,27 @@ function isAbout(entry: AuditLine, person: string): boolean {
 }
 
 /** Skips incomplete lines, which a crash may have left. */
-export function parseAudit(text: string): readonly AuditLine[] {
+function parseAudit(text: string): readonly AuditLine[] {
   return text.split('\n').flatMap((each) => (jsonIn(each) as AuditLine | undefined) ?? []);
 }
 
+/** Omits what only a restore needs. */
+function toEvents(lines: readonly AuditLine[]): readonly AuditLine[] {
+  return lines
+    .filter(({ event }) => event !== ACCESS_STATE && event !== MARK_STATE)
+    .map((entry) => Object.fromEntries(Object.entries(entry).filter(([field]) => field !== 'recorded')) as AuditLine);
+}
+
 /** The newest lines, oldest first. Reads only as many files as needed. */
-export async function readAudit(
-  dataDir: string,
-  { since = '', person }: AuditQuery,
-  most = MAX_AUDIT_LINES,
-): Promise<readonly AuditLine[]> {
+async function readAudit(dataDir: string, { since = '', person }: AuditQuery): Promise<readonly AuditLine[]> {
   let found: readonly AuditLine[] = [];
-  for (let age = 0; age < LOG_FILES && found.length < most; age++) {
+  for (let age = 0; age < LOG_FILES && found.length < MAX_AUDIT_LINES; age++) {
     const file = age === 0 ? auditPath(dataDir) : `${auditPath(dataDir)}.${age}`;
     const text = await fsp.readFile(file, 'utf8').catch(ignoring('ENOENT')).catch(cannot('read', file));
     const lines = parseAudit(text ?? '');
     const wanted = lines.filter((each) => each.at >= since && (person === undefined || isAbout(each, person)));
-    found = [...wanted, ...found];
+    found = [...toEvents(wanted), ...found];
     if ((lines[0]?.at ?? '') < since) break;
   }
-  return found.slice(-most);
+  return found.slice(-MAX_AUDIT_LINES);
 }

@@ -14,6 +14,7 @@ import { dataFiles, lockDataDirectory, prepareDataDirectory } from '../data/data
 import { nodeDisk } from '../data/disk';
 import { Reserve } from '../data/reserve';
 import { readWhole } from '../data/whole-file';
+import { recordAccess } from '../engine/access-recorder';
 import { mintToken } from '../server/authenticator';
 import { openAdminToken, watchAdminToken } from './admin-token';
 import { formingHub } from './forming-hub';
@@ -132,7 +133,9 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
   const { kept: admin, made: adminToken } = await openAdminToken(secrets, key.trust);
   if (adminToken !== undefined) audit.note('admin_token_made', { token_id: admin.id });
   troubles.follow(opened.engine.troubles);
-  const parts: RunningHubParts = { ...shared, version, opened, troubles, key, admin };
+  const recording = await recordAccess(opened.engine, audit, key.trust);
+  const recorded = { audit: recording.audit, opened: { ...opened, engine: recording.engine } };
+  const parts: RunningHubParts = { ...shared, ...recorded, version, troubles, key, admin };
   return { parts, reserve, adminToken, stopRequested: stopping.signal, writeFile };
 }
 

@@ -99,6 +99,8 @@ export async function backUpData(
     const hubId = await readWhole(disk, from.hubId);
     if (hubId === undefined) throw new HubError('bad_data', `${from.hubId} is missing. Copy it back from a backup.`);
     await writeNew(disk, to.hubId, hubId);
+    // The audit log comes first: a restore assumes that the clients include every change in this copy.
+    await copyAudit(disk, folder, to.folder);
     await checkClients(disk, from);
     const clients = await readWhole(disk, from.clients);
     const copy = clients === undefined ? encodeClients(NO_CLIENTS) : withoutAppliedIndex(from.clients, clients);
@@ -106,7 +108,6 @@ export async function backUpData(
     // Clients recognize the restored hub by its key.
     const key = await readWhole(disk, from.hubKey);
     if (key !== undefined) await writeNew(disk, to.hubKey, key);
-    await copyAudit(disk, folder, to.folder);
     return meta;
   };
   const advice = ` For details, run: ctx hub verify --data-dir ${folder}`;
@@ -147,7 +148,7 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
     await createFile(disk, to.entries, write);
     await writeHubId(disk, to, hubId);
     if (key !== undefined) await writeNew(disk, to.hubKey, key);
-    await writeNew(disk, to.clients, encodeClients({ ...clients, version: 1 }));
+    await writeNew(disk, to.clients, encodeClients(clients));
     if (folder !== undefined) await copyAudit(disk, folder, to.folder);
     return { format: DATA_FORMAT, hub_id: hubId, created_at, closed: true, log_inode: 0, watermark: end, gaps };
   };

@@ -1,50 +1,58 @@
-/** Replaces a hub's log with a backup, but not its clients: who was removed since then stays out. */
+/** Replaces a hub's log with a backup, but keeps the access changes that were made since. */
+import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../core/errors';
-import type { AuditLine } from '../../core/wire';
+import { auditPath } from '../config/audit';
+import { hubKeyOf } from '../config/certificate';
 import { readClients, writeClients } from '../data/clients';
 import { type DataFiles, dataFiles, prepareDataDirectory, readHubId, writeHubId } from '../data/data-directory';
 import type { Disk } from '../data/disk';
-import { writeMeta } from '../data/meta';
+import { type Meta, writeMeta } from '../data/meta';
 import { closeAfter, copyRange, createFile, readWhole, removeIfThere, replaceWhole } from '../data/whole-file';
-import { type ClientTable, NO_CLIENTS, withRevoked } from '../state/client-table';
-import { withoutPerson, withRole } from '../state/people';
-import type { MachineRecord } from '../state/records';
-import { isRole } from '../../core/people';
+import { type ClientTable, NO_CLIENTS } from '../state/client-table';
 import { requireSound } from './check/diagnose';
+import { restoreAccess } from './replay/access';
+import { readHistory, rotatedFiles } from './replay/audit-history';
+import type { Redo } from './replay/redo';
 
-/** Repeats the removals of rights since the backup. */
-function withoutLeavers(table: ClientTable, audit: readonly AuditLine[]): ClientTable {
-  let now = table;
-  for (const { at, event, ...facts } of audit) {
-    const [person, machine, clientId, role] = ['person', 'machine', 'client_id', 'role'].map((name) => {
-      const value = facts[name];
-      return typeof value === 'string' ? value : undefined;
-    });
-    // Somebody may have joined again since, with a machine of the same name.
-    const isNewer = ({ name, joined_at }: MachineRecord): boolean => name === machine && joined_at > at;
-    const isBack = now.people.find(({ name }) => name === person)?.machines.some(isNewer) === true;
-    let change: ClientTable | HubError = now;
-    if (event === 'remove' && person !== undefined && !isBack)
-      change = withoutPerson(now, { name: person, machine, at });
-    if (event === 'role' && person !== undefined && role !== undefined && isRole(role)) {
-      change = withRole(now, person, role);
-    }
-    if (event === 'revoke' && clientId !== undefined) change = withRevoked(now, clientId, at);
-    // A removal that cannot be repeated affected nobody in the backup.
-    if (!(change instanceof HubError)) now = change;
-  }
-  return now;
+function auditFilesIn(folder: string): readonly string[] {
+  const file = auditPath(folder);
+  return [...rotatedFiles(file), ...(fs.existsSync(file) ? [file] : [])];
 }
+
+/** The latest time up to which the backup is known to include every access change. */
+async function findBackupTime(folder: string, meta: Meta, { records, people }: ClientTable): Promise<string> {
+  // A database backup has no client version. It reads the clients when it starts, and copies the audit log later.
+  if (meta.clients === undefined) return meta.created_at;
+  const times = [
+    (await readHistory(auditFilesIn(folder).slice(-1))).last,
+    ...records.map(({ created_at, revoked_at }) => revoked_at ?? created_at),
+    ...people.flatMap(({ invitations }) => invitations.map(({ created_at, used }) => used?.at ?? created_at)),
+  ];
+  return times.sort().at(-1) ?? '';
+}
+
+const NEW_ADMIN_TOKEN: Redo = {
+  code: 'admin_token',
+  message:
+    'Backups have no admin token. Unless the hub has a separate --secrets folder, its next start creates one: update scripts that use it.',
+};
+
+const REPLACED_KEY: Redo = {
+  code: 'hub_key',
+  message:
+    'The hub key was replaced after the backup, so the old one was not restored. Copy the current hub.key into the data directory, or start the hub with --new-key.',
+};
 
 export type RestorePlan = Awaited<ReturnType<typeof planRestore>>;
 
-/** @param audit lines since the backup, oldest first @throws HubError if the backup cannot be used here */
+/** @param auditFiles audit logs from outside the data directory @throws HubError if the backup cannot be used here */
 export async function planRestore(
   disk: Disk,
   backup: string,
   dataDir: string,
-  audit: readonly AuditLine[],
+  auditFiles: readonly string[],
+  now: Date,
   onProgress?: (done: number, all: number) => void,
 ) {
   const { meta, end } = await requireSound({ disk, folder: backup, onProgress }, 'Nothing was restored.');
@@ -56,21 +64,46 @@ export async function planRestore(
   }
   const clientsIn = async (file: string): Promise<ClientTable | undefined> => (await readClients(disk, file))?.table;
   const own = isSameHub ? ((await clientsIn(to.clients)) ?? (await clientsIn(to.knownClients))) : undefined;
-  const source = audit.length === 0 ? 'the backup' : 'the backup and the audit log';
+  const isNode = (await disk.facts(path.join(to.folder, 'raft'))) !== undefined;
+  const inBackup = (await clientsIn(from.clients)) ?? NO_CLIENTS;
+  const localFiles = auditFilesIn(to.folder);
+  const local = await readHistory(localFiles);
+  const otherFiles = auditFiles.flatMap((file) => [...rotatedFiles(file), file]);
+  const history = otherFiles.length === 0 ? local : await readHistory([...new Set([...localFiles, ...otherFiles])]);
+  const localLines = new Set(local.lines.map((line) => JSON.stringify(line)));
+  const access = restoreAccess({
+    hubId: meta.hub_id,
+    backup: inBackup,
+    backupTime: await findBackupTime(backup, meta, inBackup),
+    surviving: own && { table: own, isNode },
+    history,
+    otherLines: history.lines.filter((line) => !localLines.has(JSON.stringify(line))),
+    now: now.toISOString(),
+  });
+
+  // Keep the hub's key, which may be newer than the backup's. A new data directory has a key that no client knows.
+  const keepsKey = isSameHub && (await disk.facts(to.hubKey)) !== undefined;
+  const key = keepsKey ? undefined : await readWhole(disk, from.hubKey);
+  // A replaced key may have leaked.
+  const isReplaced = key !== undefined && access.key !== undefined && hubKeyOf(key.toString()).trust !== access.key;
+  const hasAdminToken = (await disk.facts(to.adminToken)) !== undefined;
+  const source = history.last === '' ? 'the backup' : 'the backup and the audit log';
   return {
     from,
     to,
     meta,
-    isSameHub,
     end,
-    clients: own ?? withoutLeavers((await clientsIn(from.clients)) ?? NO_CLIENTS, audit),
+    history,
+    key: isReplaced ? undefined : key,
+    clients: access.table,
     clientsFrom: own === undefined ? source : 'the replaced hub',
+    redo: [...access.redo, ...(isReplaced ? [REPLACED_KEY] : []), ...(hasAdminToken ? [] : [NEW_ADMIN_TOKEN])],
   };
 }
 
 /** @returns the folder with the replaced files, if there were any */
 export async function restore(disk: Disk, plan: RestorePlan, now: Date): Promise<string | undefined> {
-  const { from, to, meta, end, clients } = plan;
+  const { from, to, meta, end, key, clients } = plan;
   const copy = `${to.entries}.restoring`;
   await removeIfThere(disk, copy);
   await closeAfter(await disk.open(from.entries, 'read'), (log) =>
@@ -79,14 +112,10 @@ export async function restore(disk: Disk, plan: RestorePlan, now: Date): Promise
   const kept = await setAside(disk, to, now);
   await disk.rename(copy, to.entries);
   await writeHubId(disk, to, meta.hub_id);
-  const key = await readWhole(disk, from.hubKey);
-  // Keep the hub's key, which may be newer than the backup's. A new data directory has a key that no client knows.
-  const keepsKey = plan.isSameHub && (await disk.facts(to.hubKey)) !== undefined;
-  if (key !== undefined && !keepsKey) await replaceWhole(disk, to.hubKey, key);
-  const { version, records, people } = clients;
-  await writeClients(disk, to, { version: version + 1, records, people });
+  if (key !== undefined) await replaceWhole(disk, to.hubKey, key);
+  await writeClients(disk, to, clients);
   const log_inode = (await disk.facts(to.entries))?.inode;
-  const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: version + 1 };
+  const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: clients.version };
   await writeMeta(disk, to, { ...meta, ...changes });
   return kept;
 }

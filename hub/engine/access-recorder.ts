@@ -1,0 +1,76 @@
+/**
+ * Writes the result of every access change to the audit log, so that a restore can replay it (PROTOCOL.md, section
+ * "Recovery records"). It follows the engine's state instead of requests: no kind of change can be forgotten, and each
+ * node records the changes that were made through other nodes.
+ */
+import { onFault } from '../../core/errors';
+import { ACCESS_EVENTS, ACCESS_STATE, type Audit, MARK_STATE } from '../config/audit';
+import { encodeRows, hashAccess } from '../state/access-rows';
+import type { Command, CommandResult } from '../state/commands';
+import type { LogLine } from '../store/log-reader';
+import { toMarkRecord } from '../store/mark-record';
+import type { LogEngine } from './log-engine';
+
+function writeMarks({ hubId: hub }: LogEngine, audit: Audit, lines: readonly LogLine[]): void {
+  for (const line of lines) {
+    const mark = toMarkRecord(line);
+    if (mark !== undefined) audit.record(MARK_STATE, [{ hub, ...mark, ids: mark.ids.join(' ') }]);
+  }
+}
+
+/** Records redactions and hidden entries from now on. */
+export function recordMarks(engine: LogEngine, audit: Audit): void {
+  engine.onCommit((lines) => writeMarks(engine, audit, lines));
+}
+
+/** Records the whole client table, then each change. @returns a function that gives the last recorded version */
+function recordClients(engine: LogEngine, audit: Audit, key: string): () => number {
+  let last: { rows: ReadonlyMap<string, string>; state: string; version: number } | undefined;
+  const write = (): void => {
+    const { table } = engine.clients;
+    const state = hashAccess(table);
+    if (state === last?.state) return;
+    const rows = encodeRows(table);
+    const ids = [...new Set([...(last?.rows.keys() ?? []), ...rows.keys()])];
+    const changed = ids.filter((id) => last?.rows.get(id) !== rows.get(id));
+    const { version } = table;
+    const header = { hub: engine.hubId, key, version, state, previous: last?.state ?? '', rows: changed.length };
+    // One line per row, because log collectors split long lines.
+    const lines = changed.map((id) => ({ ...header, id, row: rows.get(id) ?? '' }));
+    audit.record(ACCESS_STATE, lines.length === 0 ? [header] : lines);
+    last = { rows, state, version };
+  };
+  write();
+  engine.onClients(write);
+  return () => last?.version ?? 0;
+}
+
+/** @param key the hash of the hub key @returns the engine and the audit log for the hub to use from now on */
+export async function recordAccess(
+  engine: LogEngine,
+  audit: Audit,
+  key: string,
+): Promise<{ readonly engine: LogEngine; readonly audit: Audit }> {
+  const recordedVersion = recordClients(engine, audit, key);
+  recordMarks(engine, audit);
+  // Other nodes may have marked entries while this one was stopped.
+  writeMarks(engine, audit, await engine.marks());
+
+  let isBehind = false;
+  /** A follower can get a result before it applies the command. It must record the change before it responds. */
+  const proposeAndCatchUp = async (command: Command): Promise<CommandResult> => {
+    const result = await engine.propose(command);
+    isBehind =
+      engine.status().role === 'follower' &&
+      (await engine.caughtUp().then(
+        () => false,
+        onFault(() => true),
+      ));
+    return result;
+  };
+  const propose: LogEngine['propose'] = (command) =>
+    command.kind === 'publish' || command.kind === 'seen' ? engine.propose(command) : proposeAndCatchUp(command);
+  const note: Audit['note'] = (event, facts) =>
+    audit.note(event, ACCESS_EVENTS.has(event) && !isBehind ? { ...facts, recorded: recordedVersion() } : facts);
+  return { engine: { ...engine, propose }, audit: { ...audit, note } };
+}

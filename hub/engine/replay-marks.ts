@@ -1,0 +1,101 @@
+/** Redacts and hides again, in a restored log, the entries that were redacted or hidden after the backup. */
+import * as z from 'zod';
+import { entryKey } from '../../core/entry';
+import { onFault } from '../../core/errors';
+import { markOrderMembers } from '../../core/requests';
+import type { AuditLine } from '../../core/wire';
+import { MARK_STATE } from '../config/audit';
+import type { Withdrawn } from '../store/import';
+import { tailOf } from '../store/log-reader';
+import { type AuditHistory, textIn } from '../store/replay/audit-history';
+import { type MarkRecord, toMarkRecord } from '../store/mark-record';
+import type { Redo } from '../store/replay/redo';
+import { HiddenEntries } from './hidden-entries';
+import type { LogEngine } from './log-engine';
+import { markEntries, OPERATOR, withdrawAgain } from './mark-entries';
+
+const orderSchema = z.object(markOrderMembers);
+const recordSchema = z.object({
+  event: z.literal(MARK_STATE),
+  hub: z.string(),
+  id: z.string(),
+  received_at: z.string(),
+  sequence: z.int(),
+  kind: z.enum(['redacted', 'hidden', 'shown']),
+  origin: z.string(),
+  ids: z.string().transform((ids) => ids.split(' ')),
+});
+
+const COMMANDS = { redacted: 'redact', hidden: 'hide' } as const;
+
+function foldMarks(marks: readonly MarkRecord[]): Withdrawn {
+  const unique = [...new Map(marks.map((mark) => [mark.id, mark])).values()];
+  // A restore reuses sequences, so they only order marks of the same time.
+  unique.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at) || a.sequence - b.sequence);
+  const withdrawn = new Map<string, 'redacted' | 'hidden'>();
+  for (const { kind, origin, ids } of unique) {
+    for (const key of ids.map((id) => entryKey({ origin, id }))) {
+      if (withdrawn.get(key) === 'redacted') continue;
+      if (kind === 'shown') withdrawn.delete(key);
+      else withdrawn.set(key, kind);
+    }
+  }
+  return withdrawn;
+}
+
+/** When the hub received the last line of its log; '' if there is none. */
+async function lastReceived(engine: LogEngine): Promise<string> {
+  const { sequence } = engine.head();
+  const [line] = sequence === 0 ? [] : await engine.readAfter(sequence - 1, 1);
+  return line === undefined ? '' : tailOf(line).received_at;
+}
+
+/** The author's client sends a missing entry again, and only an entry in the log can be marked. */
+function redoMark(mark: keyof typeof COMMANDS, subject: string): Redo {
+  const message = `The backup lacks an entry that was ${mark}. If its author sends it again, run: ctx hub ${COMMANDS[mark]} ${subject}`;
+  return { code: 'mark', subject, message };
+}
+
+/** Repeats a request that has no `mark_state` record. It may select more entries than the original did. */
+async function repeatEvent(engine: LogEngine, hidden: HiddenEntries, line: AuditLine): Promise<readonly Redo[]> {
+  const [origin, id, person, since] = ['origin', 'entry_id', 'person', 'since'].map((field) => textIn(line, field));
+  const of = { origin, id, person, since };
+  const order = orderSchema.safeParse({ mark: line['mark'], reason: 'Repeated after a restore', of }).data;
+  if (order?.mark !== 'redacted' && order?.mark !== 'hidden') return [];
+  const flags = Object.entries({ project: origin, person }).flatMap(([flag, value]) =>
+    value === undefined ? [] : `--${flag} ${value}`,
+  );
+  const missing = redoMark(order.mark, id === undefined ? flags.join(' ') : entryKey({ origin: origin ?? '', id }));
+  return markEntries(engine, hidden.sequences, order, OPERATOR).then(
+    ({ count }) => (count < Number(line['count']) ? [missing] : []),
+    onFault(() => [missing], 'invalid'),
+  );
+}
+
+/** @param replaced what the logs that the restore replaced had withdrawn @returns `count`: the newly marked entries */
+export async function replayMarks(
+  engine: LogEngine,
+  replaced: Withdrawn,
+  { lines, corrupt }: Pick<AuditHistory, 'lines' | 'corrupt'>,
+): Promise<{ readonly count: number; readonly redo: readonly Redo[] }> {
+  const backupEnd = await lastReceived(engine);
+  const inBackup = (await engine.marks()).flatMap((line) => toMarkRecord(line) ?? []);
+  const inAudit = lines.flatMap((line) => recordSchema.safeParse(line).data ?? []);
+  const wanted = new Map(foldMarks([...inAudit.filter(({ hub }) => hub === engine.hubId), ...inBackup]));
+  for (const [key, mark] of replaced) if (wanted.get(key) !== 'redacted') wanted.set(key, mark);
+  for (const [key, mark] of foldMarks(inBackup)) if (wanted.get(key) === mark) wanted.delete(key);
+  const count = wanted.size === 0 ? 0 : await withdrawAgain(engine, wanted);
+
+  const redo: Redo[] = [];
+  for (const [key, mark] of wanted) {
+    const [origin = '', id = ''] = key.split('/');
+    if ((await engine.find({ origin, id })) === undefined) redo.push(redoMark(mark, key));
+  }
+  const hidden = await HiddenEntries.follow(engine);
+  for (const line of lines) {
+    const isRecorded = line['recorded'] !== undefined && corrupt.length === 0;
+    if (line.event !== 'mark' || line.at < backupEnd || isRecorded) continue;
+    redo.push(...(await repeatEvent(engine, hidden, line)));
+  }
+  return { count, redo };
+}

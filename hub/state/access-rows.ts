@@ -1,0 +1,79 @@
+/** The client table as the audit log stores it: one row per client or person, with fingerprints in place of digests. */
+import { jsonIn } from '../../core/json-in';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import type { ClientTable } from './client-table';
+import { type ClientRecord, type PersonRecord, personSchema, recordSchema, withCurrentName } from './records';
+
+export type AccessRow = ClientRecord | PersonRecord;
+/** Rows by id. `undefined` stands for a deleted row. */
+export type RowChanges = ReadonlyMap<string, AccessRow | undefined>;
+
+/** The digest of a token that can't be used. No secret hashes to it. */
+export const DISABLED_DIGEST = '0'.repeat(64);
+
+/** Enough to tell tokens apart. It can't verify one, so a forged audit log can't add a token to a hub. */
+const FINGERPRINT_CHARS = 16;
+const fingerprintOf = (digest: string): string => digest.slice(0, FINGERPRINT_CHARS);
+
+export const isPerson = (row: AccessRow): row is PersonRecord => 'machines' in row;
+
+export function rowsById({ records, people }: ClientTable): ReadonlyMap<string, AccessRow> {
+  return new Map<string, AccessRow>([
+    ...records.map((record) => [record.id, record] as const),
+    ...people.map((person) => [`person:${person.name}`, person] as const),
+  ]);
+}
+
+export function applyRows(table: ClientTable, changes: RowChanges): ClientTable {
+  const rows = [...new Map([...rowsById(table), ...changes]).values()].filter((row) => row !== undefined);
+  return {
+    version: table.version,
+    records: rows.filter((row): row is ClientRecord => !isPerson(row)),
+    people: rows.filter(isPerson),
+  };
+}
+
+/** Sorts keys and omits activity dates, so that equal access has equal text on every node. */
+function canonicalize(key: string, value: unknown): unknown {
+  if (key === 'last_seen') return undefined;
+  if (key === 'token_digest') return fingerprintOf(value as string);
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** Rows are immutable and a change touches few of them, so each is encoded once. */
+const encoded = new WeakMap<AccessRow, string>();
+
+function encodeRow(row: AccessRow): string {
+  const text = encoded.get(row) ?? JSON.stringify(isPerson(row) ? row : withCurrentName(row), canonicalize);
+  encoded.set(row, text);
+  return text;
+}
+
+export const encodeRows = (table: ClientTable): ReadonlyMap<string, string> =>
+  new Map([...rowsById(table)].map(([id, row]) => [id, encodeRow(row)]));
+
+export const hashAccess = (table: ClientTable): string =>
+  sha256Hex([...encodeRows(table).values()].sort().join('\n')).slice(0, FINGERPRINT_CHARS);
+
+/** The token digests in the tables, by fingerprint. */
+export function indexDigests(tables: readonly ClientTable[]): ReadonlyMap<string, string> {
+  const tokens = tables.flatMap(({ records, people }) => [
+    ...records,
+    ...people.flatMap(({ machines, invitations }) => [...machines, ...invitations]),
+  ]);
+  return new Map(tokens.map(({ token_digest }) => [fingerprintOf(token_digest), token_digest]));
+}
+
+/** Whether the digest is a placeholder: the token is disabled, or only its fingerprint is known. */
+export const isUnusable = ({ token_digest }: { readonly token_digest: string }): boolean =>
+  token_digest.endsWith(DISABLED_DIGEST.slice(FINGERPRINT_CHARS));
+
+/** @param digests from {@link indexDigests}; other tokens get a placeholder @returns undefined for a corrupt row */
+export function decodeRow(text: string, digests: ReadonlyMap<string, string>): AccessRow | undefined {
+  const resolved = text.replaceAll(/(?<="token_digest":")[0-9a-f]+/g, (fingerprint) => {
+    return digests.get(fingerprint) ?? fingerprintOf(fingerprint).padEnd(DISABLED_DIGEST.length, '0');
+  });
+  const value = jsonIn(resolved);
+  return recordSchema.safeParse(value).data ?? personSchema.safeParse(value).data;
+}

@@ -1,0 +1,109 @@
+/** Works out who may do what after a restore, from the backup, the surviving client table and the audit logs. */
+import { HubError } from '../../../core/errors';
+import type { AuditLine } from '../../../core/wire';
+import { ACCESS_EVENTS } from '../../config/audit';
+import { encodeRows, indexDigests, rowsById } from '../../state/access-rows';
+import type { ClientTable } from '../../state/client-table';
+import { restrictRows } from '../../state/restrict-access';
+import type { AuditHistory } from './audit-history';
+import { EventReplay } from './events';
+import { dropUnusableTokens, type Redo } from './redo';
+import { collectRecords, replayRecords, type StateRecord } from './state-records';
+
+export interface AccessSources {
+  readonly hubId: string;
+  readonly backup: ClientTable;
+  /** The backup includes every change up to this time. */
+  readonly backupTime: string;
+  /** The client table in the data directory. That of a cluster node may be behind the cluster's. */
+  readonly surviving: { readonly table: ClientTable; readonly isNode: boolean } | undefined;
+  /** The audit log in the data directory, together with those that the operator gave. */
+  readonly history: AuditHistory;
+  /** The lines that only the operator's audit logs have. */
+  readonly otherLines: readonly AuditLine[];
+  readonly now: string;
+}
+
+export interface RestoredAccess {
+  readonly table: ClientTable;
+  /** The hash of the newest hub key in the audit log. */
+  readonly key: string | undefined;
+  readonly redo: readonly Redo[];
+}
+
+const CHANGES = 'revocations, removals, role changes, read limits, replaced tokens, used invitations and redactions';
+
+function isFromOtherHub(lines: readonly AuditLine[], hubId: string): boolean {
+  const hubs = new Set(lines.flatMap(({ hub }) => hub ?? []));
+  // Events without a recovery record don't identify their hub.
+  const hasLegacyEvents = lines.some(({ hub, recorded }) => hub === undefined && recorded === undefined);
+  return hubs.size > 0 && !hubs.has(hubId) && !hasLegacyEvents;
+}
+
+function describeLog({ history, backupTime, hubId }: AccessSources, records: readonly StateRecord[]): readonly Redo[] {
+  const { first, last, corrupt } = history;
+  const redo: Redo[] = corrupt.map(({ location }) => ({
+    code: 'audit_log_corrupt',
+    subject: location,
+    message: `The line at ${location} is unreadable. If it recorded a change, repeat that change.`,
+  }));
+  // A service manager may have started a new hub in the emptied data directory.
+  if (last === '' || isFromOtherHub(history.lines, hubId)) {
+    const message = `There is no audit log, so access is as it was in the backup. Restore again with --audit-file, or repeat all later ${CHANGES}.`;
+    return [{ code: 'no_audit_log', message }, ...redo];
+  }
+  if (first > backupTime && !records.some(({ previous }) => previous === '')) {
+    const message = `The audit log starts at ${first} and may not reach back to the backup. Restore again with the older files too, or repeat the ${CHANGES} before that time.`;
+    redo.push({ code: 'audit_log_gap', message });
+  }
+  if (records.length === 0) {
+    const message =
+      'This audit log has only the changes made through the node that wrote it. If the hub had several nodes, restore again with --audit-file for each.';
+    redo.push({ code: 'audit_log_legacy', message });
+  }
+  // Nothing shows whether the copy was made before the last change.
+  const message = `The audit log ends at ${last}. Repeat any later ${CHANGES}.`;
+  return [...redo, { code: 'audit_log_ends', message }];
+}
+
+function replayLog(base: ClientTable, sources: AccessSources, records: readonly StateRecord[]) {
+  const { history, backupTime } = sources;
+  const { table, time, redo } = replayRecords(base, backupTime, records, history);
+  const isMissing = ({ event, at, recorded }: AuditLine): boolean => {
+    // These are final, so repeating one is always safe.
+    if (event === 'revoke' || (event === 'remove' && recorded === undefined)) return true;
+    return typeof recorded === 'number' ? recorded > table.version && at >= time : at > time;
+  };
+  const events = new EventReplay(table);
+  for (const line of history.lines) if (ACCESS_EVENTS.has(line.event) && isMissing(line)) events.apply(line);
+  return { table: events.table, redo: [...describeLog(sources, records), ...redo, ...events.redo] };
+}
+
+function combine(sources: AccessSources, records: readonly StateRecord[]): Omit<RestoredAccess, 'key'> {
+  const { backup, surviving, otherLines } = sources;
+  if (surviving === undefined) return replayLog(backup, sources, records);
+  if (surviving.isNode) {
+    return replayLog(surviving.table.version < backup.version ? backup : surviving.table, sources, records);
+  }
+  if (otherLines.length === 0) return { table: surviving.table, redo: [] };
+  // The table may come from an earlier restore that lacked these logs.
+  const { table, redo } = replayLog(backup, sources, records);
+  const [before, after, rows] = [encodeRows(backup), encodeRows(table), rowsById(table)];
+  const changed = [...before.keys(), ...after.keys()].filter((id) => before.get(id) !== after.get(id));
+  return { table: restrictRows(surviving.table, new Map(changed.map((id) => [id, rows.get(id)]))), redo };
+}
+
+/** @throws HubError `config` if the audit log belongs to another hub */
+export function restoreAccess(sources: AccessSources): RestoredAccess {
+  const { hubId, backup, surviving, history, otherLines, now } = sources;
+  const digests = indexDigests(surviving === undefined ? [backup] : [backup, surviving.table]);
+  const records = collectRecords(history, digests).filter(({ hub }) => hub === hubId);
+  if (isFromOtherHub(otherLines, hubId)) {
+    throw new HubError('config', 'The audit log belongs to another hub. Nothing was restored. Check --audit-file.');
+  }
+  const combined = combine(sources, records);
+  const { table, redo } = dropUnusableTokens(combined.table, now);
+  // Later changes must sort after all that the audit log has.
+  const version = records.reduce((highest, record) => Math.max(highest, record.version), table.version) + 1;
+  return { table: { ...table, version }, key: records.at(-1)?.key, redo: [...combined.redo, ...redo] };
+}

@@ -1,0 +1,74 @@
+/** Reads audit logs for a restore. They may be large, rotated, corrupt, or mixed with a container's other output. */
+import fs from 'node:fs';
+import readline from 'node:readline';
+import { jsonIn } from '../../../core/json-in';
+import { cannot } from '../../../core/machine/files/file-errors';
+import type { AuditLine } from '../../../core/wire';
+import { ACCESS_EVENTS, ACCESS_STATE, MARK_STATE } from '../../config/audit';
+import { LOG_FILES } from '../../config/log';
+
+export interface CorruptLine {
+  /** `file:line`. */
+  readonly location: string;
+  /** Its own time if that is readable, else the time of the previous line. */
+  readonly at: string;
+  /** Undefined if too little of the line is left. */
+  readonly event: string | undefined;
+}
+
+export interface AuditHistory {
+  /** The lines about access and marks, oldest first, without duplicates. */
+  readonly lines: readonly AuditLine[];
+  /** Unreadable lines that may have been about access or marks. */
+  readonly corrupt: readonly CorruptLine[];
+  /** The times of the oldest and newest lines of any kind. Empty if there are none. */
+  readonly first: string;
+  readonly last: string;
+}
+
+const isRelevant = (event: string): boolean =>
+  event === ACCESS_STATE || event === MARK_STATE || ACCESS_EVENTS.has(event);
+
+export const byTime = (a: { readonly at: string }, b: { readonly at: string }): number =>
+  a.at < b.at ? -1 : Number(a.at > b.at);
+
+export function textIn(line: AuditLine, field: string): string | undefined {
+  const value = line[field];
+  return typeof value === 'string' ? value : undefined;
+}
+
+/** The rotated files that exist next to an audit log, oldest first. */
+export const rotatedFiles = (file: string): readonly string[] =>
+  Array.from({ length: LOG_FILES - 1 }, (_, index) => `${file}.${LOG_FILES - 1 - index}`).filter((name) =>
+    fs.existsSync(name),
+  );
+
+/** A line can start mid-line: after a log collector's prefix, or after a line that a crash cut short. */
+const LINE_START = /(?=\{"at":")/;
+const HEADER = /^\{"at":"([^"]+)","event":"(\w+)"/;
+
+export async function readHistory(files: readonly string[]): Promise<AuditHistory> {
+  const lines = new Map<string, AuditLine>();
+  const corrupt: CorruptLine[] = [];
+  let [first, last] = ['', ''];
+  const read = async (file: string): Promise<void> => {
+    let [number, previousTime] = [0, ''];
+    for await (const whole of readline.createInterface({ input: fs.createReadStream(file), crlfDelay: Infinity })) {
+      number++;
+      for (const text of whole.split(LINE_START)) {
+        const value = jsonIn(text) as Partial<AuditLine> | null | undefined;
+        if (typeof value?.at === 'string' && typeof value.event === 'string') {
+          previousTime = value.at;
+          if (first === '' || value.at < first) first = value.at;
+          if (value.at > last) last = value.at;
+          if (isRelevant(value.event)) lines.set(text, value as AuditLine);
+        } else if (value === undefined && /^\{|\0|"event":/.test(text)) {
+          const [, at = previousTime, event] = HEADER.exec(text) ?? [];
+          if (event === undefined || isRelevant(event)) corrupt.push({ location: `${file}:${number}`, at, event });
+        }
+      }
+    }
+  };
+  for (const file of files) await read(file).catch(cannot('read', file));
+  return { lines: [...lines.values()].sort(byTime), corrupt, first, last };
+}

@@ -1,0 +1,135 @@
+/**
+ * Replays audit events that no `access_state` record covers, such as those that version 0.1.0 wrote. An event omits
+ * details, so it disables whichever token it may have ended.
+ */
+import type { ReadLimits } from '../../../core/access';
+import { isEntryType } from '../../../core/entry';
+import { HubError } from '../../../core/errors';
+import { isRole, personIn, repositoryClient } from '../../../core/people';
+import { limitsSchema } from '../../../core/schema';
+import type { AuditLine } from '../../../core/wire';
+import { MAX_VALUE_LENGTH } from '../../config/audit';
+import { DISABLED_DIGEST } from '../../state/access-rows';
+import { type ClientTable, withGranted, withRegistered, withRevoked } from '../../state/client-table';
+import { withInvited, withoutPerson, withRole } from '../../state/people';
+import { invitationSchema, type PersonRecord, personSchema, recordSchema } from '../../state/records';
+import { restrictReads } from '../../state/restrict-access';
+import { textIn } from './audit-history';
+import type { Redo } from './redo';
+
+/** The id of a token that an event mentions but doesn't identify. */
+const UNKNOWN_ID = '0'.repeat(16);
+
+/** An event is written a little after the request that it describes. */
+const MAX_REQUEST_MS = 60_000;
+
+/** Parses the output of `limitsText`. The audit log cuts long values, which can leave half a project name. */
+function parseLimits(text: string): ReadLimits {
+  const whole = text.length < MAX_VALUE_LENGTH ? text : text.slice(0, text.lastIndexOf(','));
+  const list = (name: string): string[] | undefined => new RegExp(`${name}: ([^;]+)`).exec(whole)?.[1]?.split(', ');
+  return { types: list('types')?.filter(isEntryType), origins: list('origins') };
+}
+
+export class EventReplay {
+  readonly redo: Redo[] = [];
+
+  constructor(public table: ClientTable) {}
+
+  apply(line: AuditLine): void {
+    const [id = '', name = '', role = ''] = ['client_id', 'person', 'role'].map((field) => textIn(line, field));
+    if (line.event === 'revoke') this.accept(withRevoked(this.table, id, line.at));
+    if (line.event === 'role' && isRole(role)) this.accept(withRole(this.table, name, role));
+    if (line.event === 'remove') this.remove(name, textIn(line, 'machine'), line.at);
+    if (line.event === 'grant' || line.event === 'approve') this.grant(id, line);
+    if (line.event === 'register') this.register(id, line);
+    if (line.event === 'invite') this.invite(name, line);
+    if (line.event === 'join') this.join(line);
+  }
+
+  /** A rejected change affects no client or user in the table. */
+  private accept(change: ClientTable | HubError): void {
+    if (!(change instanceof HubError)) this.table = change;
+  }
+
+  private findPerson(name: string | undefined): PersonRecord | undefined {
+    return this.table.people.find((person) => person.name === name);
+  }
+
+  private updatePerson(name: string | undefined, update: (person: PersonRecord) => PersonRecord): void {
+    const people = this.table.people.map((person) => (person.name === name ? update(person) : person));
+    this.table = { ...this.table, people };
+  }
+
+  private remove(name: string, machine: string | undefined, at: string): void {
+    const person = this.findPerson(name);
+    // The name may belong to a user or machine that came later.
+    if (person !== undefined && person.created_at > at) return;
+    if (person?.machines.some((each) => each.name === machine && each.joined_at > at) === true) return;
+    this.accept(withoutPerson(this.table, { name, machine, at }));
+    for (const { id, client, created_at } of this.table.records) {
+      const isRemoved = machine === undefined ? personIn(client) === name : client === `${name}@${machine}`;
+      if (isRemoved && created_at <= at) this.accept(withRevoked(this.table, id, at));
+    }
+  }
+
+  private grant(id: string, line: AuditLine): void {
+    const text = textIn(line, 'limits') ?? '';
+    const limits = limitsSchema.safeParse({ ...parseLimits(text), all: line['all'] === 'true' || undefined }).data;
+    const change = line.event === 'approve' ? ({ approve: true } as const) : limits && { limits };
+    const granted = change && withGranted(this.table, id, change);
+    const isApplied = granted !== undefined && !(granted instanceof HubError);
+    if (isApplied) this.table = granted.table;
+    if (line.event === 'approve' || (isApplied && text.length < MAX_VALUE_LENGTH)) return;
+    const message = `Set the read limits of ${id} again (the audit log has "${text}"): ctx hub client grant ${id}`;
+    this.redo.push({ code: 'read_limits', subject: id, message });
+  }
+
+  /** Replaces the previous token. Later events can refer to the new client, so it is added without a token. */
+  private register(id: string, line: AuditLine): void {
+    const { by, project = '', client, at } = line;
+    const known = this.table.records.find((record) => record.id === id);
+    const record = recordSchema.safeParse({
+      // The event doesn't say whether the user may read this project.
+      ...(known ?? (by === 'admin' ? {} : { person: by, is_guest: true })),
+      ...(client === repositoryClient(String(project)) ? { access: { origins: [project] } } : {}),
+      ...{ id, project, client, token_digest: DISABLED_DIGEST, created_at: at },
+    }).data;
+    if (record !== undefined) this.table = withRegistered(this.table, record);
+  }
+
+  /** A new user takes over the clients with that name, which then have the user's role. */
+  private invite(name: string, line: AuditLine): void {
+    const { at: created_at, expires_at } = line;
+    const token = { id: UNKNOWN_ID, token_digest: DISABLED_DIGEST, created_at, expires_at };
+    const invitation = invitationSchema.safeParse(token).data;
+    const role = personSchema.shape.role.safeParse(line['role']).data;
+    if (invitation === undefined || !personSchema.shape.name.safeParse(name).success) return;
+    if (this.findPerson(name) !== undefined) {
+      this.updatePerson(name, (person) => ({ ...person, invitations: [...person.invitations, invitation] }));
+      return;
+    }
+    this.accept(withInvited(this.table, { name, role, invitation }));
+    // A new user inherits the read limits of the operator who invited them.
+    const limits = this.findPerson(textIn(line, 'by'))?.access;
+    this.updatePerson(name, (person) => restrictReads(person, limits));
+    const records = this.table.records.map((each) => (each.person === name ? restrictReads(each, limits) : each));
+    this.table = { ...this.table, records };
+  }
+
+  /** The event doesn't say which invitation was used, so it disables all that were open. */
+  private join(line: AuditLine): void {
+    const { at } = line;
+    const name = textIn(line, 'machine') ?? '';
+    const start = new Date(Date.parse(at) - MAX_REQUEST_MS).toJSON();
+    this.updatePerson(textIn(line, 'by'), (person) => {
+      if (person.removed_at !== undefined || person.machines.some((machine) => machine.name === name)) return person;
+      const open = person.invitations.filter(({ used, expires_at }) => used === undefined && expires_at > start);
+      const disabled = open.slice(1).map((invitation) => ({ ...invitation, token_digest: DISABLED_DIGEST }));
+      return {
+        ...person,
+        machines: [...person.machines, { id: UNKNOWN_ID, name, token_digest: DISABLED_DIGEST, joined_at: at }],
+        invitations: [...person.invitations.filter((invitation) => !open.includes(invitation)), ...disabled],
+      };
+    });
+  }
+}
