@@ -1,6 +1,7 @@
 /** `ctx retract` and `ctx flag`. */
 import path from 'node:path';
 import type { Command } from 'commander';
+import { describeCopies } from '../../core/client/copies';
 import { hubFolder } from '../../core/client/hub-folder/hub-folder';
 import { ownEntries } from '../../core/client/known-entries';
 import { NOT_REACHED, retractEntry } from '../../core/client/marks';
@@ -53,7 +54,7 @@ async function retract(wanted: string, flags: JsonFlag, io: ProgramIo): Promise<
       return;
     }
   }
-  const { count, entries, others, waited, files } = await retractEntry(paths.root, id, io);
+  const { count, entries, others, waited, files, copies } = await retractEntry(paths.root, id, io);
   const taken = [id, ...entries.map((entry) => entry.id)];
   const local = placesOf(taken);
   const lines = [
@@ -66,9 +67,9 @@ async function retract(wanted: string, flags: JsonFlag, io: ProgramIo): Promise<
     ),
     ...local.map((each) => `Still in your own file: ${shown(each)}`),
     ...files.map((file) => `Still in ${shown(path.relative(io.cwd, file))}, which ctx didn't erase. Remove it there.`),
-    NOT_REACHED,
+    describeCopies(copies) + NOT_REACHED,
   ];
-  answer(flags, io, 'retracted', { id, count, entries, others, waited, local, files }, lines.join('\n'));
+  answer(flags, io, 'retracted', { id, count, entries, others, waited, local, files, copies }, lines.join('\n'));
 }
 
 async function flag(wanted: string, kind: string, reason: string, flags: JsonFlag, io: ProgramIo): Promise<void> {

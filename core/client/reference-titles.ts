@@ -4,11 +4,11 @@ import { knownAndReplaced, type KnownEntry, type Wanted } from './known-entries'
 import type { ProjectPaths } from './project/project-directory';
 
 /** @returns the entries with a title before each reference that could be resolved. Never write or share this content. */
-export async function resolveTitles(
-  entries: readonly KnownEntry[],
+export async function resolveTitles<E extends Pick<KnownEntry, 'origin' | 'content'>>(
+  entries: readonly E[],
   paths: ProjectPaths,
   wanted: Wanted,
-): Promise<readonly KnownEntry[]> {
+): Promise<readonly E[]> {
   const ids = entries.flatMap(({ content }) => bareReferences(content).map(({ id }) => id));
   if (ids.length === 0) return entries;
   const { project } = wanted;

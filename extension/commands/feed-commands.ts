@@ -84,10 +84,17 @@ export async function takeBack(app: App, { source, entry }: Row): Promise<void> 
   const detail =
     'The text will be deleted from the hub and other projects. Your local copy is kept. If it contains a secret, rotate the secret first: someone may already have read it.';
   if (!(await confirm(`Retract "${plainTitle(entry.title)}"?`, detail, 'Retract'))) return;
-  const { others, files } = await retractEntry(project.paths.root, entry.id, { env: process.env });
+  const { others, files, copies } = await retractEntry(project.paths.root, entry.id, { env: process.env });
   await project.refreshShares();
   const kept = files.length === 0 ? '' : ` It is still in ${files.join(', ')}.`;
-  const done = `Entry retracted. Backups, journals and Git history may still contain the text.${kept}`;
+  const places = copies.map(
+    ({ origin, id, sequence, place }) => place ?? `${origin}/${id}${sequence === undefined ? '' : ` (#${sequence})`}`,
+  );
+  const quoted =
+    copies.length === 0
+      ? ''
+      : ` These entries contain a copy of its title or text: ${places.join(', ')}. Remove the copied text, then retract and share each of them again.`;
+  const done = `Entry retracted. Backups, journals and Git history may still contain the text.${kept}${quoted}`;
   const remaining = `Versions shared by other users remain (${others.length}). Only their authors or an operator can remove them.`;
   const page = vscode.Uri.joinPath(app.context.extensionUri, 'docs', 'secret-shared.md');
   void inform(others.length === 0 ? done : `${done} ${remaining}`, {

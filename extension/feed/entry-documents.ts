@@ -1,7 +1,8 @@
 /** Read-only documents and hovers for feed entries. */
 import * as vscode from 'vscode';
 import { ownEntries } from '../../core/client/known-entries';
-import { type EntryName, type FlaggedEntry, isEntryType } from '../../core/entry';
+import { resolveTitles } from '../../core/client/reference-titles';
+import { ENTRY_TYPES, type EntryName, type FlaggedEntry, isEntryType } from '../../core/entry';
 import type { Projects } from '../project/projects';
 import { oneLine } from '../shared/one-line';
 import { jsonIn } from '../../core/json-in';
@@ -17,6 +18,22 @@ interface EntryAddress extends EntryName {
 
 export const findEntry = async (projects: Projects, address: EntryAddress): Promise<FlaggedEntry | undefined> =>
   projects.byId(address.source)?.findReceived(address);
+
+/** The entry for display, with the titles of the entries that it refers to. */
+async function findTitledEntry(projects: Projects, address: EntryAddress): Promise<FlaggedEntry | undefined> {
+  const project = projects.byId(address.source);
+  const entry = await findEntry(projects, address);
+  if (project === undefined || entry === undefined) return undefined;
+  const wanted = {
+    types: ENTRY_TYPES,
+    project: project.origin,
+    archived: true,
+    env: process.env,
+    note: () => undefined,
+  };
+  const [titled] = await resolveTitles([entry], project.paths, wanted);
+  return titled;
+}
 
 export function entryUri(
   source: SourceId,
@@ -47,7 +64,7 @@ export function provideDocuments(projects: Projects): vscode.Disposable {
     onDidChange: changed.event,
     provideTextDocumentContent: async (uri) => {
       const address = entryAddress(uri);
-      const entry = address && (await findEntry(projects, address));
+      const entry = address && (await findTitledEntry(projects, address));
       return entry === undefined ? 'This entry is no longer available.' : entryDocument(entry);
     },
   });

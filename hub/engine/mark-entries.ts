@@ -98,7 +98,7 @@ async function find(search: Search, of: Selection): Promise<readonly FoundEntry[
 }
 
 /** Finds the readable entries that still contain a copy of the title or text of these. */
-async function findCopies({ engine, summary, marker }: Search, originals: readonly FoundEntry[]) {
+async function findCopiesOnHub({ engine, summary, marker }: Search, originals: readonly FoundEntry[]) {
   const copies: FoundEntry[] = [];
   for (const name of await summary.copiesOf(originals.flatMap(keysOf))) {
     const line = await engine.find(name);
@@ -205,7 +205,7 @@ export async function markEntries(
         others: named(found.filter((entry) => !mayMark(entry))),
       };
       if (mark !== 'redacted') return report;
-      return { ...report, copies: named(await findCopies({ engine, summary, marker }, found)) };
+      return { ...report, copies: named(await findCopiesOnHub({ engine, summary, marker }, found)) };
     }
     if (mark === 'redacted') marker.redacting?.(open.length);
     for (const about of marksFor(open)) await propose(engine, order, marker, about);

@@ -74,10 +74,16 @@ export function Question({ title, verb, send, children }: RenderableProps<Questi
 
 function Redact({ entry: { sequence, origin, id } }: { readonly entry: WholeEntry }): JSX.Element {
   const send = async (): Promise<JSX.Element> => {
-    const { count } = await state.order('mark', { mark: 'redacted', reason: '', of: { origin, id } });
+    const { count, copies = [] } = await state.order('mark', { mark: 'redacted', reason: '', of: { origin, id } });
     return (
       <>
         <p>Redacted {entriesIn(count)}.</p>
+        {copies.length === 0 ? null : (
+          <p>
+            These entries still contain a copy of its title or text:{' '}
+            {copies.map((copy) => `#${copy.sequence} (${copy.origin})`).join(', ')}. Redact them too.
+          </p>
+        )}
         <p>
           Copies may remain in <code>.context</code> files, Git history, journals, backups, AI agent notes, and on
           clients that never reconnect.

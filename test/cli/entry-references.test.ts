@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { retractEntry } from '../../core/client/marks';
+import type { Copy } from '../../core/client/copies';
 import type { MarkReport } from '../../core/wire';
 import { changeAccess, listedClients } from '../support/access';
 import { startAgent } from '../support/agent-client';
@@ -24,6 +24,8 @@ describe('references between entries', function () {
     succeeded(await project.ctx(args)).stdout;
   const add = (project: CliProject, id: string, title: string, ...more: string[]): Promise<string> =>
     run(project, 'add', 'convention', title, '--id', id, ...more);
+  const retract = async (project: CliProject, id: string): Promise<readonly Copy[]> =>
+    (JSON.parse(await run(project, 'retract', id, '--json')) as { copies: Copy[] }).copies;
   const log = (): string => fs.readFileSync(path.join(hub.dataDir, 'entries.jsonl'), 'utf8');
 
   before(async () => {
@@ -94,7 +96,7 @@ describe('references between entries', function () {
     await run(shop, 'sync');
     assert.match(await run(shop, 'show', 'leak'), /web has replaced this/);
 
-    const { copies } = await retractEntry(shop.dir, 'leak', shop);
+    const copies = await retract(shop, 'leak');
     const leaking = logOf(hub).filter(({ content }) => content.includes('Okapi'));
     assert.equal(leaking.length, 2);
     const sequences = leaking.map(({ sequence }) => sequence);
@@ -102,6 +104,7 @@ describe('references between entries', function () {
       copies.map(({ id, place, sequence }) => (place === undefined ? sequence : id)),
       ['first', ...sequences],
     );
+    assert.match(await run(shop, 'retract', 'leak'), /shop\/first: .*CONVENTIONS\.md:\d+\n[^]*web\/theirs: on the hub/);
     const redact = async (name: string): Promise<unknown> =>
       (await operate<MarkReport>(hub, 'redact', name)).copies?.map(({ sequence }) => sequence);
     assert.deepEqual(await redact('shop/leak'), sequences);
@@ -118,7 +121,7 @@ describe('references between entries', function () {
     await add(guest, 'original', 'Tapir rule', '--share');
     const copy = `Tapir rule\n\n**Copied from**: guest #${logOf(hub).at(-1)?.sequence} (ada, 2026-01-31)`;
     for (const project of [shop, web]) await run(project, 'publish', 'convention', copy);
-    const { copies } = await retractEntry(guest.dir, 'original', guest);
+    const copies = await retract(guest, 'original');
     assert.deepEqual(
       copies.map(({ origin }) => origin),
       ['web'],
