@@ -16,9 +16,16 @@ interface Version {
  */
 export function chainsOf<V extends Version>(versions: Iterable<V>): ReadonlyMap<string, readonly V[]> {
   const chains = new Map<string, V[]>();
-  for (const version of versions) {
+  const ordered = [...versions];
+  for (const version of ordered) {
     const { id, supersedes = id } = version;
-    const chain = chains.get(supersedes) ?? chains.get(id) ?? [];
+    const [chain = [], later = chain] = [chains.get(supersedes), chains.get(id)].filter((each) => each !== undefined);
+    // After a restore, a version can arrive after its successor, and then joins two chains.
+    if (later !== chain) {
+      chain.push(...later);
+      chain.sort((a, b) => ordered.indexOf(a) - ordered.indexOf(b));
+      for (const each of later) chains.set(each.id, chain).set(each.supersedes ?? each.id, chain);
+    }
     chain.push(version);
     chains.set(supersedes, chain).set(id, chain);
   }

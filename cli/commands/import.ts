@@ -5,7 +5,9 @@ import { hubFolder } from '../../core/client/hub-folder/hub-folder';
 import { asPublished } from '../../core/client/project/local-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { shareEntries, type ShareOutcome } from '../../core/client/share';
-import { asVersion, readVersions } from '../../core/client/versions';
+import { projectName } from '../../core/client/connection-file';
+import { VersionHistory } from '../../core/client/version-base';
+import { readVersions } from '../../core/client/versions';
 import { localDate } from '../../core/context/draft';
 import { renderDraft } from '../../core/context/render';
 import { ENTRY_TYPES, type PublishedEntry } from '../../core/entry';
@@ -33,12 +35,14 @@ const SHARE_DEADLINE_MS = 60_000;
 /** Shares the entries as they are in the files. If the hub has an older version of an entry, it gets a new one. */
 async function share(paths: ProjectPaths, entries: readonly ImportedEntry[], io: ProgramIo) {
   const now = new Date();
-  const versions = await readVersions(hubFolder(paths, io.env));
+  const folder = hubFolder(paths, io.env);
+  const versions = await readVersions(folder);
+  const history = new VersionHistory(folder, await projectName(paths, io.env, () => undefined));
   const refused: ShareOutcome[] = [];
   const published: PublishedEntry[] = [];
   for (const { added } of entries) {
     try {
-      published.push(asVersion({ ...asPublished(added, now), meta: { tool: 'ctx' } }, versions, false));
+      published.push(await history.nextVersion({ ...asPublished(added, now), meta: { tool: 'ctx' } }, versions));
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       refused.push({ kind: 'refused', id: added.id, error });

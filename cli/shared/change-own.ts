@@ -5,8 +5,9 @@ import { localDate } from '../../core/context/draft';
 import { applySplice, lineEndOf } from '../../core/context/insert';
 import type { ContextEntry, Span, TaskState } from '../../core/context/model';
 import { indentOf, type Notes } from '../../core/context/notes';
+import { sharedContent } from '../../core/context/parse';
 import { hubFolder } from '../../core/client/hub-folder/hub-folder';
-import { isCurrent, type KnownEntry } from '../../core/client/known-entries';
+import type { KnownEntry } from '../../core/client/known-entries';
 import {
   asPublished,
   type ChangedEntry,
@@ -95,7 +96,7 @@ async function shareChange({ paths, project }: OwnPlace, before: KnownEntry, id:
   if (newest === undefined || newest.redacted === true || written === undefined) return undefined;
   const replaced = id === before.id ? {} : { supersedes: newest.id };
   const entry = { ...asPublished(written, new Date()), ...replaced, meta: { tool: 'ctx' } };
-  return (await import('./with-hub')).shareAdded(paths.root, entry, io, await isCurrent(paths, before, io.env));
+  return (await import('./with-hub')).shareAdded(paths.root, entry, io, sharedContent(before));
 }
 
 /** A confirmation takes back a retirement. Other words that make an entry past would contradict it. */

@@ -5,7 +5,7 @@ import { flagEntry } from '../../core/client/marks';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { shareEntry } from '../../core/client/share';
 import { SyncClient } from '../../core/client/sync-client';
-import { currentVersion } from '../../core/client/versions';
+import { currentVersion } from '../../core/client/version-base';
 import type { EntryName, FlagChange, PublishedEntry } from '../../core/entry';
 import { HubError } from '../../core/errors';
 import { asHubError } from '../../core/machine/files/file-errors';
@@ -14,10 +14,13 @@ import { type ProgramIo, secondsText } from '../../core/program';
 import type { SyncSnapshot } from '../../core/sync/state';
 import { noticeTo } from './output';
 
-/** Shares an entry that is already written to the local file. Prints nothing; see `reportShares`. */
-export async function shareAdded(projectDir: string, entry: PublishedEntry, io: ProgramIo, replace = false) {
+/**
+ * Shares an entry that is already written to the local file. Prints nothing; see `reportShares`.
+ * @param before its text before the edit that is being shared
+ */
+export async function shareAdded(projectDir: string, entry: PublishedEntry, io: ProgramIo, before?: string) {
   // The entry may already be in the file, and may have changed since it was shared.
-  const version = await currentVersion(hubFolder(projectPaths(projectDir), io.env), entry, replace);
+  const version = await currentVersion(hubFolder(projectPaths(projectDir), io.env), entry, { before });
   return shareEntry(projectDir, version, { env: io.env, signal: io.signal, onNotice: noticeTo(io) });
 }
 

@@ -13,9 +13,18 @@ import { type ProjectPaths, repositoryOf } from './project/project-directory';
 /** Only the newest commits of a file are read, so that this takes no longer as a project grows old. */
 const MAX_COMMITS = 100;
 
+/** An entry as it was shared from a commit, or could have been. */
+export interface CommittedText {
+  readonly commit: string;
+  /** Of the commit in the log; 0 is the newest. */
+  readonly position: number;
+  readonly content: string;
+  readonly sha256: string;
+}
+
 export interface PastTexts {
-  /** Hashes of what was shared, or could have been. */
-  readonly hashes: ReadonlySet<string>;
+  /** Newest first. */
+  readonly commits: readonly CommittedText[];
   /** Of the newest one. */
   readonly title: string;
   readonly content: string;
@@ -38,24 +47,30 @@ async function readTexts(
   refs: readonly string[],
   isWhole: boolean,
 ): Promise<BranchTexts> {
-  const texts = new Map<string, { hashes: Set<string>; title: string; content: string }>();
+  const texts = new Map<string, { commits: CommittedText[]; title: string; content: string }>();
   const isShallow = (await ask(root, ['rev-parse', '--is-shallow-repository'])).trim() === 'true';
   const last = [...PLAIN_LOG, '-1', '--first-parent', '--format=%cI', '--', ...types.map((type) => files[type])];
   const at = (await ask(root, last)).trim();
   for (const type of types) {
     const name = path.relative(root, files[type]).split(path.sep).join('/');
-    const commits = [...PLAIN_LOG, ...refs, `--max-count=${MAX_COMMITS}`, `--format=%H:./${name}`, '--', name];
-    const log = isWhole ? await ask(root, commits) : `HEAD:./${name}`;
-    const boundary = `${randomUUID()}\n`;
-    const found = await ask(root, ['cat-file', `--batch=${boundary.trimEnd()}`], log);
+    const commits = [...PLAIN_LOG, ...refs, `--max-count=${MAX_COMMITS}`, `--format=%H:./${name} %H`, '--', name];
+    const log = isWhole ? await ask(root, commits) : `HEAD:./${name} HEAD`;
+    const boundary = `${randomUUID()}:`;
+    const found = await ask(root, ['cat-file', `--batch=${boundary}%(rest)`], log);
     // For a commit that deletes the file, git writes one line and no boundary.
     const versions = found.replaceAll(/^\w+:\.\/.* missing\n/gm, '').split(boundary);
-    for (const entry of versions.flatMap((text) => parseContext(type, text).entries)) {
-      const id = localIdOf(entry, project);
-      const content = sharedContent(entry);
-      const past = texts.get(id) ?? { hashes: new Set(), title: entry.title, content };
-      past.hashes.add(sha256Hex(content));
-      texts.set(id, past);
+    for (const [position, version] of versions.entries()) {
+      const [commit = ''] = version.split('\n', 1);
+      for (const entry of parseContext(type, version.slice(commit.length + 1)).entries) {
+        const id = localIdOf(entry, project);
+        const content = sharedContent(entry);
+        const past = texts.get(id) ?? { commits: [], title: entry.title, content };
+        const previous = past.commits.at(-1);
+        // Most commits leave an entry as it is, so they share one copy of its text.
+        const text = previous?.content === content ? previous : { content, sha256: sha256Hex(content) };
+        past.commits.push({ ...text, commit, position });
+        texts.set(id, past);
+      }
     }
   }
   return { texts, at, only: isWhole && !isShallow ? undefined : at };
@@ -73,6 +88,37 @@ export async function textsOfBranch(
     readTexts(paths, project, types, refs, isWhole).catch(onFault(() => undefined));
   // A partial clone lacks earlier texts, and git may need too long to find them.
   return (await read(true)) ?? read(false);
+}
+
+/** @returns the non-empty lines that git prints; none if it fails */
+const linesFrom = (root: string, words: readonly string[]): Promise<readonly string[]> =>
+  ask(root, words).then(
+    (output) => output.split('\n').filter((line) => line !== ''),
+    onFault(() => []),
+  );
+
+const reflogOf = (root: string, ref: string): Promise<readonly string[]> =>
+  linesFrom(root, [...PLAIN_LOG, '--walk-reflogs', `--max-count=${MAX_COMMITS}`, '--format=%H', ref, '--']);
+
+/** `git log --all` includes only the latest stash. */
+export const stashCommits = (root: string): Promise<readonly string[]> => reflogOf(root, 'refs/stash');
+
+/** The commits that the checked-out branch has pointed to, including those that an amend or a rebase replaced. */
+export async function formerTips(root: string): Promise<readonly string[]> {
+  const [branch] = await linesFrom(root, ['symbolic-ref', '--quiet', 'HEAD']);
+  return branch === undefined ? [] : reflogOf(root, branch);
+}
+
+const DEFAULT_BRANCHES = ['main', 'master', 'trunk', 'develop'];
+
+/** Whether the checkout lacks commits of the default branch or, in a single-branch clone, is another branch. */
+export async function isBehindDefaultBranch(root: string): Promise<boolean> {
+  const remote = ['HEAD', ...DEFAULT_BRANCHES].map((name) => `refs/remotes/origin/${name}`);
+  const candidates = [...remote, ...DEFAULT_BRANCHES.map((name) => `refs/heads/${name}`)];
+  const existing = await linesFrom(root, ['for-each-ref', '--format=%(refname)', ...candidates]);
+  const ref = candidates.find((candidate) => existing.includes(candidate));
+  if (ref === undefined) return (await linesFrom(root, ['symbolic-ref', '--quiet', 'HEAD'])).length > 0;
+  return (await linesFrom(root, ['rev-list', '--max-count=1', `HEAD..${ref}`, '--'])).length > 0;
 }
 
 /** Ids of all entries that the branch has or had; `undefined` if git cannot tell, as in a clone without its history. */

@@ -8,8 +8,10 @@ import { type BatchOutcome, judgeFailure, judgeResults, nextBatch } from '../syn
 import { unlessAborted } from '../machine/deadline';
 import { asHubError } from '../machine/files/file-errors';
 import { withLock } from '../machine/files/file-lock';
+import { endBackFill, isBackFilling } from './back-fill';
 import type { HubSession } from './hub-session';
 import type { Outbox } from './outbox';
+import { OutdatedVersions } from './outdated-versions';
 
 const LOCK_DEADLINE_MS = 6_000;
 /** The longest time of a timer. */
@@ -26,17 +28,25 @@ export async function drainOutbox(
   const wait = { deadlineMs: LOCK_DEADLINE_MS, signal, what: 'sending the outbox' };
   /** So many entries are sent one by one. */
   let single = 0;
+  const outdated = new OutdatedVersions(session, outbox);
   for (;;) {
     signal.throwIfAborted();
     const outcome = await withLock(outbox.folder.drainLock, wait, async () => {
       const waiting = await outbox.waiting();
       if (waiting.length === 0) return undefined;
       const batch = single > 0 ? waiting.slice(0, 1) : nextBatch(waiting, limits);
-      const judged = await session.publish(batch).then(
-        (results) => judgeResults(batch, results),
-        onFault((error) => judgeFailure(batch, error)),
-      );
+      const wasBackFilling = isBackFilling(outbox.folder);
+      const rejected = await outdated.check(waiting).catch(onFault((error) => error));
+      if (rejected instanceof HubError) return { shared: [], rejected: [], next: rejected };
+      const judged: BatchOutcome =
+        rejected.length > 0
+          ? { shared: [], rejected, next: 'go on' }
+          : await session.publish(batch).then(
+              (results) => judgeResults(batch, results),
+              onFault((error) => judgeFailure(batch, error)),
+            );
       await outbox.settle(judged);
+      if (wasBackFilling && (await outbox.count()) === 0) endBackFill(outbox.folder);
       return judged;
     });
     if (outcome === undefined) return undefined;

@@ -15,6 +15,7 @@ import { appendLines } from '../machine/files/append-file';
 import { withLock } from '../machine/files/file-lock';
 import { type HubFolder, keepFiles, makeHubFolder } from './hub-folder/hub-folder';
 import type { SealedFile, SealedLines } from './hub-folder/sealed-file';
+import { startBackFill } from './back-fill';
 import { stampOf } from './file-watch';
 import { refuseTracked } from './project/git';
 import { type Ledger, ledgerOf, readLedger, seenRecord, type SharedRecord, unseenRecord } from './share-ledger';
@@ -217,6 +218,7 @@ export class Outbox {
     return this.locked(async ({ waiting }) => {
       const sent = [...(await readLedger(this.folder)).values()];
       const back = sent.flatMap(({ id, entry }) => (entry === undefined || waiting.has(id) ? [] : [entry]));
+      if (back.length > 0) await startBackFill(this.folder);
       await this.folder.outbox.append(back);
       await this.change(this.folder.ledger, (lines) => (lines.length === 0 ? undefined : []));
       return back.length;

@@ -6,8 +6,9 @@ import { sha256Hex } from '../machine/files/sha256';
 import { likeness } from '../search/question';
 import { standingOf } from '../standing';
 import type { HubFolder } from './hub-folder/hub-folder';
-import { type BranchTexts, type PastTexts, textsOfBranch } from './branch-texts';
+import { type BranchTexts, isBehindDefaultBranch, type PastTexts } from './branch-texts';
 import { asPublished, type LocalEntry, localEntries } from './project/local-entries';
+import { isLater, VersionHistory } from './version-base';
 import { asVersion, readVersions, type Version, type Versions, wasTakenBack } from './versions';
 
 export interface NamedEntry {
@@ -17,6 +18,8 @@ export interface NamedEntry {
   readonly id: string;
   /** What others get if the files of this branch decide; absent if they need nothing. */
   readonly merged?: PublishedEntry | undefined;
+  /** The newest shared version, if a new title has given the entry a new id. */
+  readonly supersedes?: string;
 }
 
 interface ChangedEntry extends NamedEntry {
@@ -28,7 +31,7 @@ interface ChangedEntry extends NamedEntry {
 export interface OwnChanges {
   /** The file has a newer text than the hub. */
   readonly changed: readonly ChangedEntry[];
-  /** Somebody else shared a text that this branch has never had, and the file differs from it, too. */
+  /** The file has changed, but is not based on the newest version, which came from another branch or machine. */
   readonly contested: readonly NamedEntry[];
   /** Deleted here, and still read by others. */
   readonly removed: readonly NamedEntry[];
@@ -52,33 +55,7 @@ function differenceOf(each: LocalEntry, versions: Versions, now: Date) {
   const sha256 = sha256Hex(entry.content);
   if (newest === undefined || newest.sha256 === sha256 || wasTakenBack(chain, sha256)) return [];
   const isOld = chain.some((version) => version.sha256 === sha256);
-  return [{ each, entry, chain, newest, sha256, isOld }];
-}
-
-/** A commit has no milliseconds. */
-const SECOND_MS = 1_000;
-
-/** In a clone without its history, a text is the newer one if it was committed after the other was shared. */
-const isLater = ({ received_at: shared }: Version, only: string | undefined): boolean =>
-  only !== undefined && (shared === undefined || Date.parse(shared) < Date.parse(only) + SECOND_MS);
-
-const had = (branch: BranchTexts | undefined, chain: readonly Version[], sha256: string): boolean =>
-  chain.some(({ id }) => branch?.texts.get(id)?.hashes.has(sha256) === true);
-
-/** @param all what any branch has had */
-function compare(
-  { chain, newest, sha256, isOld }: ReturnType<typeof differenceOf>[number],
-  branch: BranchTexts | undefined,
-  all: BranchTexts | undefined,
-): 'changed' | 'contested' | 'behind' {
-  const hadNewest = had(branch, chain, newest.sha256);
-  const isOurs = newest.entry !== undefined;
-  // An older text is a change if somebody went back to it, and did not leave their work on a branch or in the stash.
-  const isAside = [...(pastOf(chain, all)?.hashes ?? [])].some((hash) => !had(branch, chain, hash));
-  if (isOld) return hadNewest || (isOurs && !isAside) ? 'changed' : 'behind';
-  if (branch === undefined || hadNewest || isOurs) return 'changed';
-  // A colleague has shared it from a branch, or another project of the same name has an equal heading.
-  return had(branch, chain, sha256) && isLater(newest, branch.only) ? 'changed' : 'contested';
+  return [{ each, entry, chain, newest, isOld }];
 }
 
 /** The status of an entry that is in the files no longer, for its readers. */
@@ -98,29 +75,33 @@ export async function ownChanges(folder: HubFolder, project: string, now: Date):
     (chain) => !present.has(chain) && chain.at(-1)?.redacted !== true && !chain.some(({ type }) => unclear.has(type)),
   );
   const differing = local.flatMap((each) => differenceOf(each, versions, now));
-  const types = new Set([...differing.map(({ entry }) => entry), ...gone.flat()].map(({ type }) => type));
-  const branch = types.size === 0 ? undefined : await textsOfBranch(folder.project, project, [...types]);
-  const isBack = differing.some(({ isOld, newest }) => isOld && newest.entry !== undefined);
-  const all = isBack ? await textsOfBranch(folder.project, project, [...types], ['--all']) : undefined;
+  const history = new VersionHistory(folder, project);
+  let isBehindDefault: Promise<boolean> | undefined;
+  /** The default branch overrides a draft from another branch, but an old checkout must not override a correction. */
+  const mayOverride = async ({ type }: Pick<Version, 'type'>, newest: Version): Promise<boolean> => {
+    const branch = await history.texts(type);
+    if (branch === undefined || !isLater(newest, branch.at)) return false;
+    return !(await (isBehindDefault ??= isBehindDefaultBranch(folder.project.root)));
+  };
 
   const changed: ChangedEntry[] = [];
   const contested: NamedEntry[] = [];
   const behind: NamedEntry[] = [];
   const takenBack: NamedEntry[] = [];
   for (const differs of differing) {
-    const { each, entry, newest } = differs;
+    const { each, entry, chain, newest, isOld } = differs;
     const { type, title, state } = each.entry;
     const named = { type, title, id: each.id };
-    const verdict = compare(differs, branch, all);
+    const branch = await history.texts(type);
     // After a text was taken back, only its id shares another one.
     const next = newest.redacted === true ? undefined : asVersion(entry, versions, true);
     // Deleted, and restored since.
     const isRestored = newest.sha256 === sha256Hex(withStatus(entry.content, REMOVED)) && isLater(newest, branch?.at);
     // The hub may know this very version, and withhold it.
     if (next === undefined || versions.has(next.id)) takenBack.push(named);
-    else if (verdict === 'behind') behind.push({ ...named, merged: isRestored ? next : undefined });
-    else if (verdict === 'contested') contested.push({ ...named, merged: next });
-    else changed.push({ ...named, state, next });
+    else if ((await history.baseOf(entry, chain)) !== 'older') changed.push({ ...named, state, next });
+    else if (isOld) behind.push({ ...named, merged: isRestored ? next : undefined });
+    else contested.push({ ...named, merged: (await mayOverride(entry, newest)) ? next : undefined });
   }
 
   const unshared = new Set(local.filter(({ id }) => !versions.has(id)));
@@ -129,6 +110,7 @@ export async function ownChanges(folder: HubFolder, project: string, now: Date):
     const newest = chain.at(-1);
     if (newest === undefined) continue;
     const { id, type, entry } = newest;
+    const branch = await history.texts(type);
     const before = pastOf(chain, branch);
     // Without a history, only what this machine shared itself was certainly here.
     if (before === undefined && (branch !== undefined || entry === undefined)) continue;
@@ -141,12 +123,19 @@ export async function ownChanges(folder: HubFolder, project: string, now: Date):
       : undefined;
     if (successor === undefined) {
       const last = content === undefined ? undefined : { id, type, content, timestamp: now.toISOString() };
-      removed.push({ type, title, id, merged: last && asVersion(last, versions, true) });
+      const isShareable =
+        before !== undefined &&
+        !wasTakenBack(chain, sha256Hex(before.content)) &&
+        ((await history.baseOf({ id, type, content: before.content }, chain)) !== 'older' ||
+          (await mayOverride(newest, newest)));
+      removed.push({ type, title, id, merged: last && isShareable ? asVersion(last, versions, true) : undefined });
     } else {
       unshared.delete(successor);
       const { state } = successor.entry;
       const next = { ...asPublished(successor, now), supersedes: id };
-      changed.push({ type, title: successor.entry.title, id: successor.id, state, next });
+      const renamed = { type, title: successor.entry.title, id: successor.id };
+      if ((await history.baseOf(next, chain)) !== 'older') changed.push({ ...renamed, state, next });
+      else contested.push({ ...renamed, supersedes: id, merged: (await mayOverride(next, newest)) ? next : undefined });
     }
   }
   const named = [...unshared].map((each) => {

@@ -30,6 +30,7 @@ import { joinedHubsPath } from './joined-hubs';
 import { addressesOf, keepAddresses, openAny, usableAddresses } from './open-any';
 import { Outbox } from './outbox';
 import { FOREVER_MS, OutboxSender } from './outbox-sender';
+import { OutdatedVersions } from './outdated-versions';
 import { projectPaths } from './project/project-directory';
 import { LIVE_EVERY_MS, liveFile } from './received';
 import { type Ledger, readLedger } from './share-ledger';
@@ -366,6 +367,9 @@ export class SyncClient {
     if (sequence > head.sequence && cluster.length === 0) throw lost(sequence);
     const { entry, sequence: sent = 0 } = records.findLast((record) => record.entry !== undefined) ?? {};
     if (entry === undefined || sent <= (intake.cursor?.sequence ?? 0)) return;
+    // Sending it again would put it after the newer version.
+    const outdated = new OutdatedVersions(session, this.outbox).isLostAndOutdated(entry, ledger, intake.cursor);
+    if (await outdated.catch(onFault((error) => error.code === 'diverged'))) throw lost(sent);
     // The log may have lost entries and grown again since. It is safe to send an entry again, and the answer says where
     // it is. Without an answer we know nothing: a hub that accepts no writes now can still be read.
     const [result] = await session.publish([entry]).catch(onFault(() => []));

@@ -1,6 +1,6 @@
 /** Which versions of an own entry the hub has or will get, and how to send the entry as it is now. */
 import { isDerivedId, revisionId } from '../context/model';
-import { checkPublishedEntry, type PublishedEntry } from '../entry';
+import type { PublishedEntry } from '../entry';
 import { HubError } from '../errors';
 import type { HubFolder } from './hub-folder/hub-folder';
 import { Outbox } from './outbox';
@@ -34,6 +34,10 @@ function isUnsure(newest: Version, entry: PublishedEntry): boolean {
   return isSeenOnly && (isDerivedId(newest.id) || newest.id !== entry.id);
 }
 
+/** What to do about a text that is not based on the newest version. */
+export const overwriteAdvice = (id: string): string =>
+  `Merge or rebase to get the newer version, then run "ctx publish --changed". To overwrite it for all readers: ctx publish --id ${id} --replace`;
+
 /** As it was sent or, if it has changed, as a newer version. @param replace even a text of another machine */
 export function asVersion(entry: PublishedEntry, versions: Versions, replace: boolean): PublishedEntry {
   const chain = versions.get(entry.id) ?? [];
@@ -54,8 +58,7 @@ export function asVersion(entry: PublishedEntry, versions: Versions, replace: bo
   if (!replace && isUnsure(newest, entry)) {
     // Two people have different texts of one entry, and this machine sent neither. Only a person can choose.
     const what = `Another machine of this project has shared entry ${entry.id} with different text, so yours was not sent.`;
-    const next = `Compare both ("ctx connection publish --id ${entry.id} --replace" makes yours the newest version).`;
-    throw new HubError('id_conflict', `${what} ${next}`);
+    throw new HubError('id_conflict', what, { advice: overwriteAdvice(entry.id) });
   }
   const { type, content } = entry;
   // A new clone never hears of versions that were taken back, but it has the id that is in the file.
@@ -63,10 +66,4 @@ export function asVersion(entry: PublishedEntry, versions: Versions, replace: bo
   const revision = revisionId({ supersedes: before, type, content }, sha256);
   // The hub refuses a text from before the retraction of an earlier one, of which this machine may not know yet.
   return { ...entry, id: revision, supersedes: before, timestamp: new Date().toISOString() };
-}
-
-/** Like {@link asVersion}, from what this machine currently knows. @throws HubError also when no hub would accept it */
-export async function currentVersion(folder: HubFolder, entry: PublishedEntry, replace: boolean) {
-  checkPublishedEntry(entry);
-  return asVersion(entry, await readVersions(folder), replace);
 }

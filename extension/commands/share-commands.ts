@@ -4,7 +4,6 @@ import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { entriesLike } from '../../core/client/entry-search';
-import { isCurrent } from '../../core/client/known-entries';
 import { ownChanges } from '../../core/client/own-changes';
 import { createContextFiles } from '../../core/client/project/context-file';
 import { localEntries, setLocalNotes } from '../../core/client/project/local-entries';
@@ -12,10 +11,11 @@ import { checkFits, cleanDraft, localDate } from '../../core/context/draft';
 import { isPlaceholder } from '../../core/context/fields';
 import { insertEntry } from '../../core/context/insert';
 import type { ContextEntry } from '../../core/context/model';
-import { hasHeadingEntries } from '../../core/context/parse';
+import { hasHeadingEntries, sharedContent } from '../../core/context/parse';
 import { ENTRY_TYPES, type EntryType, type PublishedEntry, titleOf } from '../../core/entry';
 import { typeFacts } from '../../core/entry-types';
 import { HubError } from '../../core/errors';
+import { plainTitle } from '../../core/foreign-text';
 import { referenceTo } from '../../core/review/references';
 import { retired } from '../../core/review/verdicts';
 import { standingOf } from '../../core/standing';
@@ -24,7 +24,7 @@ import { emptyDraft, missingIn, plainOf, snippetOf } from '../language/skeleton'
 import type { Project } from '../project/project';
 import { addLocally, publishable, savedEntryAt } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
-import { confirm, inform, tick } from '../shared/editor';
+import { confirm, inform, tick, warn } from '../shared/editor';
 import { FIELD_STEPS } from '../shared/fields';
 import { listed } from '../shared/one-line';
 import { type App, requireProject } from './app';
@@ -131,23 +131,32 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   if (entry === undefined) return inform('There is no entry at the cursor.');
   const missing = [...(isPlaceholder(entry.title) ? ['title'] : []), ...missingIn(entry)].join(', ');
   if (missing !== '') return inform(`Fill in these fields before sharing: ${missing}.`);
-  return shareEntryOf(app, project, entry);
+  return shareEntryOf(app.sharing, project, entry);
 }
 
-/** Shares an entry, asking first if that would supersede different text shared from another machine. */
-async function shareEntryOf({ sharing }: App, project: Project, entry: ContextEntry): Promise<unknown> {
+/**
+ * Shares an entry, asking first if that would overwrite a version that its text is not based on.
+ * @param before the text before the edit, if the extension made the edit itself
+ */
+async function shareEntryOf(
+  sharing: Sharing,
+  project: Project,
+  entry: ContextEntry,
+  before?: string,
+): Promise<unknown> {
   try {
-    const published = await publishable(project, entry);
+    const published = await publishable(project, entry, { before });
     const isNew = project.shares.states[published.id] === undefined && published.supersedes === undefined;
     const next = isNew ? await withReplaced(project, published, sharing) : published;
     return await sharing.send(project, next, entry.title);
   } catch (error) {
     if (!(error instanceof HubError) || error.code !== 'id_conflict') throw error;
   }
-  const question = 'A different version of this entry was shared from another machine.';
-  const detail = 'If you overwrite it, readers will see your version instead.';
+  const question = `"${plainTitle(entry.title)}" isn't based on the newest shared version.`;
+  const detail =
+    'That version came from another branch or machine. Your text is saved locally. Merge or rebase before you share it, or overwrite the newer version for all readers.';
   if (!(await confirm(question, detail, 'Overwrite with My Version'))) return undefined;
-  return sharing.send(project, await publishable(project, entry, true), entry.title);
+  return sharing.send(project, await publishable(project, entry, { replace: true }), entry.title);
 }
 
 /**
@@ -178,8 +187,7 @@ async function withReplaced(project: Project, entry: PublishedEntry, sharing: Sh
   for (const { each } of picked) {
     const old = written.get(each.id);
     if (old === undefined || project.shares.states[each.id] === undefined) continue;
-    const isNewest = await isCurrent(paths, each, process.env);
-    await sharing.send(project, await publishable(project, old, isNewest), old.title);
+    await shareEntryOf(sharing, project, old, sharedContent(each));
   }
   const now = written.get(id);
   return now === undefined ? entry : publishable(project, now);
@@ -187,9 +195,15 @@ async function withReplaced(project: Project, entry: PublishedEntry, sharing: Sh
 
 /** Lets the user choose which edited entries to share. Edits are never sent automatically: they may be private. */
 export async function shareChanges({ sharing }: App, project: Project): Promise<void> {
-  const { changed } = await ownChanges(project.folder, project.origin, new Date());
+  const { changed, contested } = await ownChanges(project.folder, project.origin, new Date());
+  if (contested.length > 0) {
+    const titles = contested.map(({ title }) => `"${plainTitle(title)}"`).join(', ');
+    void warn(
+      `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. Merge or rebase first, or share an entry from its file to overwrite that version.`,
+    );
+  }
   if (changed.length === 0) {
-    tick('No edited entries to share');
+    if (contested.length === 0) tick('No edited entries to share');
     return;
   }
   const items = changed.map(({ type, title, state = 'open', next }) => ({

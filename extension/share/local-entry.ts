@@ -3,7 +3,7 @@ import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { addEntry } from '../../core/client/project/context-file';
 import { conflictIn, localEntries, localIdOf } from '../../core/client/project/local-entries';
-import { currentVersion } from '../../core/client/versions';
+import { currentVersion, type VersionOptions } from '../../core/client/version-base';
 import { checkDraft, cleanDraft, copiedEntry, localDate } from '../../core/context/draft';
 import type { ContextEntry, Draft } from '../../core/context/model';
 import { parseContext, sharedContent } from '../../core/context/parse';
@@ -86,12 +86,10 @@ export async function savedEntryAt(
 
 /**
  * Prepares an entry for sharing. If it was edited since it was shared, returns a new version that supersedes it.
- * @param replace supersede the latest version even if another machine shared it
- * @throws HubError `id_conflict` if another machine shared different text and `replace` is not set, or another code if
- * the entry is invalid
+ * @throws HubError `id_conflict` if it is not based on the newest version, or another code if the entry is invalid
  */
-export function publishable(project: Project, entry: ContextEntry, replace = false): Promise<PublishedEntry> {
+export function publishable(project: Project, entry: ContextEntry, options?: VersionOptions): Promise<PublishedEntry> {
   const id = localIdOf(entry, project.origin);
   const published = { id, type: entry.type, content: sharedContent(entry), timestamp: new Date().toISOString() };
-  return currentVersion(project.folder, { ...published, meta: { tool: 'vscode' } }, replace);
+  return currentVersion(project.folder, { ...published, meta: { tool: 'vscode' } }, options);
 }

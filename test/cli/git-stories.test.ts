@@ -212,7 +212,7 @@ describe('everyday stories of git', function () {
     // A commit of something else does not make his text the newer one.
     fs.writeFileSync(path.join(bob.dir, 'README.md'), '# Shop\n');
     commit(bob);
-    assert.match(await publish(bob), /Changed here and by somebody else:[^]*Retry twice/);
+    assert.match(await publish(bob), /Not shared, because not based on the newest version[^]*Retry twice/);
     assert.deepEqual(await read(), ['Logs are JSON', 'Ports start at 7000', 'Retry never']);
     edit(bob, 'CONVENTIONS.md', 'twice', 'once');
     commit(bob);
@@ -309,7 +309,7 @@ describe('everyday stories of git', function () {
     const seen = await listed(other, 'convention');
     assert.deepEqual(titles(seen, 'hub').slice(-2), ['Ports start at 7000', 'Retry three times']);
     await add(other, 'Seats need locks', 'learning');
-    assert.match(await publish(other), /Changed here and by somebody else/);
+    assert.match(await publish(other), /Not shared, because not based on the newest version/);
     assert.deepEqual(titles(await listed(shop, 'learning'), 'hub'), ['Seats need locks']);
     await settled(shop);
     assert.ok((await read()).includes('Every error answer has a code'));

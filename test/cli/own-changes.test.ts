@@ -199,9 +199,9 @@ describe('entries that follow their file', function () {
     edit(shop, 'CONVENTIONS.md', 'are plural', 'are singular');
     const { stdout, stderr } = succeeded(await shop.ctx(['publish', '--changed']));
     assert.match(stdout, /^Nothing has changed/);
-    assert.match(stderr, /Changed here and by somebody else:[^]*Names are singular/);
+    assert.match(stderr, /Not shared, because not based on the newest version[^]*Names are singular/);
     const said = await status(shop);
-    assert.match(said, /^Changed here and by somebody else:[^]*Names are singular$/m);
+    assert.match(said, /^Not shared, because not based on the newest version[^]*Names are singular$/m);
     assert.doesNotMatch(said, /up to date/);
   });
 
@@ -226,7 +226,7 @@ describe('entries that follow their file', function () {
     succeeded(await bob.ctx(['publish', '--id', `name-${number}`]));
     const { stdout, stderr } = succeeded(await shop.ctx(['publish', '--changed']));
     assert.match(stdout, /^Nothing has changed/);
-    assert.match(stderr, /Changed here and by somebody else:[^]*Names are short/);
+    assert.match(stderr, /Not shared, because not based on the newest version[^]*Names are short/);
     assert.equal(shared().at(-1), 'Names are short and tell');
   });
 

@@ -4,17 +4,20 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { v7 as uuid } from 'uuid';
+import { startBackFill } from '../../../core/client/back-fill';
 import { requireConnection } from '../../../core/client/connection-file';
 import { hubFolder } from '../../../core/client/hub-folder/hub-folder';
 import { inSession } from '../../../core/client/hub-session';
 import { openFor } from '../../../core/client/open-any';
 import { Outbox } from '../../../core/client/outbox';
 import { drainOutbox } from '../../../core/client/outbox-sender';
-import { ownChanges, type OwnChanges } from '../../../core/client/own-changes';
+import { type NamedEntry, ownChanges, type OwnChanges } from '../../../core/client/own-changes';
 import { asPublished, localEntries, setLocalNotes } from '../../../core/client/project/local-entries';
 import { reviewProject } from '../../../core/client/review';
 import { addToOutbox, shareEntries } from '../../../core/client/share';
-import { currentVersion, readVersions } from '../../../core/client/versions';
+import { currentVersion } from '../../../core/client/version-base';
+import { readVersions } from '../../../core/client/versions';
+import { isDerivedId } from '../../../core/context/model';
 import {
   checkPublishedEntry,
   entryLines,
@@ -173,7 +176,13 @@ async function publishMerged(flags: Flags, place: Place): Promise<number> {
   const { why } = await receiveIfPossible(place.paths.root, place.io, RECEIVE_MS);
   if (why !== undefined) throw new HubError('unreachable', why);
   const { changed, contested, removed, unshared, ...left } = await changesWithDoubts(flags, place);
-  reportLeft({ ...left, behind: left.behind.filter(({ merged }) => merged === undefined) }, place.io);
+  const isHeld = ({ merged }: NamedEntry): boolean => merged === undefined;
+  const held = {
+    behind: left.behind.filter(isHeld),
+    contested: contested.filter(isHeld),
+    removed: removed.filter(isHeld),
+  };
+  reportLeft({ ...left, ...held }, place.io);
   // Nobody reads the log of a job that has passed.
   const code = left.conflicts.length > 0 ? CODE_FACTS.bad_data.exit : 0;
   const others = [...contested, ...removed, ...unshared, ...left.behind].flatMap(({ merged }) => merged ?? []);
@@ -209,6 +218,8 @@ async function publish(type: string | undefined, content: string | undefined, fl
   if (changed === true) return publishChanged(flags, place);
   if (merged === true) return publishMerged(flags, place);
   if (from === undefined) {
+    // An overwrite must supersede the version that is the newest now.
+    if (replace) await receiveIfPossible(paths.root, io, REQUEST_TIMEOUT_MS, true);
     const entry = id === undefined ? await entryOf(type ?? '', content, io) : await entryById(id, replace, place);
     return share([entry], flags, place);
   }
@@ -218,6 +229,7 @@ async function publish(type: string | undefined, content: string | undefined, fl
       if (line instanceof HubError) throw line;
       return line;
     });
+    if (entries.length > 0) await startBackFill(hubFolder(paths, io.env));
     return publishPending(allowed(entries, flags), flags, place);
   }
   for (const line of found) io.stdout(`${line instanceof HubError ? shown(line.message) : lineOf(line)}\n`);
@@ -255,7 +267,12 @@ async function entryById(wanted: string, replace: boolean, { paths, project, io 
   const versions = (await readVersions(folder)).get(id) ?? [];
   const local = all.find((each) => each.id === id || versions.some((version) => version.id === each.id));
   const now = new Date();
-  if (local !== undefined) return currentVersion(folder, asPublished(local, now), replace);
+  if (local !== undefined) {
+    // Without an id comment, a new title gives the entry a new id.
+    const renamed = versions.length === 0 && isDerivedId(id) ? await ownChanges(folder, project, now) : undefined;
+    const { supersedes } = renamed?.contested.find((entry) => entry.id === id) ?? {};
+    return currentVersion(folder, { ...asPublished(local, now), ...(supersedes && { supersedes }) }, { replace });
+  }
   const known = versions.find((version) => version.id === id)?.entry;
   const found = known ?? (await new Outbox(folder).rejected()).find(({ entry }) => entry.id === id)?.entry;
   if (found !== undefined) return found;
@@ -289,7 +306,7 @@ export function addPublishCommand(connection: Command, context: CommandContext):
     .option('--changed', 'the entries that have changed since they were shared, as new versions')
     .option('--merged', 'for CI jobs: all that the files hold, also what was never shared, and what is gone')
     .option('--id <id>', 'the entry with this id')
-    .option('--replace', 'with --id: make it the newest version, even if another machine shared different text')
+    .option('--replace', 'with --id: overwrite a newer version from another branch or machine')
     .option('--from <file>', "this project's entries in a file of JSON lines, such as entries.jsonl.rejected")
     .option('--dry-run', 'with --from, --changed or --merged: only show what would be sent')
     .option('--allow-secret', 'share it even if it seems to contain a secret; the hub records this')

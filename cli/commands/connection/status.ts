@@ -48,6 +48,8 @@ export function listed(entries: readonly Shown[]): string[] {
 const section = (heading: string, entries: readonly Shown[] = []): string[] =>
   entries.length === 0 ? [] : ['', heading, ...listed(entries)];
 
+const OVERWRITE = 'overwrite: ctx publish --id <id> --replace';
+
 const withCure = (title: string, cure: string): string => `${title.padEnd(46)}  ${cure}`;
 
 /** One section for each kind of difference, with the command that settles it. */
@@ -58,10 +60,13 @@ export function changeLines(changes: Partial<OwnChanges>): string[] {
   return [
     ...conflicts.flatMap((each) => ['', shown(each)]),
     ...section(withCure('Changed since they were shared:', 'ctx publish --changed'), changed),
-    ...section(withCure('Changed here and by somebody else:', 'ctx publish --id <id> --replace'), contested),
+    ...section(
+      `Not shared, because not based on the newest version. Merge or rebase first, or ${OVERWRITE}`,
+      contested,
+    ),
     ...section(withCure('Removed here, still read by others:', 'ctx retract <id>'), removed),
     ...section(withCure('Taken back. To share a corrected text:', 'ctx publish --id <id>'), takenBack),
-    ...section(`${older}. If yours holds: ctx publish --id <id>`, behind),
+    ...section(`${older}. Merge or rebase to update, or ${OVERWRITE}`, behind),
     ...section(`${own}. To share one: ctx publish --id <id>`, unshared),
   ];
 }

@@ -32,6 +32,7 @@ export function folderAt(project: ProjectPaths, env: Env, key: Uint8Array, place
   const { ino = 0n, birthtimeMs = 0n } = fs.statSync(project.root, { bigint: true, throwIfNoEntry: false }) ?? {};
   return {
     project,
+    env,
     place,
     seal,
     dir,
