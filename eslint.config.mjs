@@ -49,6 +49,10 @@ export default tseslint.config(
           selector: "ImportDeclaration[source.value='zod'] > ImportSpecifier",
           message: "Use `import * as z from 'zod'`: the bundler can then leave out what is not used.",
         },
+        {
+          selector: 'ClassBody > * > PrivateIdentifier.key',
+          message: 'Use the `private` modifier, which also works for constructor parameters.',
+        },
       ],
       eqeqeq: 'error',
     },

@@ -66,10 +66,10 @@ export async function firstOffers(app: App, project: Project): Promise<void> {
 
 /** Registers a `ctx mcp` server for each workspace project, so agents in VS Code need no configuration. */
 export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.McpStdioServerDefinition> {
-  readonly #changed = new vscode.EventEmitter<void>();
-  readonly onDidChangeMcpServerDefinitions = this.#changed.event;
+  private readonly changed = new vscode.EventEmitter<void>();
+  readonly onDidChangeMcpServerDefinitions = this.changed.event;
   /** The project folders last reported to VS Code. */
-  #roots = '';
+  private roots = '';
 
   constructor(
     private readonly projects: Projects,
@@ -79,15 +79,15 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
   register(): vscode.Disposable {
     const registration = vscode.lm.registerMcpServerDefinitionProvider('ctxHub.agentServers', this);
     this.projects.onDidChange(() => {
-      const roots = this.#served.map(({ id }) => id).join('\n');
-      if (roots !== this.#roots) this.#changed.fire();
-      this.#roots = roots;
+      const roots = this.served.map(({ id }) => id).join('\n');
+      if (roots !== this.roots) this.changed.fire();
+      this.roots = roots;
     });
-    return vscode.Disposable.from(registration, this.#changed);
+    return vscode.Disposable.from(registration, this.changed);
   }
 
   async provideMcpServerDefinitions(): Promise<vscode.McpStdioServerDefinition[]> {
-    const served = this.#served;
+    const served = this.served;
     if (served.length === 0) return [];
     const { script } = await this.hub.commandLine();
     const env = { ELECTRON_RUN_AS_NODE: '1' };
@@ -101,7 +101,7 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
   }
 
   /** The projects that get a server. Empty in Restricted Mode. */
-  get #served(): Projects['all'] {
+  private get served(): Projects['all'] {
     return vscode.workspace.isTrusted ? this.projects.all.filter(({ status }) => status.kind !== 'noContext') : [];
   }
 }

@@ -78,27 +78,27 @@ async function* searchAsTyped(projects: readonly Project[], text: string): Async
 
 /** Previews the highlighted result, and closes the preview if the user cancels. */
 class Preview {
-  #timer: NodeJS.Timeout | undefined;
-  #shown: vscode.Uri | undefined;
-  #showing: Promise<void> = Promise.resolve();
+  private timer: NodeJS.Timeout | undefined;
+  private shown: vscode.Uri | undefined;
+  private showing: Promise<void> = Promise.resolve();
 
   get isOpen(): boolean {
-    return this.#shown !== undefined;
+    return this.shown !== undefined;
   }
 
   later({ uri, show }: HitItem): void {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => {
       // Don't close an entry that was already open.
-      this.#shown = tabOf(uri) === undefined ? uri : undefined;
-      this.#showing = show(true);
+      this.shown = tabOf(uri) === undefined ? uri : undefined;
+      this.showing = show(true);
     }, PREVIEW_AFTER_MS);
   }
 
   async end(chosen: HitItem | undefined): Promise<void> {
-    clearTimeout(this.#timer);
-    await this.#showing;
-    const tab = chosen === undefined && this.#shown ? tabOf(this.#shown) : undefined;
+    clearTimeout(this.timer);
+    await this.showing;
+    const tab = chosen === undefined && this.shown ? tabOf(this.shown) : undefined;
     if (tab?.isPreview === true) await vscode.window.tabGroups.close(tab);
     await chosen?.show(false);
   }

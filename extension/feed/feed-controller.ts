@@ -21,31 +21,31 @@ const GROUPED = 'feed.by';
 const HIDDEN = 'feed.hidden';
 
 export class FeedController {
-  readonly #model: FeedModel;
+  private readonly model: FeedModel;
   /** The share state and project name that each project's local entries were last loaded for. */
-  readonly #shown = new Map<Project, readonly unknown[]>();
+  private readonly shown = new Map<Project, readonly unknown[]>();
 
-  readonly #looking = gather(REVIEW_THROTTLE_MS, () => void this.#findDoubted());
+  private readonly looking = gather(REVIEW_THROTTLE_MS, () => void this.findDoubted());
 
   constructor(
     private readonly view: FeedView,
     private readonly projects: Projects,
     private readonly memory: vscode.Memento,
   ) {
-    this.#model = view.model;
+    this.model = view.model;
     const by = memory.get(GROUPED) === 'day' ? 'day' : 'project';
     view.arrange({ ...SHOW_ALL, by, hidden: memory.get<readonly string[]>(HIDDEN, []) });
     view.onLook = () => {
-      this.#model.look();
-      this.#remember();
+      this.model.look();
+      this.remember();
     };
-    projects.onNews(([project, news]) => this.#hear(project, news));
+    projects.onNews(([project, news]) => this.hear(project, news));
     projects.onDidChange((project) => {
       if (project !== undefined) {
-        this.#noteLive(project);
-        void this.#showOwn(project);
+        this.noteLive(project);
+        void this.showOwn(project);
       }
-      this.#showState();
+      this.showState();
     });
   }
 
@@ -60,53 +60,53 @@ export class FeedController {
     this.view.arrange(arrangement);
     void this.memory.update(GROUPED, arrangement.by);
     void this.memory.update(HIDDEN, arrangement.hidden);
-    this.#changed();
+    this.changed();
   }
 
   markRead(entry: FeedEntry): void {
-    this.#model.markRead(entry);
-    this.#remember();
-    this.#changed();
+    this.model.markRead(entry);
+    this.remember();
+    this.changed();
   }
 
   markAllRead(): void {
-    for (const project of this.projects.all) this.#model.markAllRead(project.id);
-    this.#remember();
-    this.#changed();
+    for (const project of this.projects.all) this.model.markAllRead(project.id);
+    this.remember();
+    this.changed();
   }
 
-  #hear(project: Project, news: News): void {
+  private hear(project: Project, news: News): void {
     const { id, flags } = project;
     if (news.kind === 'gone') {
-      this.#model.remove(id);
-      this.#shown.delete(project);
+      this.model.remove(id);
+      this.shown.delete(project);
     } else {
       if (news.kind === 'loaded') {
-        this.#model.reset(id, news.entries.map(toFeedEntry), this.#remembered(project) ?? EVERYTHING_READ);
-      } else if ('entries' in news) this.#model.arrive(id, news.entries.map(toFeedEntry));
+        this.model.reset(id, news.entries.map(toFeedEntry), this.remembered(project) ?? EVERYTHING_READ);
+      } else if ('entries' in news) this.model.arrive(id, news.entries.map(toFeedEntry));
       else {
         const removed = news.marks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
         const keys = removed.flatMap(({ origin, ids }) => ids.map((entryId) => entryKey({ origin, id: entryId })));
-        this.#model.takeAway(id, new Set(keys));
+        this.model.takeAway(id, new Set(keys));
       }
-      this.#model.setFlags(id, flags);
+      this.model.setFlags(id, flags);
     }
-    this.#changed();
+    this.changed();
   }
 
-  async #showOwn(project: Project): Promise<void> {
+  private async showOwn(project: Project): Promise<void> {
     const basis = [project.shares, project.origin];
-    if (basis.every((value, index) => value === this.#shown.get(project)?.[index])) return;
-    this.#shown.set(project, basis);
+    if (basis.every((value, index) => value === this.shown.get(project)?.[index])) return;
+    this.shown.set(project, basis);
     const entries = await ownShared(project);
-    if (this.#shown.get(project) !== basis) return;
-    this.#model.setOwn(project.id, entries);
-    this.#changed();
-    this.#looking.changed();
+    if (this.shown.get(project) !== basis) return;
+    this.model.setOwn(project.id, entries);
+    this.changed();
+    this.looking.changed();
   }
 
   /** Finds entries that need review. Requires trust, because a repository's Git config can run arbitrary commands. */
-  async #findDoubted(): Promise<void> {
+  private async findDoubted(): Promise<void> {
     if (!vscode.workspace.isTrusted) return;
     const found = this.projects.all.map(({ paths, origin }) => {
       const options = { project: origin, env: process.env, note: () => undefined };
@@ -119,35 +119,35 @@ export class FeedController {
    * Clamps the read mark to the hub's latest sequence. Entries that predate the first connection count as read. After a
    * hub is restored from a backup, an unclamped mark would make new entries count as read too.
    */
-  #noteLive(project: Project): void {
+  private noteLive(project: Project): void {
     const { status } = project;
     if (status.kind !== 'connected' || status.sync.phase !== 'live') return;
     const end = status.sync.cursor?.sequence ?? 0;
-    const { upTo, beyond, looked } = this.#remembered(project) ?? EVERYTHING_READ;
+    const { upTo, beyond, looked } = this.remembered(project) ?? EVERYTHING_READ;
     if (Math.max(upTo, looked) <= end) return;
     const mark = { upTo: Math.min(upTo, end), beyond, looked: Math.min(looked, end) };
-    this.#model.setReadMark(project.id, mark);
-    void this.memory.update(this.#key(project), mark);
-    this.#changed();
+    this.model.setReadMark(project.id, mark);
+    void this.memory.update(this.key(project), mark);
+    this.changed();
   }
 
-  #remember(): void {
+  private remember(): void {
     for (const project of this.projects.all) {
-      const mark = this.#model.readMark(project.id);
-      if (this.#remembered(project) === undefined || mark.upTo === EVERYTHING_READ.upTo) continue;
-      void this.memory.update(this.#key(project), { ...mark, beyond: mark.beyond.slice(-MAX_REMEMBERED) });
+      const mark = this.model.readMark(project.id);
+      if (this.remembered(project) === undefined || mark.upTo === EVERYTHING_READ.upTo) continue;
+      void this.memory.update(this.key(project), { ...mark, beyond: mark.beyond.slice(-MAX_REMEMBERED) });
     }
   }
 
-  #changed(): void {
+  private changed(): void {
     this.view.changed();
-    this.#showState();
+    this.showState();
   }
 
-  #showState(): void {
+  private showState(): void {
     const statuses = this.projects.all.map(({ status }) => status);
     const state = feedState(statuses, vscode.workspace.isTrusted);
-    const { isEmpty } = this.#model;
+    const { isEmpty } = this.model;
     const note = cachedNote(state);
     const reason = statuses.map(reasonOf).find((text) => text !== undefined);
     // The tree renders slightly later than this state change.
@@ -157,12 +157,12 @@ export class FeedController {
   }
 
   /** The storage key for a read mark. Includes the hub ID, because sequence numbers are per hub. */
-  #key(project: Project): string {
+  private key(project: Project): string {
     return `read:${project.id}:${project.connection?.hubId ?? ''}`;
   }
 
-  #remembered(project: Project): ReadMark | undefined {
-    return this.memory.get<ReadMark>(this.#key(project));
+  private remembered(project: Project): ReadMark | undefined {
+    return this.memory.get<ReadMark>(this.key(project));
   }
 }
 

@@ -98,21 +98,21 @@ export function toFeedEntry(entry: StoredEntry): FeedEntry {
 }
 
 export class FeedModel {
-  readonly #sources = new Map<SourceId, Source>();
-  #holding = false;
+  private readonly sources = new Map<SourceId, Source>();
+  private holding = false;
   /** Cached until something changes. */
-  #rows: readonly FeedRow[] | undefined;
+  private cachedRows: readonly FeedRow[] | undefined;
 
-  #change(id: SourceId): Source {
-    this.#rows = undefined;
-    const source = this.#sources.get(id) ?? new Source();
-    this.#sources.set(id, source);
+  private change(id: SourceId): Source {
+    this.cachedRows = undefined;
+    const source = this.sources.get(id) ?? new Source();
+    this.sources.set(id, source);
     return source;
   }
 
   /** Replaces the received entries of a source, for example with those on disk. */
   reset(id: SourceId, entries: readonly FeedEntry[], read: ReadMark): void {
-    const source = this.#change(id);
+    const source = this.change(id);
     source.shown = [];
     source.held = [];
     source.ids.clear();
@@ -122,50 +122,50 @@ export class FeedModel {
   }
 
   setOwn(id: SourceId, entries: readonly FeedEntry[]): void {
-    this.#change(id).own = entries;
+    this.change(id).own = entries;
   }
 
   setFlags(id: SourceId, flags: Flags): void {
-    this.#change(id).flags = flags;
+    this.change(id).flags = flags;
   }
 
   /** Removes entries that the source no longer has, by {@link entryKey}. */
   takeAway(id: SourceId, keys: ReadonlySet<string>): void {
-    const source = this.#change(id);
+    const source = this.change(id);
     const stays = (entry: FeedEntry): boolean => !keys.has(entryKey(entry));
     [source.shown, source.held] = [source.shown.filter(stays), source.held.filter(stays)];
     for (const key of keys) source.ids.delete(key);
   }
 
   remove(id: SourceId): void {
-    this.#sources.delete(id);
-    this.#rows = undefined;
+    this.sources.delete(id);
+    this.cachedRows = undefined;
   }
 
   /** Adds received entries, skipping duplicates. */
   arrive(id: SourceId, entries: readonly FeedEntry[]): void {
-    const source = this.#change(id);
+    const source = this.change(id);
     const fresh = entries.filter((entry) => source.ids.size < source.ids.add(entryKey(entry)).size);
-    if (this.#holding) source.held = [...source.held, ...fresh];
+    if (this.holding) source.held = [...source.held, ...fresh];
     else source.show(fresh);
   }
 
   /** While `holding` is true, new entries are deferred and only the counts change. */
   hold(holding: boolean): void {
-    this.#holding = holding;
+    this.holding = holding;
     if (!holding) this.showHeld();
   }
 
   showHeld(): void {
-    for (const source of this.#sources.values()) {
+    for (const source of this.sources.values()) {
       source.show(source.held);
       source.held = [];
     }
-    this.#rows = undefined;
+    this.cachedRows = undefined;
   }
 
   get heldCount(): number {
-    return [...this.#sources.values()].reduce((sum, { held }) => sum + held.length, 0);
+    return [...this.sources.values()].reduce((sum, { held }) => sum + held.length, 0);
   }
 
   /**
@@ -174,7 +174,7 @@ export class FeedModel {
    */
   newCount(hidden: readonly string[]): number {
     const found = new Set<string>();
-    for (const source of this.#sources.values()) {
+    for (const source of this.sources.values()) {
       for (const entry of [...source.shown, ...source.held]) {
         const isNew = entry.sequence > source.looked && source.isUnread(entry);
         if (isNew && !hidden.includes(entry.origin)) found.add(entryKey(entry));
@@ -185,42 +185,42 @@ export class FeedModel {
 
   /** Records that the user viewed the feed. Deferred entries don't count as seen. */
   look(): void {
-    for (const source of this.#sources.values()) source.looked = Math.max(source.looked, newestOf(source.shown));
+    for (const source of this.sources.values()) source.looked = Math.max(source.looked, newestOf(source.shown));
   }
 
   /** All rows, newest first within each source. An entry received by several workspace projects appears once. */
   get rows(): readonly FeedRow[] {
-    return (this.#rows ??= this.#merged());
+    return (this.cachedRows ??= this.merged());
   }
 
   get isEmpty(): boolean {
-    return [...this.#sources.values()].every(({ shown, own }) => shown.length + own.length === 0);
+    return [...this.sources.values()].every(({ shown, own }) => shown.length + own.length === 0);
   }
 
   markRead(entry: FeedEntry): void {
     const key = entryKey(entry);
-    for (const source of this.#sources.values()) if (source.ids.has(key)) source.beyond.add(key);
-    this.#rows = undefined;
+    for (const source of this.sources.values()) if (source.ids.has(key)) source.beyond.add(key);
+    this.cachedRows = undefined;
   }
 
   markAllRead(id: SourceId): void {
-    const source = this.#change(id);
+    const source = this.change(id);
     source.upTo = Math.max(source.upTo, newestOf(source.shown), newestOf(source.held));
     source.beyond.clear();
   }
 
   setReadMark(id: SourceId, { upTo, looked, beyond }: ReadMark): void {
-    Object.assign(this.#change(id), { upTo, looked, beyond: new Set(beyond) });
+    Object.assign(this.change(id), { upTo, looked, beyond: new Set(beyond) });
   }
 
   readMark(id: SourceId): ReadMark {
-    const { upTo, looked, beyond } = this.#sources.get(id) ?? new Source();
+    const { upTo, looked, beyond } = this.sources.get(id) ?? new Source();
     return { upTo, beyond: [...beyond], looked };
   }
 
-  #merged(): readonly FeedRow[] {
+  private merged(): readonly FeedRow[] {
     const rowsOf = (kind: 'shown' | 'own'): FeedRow[] =>
-      [...this.#sources].flatMap(([id, source]) =>
+      [...this.sources].flatMap(([id, source]) =>
         source[kind].map((entry) => {
           const isNews = kind === 'shown' && entry.sequence > source.upTo;
           return {

@@ -145,22 +145,22 @@ function reviewItem({ entry, why }: Doubted): vscode.TreeItem {
 
 export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Disposable {
   readonly model = new FeedModel();
-  readonly #changed = new vscode.EventEmitter<FeedNode | undefined>();
-  readonly onDidChangeTreeData = this.#changed.event;
-  readonly #tree = vscode.window.createTreeView<FeedNode>('ctxHub.feed', { treeDataProvider: this });
-  readonly #name = this.#tree.title ?? 'Shared Feed';
-  readonly #gatherer = gather(GATHER_MS, () => this.#redraw());
+  private readonly changeEmitter = new vscode.EventEmitter<FeedNode | undefined>();
+  readonly onDidChangeTreeData = this.changeEmitter.event;
+  private readonly tree = vscode.window.createTreeView<FeedNode>('ctxHub.feed', { treeDataProvider: this });
+  private readonly name = this.tree.title ?? 'Shared Feed';
+  private readonly gatherer = gather(GATHER_MS, () => this.redraw());
   /** Called when the user views the feed. */
   onLook: () => void = () => undefined;
-  #quiet: NodeJS.Timeout | undefined;
-  #arrangement: Arrangement = { ...SHOW_ALL, by: 'project' };
-  #doubted: readonly Doubted[] = [];
-  readonly #pageSize = setting('ctxHub.feed.pageSize');
+  private quiet: NodeJS.Timeout | undefined;
+  private currentArrangement: Arrangement = { ...SHOW_ALL, by: 'project' };
+  private doubted: readonly Doubted[] = [];
+  private readonly pageSize = setting('ctxHub.feed.pageSize');
   /** How many entries a group shows, if the user has loaded more. */
-  readonly #limits = new Map<string, number>();
+  private readonly limits = new Map<string, number>();
   /** Each group's initial expanded state. VS Code remembers later changes by the user. */
-  readonly #opened = new Map<string, boolean>();
-  readonly #subscriptions: vscode.Disposable;
+  private readonly opened = new Map<string, boolean>();
+  private readonly subscriptions: vscode.Disposable;
 
   constructor(
     private readonly projects: Projects,
@@ -168,39 +168,39 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     private readonly tellNew: (count: number) => void,
   ) {
     const times = setInterval(() => {
-      if (this.#tree.visible) this.#changed.fire(undefined);
+      if (this.tree.visible) this.changeEmitter.fire(undefined);
     }, TIMES_REFRESH_MS);
-    this.#subscriptions = vscode.Disposable.from(
-      ...[this.#tree, this.#changed],
+    this.subscriptions = vscode.Disposable.from(
+      ...[this.tree, this.changeEmitter],
       vscode.window.onDidChangeWindowState(() => this.changed()),
-      this.#tree.onDidChangeSelection(({ selection }) => this.#hold(selection.length > 0)),
-      this.#tree.onDidChangeVisibility(({ visible }) => {
+      this.tree.onDidChangeSelection(({ selection }) => this.hold(selection.length > 0)),
+      this.tree.onDidChangeVisibility(({ visible }) => {
         if (visible) this.changed();
-        else this.#hold(false);
+        else this.hold(false);
       }),
       new vscode.Disposable(() => {
         clearInterval(times);
-        clearTimeout(this.#quiet);
-        this.#gatherer.close();
+        clearTimeout(this.quiet);
+        this.gatherer.close();
       }),
     );
   }
 
   get selected(): EntryNode | undefined {
-    return this.#tree.selection.find((node) => node.kind === 'entry');
+    return this.tree.selection.find((node) => node.kind === 'entry');
   }
 
   /** Schedules a throttled redraw after the model changes. */
   changed(): void {
-    this.#gatherer.changed();
+    this.gatherer.changed();
   }
 
   get arrangement(): Arrangement {
-    return this.#arrangement;
+    return this.currentArrangement;
   }
 
   arrange(arrangement: Arrangement): void {
-    this.#arrangement = arrangement;
+    this.currentArrangement = arrangement;
     setContext('ctxHub.feedByDay', arrangement.by === 'day');
   }
 
@@ -210,23 +210,23 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     const { unreadOnly, types, projects } = this.arrangement;
     const names = types.map((type) => typeFacts(type).plural.toLowerCase());
     const filter = [...(unreadOnly ? ['unread'] : []), ...names, ...projects].join(', ');
-    this.#tree.description = reason === undefined ? '' : oneLine(reason);
-    this.#tree.message = [message ?? '', filter === '' ? '' : `Filter: ${filter}.`].join(' ').trim();
+    this.tree.description = reason === undefined ? '' : oneLine(reason);
+    this.tree.message = [message ?? '', filter === '' ? '' : `Filter: ${filter}.`].join(' ').trim();
   }
 
   showDoubted(doubted: readonly Doubted[]): void {
-    this.#doubted = doubted;
+    this.doubted = doubted;
     this.changed();
   }
 
   showHeld(): void {
     this.model.showHeld();
-    this.#redraw();
+    this.redraw();
   }
 
   loadMore(group: string): void {
-    this.#limits.set(group, this.#limitOf(group) + this.#pageSize);
-    this.#redraw();
+    this.limits.set(group, this.limitOf(group) + this.pageSize);
+    this.redraw();
   }
 
   getTreeItem(node: FeedNode): vscode.TreeItem {
@@ -235,7 +235,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
       case 'entry':
         return entryItem(node, by);
       case 'group':
-        return groupItem(node, by, this.#opened.get(node.name) ?? true);
+        return groupItem(node, by, this.opened.get(node.name) ?? true);
       case 'more':
         return moreItem(node.group);
       case 'look':
@@ -253,52 +253,52 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
 
   getChildren(node?: FeedNode): FeedNode[] {
     if (node === undefined) {
-      const groups = this.#groups();
+      const groups = this.groups();
       // Omit "Needs review" from a filtered feed, and from an empty one, where it would hide the welcome view.
-      const isShown = this.#doubted.length > 0 && groups.length > 0 && !isFiltering(this.arrangement);
-      return isShown ? [{ kind: 'look', doubted: this.#doubted }, ...groups] : groups;
+      const isShown = this.doubted.length > 0 && groups.length > 0 && !isFiltering(this.arrangement);
+      return isShown ? [{ kind: 'look', doubted: this.doubted }, ...groups] : groups;
     }
     if (node.kind === 'look') return node.doubted.map((finding) => ({ kind: 'doubted', ...finding }));
     if (node.kind !== 'group') return [];
-    const limit = this.#limitOf(node.name);
+    const limit = this.limitOf(node.name);
     const rows = node.rows.slice(0, limit).map((row): FeedNode => ({ kind: 'entry', ...row }));
     return node.rows.length > limit ? [...rows, { kind: 'more', group: node.name }] : rows;
   }
 
   dispose(): void {
-    this.#subscriptions.dispose();
+    this.subscriptions.dispose();
   }
 
-  #groups(): GroupNode[] {
+  private groups(): GroupNode[] {
     // When only unread entries are shown, the selected one stays while the user reads it.
     const kept = this.arrangement.unreadOnly ? this.selected?.entry : undefined;
     const groups = arrange(this.model.rows, this.arrangement, localDay, kept);
     for (const { name, unread } of groups) {
-      if (!this.#opened.has(name)) this.#opened.set(name, unread > 0 || groups.length <= FEW_GROUPS);
+      if (!this.opened.has(name)) this.opened.set(name, unread > 0 || groups.length <= FEW_GROUPS);
     }
     return groups.map((group) => ({ kind: 'group', ...group }));
   }
 
-  #limitOf(group: string): number {
-    return this.#limits.get(group) ?? this.#pageSize;
+  private limitOf(group: string): number {
+    return this.limits.get(group) ?? this.pageSize;
   }
 
   /** Defers new entries while the user is browsing the list, so rows don't move under the cursor. */
-  #hold(working: boolean): void {
-    clearTimeout(this.#quiet);
+  private hold(working: boolean): void {
+    clearTimeout(this.quiet);
     this.model.hold(working);
-    if (working) this.#quiet = setTimeout(() => this.#hold(false), QUIET_BEFORE_MOVING_MS);
+    if (working) this.quiet = setTimeout(() => this.hold(false), QUIET_BEFORE_MOVING_MS);
     else this.changed();
   }
 
-  #redraw(): void {
-    if (this.#tree.visible && vscode.window.state.focused) this.onLook();
+  private redraw(): void {
+    if (this.tree.visible && vscode.window.state.focused) this.onLook();
     const { heldCount } = this.model;
     const newCount = this.model.newCount(this.arrangement.hidden);
-    this.#tree.title = heldCount === 0 ? this.#name : `${heldCount} new · ${this.#name}`;
-    this.#tree.badge = newCount === 0 ? undefined : { value: newCount, tooltip: `${newCount} new` };
+    this.tree.title = heldCount === 0 ? this.name : `${heldCount} new · ${this.name}`;
+    this.tree.badge = newCount === 0 ? undefined : { value: newCount, tooltip: `${newCount} new` };
     this.tellNew(newCount);
     setContext('ctxHub.feedHeld', heldCount > 0);
-    this.#changed.fire(undefined);
+    this.changeEmitter.fire(undefined);
   }
 }

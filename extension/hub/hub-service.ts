@@ -26,8 +26,8 @@ const RESTART_WINDOW_MS = 10 * 60_000;
 
 export class HubService {
   /** Timestamps of recent automatic restarts. */
-  #revivals: readonly number[] = [];
-  #reviving: Promise<boolean> | undefined;
+  private revivals: readonly number[] = [];
+  private reviving: Promise<boolean> | undefined;
 
   constructor(
     private readonly context: vscode.ExtensionContext,
@@ -48,22 +48,22 @@ export class HubService {
 
   /** Starts the hub if needed, and enables automatic restarts after a crash or reboot. */
   async start(): Promise<RunningHub> {
-    await this.#want(true);
+    await this.want(true);
     const progress = { location: vscode.ProgressLocation.Window, title: 'Starting the local hub' };
-    const hub = await vscode.window.withProgress(progress, () => ensureLocalHub(this.#options()));
+    const hub = await vscode.window.withProgress(progress, () => ensureLocalHub(this.options()));
     this.log.info(`the local hub is running on ${hub.address} (pid ${hub.pid}, version ${hub.version})`);
     return hub;
   }
 
   /** Stops the hub until the user starts it again. */
   async stop(): Promise<void> {
-    await this.#want(false);
-    await stopLocalHub(this.#options());
+    await this.want(false);
+    await stopLocalHub(this.options());
   }
 
   /** Starts the hub, for example after a reboot, if the user has not stopped it. */
   async startOnDemand(): Promise<RunningHub | undefined> {
-    if (this.#isWanted) return this.start();
+    if (this.isWanted) return this.start();
     this.log.info('the local hub is not running, and automatic start is off');
     setContext('ctxHub.localHubLeft', true);
     return undefined;
@@ -74,18 +74,18 @@ export class HubService {
    * @returns whether it was restarted
    */
   revive(): Promise<boolean> {
-    this.#reviving ??= this.#revive().finally(() => (this.#reviving = undefined));
-    return this.#reviving;
+    this.reviving ??= this.reviveOnce().finally(() => (this.reviving = undefined));
+    return this.reviving;
   }
 
-  async #revive(): Promise<boolean> {
-    if (!this.#isWanted || !(await hasCrashed(this.dataDir))) return false;
-    const recent = this.#revivals.filter((time) => time > Date.now() - RESTART_WINDOW_MS);
+  private async reviveOnce(): Promise<boolean> {
+    if (!this.isWanted || !(await hasCrashed(this.dataDir))) return false;
+    const recent = this.revivals.filter((time) => time > Date.now() - RESTART_WINDOW_MS);
     if (recent.length === MAX_RESTARTS) {
       setContext('ctxHub.localHubLeft', true);
       return false;
     }
-    this.#revivals = [...recent, Date.now()];
+    this.revivals = [...recent, Date.now()];
     this.log.warn('the local hub crashed; restarting it');
     try {
       await this.start();
@@ -95,7 +95,7 @@ export class HubService {
       return false;
     } finally {
       const file = vscode.Uri.file(path.join(this.dataDir, 'hub.log'));
-      if (this.#revivals.length === MAX_RESTARTS) {
+      if (this.revivals.length === MAX_RESTARTS) {
         void warn(`The local hub has crashed ${MAX_RESTARTS} times. Check its log for the cause.`, {
           title: 'Show Log',
           run: () => vscode.window.showTextDocument(file),
@@ -104,12 +104,12 @@ export class HubService {
     }
   }
 
-  get #isWanted(): boolean {
+  private get isWanted(): boolean {
     const isWanted = this.context.globalState.get(WANTED) === true && setting('ctxHub.localHub.startOnDemand');
     return isWanted && vscode.workspace.isTrusted;
   }
 
-  async #want(wanted: boolean): Promise<void> {
+  private async want(wanted: boolean): Promise<void> {
     await this.context.globalState.update(WANTED, wanted);
     setContext('ctxHub.localHubLeft', !wanted);
   }
@@ -124,7 +124,7 @@ export class HubService {
     await inform(`${mismatch} Restart the hub to update it. No data will be lost.`, {
       title: 'Restart Hub',
       run: async () => {
-        await stopLocalHub(this.#options());
+        await stopLocalHub(this.options());
         await this.start();
       },
     });
@@ -140,7 +140,7 @@ export class HubService {
 
   /** This version's copy of the CLI, in a folder that survives extension updates. */
   commandLine(): Promise<BundleCopy> {
-    const { distDir, home, version } = this.#options();
+    const { distDir, home, version } = this.options();
     return copyBundles(distDir, home, version);
   }
 
@@ -164,7 +164,7 @@ export class HubService {
     await removeOldCopies(ctxHome(process.env), (await this.find())?.version);
   }
 
-  #options(): LocalHubOptions {
+  private options(): LocalHubOptions {
     return {
       distDir: path.join(this.context.extensionPath, 'dist'),
       home: ctxHome(process.env),

@@ -31,21 +31,23 @@ function entryAt(document: vscode.TextDocument, line: number): number {
 
 /** Suppresses empty-field warnings until the cursor leaves the entry, so the user has a chance to fill it in. */
 class DeferredDiagnostics implements vscode.Disposable {
-  readonly #found = new Map<string, { readonly diagnostics: vscode.Diagnostic[]; readonly show: Show }>();
+  private readonly found = new Map<string, { readonly diagnostics: vscode.Diagnostic[]; readonly show: Show }>();
   /** The file and first line of the entry under the cursor. */
-  #at = '';
-  readonly #watching = vscode.window.onDidChangeTextEditorSelection(({ textEditor: { document, selection } }) => {
-    const uri = document.uri.toString();
-    const found = this.#found.get(uri);
-    const at = `${uri}#${entryAt(document, selection.active.line)}`;
-    if (found === undefined || at === this.#at) return;
-    this.#at = at;
-    this.show(document.uri, found.diagnostics, found.show);
-  });
+  private at = '';
+  private readonly watching = vscode.window.onDidChangeTextEditorSelection(
+    ({ textEditor: { document, selection } }) => {
+      const uri = document.uri.toString();
+      const found = this.found.get(uri);
+      const at = `${uri}#${entryAt(document, selection.active.line)}`;
+      if (found === undefined || at === this.at) return;
+      this.at = at;
+      this.show(document.uri, found.diagnostics, found.show);
+    },
+  );
 
   show(uri: vscode.Uri, diagnostics: vscode.Diagnostic[], show: Show): void {
-    if (diagnostics.length === 0) this.#found.delete(uri.toString());
-    else this.#found.set(uri.toString(), { diagnostics, show });
+    if (diagnostics.length === 0) this.found.delete(uri.toString());
+    else this.found.set(uri.toString(), { diagnostics, show });
     const editor = vscode.window.activeTextEditor;
     if (editor?.document.uri.toString() !== uri.toString()) return show(uri, diagnostics);
     const { document, selection } = editor;
@@ -59,21 +61,21 @@ class DeferredDiagnostics implements vscode.Disposable {
   }
 
   dispose(): void {
-    this.#watching.dispose();
+    this.watching.dispose();
   }
 }
 
 export class LanguageService implements vscode.Disposable {
-  readonly #client: LanguageClient;
-  readonly #whileWriting = new DeferredDiagnostics();
-  #started: Promise<void> | undefined;
+  private readonly client: LanguageClient;
+  private readonly whileWriting = new DeferredDiagnostics();
+  private started: Promise<void> | undefined;
 
   constructor(
     serverModule: string,
     private readonly log: vscode.LogOutputChannel,
   ) {
     const run = { module: serverModule, transport: TransportKind.ipc };
-    this.#client = new LanguageClient(
+    this.client = new LanguageClient(
       'ctxHub',
       'ctx Hub',
       { run, debug: run },
@@ -81,7 +83,7 @@ export class LanguageService implements vscode.Disposable {
         documentSelector: [{ scheme: 'file', language: 'markdown', pattern: PATTERN }],
         outputChannel: log,
         middleware: {
-          handleDiagnostics: (uri, diagnostics, next) => this.#whileWriting.show(uri, diagnostics, next),
+          handleDiagnostics: (uri, diagnostics, next) => this.whileWriting.show(uri, diagnostics, next),
           provideDocumentSymbols: async (document, token, next) => withoutHeadings(await next(document, token)),
         },
       },
@@ -89,20 +91,20 @@ export class LanguageService implements vscode.Disposable {
   }
 
   async tell(shares: ProjectShares): Promise<void> {
-    this.#started ??= this.#client.start().catch((error: unknown) => {
+    this.started ??= this.client.start().catch((error: unknown) => {
       this.log.error(`the language server did not start: ${String(error)}`);
     });
-    await this.#started;
-    if (this.#client.isRunning()) await this.#client.sendNotification(SHARES_NOTIFICATION, shares);
+    await this.started;
+    if (this.client.isRunning()) await this.client.sendNotification(SHARES_NOTIFICATION, shares);
   }
 
   async close(): Promise<void> {
-    await this.#started;
-    if (this.#client.isRunning()) await this.#client.stop();
+    await this.started;
+    if (this.client.isRunning()) await this.client.stop();
   }
 
   dispose(): void {
-    this.#whileWriting.dispose();
+    this.whileWriting.dispose();
     void this.close();
   }
 }

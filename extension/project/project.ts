@@ -52,16 +52,16 @@ export class OpenProject {
   readonly id: string;
   /** All local and received entries available to the project. */
   readonly knowledge: Knowledge;
-  readonly #watchers: vscode.Disposable[];
-  readonly #note: (message: string) => void;
-  #link: { readonly client: SyncClient; readonly key: string } | undefined;
-  #work: Promise<void> = Promise.resolve();
+  private readonly watchers: vscode.Disposable[];
+  private readonly note: (message: string) => void;
+  private link: { readonly client: SyncClient; readonly key: string } | undefined;
+  private work: Promise<void> = Promise.resolve();
   /** Events buffered while the local cache is loading, since the loaded snapshot may not include them. */
-  #late: News[] | undefined;
-  #watched: { readonly file: string; readonly end: () => void } | undefined;
-  #closed = false;
+  private late: News[] | undefined;
+  private watched: { readonly file: string; readonly end: () => void } | undefined;
+  private closed = false;
   /** Whether the user has been offered a previous connection. */
-  #asked = false;
+  private asked = false;
 
   constructor(
     readonly paths: ProjectPaths,
@@ -69,9 +69,9 @@ export class OpenProject {
     private readonly services: ProjectServices,
   ) {
     this.id = paths.root;
-    this.#note = (message) => services.log.info(`${name}: ${message}`);
-    this.knowledge = new Knowledge({ cwd: paths.root, env, note: this.#note });
-    this.#watchers = [
+    this.note = (message) => services.log.info(`${name}: ${message}`);
+    this.knowledge = new Knowledge({ cwd: paths.root, env, note: this.note });
+    this.watchers = [
       watch(paths.contextDir, '*.md', () => this.refresh()),
       watch(paths.hubDir, '*/connection.jsonl', () => this.refresh()),
       watch(paths.hubDir, '*/{outbox,shared,rejected}.jsonl', () => this.refreshShares()),
@@ -97,24 +97,24 @@ export class OpenProject {
    * @param reloadEntries also reloads the received entries
    */
   refresh(reloadEntries = false): Promise<void> {
-    return this.#queue(async () => {
-      await this.#load();
-      if (reloadEntries) await this.#showReceived();
+    return this.queue(async () => {
+      await this.load();
+      if (reloadEntries) await this.showReceived();
     });
   }
 
   /** Reloads the share state without waiting for the file watcher. */
   refreshShares(): Promise<void> {
-    return this.#queue(() => this.#readShares());
+    return this.queue(() => this.readShares());
   }
 
   /** Sends pending entries now, reconnecting immediately if necessary. */
   nudge(): void {
-    this.#link?.client.flush();
+    this.link?.client.flush();
   }
 
   findReceived({ type, origin, id }: EntryName): Promise<FlaggedEntry | undefined> {
-    return this.#readReceived((sql, view) => {
+    return this.readReceived((sql, view) => {
       const named = entriesNamed(sql, { ...view, types: [type] }, id).map(({ entry }) => entry);
       const entry = named.find((candidate) => candidate.id === id && candidate.origin === origin);
       const flag = flagsIn(sql)[entryKey({ origin, id })];
@@ -123,83 +123,83 @@ export class OpenProject {
   }
 
   close(): Promise<void> {
-    this.#closed = true;
-    this.#watched?.end();
-    vscode.Disposable.from(...this.#watchers.splice(0)).dispose();
-    return this.#queue(() => this.#disconnect());
+    this.closed = true;
+    this.watched?.end();
+    vscode.Disposable.from(...this.watchers.splice(0)).dispose();
+    return this.queue(() => this.disconnect());
   }
 
-  #readReceived<T>(work: (sql: Sqlite, view: View) => T): Promise<T | undefined> {
-    return readReceived(this.paths, env, this.#note, work);
+  private readReceived<T>(work: (sql: Sqlite, view: View) => T): Promise<T | undefined> {
+    return readReceived(this.paths, env, this.note, work);
   }
 
-  #queue(work: () => Promise<void>): Promise<void> {
-    this.#work = this.#work.then(work).catch((error: unknown) => {
+  private queue(work: () => Promise<void>): Promise<void> {
+    this.work = this.work.then(work).catch((error: unknown) => {
       this.services.log.error(`${this.name}: ${messageOf(error)}`);
     });
-    return this.#work;
+    return this.work;
   }
 
-  #set(status: ProjectStatus): void {
+  private set(status: ProjectStatus): void {
     this.status = status;
-    if (!this.#closed) this.services.changed(this);
+    if (!this.closed) this.services.changed(this);
   }
 
-  #tell(news: News): void {
-    if (this.#late !== undefined) this.#late.push(news);
-    else if (!this.#closed) this.services.tell(this, news);
+  private tell(news: News): void {
+    if (this.late !== undefined) this.late.push(news);
+    else if (!this.closed) this.services.tell(this, news);
   }
 
-  async #load(): Promise<void> {
-    if (this.#closed) return;
-    await this.#readShares();
+  private async load(): Promise<void> {
+    if (this.closed) return;
+    await this.readShares();
     const exists = fs.existsSync(this.paths.contextDir);
     // An untrusted workspace shows cached entries only.
-    if (!exists || !vscode.workspace.isTrusted) return this.#letGo({ kind: exists ? 'notConnected' : 'noContext' });
+    if (!exists || !vscode.workspace.isTrusted) return this.letGo({ kind: exists ? 'notConnected' : 'noContext' });
     try {
       const connection = await readConnection(this.paths, env);
       if (connection === undefined) {
-        await this.#noteNotConnected();
+        await this.noteNotConnected();
         return;
       }
       await refuseTracked(this.paths);
-      await this.#connect(connection);
+      await this.connect(connection);
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
-      await this.#letGo({ kind: 'foreign', reason: error.message });
+      await this.letGo({ kind: 'foreign', reason: error.message });
     }
   }
 
   /** If the folder was connected before it was moved or copied, asks once whether to use that connection. */
-  async #noteNotConnected(): Promise<void> {
+  private async noteNotConnected(): Promise<void> {
     const previous = await earlierFolder(this.paths, env);
-    await this.#letGo({ kind: 'notConnected' });
-    if (previous === undefined || this.#asked) return;
-    this.#asked = true;
+    await this.letGo({ kind: 'notConnected' });
+    if (previous === undefined || this.asked) return;
+    this.asked = true;
     void inform(`${this.name} was connected to a hub at its previous location, ${previous.place}.`, {
       title: 'Reuse Connection',
-      run: () => this.#queue(() => takeAlong(previous, env).then(() => this.#load())),
+      run: () => this.queue(() => takeAlong(previous, env).then(() => this.load())),
     });
   }
 
-  async #letGo(status: ProjectStatus): Promise<void> {
-    await this.#disconnect();
-    await this.#showReceived();
-    this.#set(status);
+  private async letGo(status: ProjectStatus): Promise<void> {
+    await this.disconnect();
+    await this.showReceived();
+    this.set(status);
   }
 
-  async #showReceived(): Promise<void> {
-    const late: News[] = (this.#late = []);
-    const reading = this.#readReceived((sql, view) => ({
+  private async showReceived(): Promise<void> {
+    const late: News[] = (this.late = []);
+    const reading = this.readReceived((sql, view) => ({
       entries: fairlyNewest(sql, view, MAX_FEED_ENTRIES),
       flags: flagsIn(sql),
     }));
-    const found = await reading.finally(() => (this.#late = undefined));
+    const found = await reading.finally(() => (this.late = undefined));
     this.flags = found?.flags ?? {};
-    for (const news of [{ kind: 'loaded', entries: found?.entries ?? [] } as const, ...late]) this.#tell(news);
+    for (const news of [{ kind: 'loaded', entries: found?.entries ?? [] } as const, ...late]) this.tell(news);
   }
 
-  async #connect(stored: Connection): Promise<void> {
+  private async connect(stored: Connection): Promise<void> {
     const { hub } = this.services;
     const isLocal = (await hub.localId()) === stored.hub_id;
     const address = (isLocal ? (await hub.find())?.address : undefined) ?? stored.hub_addr;
@@ -207,57 +207,57 @@ export class OpenProject {
     if (address !== stored.hub_addr) {
       // The local hub has moved to another port.
       await writeConnection(this.paths, env, connection);
-      this.#note(`the local hub is now at ${address}`);
+      this.note(`the local hub is now at ${address}`);
     }
     const key = identityOf(connection);
-    if (this.#link?.key === key) return;
-    await this.#disconnect();
+    if (this.link?.key === key) return;
+    await this.disconnect();
     const { project, client: name, hub_id: hubId, types = ENTRY_TYPES } = connection;
     const info = { address, project, client: name, hubId, isLocal, types };
     const idle = { phase: 'idle', address: undefined, cursor: undefined, head: undefined, outbox: 0 } as const;
-    this.#set({ kind: 'connected', connection: info, sync: idle });
-    await this.#showReceived();
+    this.set({ kind: 'connected', connection: info, sync: idle });
+    await this.showReceived();
     const client = new SyncClient({
       projectDir: this.paths.root,
       env,
       onChange: (sync) => {
-        this.#set({ kind: 'connected', connection: info, sync });
+        this.set({ kind: 'connected', connection: info, sync });
         // Another window may have restarted the local hub on a different port.
         if (sync.phase === 'waiting') void this.refresh();
       },
-      onEntries: (entries) => this.#tell({ kind: 'received', entries }),
+      onEntries: (entries) => this.tell({ kind: 'received', entries }),
       onMarks: (marks) => {
         this.flags = withMarks(this.flags, marks);
-        this.#tell({ kind: 'marked', marks });
+        this.tell({ kind: 'marked', marks });
         // The hub doesn't resend unhidden entries, so reload them from the cache.
-        if (marks.some(({ kind }) => kind === 'shown')) void this.#queue(() => this.#showReceived());
+        if (marks.some(({ kind }) => kind === 'shown')) void this.queue(() => this.showReceived());
       },
       onStartedOver: () => {
         this.flags = {};
-        this.#tell({ kind: 'loaded', entries: [] });
+        this.tell({ kind: 'loaded', entries: [] });
       },
-      log: this.#note,
+      log: this.note,
       onSharing: (message) => void inform(`${this.name}: ${message}`),
     });
-    this.#link = { client, key };
+    this.link = { client, key };
     client.start();
   }
 
-  async #disconnect(): Promise<void> {
-    const open = this.#link;
-    this.#link = undefined;
+  private async disconnect(): Promise<void> {
+    const open = this.link;
+    this.link = undefined;
     await open?.client.close();
   }
 
-  async #readShares(): Promise<void> {
+  private async readShares(): Promise<void> {
     const folder = findHubFolder(this.paths, env);
     // Watch this file directly: VS Code drops file events under load, and users can disable its watcher.
     const file = folder?.connection.file ?? keyFile(env);
-    if (!this.#closed && this.#watched?.file !== file) {
-      this.#watched?.end();
-      this.#watched = { file, end: watchFiles([file], () => void this.refresh()) };
+    if (!this.closed && this.watched?.file !== file) {
+      this.watched?.end();
+      this.watched = { file, end: watchFiles([file], () => void this.refresh()) };
     }
     this.shares = folder === undefined ? { pending: 0, states: {}, times: {} } : await readShares(folder);
-    if (!this.#closed) this.services.changed(this);
+    if (!this.closed) this.services.changed(this);
   }
 }

@@ -16,13 +16,13 @@ const pathsOf = (dir: string): ProjectPaths =>
   findProject(dir, userHome(process.env)) ?? projectPaths(newProjectRoot(dir));
 
 export class Projects implements vscode.Disposable {
-  readonly #byRoot = new Map<string, Project>();
-  readonly #changed = new vscode.EventEmitter<Project | undefined>();
-  readonly #news = new vscode.EventEmitter<readonly [Project, News]>();
-  readonly #watching = vscode.workspace.onDidChangeWorkspaceFolders(() => this.update());
+  private readonly byRoot = new Map<string, Project>();
+  private readonly changed = new vscode.EventEmitter<Project | undefined>();
+  private readonly news = new vscode.EventEmitter<readonly [Project, News]>();
+  private readonly watching = vscode.workspace.onDidChangeWorkspaceFolders(() => this.update());
   /** Fires with the project that changed, or with `undefined` when one is added or removed. */
-  readonly onDidChange = this.#changed.event;
-  readonly onNews = this.#news.event;
+  readonly onDidChange = this.changed.event;
+  readonly onNews = this.news.event;
 
   constructor(
     private readonly log: vscode.LogOutputChannel,
@@ -30,7 +30,7 @@ export class Projects implements vscode.Disposable {
   ) {}
 
   get all(): readonly Project[] {
-    return [...this.#byRoot.values()];
+    return [...this.byRoot.values()];
   }
 
   /** The project of the active editor, otherwise the first one. */
@@ -47,36 +47,36 @@ export class Projects implements vscode.Disposable {
     if (uri.scheme !== 'file') return undefined;
     // A window that shows only a subfolder of the project can still open files of its `.context`.
     const dir = vscode.workspace.getWorkspaceFolder(uri)?.uri.fsPath ?? path.dirname(uri.fsPath);
-    return this.#byRoot.get(pathsOf(dir).root);
+    return this.byRoot.get(pathsOf(dir).root);
   }
 
   byId(id: string): Project | undefined {
-    return this.#byRoot.get(id);
+    return this.byRoot.get(id);
   }
 
   /** Adds and removes projects to match the workspace's folders. */
   async update(): Promise<void> {
     const folders = (vscode.workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');
     const current = folders.map(({ uri, name }) => ({ paths: pathsOf(uri.fsPath), name }));
-    for (const [root, project] of this.#byRoot) {
+    for (const [root, project] of this.byRoot) {
       if (current.some(({ paths }) => paths.root === root)) continue;
-      this.#byRoot.delete(root);
-      this.#news.fire([project, { kind: 'gone' }]);
+      this.byRoot.delete(root);
+      this.news.fire([project, { kind: 'gone' }]);
       void project.close();
     }
     const added: Project[] = [];
     for (const { paths, name } of current) {
-      if (this.#byRoot.has(paths.root)) continue;
+      if (this.byRoot.has(paths.root)) continue;
       const project = new OpenProject(paths, name, {
         log: this.log,
         hub: this.hub,
-        changed: (changed) => this.#changed.fire(changed),
-        tell: (from, news) => this.#news.fire([from, news]),
+        changed: (changed) => this.changed.fire(changed),
+        tell: (from, news) => this.news.fire([from, news]),
       });
-      this.#byRoot.set(paths.root, project);
+      this.byRoot.set(paths.root, project);
       added.push(project);
     }
-    this.#changed.fire(undefined);
+    this.changed.fire(undefined);
     await Promise.all(added.map((project) => project.refresh()));
   }
 
@@ -95,6 +95,6 @@ export class Projects implements vscode.Disposable {
 
   dispose(): void {
     void this.close();
-    vscode.Disposable.from(this.#watching, this.#changed, this.#news).dispose();
+    vscode.Disposable.from(this.watching, this.changed, this.news).dispose();
   }
 }

@@ -36,45 +36,45 @@ function tooltip(project: Project): vscode.MarkdownString {
 }
 
 export class StatusBar implements vscode.Disposable {
-  readonly #item = vscode.window.createStatusBarItem('ctxHub.status', vscode.StatusBarAlignment.Left, 10);
-  readonly #watching: vscode.Disposable;
-  #fresh = 0;
+  private readonly item = vscode.window.createStatusBarItem('ctxHub.status', vscode.StatusBarAlignment.Left, 10);
+  private readonly watching: vscode.Disposable;
+  private fresh = 0;
 
   constructor(private readonly projects: Projects) {
-    this.#item.name = 'ctx Hub';
-    this.#item.command = 'ctxHub.showMenu';
-    this.#watching = vscode.Disposable.from(
-      projects.onDidChange(() => this.#draw()),
-      vscode.window.onDidChangeActiveTextEditor(() => this.#draw()),
+    this.item.name = 'ctx Hub';
+    this.item.command = 'ctxHub.showMenu';
+    this.watching = vscode.Disposable.from(
+      projects.onDidChange(() => this.draw()),
+      vscode.window.onDidChangeActiveTextEditor(() => this.draw()),
     );
   }
 
   /** Empty while the item is hidden. */
   get text(): string {
-    return this.#item.text;
+    return this.item.text;
   }
 
   /** @param fresh the number of entries that arrived since the user last viewed the feed */
   showNew(fresh: number): void {
-    if (fresh === this.#fresh) return;
-    this.#fresh = fresh;
-    this.#draw();
+    if (fresh === this.fresh) return;
+    this.fresh = fresh;
+    this.draw();
   }
 
   dispose(): void {
-    vscode.Disposable.from(this.#watching, this.#item).dispose();
+    vscode.Disposable.from(this.watching, this.item).dispose();
   }
 
-  #draw(): void {
+  private draw(): void {
     const project = this.projects.current;
     const waiting = project?.shares.pending ?? 0;
-    const shown = statusText(project?.status, vscode.workspace.isTrusted, { fresh: this.#fresh, waiting });
-    if (project === undefined || shown === undefined) return this.#item.hide();
-    this.#item.text = shown.text;
-    this.#item.tooltip = tooltip(project);
-    const words = [phaseWords(project.status), `${this.#fresh} new`, `${waiting} pending`];
-    this.#item.accessibilityInformation = { label: `ctx Hub: ${words.join(', ')}` };
-    this.#item.backgroundColor = shown.problem ? new vscode.ThemeColor('statusBarItem.warningBackground') : undefined;
-    this.#item.show();
+    const shown = statusText(project?.status, vscode.workspace.isTrusted, { fresh: this.fresh, waiting });
+    if (project === undefined || shown === undefined) return this.item.hide();
+    this.item.text = shown.text;
+    this.item.tooltip = tooltip(project);
+    const words = [phaseWords(project.status), `${this.fresh} new`, `${waiting} pending`];
+    this.item.accessibilityInformation = { label: `ctx Hub: ${words.join(', ')}` };
+    this.item.backgroundColor = shown.problem ? new vscode.ThemeColor('statusBarItem.warningBackground') : undefined;
+    this.item.show();
   }
 }

@@ -31,8 +31,8 @@ async function mayShareSecret(content: string): Promise<boolean | undefined> {
 
 export class Sharing {
   /** IDs of the hubs whose current outage has been reported to the user. */
-  readonly #told = new Set<string>();
-  readonly #log: Offer;
+  private readonly told = new Set<string>();
+  private readonly showLog: Offer;
 
   constructor(
     private readonly hub: HubService,
@@ -40,11 +40,11 @@ export class Sharing {
     private readonly log: vscode.LogOutputChannel,
     projects: Projects,
   ) {
-    this.#log = { title: 'Show Log', run: () => log.show() };
+    this.showLog = { title: 'Show Log', run: () => log.show() };
     projects.onDidChange((project) => {
       // Once the hub responds, the outage is over and the next one should be reported.
       const { status } = project ?? {};
-      if (status?.kind === 'connected' && status.sync.phase === 'live') this.#told.delete(status.connection.hubId);
+      if (status?.kind === 'connected' && status.sync.phase === 'live') this.told.delete(status.connection.hubId);
     });
   }
 
@@ -55,7 +55,7 @@ export class Sharing {
       void inform(`Saved in .context. ${why}`, ...WAYS_TO_CONNECT);
       return undefined;
     }
-    if (!(await this.#hubIsKnown(project, connection))) return undefined;
+    if (!(await this.hubIsKnown(project, connection))) return undefined;
     const isAllowed = await mayShareSecret(entry.content);
     if (isAllowed === false) return undefined;
     const allowed: PublishedEntry = isAllowed === true ? { ...entry, allow_secret: true } : entry;
@@ -66,10 +66,10 @@ export class Sharing {
     await project.refreshShares();
     if (outcome.kind === 'shared') tick(`Shared as #${outcome.sequence}: ${plainTitle(title)}`);
     else if (outcome.kind === 'refused')
-      void complain(`Saved in .context, but not shared: ${outcome.error.message}`, this.#log);
+      void complain(`Saved in .context, but not shared: ${outcome.error.message}`, this.showLog);
     else if (!isBack) {
       this.log.warn(`${name}: not shared yet: ${outcome.reason.message}`);
-      this.#tellOutage(project, connection, outcome.reason.message);
+      this.tellOutage(project, connection, outcome.reason.message);
     }
     return outcome;
   }
@@ -80,7 +80,7 @@ export class Sharing {
   }
 
   /** Confirms the hub's address before the first share from a workspace. */
-  async #hubIsKnown(project: Project, { address, project: name }: ConnectionFacts): Promise<boolean> {
+  private async hubIsKnown(project: Project, { address, project: name }: ConnectionFacts): Promise<boolean> {
     if (this.memory.get<Readonly<Record<string, unknown>>>(NAMED_HUBS, {})[project.id] === address) return true;
     const detail = `The entry will be shared from project "${name}", and everyone connected to that hub can read it. You won't be asked again.`;
     if (!(await confirm(`Share with the hub at ${address}?`, detail, 'Share'))) return false;
@@ -88,15 +88,15 @@ export class Sharing {
     return true;
   }
 
-  #tellOutage(project: Project, { hubId, isLocal }: ConnectionFacts, reason: string): void {
-    if (this.#told.has(hubId) || !setting(WARN)) return;
-    this.#told.add(hubId);
+  private tellOutage(project: Project, { hubId, isLocal }: ConnectionFacts, reason: string): void {
+    if (this.told.has(hubId) || !setting(WARN)) return;
+    this.told.add(hubId);
     // Show only the first sentence. The log has the details.
     const [summary = ''] = reason.split(/(?<=\.)\s/);
     void warn(
       `Saved in .context, not shared yet: ${summary} It will be sent when the hub is back online.`,
       isLocal ? offer('Start Local Hub', 'ctxHub.startLocalHub') : { title: 'Retry', run: () => project.nudge() },
-      this.#log,
+      this.showLog,
       {
         title: "Don't Show Again",
         run: () => vscode.workspace.getConfiguration().update(WARN, false, vscode.ConfigurationTarget.Global),

@@ -520,7 +520,7 @@ export const mutants = [
   {
     name: 'feed: rows move while somebody works in the list',
     tests: EXTENSION,
-    edits: [['FeedModel.arrive', 'if (this.#holding) source.held', 'if (false) source.held']],
+    edits: [['FeedModel.arrive', 'if (this.holding) source.held', 'if (false) source.held']],
   },
   {
     name: 'feed: grows without end',
