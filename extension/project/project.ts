@@ -16,6 +16,7 @@ import { HubError, messageOf } from '../../core/errors';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { entriesNamed, fairlyNewest, type View } from '../../core/machine/received/find-entries';
 import { flagsIn } from '../../core/machine/received/received-entries';
+import { SerialQueue } from '../../core/serial-queue';
 import { type Flags, withMarks } from '../../core/sync/flags';
 import type { PlacedMark } from '../../core/sync/intake';
 import type { HubService } from '../hub/hub-service';
@@ -55,7 +56,7 @@ export class OpenProject {
   private readonly watchers: vscode.Disposable[];
   private readonly note: (message: string) => void;
   private link: { readonly client: SyncClient; readonly key: string } | undefined;
-  private work: Promise<void> = Promise.resolve();
+  private readonly jobs = new SerialQueue();
   /** Events buffered while the local cache is loading, since the loaded snapshot may not include them. */
   private late: News[] | undefined;
   private watched: { readonly file: string; readonly end: () => void } | undefined;
@@ -134,10 +135,9 @@ export class OpenProject {
   }
 
   private queue(work: () => Promise<void>): Promise<void> {
-    this.work = this.work.then(work).catch((error: unknown) => {
+    return this.jobs.run(work).catch((error: unknown) => {
       this.services.log.error(`${this.name}: ${messageOf(error)}`);
     });
-    return this.work;
   }
 
   private set(status: ProjectStatus): void {
