@@ -1,4 +1,4 @@
-/** Commands that run the CLI to set up AI agents and import existing ADRs and rules, plus the MCP server provider. */
+/** Sets up AI agents: the setup command, the first-run prompts and the MCP server provider. */
 import * as vscode from 'vscode';
 import { plural } from '../../core/quantity';
 import type { HubService } from '../hub/hub-service';
@@ -7,6 +7,7 @@ import type { Projects } from '../project/projects';
 import { inform, offer, tick } from '../shared/editor';
 import { messageOf } from '../../core/errors';
 import type { App } from './app';
+import { findImportable } from './import-entries';
 
 /** Storage key for the projects that have already been shown the first-run prompts. */
 const ASKED = 'agentsAsked';
@@ -48,7 +49,7 @@ export async function firstOffers(app: App, project: Project): Promise<void> {
   if (project.connection === undefined || asked.includes(project.id)) return;
   await globalState.update(ASKED, [...asked.slice(-200), project.id]);
   try {
-    const count = freshIn(await importWith(app, project)).length;
+    const count = (await findImportable(app, project)).length;
     if (count > 0) {
       const found = plural(count, 'decision or rule', 'decisions and rules');
       const message = `${project.name} has ${found} that you can import and share.`;
@@ -104,59 +105,4 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
   private get served(): Projects['all'] {
     return vscode.workspace.isTrusted ? this.projects.all.filter(({ status }) => status.kind !== 'noContext') : [];
   }
-}
-
-/** Long enough for thousands of records. */
-const IMPORT_TIMEOUT_MS = 120_000;
-
-interface Imported {
-  readonly entries: readonly {
-    readonly source: string;
-    readonly type: string;
-    readonly added: boolean;
-    readonly updated: boolean;
-  }[];
-  readonly notes: readonly { readonly source: string; readonly text: string; readonly unsure: boolean }[];
-}
-
-/** Runs `ctx import`. Invalid files are reported in the result, and the rest are still imported. */
-const importWith = ({ hub }: App, { paths }: Project, ...args: readonly string[]): Promise<Imported> =>
-  hub.ask(paths.root, ['import', ...args], IMPORT_TIMEOUT_MS, true);
-
-const freshIn = ({ entries }: Imported): Imported['entries'] =>
-  entries.filter(({ added, updated }) => added || updated);
-
-/** Builds one quick pick item per folder, with counts of new entries and any import warnings. */
-function rowsOf(found: Imported): readonly (vscode.QuickPickItem & { readonly files: readonly string[] })[] {
-  const fresh = freshIn(found);
-  const folderOf = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
-  return [...new Set(fresh.map(({ source }) => folderOf(source)))].map((folder) => {
-    const inFolder = fresh.filter(({ source }) => folderOf(source) === folder);
-    const files = [...new Set(inFolder.map(({ source }) => source))];
-    const types = [...new Set(inFolder.map(({ type }) => type))];
-    const counts = types.map((type) => plural(inFolder.filter((entry) => entry.type === type).length, type));
-    const unsure = found.notes.filter((note) => note.unsure && files.includes(note.source));
-    const detail = unsure.map(({ source, text }) => `${source}: ${text}`).join(' · ');
-    const label = files.length === 1 ? (files[0] ?? folder) : folder;
-    return { label, description: counts.join(', '), files, picked: true, ...(detail === '' ? {} : { detail }) };
-  });
-}
-
-/** Lists the results of `ctx import` in a quick pick, and imports the selected ones. */
-export async function importEntries(app: App, project: Project): Promise<void> {
-  const { name, paths } = project;
-  const rows = rowsOf(await importWith(app, project));
-  if (rows.length === 0) return inform(`Nothing new to import in ${name}.`);
-  const picked = await vscode.window.showQuickPick(rows, {
-    canPickMany: true,
-    title: 'Import into .context',
-    placeHolder: "Your original files won't be changed",
-  });
-  if (picked === undefined || picked.length === 0) return;
-  const args = picked.length === rows.length ? ['--yes'] : picked.flatMap(({ files }) => files);
-  const count = freshIn(await importWith(app, project, ...args)).length;
-  await inform(`Imported ${plural(count, 'entry', 'entries')} into ${name}.`, {
-    title: 'Open',
-    run: () => vscode.window.showTextDocument(vscode.Uri.file(paths.files.decision)),
-  });
 }

@@ -1,0 +1,65 @@
+/** The command that imports existing ADRs and agent rules by running `ctx import`. */
+import * as vscode from 'vscode';
+import { plural } from '../../core/quantity';
+import type { Project } from '../project/project';
+import { inform } from '../shared/editor';
+import type { App } from './app';
+
+/** Long enough for thousands of records. */
+const IMPORT_TIMEOUT_MS = 120_000;
+
+interface Imported {
+  readonly entries: readonly {
+    readonly source: string;
+    readonly type: string;
+    readonly added: boolean;
+    readonly updated: boolean;
+  }[];
+  readonly notes: readonly { readonly source: string; readonly text: string; readonly unsure: boolean }[];
+}
+
+/** Runs `ctx import`. Invalid files are reported in the result, and the rest are still imported. */
+const importWith = ({ hub }: App, { paths }: Project, ...args: readonly string[]): Promise<Imported> =>
+  hub.ask(paths.root, ['import', ...args], IMPORT_TIMEOUT_MS, true);
+
+const freshIn = ({ entries }: Imported): Imported['entries'] =>
+  entries.filter(({ added, updated }) => added || updated);
+
+/** The entries that an import would add or update. */
+export const findImportable = async (app: App, project: Project): Promise<Imported['entries']> =>
+  freshIn(await importWith(app, project));
+
+/** Builds one quick pick item per folder, with counts of new entries and any import warnings. */
+function rowsOf(found: Imported): readonly (vscode.QuickPickItem & { readonly files: readonly string[] })[] {
+  const fresh = freshIn(found);
+  const folderOf = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
+  return [...new Set(fresh.map(({ source }) => folderOf(source)))].map((folder) => {
+    const inFolder = fresh.filter(({ source }) => folderOf(source) === folder);
+    const files = [...new Set(inFolder.map(({ source }) => source))];
+    const types = [...new Set(inFolder.map(({ type }) => type))];
+    const counts = types.map((type) => plural(inFolder.filter((entry) => entry.type === type).length, type));
+    const unsure = found.notes.filter((note) => note.unsure && files.includes(note.source));
+    const detail = unsure.map(({ source, text }) => `${source}: ${text}`).join(' · ');
+    const label = files.length === 1 ? (files[0] ?? folder) : folder;
+    return { label, description: counts.join(', '), files, picked: true, ...(detail === '' ? {} : { detail }) };
+  });
+}
+
+/** Lists the results of `ctx import` in a quick pick, and imports the selected ones. */
+export async function importEntries(app: App, project: Project): Promise<void> {
+  const { name, paths } = project;
+  const rows = rowsOf(await importWith(app, project));
+  if (rows.length === 0) return inform(`Nothing new to import in ${name}.`);
+  const picked = await vscode.window.showQuickPick(rows, {
+    canPickMany: true,
+    title: 'Import into .context',
+    placeHolder: "Your original files won't be changed",
+  });
+  if (picked === undefined || picked.length === 0) return;
+  const args = picked.length === rows.length ? ['--yes'] : picked.flatMap(({ files }) => files);
+  const count = freshIn(await importWith(app, project, ...args)).length;
+  await inform(`Imported ${plural(count, 'entry', 'entries')} into ${name}.`, {
+    title: 'Open',
+    run: () => vscode.window.showTextDocument(vscode.Uri.file(paths.files.decision)),
+  });
+}
