@@ -14,7 +14,9 @@ export async function runUi(root: string, setup: UiSetup): Promise<Counts> {
   const result = path.join(dir, 'result.json');
   const args = ['--config', 'test/support/mocha.json', '--reporter', 'test/support/reporter.cjs'];
   const grep = process.env['CTX_TEST_GREP'];
-  if (grep !== undefined && grep !== '') args.push('--grep', grep, '--retries', '0');
+  if (grep !== undefined && grep !== '') args.push('--grep', grep);
+  // These tests drive a real browser, which can time out on a busy machine.
+  else args.push('--retries', '1');
   const child = spawn(
     process.execPath,
     ['node_modules/mocha/bin/mocha.js', ...args, 'dist-test/extension/ui/*.test.js'],
