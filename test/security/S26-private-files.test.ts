@@ -141,6 +141,7 @@ describe('S09, S26, S32: what lies on the disk', () => {
     }
     const events = (files.get('audit.jsonl') ?? '').match(/"event":"\w+"/g) ?? [];
     assert.deepEqual([...new Set(events)].sort(), [
+      '"event":"access_state"',
       '"event":"admin_token_made"',
       '"event":"hub_start"',
       '"event":"hub_stop"',
