@@ -232,6 +232,7 @@ export class OpenProject {
         // The hub doesn't resend unhidden entries, so reload them from the cache.
         if (marks.some(({ kind }) => kind === 'shown')) void this.queue(() => this.showReceived());
       },
+      onCacheReplaced: () => void this.queue(() => this.showReceived()),
       onStartedOver: () => {
         this.flags = {};
         this.tell({ kind: 'loaded', entries: [] });
