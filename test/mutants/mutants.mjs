@@ -282,6 +282,18 @@ export const mutants = [
     edits: [['Outbox.refillFromLedger', 'await this.folder.outbox.append(back);', '']],
   },
   {
+    name: 'a restore undoes access changes',
+    tests: ['test/security/restore-access.test.ts'],
+    grep: 'with the audit log$',
+    edits: [['replayUpTo', 'if (newest === undefined) return', 'if (newest !== null) return']],
+  },
+  {
+    name: 'a restore keeps tokens that a missing change could affect',
+    tests: ['test/security/restore-audit-log.test.ts'],
+    grep: 'disables',
+    edits: [['failClosed', 'disableUnverified(table, verified)', 'table']],
+  },
+  {
     name: 'keeps what a killed transaction has written',
     tests: ['test/unit/core/machine/database/database.test.ts'],
     grep: 'before any one of its writes',
