@@ -3,10 +3,22 @@ import { likeness } from '../search/question';
 import { type Filter, type Hit, NO_OTHERS, type Others, type Question, searchAmong, topicOf } from '../search/search';
 import { candidatesFor } from '../machine/received/find-entries';
 import { ENTRY_TYPES } from '../entry';
-import { onFault } from '../errors';
+import { HubError, onFault } from '../errors';
 import { known, type KnownEntry, type Wanted } from './known-entries';
 import type { ProjectPaths } from './project/project-directory';
+import { findReceived } from './received';
 
+/** @throws HubError if the project has a cache that cannot be opened */
+async function requireUsableCache(reader: ProjectPaths, env: Wanted['env']): Promise<void> {
+  const cache = await findReceived(reader, env, () => undefined).catch(onFault(() => undefined));
+  await cache?.entries.reading().catch(
+    onFault((cause) => {
+      throw new HubError(cause.code, `Cannot search entries from other projects. ${cause.message}`, { cause });
+    }),
+  );
+}
+
+/** @throws HubError instead of returning no hits when the cache is unusable: it may well hold matches */
 export async function searchEntries(
   paths: ProjectPaths,
   question: Question,
@@ -20,7 +32,11 @@ export async function searchEntries(
     ({ others } = candidates);
     return candidates.found;
   });
-  return searchAmong(question, [...own, ...received], filter, others);
+  const hits = searchAmong(question, [...own, ...received], filter, others);
+  const wasCacheSearched = others !== NO_OTHERS;
+  if (hits.length === 0 && scope.received && !wasCacheSearched)
+    await requireUsableCache(scope.reader ?? paths, scope.env);
+  return hits;
 }
 
 /** Of titles and texts together, which have 2 if they are equal. Others are only about similar things. */

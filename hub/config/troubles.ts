@@ -10,6 +10,7 @@ export const TROUBLES = {
   write_failed: 'Check the disk, then restart the hub.',
   log_damaged: 'Stop the hub and run: ctx hub repair --quarantine',
   hub_log: 'Free space, or check who owns the file. The missing lines then follow.',
+  search_index: 'Check the permissions of the index file, or delete it: the hub rebuilds it from the log.',
   certificate: 'Replace it: the hub uses the new one within a minute.',
   sessions: 'Start the hub with a larger --max-sessions.',
   database: 'Check the database and the way there. The hub goes on by itself.',

@@ -12,6 +12,7 @@ import { HubError, onFault } from '../../core/errors';
 import type { Cursor } from '../../core/line';
 import type { EntryList, EntryQuestion, Overview, ProjectRow, WholeEntry } from '../../core/page';
 import { isShown } from '../../core/sync/intake';
+import type { Fault } from '../config/troubles';
 import { freeBytes } from '../data/disk';
 import { joined, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentSearch } from './entry-index';
@@ -27,6 +28,8 @@ const MOST_FRESH = 256;
 const MOST_WAIT_MS = 2_000;
 const FREE_BYTES = 128 * 1024 * 1024;
 const IDLE_MS = 10 * 60_000;
+/** How often a failed index is tried again, so that its alert clears even if no user has the web UI open. */
+const RETRY_MS = 30_000;
 const STILL_READING = 'The hub still reads its entries, so some are missing. Ask again in a minute.';
 
 export interface PageReader extends Readable {
@@ -41,6 +44,8 @@ interface IndexParts {
   readonly hidden: ReadonlySet<number>;
   /** The page shows less than it should; the hub goes on. */
   readonly warn: (error: unknown) => void;
+  /** Raises the health alert for an unusable index, or clears it. */
+  readonly report: (fault: Fault | undefined) => void;
 }
 
 export class PageIndex {
@@ -58,6 +63,7 @@ export class PageIndex {
   private isClosed = false;
   private readonly unsubscribe: () => void;
   private readonly idle: NodeJS.Timeout;
+  private retry: NodeJS.Timeout | undefined;
 
   constructor(private readonly parts: IndexParts) {
     const { file, log, warn } = parts;
@@ -118,6 +124,7 @@ export class PageIndex {
   async close(): Promise<void> {
     this.isClosed = true;
     clearInterval(this.idle);
+    clearTimeout(this.retry);
     this.unsubscribe();
     // A transaction that is interrupted would have to be undone at the next start.
     await Promise.all([this.reading, this.filling]);
@@ -153,7 +160,7 @@ export class PageIndex {
 
   /** Reads what is new. Older entries follow in the background. */
   private read(): Promise<void> {
-    this.reading ??= this.quietly(this.takeNew()).finally(() => {
+    this.reading ??= this.quietly(this.takeNew().then(() => this.parts.report(undefined))).finally(() => {
       this.reading = undefined;
       this.filling ??= this.quietly(this.fillOlder()).finally(() => {
         this.filling = undefined;
@@ -168,6 +175,22 @@ export class PageIndex {
     return work.catch(onFault(() => undefined)).catch(this.parts.warn);
   }
 
+  /** Awaits a change to the index. Failure raises an alert, because searches would silently miss entries. */
+  private async monitor<T>(change: Promise<T>): Promise<T> {
+    try {
+      return await change;
+    } catch (error) {
+      // A full disk has its own alert.
+      if (error instanceof HubError && error.code !== 'going_away' && error.code !== 'disk_full') {
+        const { file, report } = this.parts;
+        report({ name: 'search_index', what: `The search index ${file} is unusable. ${error.fact}` });
+        clearTimeout(this.retry);
+        this.retry = setTimeout(() => void this.read(), RETRY_MS).unref();
+      }
+      throw error;
+    }
+  }
+
   private async takeNew(): Promise<void> {
     const { log } = this.parts;
     let cursor = (this.cursor ??= await this.open());
@@ -176,7 +199,7 @@ export class PageIndex {
       const last = lines.at(-1);
       if (last === undefined) return;
       const next = { sequence: last.sequence, digest: last.digest };
-      const taken = await this.thread.call('take', cursor.sequence, next, this.visible(lines));
+      const taken = await this.monitor(this.thread.call('take', cursor.sequence, next, this.visible(lines)));
       this.cursor = taken === 'taken' ? next : undefined;
       cursor = this.cursor ??= await this.open();
     }
@@ -187,12 +210,12 @@ export class PageIndex {
     // Nothing else may write while the index begins again.
     this.first = 1;
     await this.filling;
-    const { cursor, first } = await this.thread.call('open');
+    const { cursor, first } = await this.monitor(this.thread.call('open'));
     this.first = first;
     if (cursor !== undefined && (await log.knows(cursor))) return cursor;
     const head = log.head();
     const marks = (await log.marks()).filter(({ sequence }) => sequence <= head.sequence);
-    await this.thread.call('begin', head, joined(marks));
+    await this.monitor(this.thread.call('begin', head, joined(marks)));
     this.first = head.sequence + 1;
     // The first answer has the newest entries.
     await this.fillSome();
@@ -218,7 +241,7 @@ export class PageIndex {
       this.slice = Math.ceil(slice / 2);
       return this.fillSome();
     }
-    await this.thread.call('fill', this.visible(lines.filter(({ sequence }) => sequence < first)));
+    await this.monitor(this.thread.call('fill', this.visible(lines.filter(({ sequence }) => sequence < first))));
     if (this.first === first) this.first = after + 1;
     this.slice = Math.min(SLICE, 2 * slice);
   }

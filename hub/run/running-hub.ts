@@ -112,6 +112,7 @@ export class RunningHub {
       log: engine,
       hidden: hidden.sequences,
       warn: (err) => log.error({ err }, 'the thread of the page has failed; the next question starts it again'),
+      report: (fault) => troubles.report('search index', fault),
     });
     this.server = new HubServer({
       sessions,

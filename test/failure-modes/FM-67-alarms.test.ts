@@ -9,6 +9,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../core/client/hub-session';
 import { TROUBLES, type TroubleName } from '../../hub/config/troubles';
+import { connectAgent } from '../support/agent-client';
 import { makeAuthority, makePair } from '../support/certificates';
 import { startCluster } from '../support/cluster-processes';
 import { hubCommand, logFile, published } from '../support/hub-log';
@@ -140,6 +141,24 @@ const FAULTS: Readonly<Record<TroubleName, { readonly impossible?: string | unde
         const dataDir = `${hub.dataDir}-moved`;
         fs.renameSync(hub.dataDir, dataDir);
         return { hub, dataDir };
+      },
+    },
+  ],
+  search_index: [
+    {
+      make: async (meet) => {
+        const hub = await startHub();
+        await meet(hub);
+        const { token } = await registerClient(hub, 'reader');
+        const agent = await connectAgent(hub.address, token);
+        const index = path.join(hub.dataDir, 'entries.db');
+        fs.mkdirSync(index);
+        assert.match(await agent.refusal('search_team_knowledge', { query: 'dates' }), /entries\.db/);
+        const mend = async (): Promise<void> => {
+          fs.rmdirSync(index);
+          await agent.call('search_team_knowledge', { query: 'dates' });
+        };
+        return { hub, mend };
       },
     },
   ],

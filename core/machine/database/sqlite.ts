@@ -1,6 +1,6 @@
 /**
- * One interface for two builds of SQLite: Node's own where it needs no flag, otherwise one in WebAssembly. Their locks
- * do not see each other, so only `database.ts` uses this, under a lock of ours.
+ * One interface for two builds of SQLite: Node's own if it has the features we need, otherwise one in WebAssembly. Their
+ * locks do not see each other, so only `database.ts` uses this, under a lock of ours.
  */
 /* eslint-disable @typescript-eslint/no-require-imports -- Each is loaded only if it is needed, and without waiting. */
 import fs from 'node:fs';
@@ -41,13 +41,27 @@ interface Build {
   readonly given: (values: readonly Value[]) => readonly unknown[];
 }
 
-/** @returns `undefined` when this Node has none, or only with a flag */
+/** Exercises full-text search the way our schema uses it, then closes the handle. @throws if a feature is missing */
+function probeFeatures(handle: Handle): void {
+  try {
+    handle.exec(`begin; create virtual table a using fts5(b); insert into a (a, rank) values ('secure-delete', 1);
+      insert into a values (1); select * from a; commit`);
+  } finally {
+    handle.close();
+  }
+}
+
+/** An in-memory database. A build without URI support looks for a directory named `file:`, so it creates nothing. */
+const PROBE_URI = 'file:///probe?mode=memory';
+
+/** @returns `undefined` if `node:sqlite` is missing or lacks a feature: Node 22.13 to 22.15 and 23 have no FTS5 */
 function nodeBuild(): Build | undefined {
   const emitWarning = process.emitWarning.bind(process);
   try {
     // Every start would print that the module may still change.
     process.emitWarning = () => undefined;
     const { DatabaseSync } = require('node:sqlite') as { readonly DatabaseSync: new (name: string) => Handle };
+    probeFeatures(new DatabaseSync(PROBE_URI));
     return {
       // Locks of the system fail on network drives, and ours is held anyway.
       open: (file, isReadOnly) =>
@@ -77,9 +91,7 @@ function wasmBuild(): Build {
     readonly Database: new (file: string, options: { readonly readOnly: boolean }) => Handle;
   };
   // What it compiles at the first use, it compiles now, and not while others wait for the file.
-  const trial = new Database(':memory:', { readOnly: false });
-  trial.exec('begin; create virtual table a using fts5(b); insert into a values (1); select * from a; commit');
-  trial.close();
+  probeFeatures(new Database(':memory:', { readOnly: false }));
   return {
     open: (file, readOnly) => {
       const handle = new Database(file, { readOnly });
@@ -101,7 +113,7 @@ function wasmBuild(): Build {
   };
 }
 
-/** `wasm` is for tests: others take Node's own build if there is one. */
+/** `wasm` is for tests: others take Node's own build if it is usable. */
 export type BuildName = 'node' | 'wasm';
 
 const builds = new Map<BuildName, Build>();
