@@ -154,6 +154,18 @@ const clientInfo = () =>
   });
 export type ClientInfo = Made<typeof clientInfo>;
 
+/** The read-only token of an AI agent or CI job. It belongs to no project, so it is not a client. */
+const agentInfo = () =>
+  z.object({
+    /** The name that `hub client grant` and `hub remove` take. */
+    name: z.string(),
+    client: z.string(),
+    created_at: z.string(),
+    last_seen: z.string().optional(),
+    access: toldAccessSchema.optional(),
+  });
+export type AgentInfo = Made<typeof agentInfo>;
+
 /** A line of the audit log: who did what, when, and more facts that depend on the event. */
 const auditLine = () => z.object({ at: z.string(), event: z.string() }).catchall(z.union([z.string(), z.number()]));
 export type AuditLine = z.infer<ReturnType<typeof auditLine>>;
@@ -168,6 +180,8 @@ const personInfo = () =>
     last_seen: z.string().optional(),
     machines: z.array(z.object({ name: z.string(), joined_at: z.string(), last_seen: z.string().optional() })),
     projects: z.array(z.string()),
+    /** Read limits that apply to all machines and clients of this person or agent. */
+    access: toldAccessSchema.optional(),
     /** Invitations that can still be used. */
     open_invitations: z.array(z.object({ expires_at: z.string(), by: z.string().optional() })),
     /** Other people who share as one of these projects, by project. */
@@ -219,7 +233,8 @@ const answers = {
       /** Those who share another repository under this name. */
       strangers: z.array(z.string()).optional(),
     }),
-  clients: () => z.object({ ...numbered('clients'), clients: z.array(clientInfo()) }),
+  clients: () =>
+    z.object({ ...numbered('clients'), clients: z.array(clientInfo()), agents: z.array(agentInfo()).optional() }),
   revoked: () => z.object({ ...numbered('revoked'), client_id: z.string() }),
   joined: () => z.object({ ...numbered('joined'), client: z.string(), role: z.enum(ROLES) }),
   invited: () =>

@@ -118,8 +118,8 @@ export class ClusterAdmin {
   }
 
   private async nodeAt(address: string): Promise<NodeInfo> {
-    const { secret, identity } = this.directory;
-    const link = new PeerLink({ address, channel: 'bulk', secret, identity, check: () => undefined });
+    const { secret, identity, commandVersion } = this.directory;
+    const link = new PeerLink({ address, channel: 'bulk', secret, identity, commandVersion, check: () => undefined });
     try {
       const deadline = performance.now() + INFO_TIMEOUT_MS * 3;
       while (!link.isOpen && performance.now() < deadline) await delay(POLL_MS);
@@ -127,6 +127,9 @@ export class ClusterAdmin {
         const why = `No node answers at ${address}: ${link.downReason ?? 'it stopped answering'}. Start it there first, with --peers and --cluster-secret-file.`;
         throw new HubError('unreachable', why);
       }
+      const tooOld = this.directory.versionProblem(address, link.peerVersion ?? 1);
+      if (tooOld !== undefined)
+        throw new HubError('unsupported_version', `The node at ${tooOld}. Nothing was changed.`);
       const info = parseNodeInfo((await link.request('info', {}, [], INFO_TIMEOUT_MS)).head);
       if (info.address !== address) {
         throw invalid(`The node at ${address} has the --advertise address ${info.address}. Use that one.`);

@@ -10,6 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, messageOf, onFault } from '../../core/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { addTls, type HubKey } from '../config/certificate';
+import { COMMAND_VERSION } from '../state/commands';
 import type { ClusterConfig } from '../config/cluster-config';
 import type { Disk } from '../data/disk';
 import { type Member, type NodeInfo, parseNodeInfo } from './members';
@@ -130,6 +131,7 @@ export async function openFormationServer(options: JoinOptions, info: FormingNod
   const peerServer = new PeerServer({
     secret: config.secret,
     identity: identityOf(info),
+    commandVersion: COMMAND_VERSION,
     warn,
     crash,
     trust: () => key.trust,

@@ -30,11 +30,15 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   /** As of the last change applied here; empty until the first snapshot has arrived. */
   private members: readonly Member[] = [];
   private readonly connections = new Map<number, Connections>();
+  /** The command version that each member last reported, even if the connection was then rejected. */
+  private readonly versions = new Map<number, number>();
 
+  /** @param requiredVersion the oldest command version that enforces the restrictions of the cluster's tokens */
   constructor(
     private readonly node: JoinedNode,
     readonly secret: string,
-    private readonly commandVersion: number,
+    readonly commandVersion: number,
+    private readonly requiredVersion: () => number,
   ) {
     super();
     this.identity = node.identity;
@@ -56,6 +60,7 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
       control.close();
       bulk.close();
       this.connections.delete(id);
+      this.versions.delete(id);
     }
     for (const member of members) {
       if (this.connections.has(member.id) || member.id === this.identity.node) continue;
@@ -72,14 +77,17 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
       secret,
       identity,
       commandVersion,
-      check: (peer) => {
+      check: (peer, version) => {
         if (peer.cluster === identity.cluster && peer.node !== id) {
           return `node ${peer.node} answers there: were data directories or addresses mixed up?`;
         }
         if (peer.uid !== uid) return 'another data directory answers there: was it wiped? Remove and add it again';
-        return peer.cluster === '' || peer.cluster === identity.cluster
-          ? undefined
-          : `it belongs to another cluster (${peer.cluster})`;
+        if (peer.cluster !== '' && peer.cluster !== identity.cluster) {
+          return `it belongs to another cluster (${peer.cluster})`;
+        }
+        // A node that has not joined yet may not report its version: ctx 0.1.0 does so only as a member.
+        if (peer.cluster !== '') this.versions.set(id, version);
+        return this.versionProblem(address, version);
       },
       ...(channel === 'bulk' ? { opened: () => this.emit('opened') } : { closed: () => this.emit('closed', id) }),
     });
@@ -126,20 +134,42 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   }
 
   /** @returns why a peer may not connect, as a message; undefined if it may */
-  refusal(peer: PeerIdentity): string | undefined {
+  refusal(peer: PeerIdentity, commandVersion: number): string | undefined {
     const { cluster } = this.identity;
     // A node that belongs to no cluster yet may ask which cluster this is.
     if (peer.cluster === '') return undefined;
     if (peer.cluster !== cluster) return `this node belongs to another cluster (${cluster})`;
     const known = this.members.find(({ id }) => id === peer.node);
-    return known === undefined || known.uid === peer.uid ? undefined : `node ${peer.node} has another data directory`;
+    if (known !== undefined && known.uid !== peer.uid) return `node ${peer.node} has another data directory`;
+    return this.versionProblem(peer.address, commandVersion);
   }
 
-  /** A member that was never connected counts as the oldest possible. */
+  /**
+   * A node that would ignore token restrictions gets no connection. It then receives no tokens in a snapshot, cannot
+   * write, and rejects all clients after `--max-auth-age`.
+   * @returns why the node is excluded; undefined if its version is new enough
+   */
+  versionProblem(address: string, commandVersion: number): string | undefined {
+    const required = this.requiredVersion();
+    if (required === 1 || commandVersion >= required) return undefined;
+    return `${address} must be upgraded: its ctx is too old for the cluster's agent, repository or guest tokens`;
+  }
+
+  /** The reasons for excluding members that last reported a version that is too old. */
+  versionProblems(): readonly string[] {
+    return this.others().flatMap(({ id, address }) => {
+      const version = this.versions.get(id) ?? this.commandVersion;
+      return version >= this.commandVersion ? [] : (this.versionProblem(address, version) ?? []);
+    });
+  }
+
+  /** A member that is down counts with its last known version, or else as the oldest that could still connect. */
   running(): readonly RunningNode[] {
-    const versionOf = (id: number): number =>
-      id === this.identity.node ? this.commandVersion : (this.connections.get(id)?.bulk.peerVersion ?? 1);
-    return this.all().map(({ id, address }) => ({ address, commandVersion: versionOf(id) }));
+    return this.all().map(({ id, address }) => {
+      const commandVersion = id === this.identity.node ? this.commandVersion : this.versions.get(id);
+      if (commandVersion !== undefined) return { address, commandVersion };
+      return { address, commandVersion: this.requiredVersion(), isUnknown: true };
+    });
   }
 
   async status(own: MemberInfo): Promise<readonly PeerRow[]> {

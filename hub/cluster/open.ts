@@ -6,7 +6,7 @@ import { durationText } from '../config/cluster-config';
 import { type Fault, faultOf } from '../config/troubles';
 import { freeBytes } from '../data/disk';
 import { type LogEngine, overStore } from '../engine/log-engine';
-import { COMMAND_VERSION } from '../state/commands';
+import { COMMAND_VERSION, requiredVersion } from '../state/commands';
 import { ClusterAdmin } from './cluster-admin';
 import type { JoinOptions } from './formation';
 import { joinCluster } from './join';
@@ -68,7 +68,7 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, data: OpenedDat
   const { config, folder, warn, crash, commandVersion = COMMAND_VERSION } = options;
   const state = store.newState();
   const closing = new AbortController();
-  const directory = new MemberDirectory(node, config.secret, commandVersion);
+  const directory = new MemberDirectory(node, config.secret, commandVersion, () => requiredVersion(state.clients));
   const fetchLines = lineFetcher(directory, warn, closing.signal);
   const machine = new StateMachine({ store, state, cluster, isRedacting, fetchLines });
   const rejected = new RejectedEntries(folder, (keys) => store.known(keys), warn, crash);
@@ -118,7 +118,7 @@ function openPeerServer(parts: NodeParts): PeerServer {
     warn,
     crash,
     trust: () => key().trust,
-    refusal: (peer) => directory.refusal(peer),
+    refusal: (peer, version) => directory.refusal(peer, version),
     message: (message, { node }) => {
       if (incoming.accepts(message, node)) replica.step(message);
     },
@@ -202,6 +202,8 @@ function troublesOf(parts: NodeParts): readonly Fault[] {
   if (rejected.fault !== undefined) add('disk_full', rejected.fault);
   const refused = incoming.faultOf(replica.leader);
   if (refused !== undefined) add('versions', refused, 'Upgrade this node, or check the one that leads.');
+  for (const problem of directory.versionProblems())
+    add('versions', `The node at ${problem}.`, 'Upgrade or remove it.');
   if (replica.leader === NOBODY) {
     const unreached = directory.unreached('. Now ');
     add('no_leader', `There is no leader: writes are refused until a majority is connected${unreached}.`);

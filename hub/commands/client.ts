@@ -10,14 +10,14 @@ import type { ClientInfo } from '../../core/wire';
 import { askHub, type HubFlags, withRemoteFlags } from './ask-hub';
 import { addCommand, type CommandContext, type Flags, type Run, textTable } from './context';
 
-function stateOf({ access, revoked_at }: ClientInfo): string {
+function stateOf({ access, revoked_at }: Pick<ClientInfo, 'access' | 'revoked_at'>): string {
   if (revoked_at !== undefined) return `revoked ${revoked_at}`;
   const limits = limitsText(access ?? {});
   return `${access?.pending === true ? 'pending' : 'active'}${limits === '' ? '' : ` (${limits})`}`;
 }
 
 async function list(run: Run<HubFlags>): Promise<void> {
-  const { clients } = await askHub(run, { kind: 'client_list' }, 'clients');
+  const { clients, agents = [] } = await askHub(run, { kind: 'client_list' }, 'clients');
   const rows = clients.map((each) => [
     each.client_id,
     each.project,
@@ -26,9 +26,12 @@ async function list(run: Run<HubFlags>): Promise<void> {
     each.last_seen ?? '-',
     stateOf(each),
   ]);
+  for (const agent of agents) {
+    rows.push([agent.name, '-', agent.client, agent.created_at, agent.last_seen ?? '-', stateOf(agent)]);
+  }
   const table = textTable(['ID', 'PROJECT', 'CLIENT', 'REGISTERED', 'LAST SEEN', 'STATE'], rows);
   const none = 'No client is registered. Register one with: ctx connection register\n';
-  run.answer('hub_clients', { clients }, clients.length === 0 ? none : table);
+  run.answer('hub_clients', { clients, agents }, rows.length === 0 ? none : table);
 }
 
 async function revoke(run: Run<HubFlags>, client_id: string): Promise<void> {
@@ -73,7 +76,7 @@ function grant(run: Run<Flags<'types' | 'origins', 'all'>>, client_id: string): 
 
 const ON_THIS_MACHINE = '\nYou can run this only on the machine of the hub.\n';
 const HELP = {
-  list: '\nExample:\n  $ ctx hub client list\n',
+  list: '\nAn agent has no project, and its name is its ID. To revoke it: ctx hub remove <name>\n\nExample:\n  $ ctx hub client list\n',
   revoke: '\nExample:\n  $ ctx hub client revoke 4f1c0d2e9a7b6c53\n',
   approve: `${ON_THIS_MACHINE}\nExamples:\n  $ ctx hub client list\n  $ ctx hub client approve 4f1c0d2e9a7b6c53\n`,
   grant: `${ON_THIS_MACHINE}

@@ -1,6 +1,7 @@
 /** `ctx hub invite|people|role|remove|audit`: who belongs to the team, and what they did. */
 import path from 'node:path';
 import type { Command } from 'commander';
+import { limitsText } from '../../core/access';
 import { jsonAnswer } from '../../core/command-line/program';
 import { HubError } from '../../core/errors';
 import { parseHubAddress } from '../../core/hub-address';
@@ -151,9 +152,10 @@ function peopleTable(people: readonly PersonInfo[]): string {
       last_seen ?? '-',
       machines.map((machine) => machine.name).join(', ') || '-',
       projects.map((project) => withOthers(project, shared_with[project])).join(', ') || '-',
+      limitsText(person.access ?? {}) || '-',
     ];
   });
-  return textTable(['NAME', 'ROLE', 'STATE', 'LAST SEEN', 'MACHINES', 'PROJECTS'], rows);
+  return textTable(['NAME', 'ROLE', 'STATE', 'LAST SEEN', 'MACHINES', 'PROJECTS', 'READ LIMITS'], rows);
 }
 
 async function list(run: Run<HubFlags<'unused'>>): Promise<void> {

@@ -45,15 +45,29 @@ export interface RunningNode {
   readonly address: string;
   /** The newest version of commands that it understands. */
   readonly commandVersion: number;
+  /** The node has not reported its version, so `commandVersion` is the oldest one that it could take part with. */
+  readonly isUnknown?: boolean;
+}
+
+function unsupportedBy(nodes: readonly RunningNode[]): HubError {
+  const old = nodes.filter(({ isUnknown }) => isUnknown !== true).map(({ address }) => address);
+  const unknown = nodes.filter(({ isUnknown }) => isUnknown === true).map(({ address }) => address);
+  const sentences = [
+    old.length === 1 && `The node at ${old.join()} runs an older ctx, which does not support this. Upgrade it.`,
+    old.length > 1 && `The nodes at ${old.join(', ')} run an older ctx, which does not support this. Upgrade them.`,
+    unknown.length > 0 &&
+      `Cannot check the ctx version of ${unknown.join(', ')}: not connected. Start or remove each unreachable node.`,
+    'Then try again.',
+  ];
+  return new HubError('unsupported_version', sentences.filter((sentence) => sentence !== false).join(' '));
 }
 
 /** Refuses the commands that one of these nodes is too old to understand. @returns the others */
 export function withoutUnsupported<T extends Pending>(batch: readonly T[], nodes: readonly RunningNode[]) {
   return batch.filter(({ command, reject }) => {
-    const old = nodes.find(({ commandVersion }) => commandVersion < commandSince(command));
-    if (old === undefined) return true;
-    const why = `The node at ${old.address} runs an older ctx, which does not support this. Update it, then try again.`;
-    reject(new HubError('unsupported_version', why));
+    const old = nodes.filter(({ commandVersion }) => commandVersion < commandSince(command));
+    if (old.length === 0) return true;
+    reject(unsupportedBy(old));
     return false;
   });
 }

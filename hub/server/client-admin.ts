@@ -4,7 +4,8 @@ import { isClientName, isProjectName } from '../../core/entry';
 import { HubError } from '../../core/errors';
 import { personIn } from '../../core/people';
 import { done } from '../engine/log-engine';
-import type { AccessChange } from '../state/commands';
+import { withGranted } from '../state/client-table';
+import { type AccessChange, PER_CLIENT_APPROVAL_VERSION } from '../state/commands';
 import type { ClientRecord } from '../state/records';
 import { type MachineIdentity, mintToken } from './authenticator';
 import type { HubContext } from './hub-context';
@@ -43,7 +44,9 @@ export class ClientAdmin {
 
   /** @returns what the client may read from then on; undefined means everything */
   async grant(clientId: string, change: AccessChange, by: string): Promise<ClientAccess | undefined> {
-    const { access } = await done(this.context.engine, { kind: 'grant', clientId, access: change }, 'granted');
+    const { engine } = this.context;
+    const minVersion = this.leavesPending(clientId, change) ? PER_CLIENT_APPROVAL_VERSION : undefined;
+    const { access } = await done(engine, { kind: 'grant', clientId, access: change, minVersion }, 'granted');
     const limits = 'approve' in change ? undefined : change.limits;
     const facts = limits && { limits: limitsText(limits), all: String(limits.all === true) };
     this.context.audit.note(limits === undefined ? 'approve' : 'grant', { client_id: clientId, by, ...facts });
@@ -53,6 +56,17 @@ export class ClientAdmin {
   async revoke(clientId: string, by: string): Promise<void> {
     await done(this.context.engine, { kind: 'revoke', clientId, at: new Date().toISOString() }, 'revoked');
     this.context.audit.note('revoke', { client_id: clientId, by });
+  }
+
+  /** Whether the grant applies to a person who still has a pending client afterward. */
+  private leavesPending(clientId: string, change: AccessChange): boolean {
+    const { clients } = this.context.engine;
+    const name = clients.active(clientId)?.person ?? clientId;
+    const granted = withGranted(clients.table, clientId, change);
+    if (granted instanceof HubError) return false;
+    return granted.table.records.some(
+      ({ person, access, revoked_at }) => person === name && revoked_at === undefined && access?.pending === true,
+    );
   }
 
   /** @param isSame whether a client of the same names keeps its id, and gets only a new secret */

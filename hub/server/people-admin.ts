@@ -10,11 +10,12 @@ import { DAY_MS } from '../../core/quantity';
 import type { Request } from '../../core/requests';
 import { SerialQueue } from '../../core/serial-queue';
 import { CERTIFICATE_AUTHORITY } from '../../core/token';
-import type { Answer, AuditLine, PersonInfo } from '../../core/wire';
+import type { AgentInfo, Answer, AuditLine, PersonInfo } from '../../core/wire';
 import { type AuditQuery, MAX_AUDIT_LINES } from '../config/audit';
 import { addressByName, isOnlyHere } from '../config/reach';
 import { done } from '../engine/log-engine';
 import { isClientOf } from '../engine/mark-entries';
+import { RESTRICTED_TOKEN_VERSION } from '../state/commands';
 import { guestsOf, type Leaver } from '../state/people';
 import type { ClientRecord, MachineRecord, PersonRecord } from '../state/records';
 import { groupBy } from '../../core/group-by';
@@ -80,6 +81,17 @@ const textOf = ({ name, machine }: Leaver): string => (machine === undefined ? n
 
 const isActive = ({ revoked_at }: ClientRecord): boolean => revoked_at === undefined;
 
+const agentsOf = ({ name, machines, access }: PersonRecord): readonly AgentInfo[] =>
+  machines
+    .filter(({ is_agent }) => is_agent === true)
+    .map(({ name: machine, joined_at, last_seen }) => ({
+      name,
+      client: `${name}@${machine}`,
+      created_at: joined_at,
+      last_seen,
+      access,
+    }));
+
 export class PeopleAdmin {
   /** All lines of the audit log may have to be read for an answer. */
   private readonly audits = new SerialQueue();
@@ -100,7 +112,7 @@ export class PeopleAdmin {
           const { project, client, created_at, last_seen, access, revoked_at } = each;
           return { client_id, project, client, created_at, last_seen, access, revoked_at };
         });
-        return { kind: 'clients', clients: all };
+        return { kind: 'clients', clients: all, agents: engine.clients.table.people.flatMap(agentsOf) };
       }
       case 'client_revoke':
         await clients.revoke(request.client_id, nameOf(identity));
@@ -168,7 +180,9 @@ export class PeopleAdmin {
       expires_at,
       ...(by.person !== undefined && 'client' in by ? { by: by.client } : {}),
     };
-    const { person } = await done(engine, { kind: 'invite', name, role, invitation }, 'person');
+    // If an old node would reject the agent's join, fail now and leave no person or invitation behind.
+    const minVersion = request.machine && RESTRICTED_TOKEN_VERSION;
+    const { person } = await done(engine, { kind: 'invite', name, role, invitation, minVersion }, 'person');
     if (limits !== undefined && known === undefined) {
       // Nobody has the line yet, so nobody can join before the limits hold.
       await done(engine, { kind: 'grant', clientId: name, access: { limits } }, 'granted');
@@ -280,7 +294,7 @@ export class PeopleAdmin {
   }
 
   private infoOf(person: PersonRecord, clients: readonly ClientRecord[]): PersonInfo {
-    const { name, role, created_at, invited_by, machines, invitations, removed_at } = person;
+    const { name, role, created_at, invited_by, machines, invitations, access, removed_at } = person;
     const days = [...machines, ...clients].flatMap(({ last_seen }) => last_seen ?? []).toSorted();
     const at = now();
     const projects = [...new Set(clients.filter(isActive).map(({ project }) => project))];
@@ -298,6 +312,7 @@ export class PeopleAdmin {
       shared_with: Object.fromEntries(others.filter(([, names]) => names.length > 0)),
       machines: machines.map(({ name: machine, joined_at, last_seen }) => ({ name: machine, joined_at, last_seen })),
       projects,
+      access,
       open_invitations: invitations
         .filter(({ used, expires_at }) => used === undefined && expires_at > at)
         .map(({ expires_at, by }) => ({ expires_at, by })),

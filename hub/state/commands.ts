@@ -2,10 +2,19 @@
 import * as z from 'zod';
 import { accessSchema, limitsSchema } from '../../core/schema';
 import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry';
-import { ROLES } from '../../core/people';
+import { repositoryClient, ROLES } from '../../core/people';
 import { stampedMarkSchema, stampedMembers } from '../../core/requests';
 import { fromWireError, type Sent, wireError } from '../../core/wire';
-import { invitationSchema, machineSchema, personSchema, recordSchema } from './records';
+import {
+  type ClientRecord,
+  invitationSchema,
+  type MachineRecord,
+  machineSchema,
+  type PersonRecord,
+  personSchema,
+  recordSchema,
+  withCurrentName,
+} from './records';
 
 const id = z.string().refine(isEntryId, 'is not a valid id');
 const time = z.string().refine(isTimestamp, 'is not a valid time');
@@ -25,6 +34,9 @@ export type AccessChange = Sent<z.infer<typeof accessChange>>;
 /** A mark with everything except its position in the log. */
 export type StampedMark = Sent<z.infer<typeof stampedMarkSchema>>;
 
+/** Set by the proposer when the version that a command needs depends on its context and not on its fields. */
+const minVersion = z.int().min(1).optional();
+
 /** As nodes send them to each other, but for the contents of the entries. */
 export const commandSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('publish'), entries: z.array(accepted) }),
@@ -33,13 +45,14 @@ export const commandSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('register'), record: recordSchema }),
   z.object({ kind: z.literal('revoke'), clientId: z.string(), at: time }),
   /** The id of a client or the name of a person. A change for a person's client applies to all of that person's. */
-  z.object({ kind: z.literal('grant'), clientId: z.string(), access: accessChange }),
+  z.object({ kind: z.literal('grant'), clientId: z.string(), access: accessChange, minVersion }),
   /** Adds an invitation, and the person if it is the first. */
   z.object({
     kind: z.literal('invite'),
     name: personSchema.shape.name,
     role: z.enum(ROLES).optional(),
     invitation: invitationSchema,
+    minVersion,
   }),
   z.object({ kind: z.literal('join'), invitationId: z.string(), machine: machineSchema, from: z.string() }),
   z.object({ kind: z.literal('role'), name: z.string(), role: z.enum(ROLES) }),
@@ -58,12 +71,63 @@ export type Command =
   | { readonly kind: 'publish'; readonly entries: readonly AcceptedEntry[] }
   | Exclude<Sent<z.infer<typeof commandSchema>>, { readonly kind: 'publish' }>;
 
-/** The newest version that this program knows. Version 2 has the mark `unflagged`. */
+/**
+ * The newest command version that this program knows. Version 2 adds the `unflagged` mark, agent, repository and guest
+ * tokens, and grants that leave a person's other clients pending.
+ */
 export const COMMAND_VERSION = 2;
 
-/** A command is proposed only when all nodes know its version. */
-export const commandSince = (command: Command): number =>
-  command.kind === 'mark' && command.mark.mark.kind === 'unflagged' ? 2 : 1;
+/** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
+export const RESTRICTED_TOKEN_VERSION = 2;
+/** In version 1, any grant to a person also approves all of that person's pending clients. */
+export const PER_CLIENT_APPROVAL_VERSION = 2;
+
+function clientSince(record: ClientRecord): number {
+  const isRepository = withCurrentName(record).client === repositoryClient(record.project);
+  return isRepository || record.is_guest === true ? RESTRICTED_TOKEN_VERSION : 1;
+}
+
+const machineSince = ({ is_agent }: MachineRecord): number => (is_agent === true ? RESTRICTED_TOKEN_VERSION : 1);
+
+/** The oldest version that applies a command correctly. A command is proposed only when all nodes know that version. */
+export function commandSince(command: Command): number {
+  switch (command.kind) {
+    case 'mark':
+      return command.mark.mark.kind === 'unflagged' ? 2 : 1;
+    case 'register':
+      return clientSince(command.record);
+    case 'join':
+      return machineSince(command.machine);
+    case 'grant':
+    case 'invite':
+      return command.minVersion ?? 1;
+    case 'publish':
+    case 'revoke':
+    case 'role':
+    case 'remove':
+    case 'seen':
+      return 1;
+  }
+}
+
+interface TokenOwners {
+  readonly records: readonly ClientRecord[];
+  readonly people: readonly PersonRecord[];
+}
+
+/** Tables are immutable, and a leader may ask for every batch. */
+const requiredVersions = new WeakMap<TokenOwners, number>();
+
+/** The oldest version that enforces the restrictions of all active tokens. Older nodes must not serve these clients. */
+export function requiredVersion(table: TokenOwners): number {
+  const cached = requiredVersions.get(table);
+  if (cached !== undefined) return cached;
+  const clients = table.records.filter(({ revoked_at }) => revoked_at === undefined);
+  const machines = table.people.flatMap((person) => person.machines);
+  const version = [...clients.map(clientSince), ...machines.map(machineSince)].reduce((a, b) => Math.max(a, b), 1);
+  requiredVersions.set(table, version);
+  return version;
+}
 
 /** Keys of the entries that the commands refer to. A plan looks them up in the log. */
 export const keysIn = (commands: readonly Command[]): readonly string[] =>

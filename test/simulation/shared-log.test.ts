@@ -84,6 +84,7 @@ class World {
           addresses: () => [],
           otherAddresses: () => [],
           handOver: () => Promise.resolve(),
+          refresh: () => Promise.resolve(),
           running: () => [{ address: name, commandVersion: COMMAND_VERSION }],
           troubles: () => [],
         },

@@ -48,6 +48,8 @@ export interface NodeOptions {
   readonly secretFile: string;
   readonly args?: readonly string[];
   readonly env?: Record<string, string>;
+  /** The `ctx.js` of another build. */
+  readonly program?: string | undefined;
 }
 
 export function startNode({
@@ -58,6 +60,7 @@ export function startNode({
   secretFile,
   args = [],
   env = {},
+  program,
 }: NodeOptions): Promise<HubProcess> {
   const own = advertise ?? `127.0.0.1:${port}`;
   const first = peers === undefined ? [] : ['--peers', peers.join(','), '--advertise', own];
@@ -65,6 +68,7 @@ export function startNode({
     dataDir,
     args: ['--port', String(port), '--cluster-secret-file', secretFile, '--no-rate-limit', ...first, ...args],
     env,
+    ...(program === undefined ? {} : { program }),
     deadlineMs: 60_000,
   });
 }

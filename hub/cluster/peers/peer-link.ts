@@ -36,7 +36,7 @@ export interface LinkOptions {
   readonly identity: PeerIdentity;
   readonly commandVersion?: number | undefined;
   /** @returns why the answering node is not the expected peer; undefined if it is */
-  readonly check: (peer: PeerIdentity) => string | undefined;
+  readonly check: (peer: PeerIdentity, commandVersion: number) => string | undefined;
   readonly opened?: () => void;
   readonly closed?: () => void;
 }
@@ -173,7 +173,7 @@ export class PeerLink {
     if (!isProof(mac, this.options.secret, { ...common, side: 'accept', identity })) {
       return this.giveUp(ws, 'it does not know the cluster secret');
     }
-    const wrong = this.options.check(identity);
+    const wrong = this.options.check(identity, answer.commandVersion);
     if (wrong !== undefined) return this.giveUp(ws, wrong);
     this.peerVersion = answer.commandVersion;
     this.up(ws);

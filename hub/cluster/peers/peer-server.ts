@@ -40,7 +40,7 @@ export interface PeerServerParts {
   readonly commandVersion?: number | undefined;
   readonly trust: () => Trust;
   /** @returns why this peer may not connect, in words; undefined when it may */
-  readonly refusal: (peer: PeerIdentity) => string | undefined;
+  readonly refusal: (peer: PeerIdentity, commandVersion: number) => string | undefined;
   readonly message: (message: Message, from: PeerIdentity) => void;
   /** @throws HubError, which the peer gets */
   readonly request: (name: string, body: unknown, parts: Frame['parts']) => Promise<PeerAnswer>;
@@ -121,7 +121,7 @@ export class PeerServer {
     if (!isProof(dial.mac, secret, { ...common, side: 'dial', identity: dial.identity })) {
       throw new HubError('unauthenticated', 'wrong cluster secret');
     }
-    const refused = refusal(dial.identity);
+    const refused = refusal(dial.identity, dial.commandVersion);
     if (refused !== undefined) {
       this.refusals.note(from, refused);
       ws.send(JSON.stringify({ refused }));

@@ -3,6 +3,7 @@ import type { Cursor } from '../../../core/line';
 import { HubError } from '../../../core/errors';
 import type { DatabaseUrl } from '../../config/database-url';
 import type { ClientTable } from '../../state/client-table';
+import { requiredVersion } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { rowsOf, Unreached } from '../shared/shared-log';
 import { ENTRY_COLUMNS, entryRows, entryValues, openSchema } from './schema';
@@ -45,8 +46,8 @@ async function fill(link: Link, { schema }: DatabaseUrl, { hubId, head, clients,
      select row->>'id', 1, row->'record' from json_array_elements($1::json) as row`,
     [JSON.stringify([...rowsOf(clients)].map(([id, record]) => ({ id, record })))],
   );
-  await link.query(`update ${schema}.hub set id = $1, sequence = $2, digest = $3, clients = 1, command_version = 1`, [
-    ...[hubId, head.sequence, head.digest],
+  await link.query(`update ${schema}.hub set id = $1, sequence = $2, digest = $3, clients = 1, command_version = $4`, [
+    ...[hubId, head.sequence, head.digest, requiredVersion(clients)],
   ]);
 }
 

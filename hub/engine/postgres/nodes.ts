@@ -46,7 +46,7 @@ export class HubNodes implements HubProcesses {
   private timer: NodeJS.Timeout | undefined;
   /** How many of this process's own notifications are missing since the last one that arrived. */
   private unheard = 0;
-  private refresh = (): Promise<void> => Promise.resolve();
+  refresh = (): Promise<void> => Promise.resolve();
   private server = '';
 
   constructor(

@@ -1,7 +1,7 @@
 /** Opens the engine on PostgreSQL, which any number of hub processes can share. They store no data themselves. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError } from '../../../core/errors';
+import { HubError, messageOf } from '../../../core/errors';
 import type { DatabaseUrl } from '../../config/database-url';
 import type { LogEngine } from '../log-engine';
 import { openSharedEngine } from '../shared/shared-engine';
@@ -49,9 +49,16 @@ async function firstContact({ url, own, warn, signal }: PostgresEngineOptions): 
 
 /** @throws HubError that explains why the hub must not start, and what to do */
 export async function openPostgresEngine(options: PostgresEngineOptions): Promise<LogEngine> {
-  const { url, own, maxAuthAgeMs, crash } = options;
+  const { url, own, maxAuthAgeMs, warn, crash } = options;
   const hubId = await firstContact(options);
   const processes = new HubNodes(url.schema, own);
   const clock = { now: Date.now, monotonic: () => performance.now(), pause: (ms: number) => delay(ms) };
-  return openSharedEngine({ log: new PostgresLog(url, hubId, processes), processes, maxAuthAgeMs, crash, clock });
+  const log = new PostgresLog(url, hubId, processes);
+  const engine = await openSharedEngine({ log, processes, maxAuthAgeMs, crash, clock });
+  if (own === undefined) return engine;
+  // If the database cannot be written now, the next change to the clients records the version.
+  await log.requireVersionFor(engine.clients.table).catch((error: unknown) => {
+    warn(`Cannot record the minimum hub version in the database: ${messageOf(error)}`);
+  });
+  return engine;
 }

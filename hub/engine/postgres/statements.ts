@@ -1,7 +1,7 @@
 /** The shared log in PostgreSQL: its SQL and connections. One row holds the end of the log, and every append moves it. */
 import type { Cursor } from '../../../core/line';
 import type { DatabaseUrl } from '../../config/database-url';
-import { COMMAND_VERSION } from '../../state/commands';
+import { COMMAND_VERSION, requiredVersion } from '../../state/commands';
 import type { ClientTable } from '../../state/client-table';
 import type { LogLine } from '../../state/hub-state';
 import { StoredLine } from '../../store/log-reader';
@@ -61,18 +61,18 @@ class Statements implements LogStatements {
     );
   };
 
-  readonly changeClients = (before: ClientTable, after: ClientTable, commandVersion: number): Promise<boolean> => {
+  readonly changeClients = (before: ClientTable, after: ClientTable): Promise<boolean> => {
     const { schema } = this.log;
     return this.write(
       `with moved as (
-         update ${schema}.hub set clients = $1, command_version = greatest(command_version, $4) where clients = $2
+         update ${schema}.hub set clients = $1, command_version = $4 where clients = $2
          returning pg_notify('${schema}', '')),
        put as (
          insert into ${schema}.clients (id, version, record)
          select change->>'id', $1, change->'record' from moved, json_array_elements($3::json) as change
          on conflict (id) do update set version = excluded.version, record = excluded.record)
        select count(*)::int as moved from moved`,
-      [after.version, before.version, JSON.stringify(changesOf(before, after)), commandVersion],
+      [after.version, before.version, JSON.stringify(changesOf(before, after)), requiredVersion(after)],
     );
   };
 
@@ -205,6 +205,12 @@ export class PostgresLog implements SharedLog {
       if (!link.isLost && link.isInTransaction) await link.run('rollback').catch(() => undefined);
     }
   };
+
+  /** Locks out hubs that are too old for these tokens. ctx 0.1.0 issued such tokens without recording their version. */
+  async requireVersionFor(clients: ClientTable): Promise<void> {
+    const text = `update ${this.schema}.hub set command_version = $1 where command_version < $1 and clients = $2`;
+    await this.readers.read((link) => link.query(text, [requiredVersion(clients), clients.version]));
+  }
 
   readonly tryWriting = async (): Promise<void> => {
     const trial = `${this.schema}."trial of ${this.nodes.id}"`;

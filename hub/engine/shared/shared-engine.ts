@@ -22,6 +22,8 @@ import { type LogStatements, type SharedLog, Unreached, withChanges } from './sh
 export interface HubProcesses extends Pick<LogEngine, 'addresses' | 'otherAddresses' | 'troubles' | 'handOver'> {
   readonly describe: () => Pick<EngineStatus, 'engine' | 'database'>;
   readonly running: () => readonly RunningNode[];
+  /** Reloads the process list, which may be a few seconds old. Never rejects. */
+  readonly refresh: () => Promise<void>;
 }
 
 export interface SharedEngineOptions {
@@ -94,7 +96,7 @@ class SharedEngine {
   readonly state: HubState;
   readonly loop = new EngineLoop({
     maxBatchBytes: MAX_BATCH_BYTES,
-    write: (batch) => this.settle(withoutUnsupported(batch, this.options.processes.running())),
+    write: (batch) => this.write(batch),
     finish: () => this.options.log.close(),
     elapsed: () => this.options.clock.monotonic(),
   });
@@ -199,6 +201,13 @@ class SharedEngine {
     this.reached();
   }
 
+  private async write(batch: readonly Waiting[]): Promise<void> {
+    const { processes } = this.options;
+    // An older hub may have started or stopped a moment ago.
+    if (batch.some(({ command }) => commandSince(command) > 1)) await processes.refresh();
+    await this.settle(withoutUnsupported(batch, processes.running()));
+  }
+
   /** Answers every command, either with its result or, if the log was unreachable for too long, with an error. */
   private async settle(commands: readonly Waiting[]): Promise<void> {
     const { log, clock } = this.options;
@@ -254,13 +263,12 @@ class SharedEngine {
     const receivedAt = new Date(this.options.clock.now()).toISOString();
     const plan = this.state.plan(commands, receivedAt, (key) => known.get(key));
     const { lines, redacted, clients } = plan;
-    const newest = Math.max(...commands.map(commandSince));
     if (lines.length > 0) {
       if (!(await log.append(this.state.head, lines, redacted))) return false;
       // A change of clients may fit where entries do not.
       this.refusal = undefined;
     } else if (clients === undefined) await log.confirm();
-    else if (!(await log.changeClients(this.state.clients, clients, newest))) return false;
+    else if (!(await log.changeClients(this.state.clients, clients))) return false;
     plan.commit();
     this.reached();
     answer(batch, plan.results);

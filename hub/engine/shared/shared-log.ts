@@ -41,10 +41,10 @@ export interface LogStatements {
    */
   readonly append: (after: Cursor, lines: readonly LogLine[], redacted: readonly number[]) => Promise<boolean>;
   /**
-   * From then on, processes that do not understand this version of commands see a different history, and end.
+   * From then on, processes that are too old for the tokens in `after` see a different history, and exit.
    * @returns like `append`
    */
-  readonly changeClients: (before: ClientTable, after: ClientTable, commandVersion: number) => Promise<boolean>;
+  readonly changeClients: (before: ClientTable, after: ClientTable) => Promise<boolean>;
   /** Makes everything read in this turn as durable as an append, so that answers can rely on it. Ends the turn. */
   readonly confirm: () => Promise<void>;
   readonly withIds: (ids: readonly string[]) => Promise<readonly LogLine[]>;
