@@ -576,6 +576,62 @@ export const mutants = [
     edits: [['HubNodes.note', 'if (own !== undefined)', 'if (own === undefined)']],
   },
   {
+    name: 'uses a built-in SQLite that has no full-text search',
+    tests: ['test/cli/sqlite-fallback.test.ts'],
+    edits: [['nodeBuild', 'probeFeatures(new DatabaseSync(PROBE_URI));', '']],
+  },
+  {
+    name: 'finds nothing instead of reporting a cache that cannot be opened',
+    tests: ['test/cli/sqlite-fallback.test.ts'],
+    edits: [['searchEntries', '!wasCacheSearched', 'false']],
+  },
+  {
+    name: 'stays healthy with an unusable search index',
+    tests: ['test/failure-modes/FM-67-alarms.test.ts'],
+    grep: 'search_index',
+    edits: [['PageIndex.monitor', 'error instanceof HubError &&', 'false &&']],
+  },
+  {
+    name: 'issues a repository token that an old node does not restrict',
+    tests: ['test/released/mixed-cluster.test.ts'],
+    edits: [['clientSince', 'isRepository ||', '']],
+  },
+  {
+    name: 'registers a guest that an old node does not restrict',
+    tests: ['test/released/mixed-cluster.test.ts'],
+    edits: [['clientSince', 'record.is_guest === true', 'false']],
+  },
+  {
+    name: 'leaves a person behind when an agent token is rejected',
+    tests: ['test/released/mixed-cluster.test.ts'],
+    edits: [['PeopleAdmin.invite', 'request.machine && RESTRICTED_TOKEN_VERSION', 'undefined']],
+  },
+  {
+    name: 'lets an old node approve all clients of a person',
+    tests: ['test/released/mixed-cluster.test.ts'],
+    edits: [['ClientAdmin.grant', 'this.leavesPending(clientId, change)', 'false']],
+  },
+  {
+    name: 'assumes that an unreachable node is upgraded',
+    tests: ['test/released/mixed-cluster.test.ts'],
+    edits: [['MemberDirectory.running', 'this.requiredVersion()', 'this.commandVersion']],
+  },
+  {
+    name: 'connects to an old node although restricted tokens exist',
+    tests: ['test/released/mixed-cluster.test.ts'],
+    edits: [['MemberDirectory.versionProblem', 'required === 1', 'true']],
+  },
+  {
+    name: 'lets an old hub open a database with an agent token',
+    tests: ['test/postgres/mixed-versions.test.ts'],
+    edits: [['machineSince', 'is_agent === true', 'false']],
+  },
+  {
+    name: 'omits the read limits of agents from the client list',
+    tests: ['test/hub/agent-limits.test.ts'],
+    edits: [['agentsOf', 'is_agent === true', 'false']],
+  },
+  {
     name: 'writes over PostgreSQL what an older hub does not understand',
     tests: ['test/postgres/failures.test.ts'],
     edits: [['withoutUnsupported', 'commandVersion < commandSince(command)', 'false']],
