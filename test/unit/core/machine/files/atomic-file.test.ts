@@ -57,8 +57,10 @@ describe('atomic file writes', () => {
     const steps: string[] = [];
     const { open } = fsp;
     const { renameSync } = fs;
+    // The spies are global, and an earlier test may still be writing elsewhere.
     fsp.open = async (name, ...rest) => {
       const handle = await open(name, ...rest);
+      if (!String(name).startsWith(dir)) return handle;
       const sync = handle.sync.bind(handle);
       handle.sync = async () => {
         await sync();
@@ -68,7 +70,7 @@ describe('atomic file writes', () => {
     };
     fs.renameSync = (from, to) => {
       renameSync(from, to);
-      steps.push('name');
+      if (to === file) steps.push('name');
     };
     try {
       await writeFileAtomic(file, 'new');
