@@ -4,6 +4,7 @@
  */
 import { HubError } from './errors';
 import { parseHubAddress } from './hub-address';
+import { INVITATION_PATTERN, MAX_INVITATION_LENGTH } from './invitation-link';
 import { crc32Hex, parseToken, splitTrust, type Token, type Trust, withTrust } from './token';
 
 export interface Invitation {
@@ -14,24 +15,12 @@ export interface Invitation {
   readonly trust: Trust;
 }
 
-const LINK = 'vscode://ctx-hub.ctx-hub/join?';
-const LINE = /^([^/]+)\/([\w-]{22})\.(ca|[\w-]{43})\.([0-9a-f]{8})$/;
 /** Finds an invitation in a text, from the end of its addresses. */
 export const INVITATION_CODE = /\/[\w-]{22}\.(?:ca|[\w-]{43})\.[0-9a-f]{8}/;
-/** Characters of addresses and codes, and none that a shell or a browser would act on. */
-const HARMLESS = /^[\w.:,[\]/-]+$/;
-/** More than a hub with many addresses needs. */
-const MAX_LENGTH = 2_000;
 
 export function invitationLine({ addresses, code, trust }: Invitation): string {
   const body = `${addresses.join(',')}/${code}.${trust}`;
   return `${body}.${crc32Hex(body)}`;
-}
-
-/** Whether the text has the form of an invitation to a hub with one of these names. */
-export function invitesTo(hostnames: readonly string[], text: string): boolean {
-  const [, hosts = ''] = text.length <= MAX_LENGTH && HARMLESS.test(text) ? (LINE.exec(text) ?? []) : [];
-  return hosts.split(',').some((address) => hostnames.includes(address.replace(/:\d+$/, '')));
 }
 
 /** A token with the way to its hub, which works any number of times: `<addresses>/<token>.<trust>`. */
@@ -50,9 +39,6 @@ export function parseAccess(text: string): Access | undefined {
   return { addresses: hosts.split(',').map((each) => requireAddress(each)), token, trust };
 }
 
-/** Opens VS Code, which asks before it sends anything. */
-export const invitationLink = (line: string): string => `${LINK}${line}`;
-
 /** People also copy the command or the link, and mail programs break long lines. */
 function bare(text: string): string {
   const line = text.trim().replace(/^["'`$ ]*ctx\s+join\s/, '');
@@ -61,8 +47,8 @@ function bare(text: string): string {
 
 /** @throws HubError `usage` for text that is not exactly an invitation; the message does not repeat it */
 export function parseInvitation(text: string): Invitation {
-  const line = text.length > MAX_LENGTH ? '' : bare(text);
-  const [, hosts = '', code = '', trust = '', check] = LINE.exec(line) ?? [];
+  const line = text.length > MAX_INVITATION_LENGTH ? '' : bare(text);
+  const [, hosts = '', code = '', trust = '', check] = INVITATION_PATTERN.exec(line) ?? [];
   if (check !== undefined && check === crc32Hex(line.slice(0, line.lastIndexOf('.')))) {
     return { addresses: hosts.split(',').map((each) => requireAddress(each)), code, trust };
   }

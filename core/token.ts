@@ -2,6 +2,7 @@
  * The text form of a token (PROTOCOL.md, section "Tokens"): `ctx_<kind>_<id>_<secret>_<check>`. Pure: the code that
  * creates a token provides the randomness, and the code that stores one hashes the secret.
  */
+import { crc32 } from 'node:zlib';
 import { HubError } from './errors';
 
 /**
@@ -21,17 +22,9 @@ export interface Token {
 
 const TOKEN = /^ctx_(cli|mac|inv|adm|ctl)_([0-9a-f]{16})_([0-9a-f]{64})_([0-9a-f]{8})$/;
 export const TOKEN_LENGTH = 'ctx_cli_'.length + 16 + 1 + 64 + 1 + 8;
-const POLYNOMIAL = 0xedb88320;
 
 /** CRC-32 (ISO-HDLC) of ASCII text, as 8 hex digits. */
-export function crc32Hex(text: string): string {
-  let crc = 0xffffffff;
-  for (let at = 0; at < text.length; at++) {
-    crc ^= text.charCodeAt(at) & 0xff;
-    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1;
-  }
-  return ((crc ^ 0xffffffff) >>> 0).toString(16).padStart(8, '0');
-}
+export const crc32Hex = (text: string): string => crc32(text).toString(16).padStart(8, '0');
 
 export function formatToken(token: Token): string {
   const body = `ctx_${token.kind}_${token.id}_${token.secret}`;

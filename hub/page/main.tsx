@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals';
 import { type JSX, render } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { invitesTo } from '../../core/invitation';
+import { invitesTo } from '../../core/invitation-link';
 import { PAGE_HOST } from '../../core/page';
 import { personIn } from '../../core/people';
 import { Close, Dialog } from './dialogs';

@@ -1,7 +1,7 @@
 /** User management for operators: the People table, and the invite and remove dialogs. */
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { invitationLink } from '../../core/invitation';
+import { invitationLink } from '../../core/invitation-link';
 import type { HubOverview, PersonRow } from '../../core/page';
 import { DAY_MS, HOUR_MS } from '../../core/quantity';
 import { messageOf } from '../../core/errors';

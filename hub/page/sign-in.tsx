@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
-import { invitationLink } from '../../core/invitation';
+import { invitationLink } from '../../core/invitation-link';
 import * as state from './state';
 
 declare const CTX_VERSION: string;

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { invitationLink } from '../../core/invitation';
+import { invitationLink } from '../../core/invitation-link';
 import { openSession } from '../../core/client/hub-session';
 import { formatToken } from '../../core/token';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';

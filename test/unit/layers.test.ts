@@ -25,7 +25,7 @@ const RULES: readonly Rule[] = [
   { folder: 'core/command-line', packages: /^commander$/, forbidden: IMPURE },
   { folder: 'core/search', packages: /^stemmer$/, forbidden: IMPURE },
   { folder: 'core/import', packages: /^yaml$/, forbidden: IMPURE },
-  { folder: 'core', packages: /^zod$/, forbidden: IMPURE },
+  { folder: 'core', packages: /^(zod|node:zlib)$/, forbidden: IMPURE },
   { folder: 'hub/page', packages: /^(preact|preact\/hooks|@preact\/signals|marked)$/ },
   { folder: 'hub/cluster/raft', packages: /^$/, forbidden: IMPURE, alone: true },
   { folder: 'hub/state', packages: /^zod$/, forbidden: IMPURE },

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import * as z from 'zod';
-import { invitationLink } from '../../../core/invitation';
+import { invitationLink } from '../../../core/invitation-link';
 import { FEED_STATES } from '../../../extension/project/status';
 
 const menuItem = z.looseObject({
