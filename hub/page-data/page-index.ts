@@ -16,7 +16,6 @@ import type { Fault } from '../config/troubles';
 import { freeBytes } from '../data/disk';
 import { joined, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentSearch } from './entry-index';
-import { collector } from './garbage';
 import { IndexThread } from './index-thread';
 
 /** A question that arrives meanwhile waits for this much. */
@@ -227,8 +226,6 @@ export class PageIndex {
       // The log needs the rest.
       if ((await freeBytes(path.dirname(this.parts.file))) < FREE_BYTES) return;
       await this.fillSome();
-      // Frees the lines that it has just read.
-      collector()({ type: 'minor' });
     }
   }
 
