@@ -113,7 +113,7 @@ export function probeToken(hub: HubProcess, { kind, text }: Token): Promise<read
     const { entries } = await session.syncPage({});
     return [
       ...ROLES.filter((each) => includesRole(role, each)).map((each) => `role ${each}`),
-      ...entries.map(({ origin, id }) => `read ${origin}/${id}`),
+      ...entries.filter((line) => !('mark' in line)).map(({ origin, id }) => `read ${origin}/${id}`),
     ];
   };
   return inSession(hub, text, probe).catch(onFault(() => [], 'unauthenticated', 'forbidden'));
