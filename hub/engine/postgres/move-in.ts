@@ -46,8 +46,9 @@ async function fill(link: Link, { schema }: DatabaseUrl, { hubId, head, clients,
      select row->>'id', 1, row->'record' from json_array_elements($1::json) as row`,
     [JSON.stringify([...rowsOf(clients)].map(([id, record]) => ({ id, record })))],
   );
-  await link.query(`update ${schema}.hub set id = $1, sequence = $2, digest = $3, clients = 1, command_version = $4`, [
-    ...[hubId, head.sequence, head.digest, requiredVersion(clients)],
+  // The client version continues, because a restore orders the audit log's records by it.
+  await link.query(`update ${schema}.hub set id = $1, sequence = $2, digest = $3, clients = $5, command_version = $4`, [
+    ...[hubId, head.sequence, head.digest, requiredVersion(clients), Math.max(clients.version, 1)],
   ]);
 }
 
