@@ -159,6 +159,6 @@ describe('a cluster with nodes of release 21d5981', function () {
     succeeded(await operator('remove', 'helper'));
     succeeded(await operator('remove', 'repository@@shop'));
     await until('the old node serves clients again', isAccepted);
-    assert.doesNotMatch(clientsFile(third), /is_agent/);
+    await until('the old node has applied the revocation', () => !clientsFile(third).includes('is_agent'));
   });
 });
