@@ -123,6 +123,7 @@ export async function update(asked: UpdateAsked, knowledge: Knowledge, io: Progr
 
 /** For an agent. The message for people names the option that allows a secret: an agent might use it without asking. */
 export function refusalOf({ code, message }: HubError, { content }: Pick<KnownEntry, 'content'>): string {
+  if (message.endsWith('--replace')) return `${message} (only if the user asks for that)`;
   if (code !== 'secret_found') return message;
   const kind = findSecret(content)?.kind ?? 'an unknown kind';
   return `it seems to contain a secret (${kind}). Tell the user; the user has to decide what happens next.`;

@@ -1,9 +1,7 @@
 /** Every entry that a project has on this machine: its own from the local files, and those that it has received. */
 import { lineCounter, lineNumberAt } from '../context/blocks';
 import type { TaskState } from '../context/model';
-import { withoutNote } from '../context/notes';
-import { sharedContent } from '../context/parse';
-import { ENTRY_TYPES, entryKey, type EntryType, type Flag, type StoredEntry, titleOf } from '../entry';
+import { entryKey, type EntryType, type Flag, type StoredEntry, titleOf } from '../entry';
 import { byType } from '../entry-types';
 import { hidingProblems } from '../context/diagnose';
 import { HubError, onFault } from '../errors';
@@ -12,7 +10,6 @@ import { groupBy } from '../group-by';
 import { findHubFolder } from './hub-folder/hub-folder';
 import { readContextFile } from './project/context-file';
 import type { Env } from '../machine/files/platform';
-import { sha256Hex } from '../machine/files/sha256';
 import type { Sqlite } from '../machine/database/sqlite';
 import {
   commonIds,
@@ -201,22 +198,6 @@ export async function knownAndReplaced(paths: ProjectPaths, wanted: Wanted, ids:
 
 export const knownEntries = async (paths: ProjectPaths, wanted: Wanted): Promise<KnownEntry[]> =>
   (await knownAndReplaced(paths, wanted)).entries;
-
-/**
- * Whether others read an own entry as it is here, so that a change to it may replace their text. A CI job may have told
- * them that nobody has confirmed it.
- */
-export async function isCurrent(paths: ProjectPaths, entry: KnownEntry, env: Env): Promise<boolean> {
-  const folder = findHubFolder(paths, env);
-  const newest = folder && (await readVersions(folder)).get(entry.id)?.at(-1);
-  const content = sharedContent(entry);
-  if (newest === undefined || newest.sha256 === sha256Hex(content)) return true;
-  const find = (sql: Sqlite): readonly FoundEntry[] =>
-    entriesNamed(sql, { own: [], types: ENTRY_TYPES }, String(newest.sequence));
-  const [found] = (await readReceived(paths, env, () => undefined, find)) ?? [];
-  const textOf = (text: string): string => withoutNote(text, 'not confirmed');
-  return found !== undefined && textOf(found.entry.content) === textOf(content);
-}
 
 /**
  * Finds what a person or an agent means. Numbers come first, so that nobody can take one by using it as an id.

@@ -9,6 +9,7 @@ import path from 'node:path';
 import type { Mark, PublishedEntry, StoredEntry } from '../entry';
 import { CODE_FACTS, type ErrorCode, HubError } from '../errors';
 import { MAX_OUTBOX_BYTES, MAX_OUTBOX_ENTRIES } from '../limits';
+import { chainsOf } from '../newest';
 import { plural } from '../quantity';
 import type { RejectedResult, SharedResult } from '../sync/drain';
 import { appendLines } from '../machine/files/append-file';
@@ -54,6 +55,23 @@ function versionsOf(ids: readonly string[], entries: readonly PublishedEntry[], 
     if (versions.has(supersedes) && Date.parse(timestamp) <= untilMs) versions.add(id);
   }
   return versions;
+}
+
+/**
+ * Drops the versions that were rejected as outdated, once the ledger has the newer one. From then on, `ctx status`
+ * compares the file with that version, and stops reporting the entry when the user has merged or discarded the edit.
+ */
+function withoutOutdated(refusals: readonly Refusal[], ledger: Ledger): readonly Refusal[] {
+  const conflicts = refusals.filter(({ code, entry }) => code === 'id_conflict' && entry.supersedes !== undefined);
+  if (conflicts.length === 0) return refusals;
+  const shared = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
+  const chains = chainsOf<SharedRecord | PublishedEntry>([...shared, ...conflicts.map(({ entry }) => entry)]);
+  const isOutdated = ({ entry }: Refusal): boolean => {
+    const chain = chains.get(entry.id) ?? [];
+    const newest = chain.findLast((version) => 'sequence' in version);
+    return newest !== undefined && !chain.some(({ supersedes }) => supersedes === newest.id);
+  };
+  return refusals.filter((refusal) => !conflicts.includes(refusal) || !isOutdated(refusal));
 }
 
 interface OutboxOptions {
@@ -102,10 +120,13 @@ export class Outbox {
   tidy(): Promise<Ledger> {
     return this.locked(async () => {
       let ledger: Ledger = new Map();
-      await this.change<Refusal>(this.folder.rejected, () => undefined);
       await this.change(this.folder.ledger, (values) => {
         ledger = ledgerOf(values);
         return values.length < ledger.size * 2 + LEDGER_SLACK_LINES ? undefined : [...ledger.values()];
+      });
+      await this.change<Refusal>(this.folder.rejected, (refusals) => {
+        const kept = withoutOutdated(refusals, ledger);
+        return kept.length === refusals.length ? undefined : kept;
       });
       return ledger;
     });

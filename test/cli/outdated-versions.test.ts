@@ -208,6 +208,10 @@ describe('outdated versions', function () {
     assert.match(await run(bob, 'sync'), NOT_SHARED);
     assert.equal(newest(), CORRECTED);
     assert.match(await run(bob, 'publish'), /The outbox is empty/);
+    assert.match(await run(bob, 'status'), HELD);
+    git(bob, 'checkout', '-q', '.');
+    git(bob, 'pull', '-q');
+    assert.match(await run(bob, 'status'), /: up to date$/m);
   });
 
   it('a back-fill after a restore leaves the correction as the newest version', async () => {

@@ -674,6 +674,68 @@ export const mutants = [
     edits: [['refuseNewKey', 'connected === 0', 'connected >= 0']],
   },
   {
+    name: 'copies the title of an entry into a reference to it',
+    tests: ['test/cli/entry-references.test.ts'],
+    grep: 'only to users',
+    edits: [
+      [
+        'referenceTo',
+        '({ origin, id }: Reference): string =>',
+        "({ origin, id, title = '' }: Reference): string => title +",
+      ],
+    ],
+  },
+  {
+    name: 'shows the title of a referenced entry to a user who may not read it',
+    tests: ['test/cli/entry-references.test.ts'],
+    grep: 'only to users',
+    edits: [['titledContent', ' and ${READABLE}`', '`']],
+  },
+  {
+    name: 'does not list the entries that copied a retracted title',
+    tests: ['test/cli/entry-references.test.ts'],
+    grep: 'released version',
+    edits: [['LogSummary.read', 'this.indexCopies(line);', '']],
+  },
+  {
+    name: 'lists copies in projects that the user may not read',
+    tests: ['test/cli/entry-references.test.ts'],
+    grep: 'full copy',
+    edits: [['findCopiesOnHub', ' && isVisible(marker, entry)', '']],
+  },
+  {
+    name: 'shares an edit from a branch that lacks the newest version',
+    tests: ['test/cli/outdated-versions.test.ts'],
+    grep: 'no command or tool',
+    edits: [
+      ['VersionHistory.isLeftBehind', 'if (first === undefined) return false;', 'if (Date.now() > 0) return false;'],
+    ],
+  },
+  {
+    name: 'lets a branch from before a revert undo it',
+    tests: ['test/cli/outdated-versions.test.ts'],
+    grep: 'a revert is shared',
+    edits: [['hasNewest', 'return !isRevert ||', 'return true ||']],
+  },
+  {
+    name: 'lets publish --merged on an old branch undo a correction',
+    tests: ['test/cli/outdated-versions.test.ts'],
+    grep: 'shallow clone',
+    edits: [['isBehindDefaultBranch', 'if (ref === undefined) return ', 'if (ref === undefined) return false && ']],
+  },
+  {
+    name: 'sends a queued version after a newer one has reached the hub',
+    tests: ['test/cli/outdated-versions.test.ts'],
+    grep: 'queued offline',
+    edits: [['drainOutbox', 'rejected.length > 0', 'false']],
+  },
+  {
+    name: 'leaves a back-filled old version as the newest one',
+    tests: ['test/cli/outdated-versions.test.ts'],
+    grep: 'back-fill',
+    edits: [['OutdatedVersions.check', 'of gaps)', 'of gaps.slice(0, 0))']],
+  },
+  {
     name: 'cuts a whole last line that has lost its line feed',
     tests: ['test/failure-modes/FM-23-damaged-log.test.ts'],
     grep: 'without its line feed',
