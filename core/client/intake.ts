@@ -229,7 +229,8 @@ export class Intake {
     if (after < cursor.sequence) this.seen = cursor;
     if (skipped > 0 && cursor.sequence > after) log(`${skipped} entries that this version cannot show were skipped.`);
     const arrived = [...others, ...elsewhere];
-    this.copySoon([...arrived, ...marks].map(({ type }) => type));
+    // Local entries count too: an export that was already running mistakes them for another project's.
+    this.copySoon([...others, ...own, ...marks].map(({ type }) => type));
     const isNew = ({ sequence }: { readonly sequence: number }): boolean => sequence > this.told;
     const [news, newMarks] = [arrived.filter(isNew), marks.filter(isNew)];
     this.told = Math.max(this.told, cursor.sequence);

@@ -7,6 +7,7 @@ import { deleteConnection, requireConnection } from '../../../../core/client/con
 import { Outbox } from '../../../../core/client/outbox';
 import { copyFile, markdownOf } from '../../../../core/client/readable-copies';
 import { readReceived, receivedFile } from '../../../../core/client/received';
+import { acquireLock } from '../../../../core/machine/files/file-lock';
 import { newestEntries } from '../../../../core/machine/received/find-entries';
 import { shareEntry } from '../../../../core/client/share';
 import { readLedger } from '../../../../core/client/share-ledger';
@@ -111,6 +112,24 @@ describe('sync client', () => {
     await hub.close();
   });
   after(removeTempDirs);
+
+  it('a local entry that arrives during an export does not stay in the export', async () => {
+    const exportDir = path.dirname(copyFile(project.paths, 'decision'));
+    hub.append('beta', entry());
+    const { settled } = start();
+    await settled(hub);
+    await assertShown(project);
+    const lock = await acquireLock(path.join(exportDir, '.lock'));
+    fs.rmSync(path.join(exportDir, '.gitignore'));
+    hub.append('beta', entry());
+    // The export writes this file after it has listed the local entries, and then waits for the lock.
+    await until('the export has started', () => fs.existsSync(path.join(exportDir, '.gitignore')));
+    await new Outbox(project.folder).add([entry()]);
+    await until('the hub has the local entry', () => hub.log.length === 3);
+    await settled(hub);
+    await lock.release();
+    await assertShown(project);
+  });
 
   it('addresses that the hub names are kept for the next start, bad ones are not', async () => {
     const other = new FakeHub();
