@@ -173,7 +173,7 @@ export const statusLabel = (status: Standing): string => (status === 'past' ? 'o
 function dayOf(timestamp: string): string {
   const time = new Date(timestamp);
   if (Number.isNaN(time.getTime())) return 'no date';
-  return time.toLocaleDateString('en-US', { dateStyle: 'long', timeZone: 'UTC' });
+  return time.toLocaleDateString('en-US', { dateStyle: 'medium', timeZone: 'UTC' });
 }
 
 /**

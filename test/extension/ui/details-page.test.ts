@@ -43,9 +43,11 @@ describe('the installed extension', function () {
 
   it('loads the screenshot of each walkthrough step from the VSIX', async () => {
     const { contributes } = JSON.parse(fs.readFileSync('package.json', 'utf8')) as Manifest;
+    // VS Code hides the screenshots in a narrow editor.
+    await window.page.setViewportSize({ width: 1600, height: 800 });
     await window.palette('Open Walkthrough', 'Welcome');
     await window.choose('Get Started with ctx Hub');
-    const loaded = `[...document.querySelectorAll('.getting-started-media img')].find((image) => image.naturalWidth > 0)?.src`;
+    const loaded = `[...document.querySelectorAll('.getting-started-media img')].find((image) => image.naturalWidth > 0)?.currentSrc`;
     const seen = new Set<string>();
     for (const { title } of contributes.walkthroughs.flatMap(({ steps }) => steps)) {
       await window.page.locator('.getting-started-step .step-title', { hasText: title }).click();

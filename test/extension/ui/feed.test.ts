@@ -117,7 +117,15 @@ describe('a feed with many projects', function () {
     await shop.answer([['What needs to be done?', 'Answer the auditors']]);
     await shop.clickDialog('Share');
     await group('shop (you)').waitFor();
-    await group('shop (you)').click();
+    // VS Code can drop a click while it refreshes the tree.
+    await until(
+      'the group is expanded',
+      async () => {
+        await group('shop (you)').click();
+        return isIn(shop.row('Answer the auditors'), 'visible', 10_000);
+      },
+      60_000,
+    );
     await shop.row('Answer the auditors').filter({ hasNotText: 'pending' }).waitFor();
     await shop.screenshot('44-feed-own');
     await group('Needs review').click();

@@ -12,9 +12,9 @@ const documentOf = (...paragraphs: readonly string[]): string =>
 describe("an entry's document", () => {
   it('shows the project, author and date above the title, and the client in the footer', () => {
     const lines = documentOf().trimEnd().split('\n');
-    assert.equal(lines[0], 'Decision from **warehouse** · ida · December 22, 2025');
+    assert.equal(lines[0], 'Decision from **warehouse** · ida · Dec 22, 2025');
     assert.equal(lines[2], '# Keys are ULIDs');
-    assert.equal(lines.at(-1), 'From another project · #7 · Shared by ida@laptop on January 1, 2026.');
+    assert.equal(lines.at(-1), 'From another project · #7 · Shared by ida@laptop on Jan 1, 2026.');
   });
 
   it('puts each field name above its value', () => {

@@ -1,0 +1,29 @@
+// `node scripts/screenshots.mjs`: retakes the screenshots in media/pictures, using the packaged extension in a real
+// VS Code and the web UI in Chromium. Requires pngquant. Review the images before you commit them.
+import os from 'node:os';
+import fs from 'node:fs';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { buildProducts, bundleTests } from '../esbuild.mjs';
+import { root, runOrEnd } from './prepare.mjs';
+import { CURRENT_VERSION, ensureChrome, ensureServer } from './vscode-server.mjs';
+
+process.chdir(root);
+const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-screenshots-'));
+process.once('exit', () => fs.rmSync(dir, { recursive: true, force: true }));
+const shots = path.join(root, 'media/pictures');
+const vsix = path.join(dir, 'ctx-hub.vsix');
+
+await buildProducts();
+await bundleTests(['test/extension/screenshots.ts'], 'dist-test');
+runOrEnd(process.execPath, ['scripts/package.mjs', '--no-build', '--out', vsix]);
+const { takeScreenshots } = await import(pathToFileURL('dist-test/extension/screenshots.js').href);
+await takeScreenshots({
+  install: ensureServer(CURRENT_VERSION),
+  chrome: ensureChrome(),
+  vsix,
+  shots,
+});
+// Palette images are about a third of the size, which keeps the VSIX under its size limit.
+const images = fs.readdirSync(shots).map((name) => path.join(shots, name));
+runOrEnd('pngquant', ['--force', '--ext', '.png', '--nofs', '--strip', ...images]);
