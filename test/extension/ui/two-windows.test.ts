@@ -199,7 +199,7 @@ describe('two windows', function () {
     const [sample] = secretSamples(7);
     await alpha.palette('Share Task');
     await alpha.answer([['What needs to be done?', `Retire ${sample?.text ?? ''}`]]);
-    await alpha.dialog('This entry seems to contain a secret').waitFor();
+    await alpha.dialog('This entry appears to contain a secret').waitFor();
     await alpha.clickDialog('Share Anyway');
     await alpha.status(/Shared as #3/);
   });
