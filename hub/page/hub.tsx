@@ -23,7 +23,7 @@ function summarizeHealth({ nodes, head, problems, database }: HubOverview): read
   }
   const namesOf = (nodeState: HubNode['state']): readonly string[] =>
     nodes.filter((node) => node.state === nodeState).map(({ name }) => name);
-  const [[leader], offline, lagging] = [namesOf('leads'), namesOf('offline'), namesOf('behind')];
+  const [[leader], offline, lagging] = [namesOf('leads'), namesOf('away'), namesOf('behind')];
   if (leader === undefined) {
     const missing = offline.length === 0 ? '' : ` Unreachable: ${offline.join(', ')}.`;
     return [
