@@ -2,7 +2,7 @@
 // including relative paths and data: URLs, so it can't show files from the VSIX.
 import path from 'node:path';
 
-const RELATIVE_LINK = /(!?)\[([^\]]*)\]\((?!https?:|#)([^)\s]+)\)/g;
+const RELATIVE_LINK = /(!?)\[([^[\]]*)\]\((?!https?:|#)([^)\s]+)\)/g;
 
 /**
  * With a public repository, makes links relative to its root, so vsce can turn them into HTTPS URLs. Without one, drops

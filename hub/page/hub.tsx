@@ -151,7 +151,7 @@ function Counts({ counts, label }: { readonly counts: readonly number[]; readonl
 const ms = (time: number): string => `${time < 10 ? time.toFixed(1) : Math.round(time)} ms`;
 
 function describeNode({ state, behind, free_bytes, write_ms, network_ms }: HubNode, isAlone: boolean): string {
-  if (state === 'offline') return 'Not responding';
+  if (state === 'away') return 'Not responding';
   const status = { leads: isAlone ? '' : 'Leader', follows: 'in sync', behind: `${entriesIn(behind)} behind` };
   const details = [
     status[state],
