@@ -69,6 +69,9 @@ describe('copies of retracted text', function () {
     await run(web, 'connection', 'subscribe', '--from', 'shop');
     await run(web, 'sync');
     await runRelease(firstRelease, web, 'connection', 'sync');
+    // A database takes over the legacy mirror only once, so the next mirror stays on disk.
+    await run(web, 'sync');
+    await runRelease(firstRelease, web, 'connection', 'sync');
     await share(web, 'successor', 'hazel', '--replaces', 'shop/leak');
 
     const idle = await connected('idle', bobHome, '--days', '7');
