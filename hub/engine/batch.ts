@@ -116,11 +116,11 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
         return Promise.reject(new HubError('going_away', 'The hub is stopping. Try again when it is back.'));
       }
       if (this.bytes > MAX_WAITING_BYTES) return Promise.reject(tooSlow('disk'));
-      const { elapsed = () => performance.now() } = this.parts;
+      const since = this.parts.elapsed?.() ?? performance.now();
       const bytes = sizeOf(command);
       this.bytes += bytes;
       return new Promise((resolve, reject) => {
-        this.waiting.push({ command, bytes, since: elapsed(), resolve, reject });
+        this.waiting.push({ command, bytes, since, resolve, reject });
         this.start();
       });
     },

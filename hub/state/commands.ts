@@ -130,13 +130,16 @@ export function requiredVersion(table: TokenOwners): number {
 }
 
 /** Keys of the entries that the commands refer to. A plan looks them up in the log. */
-export const keysIn = (commands: readonly Command[]): readonly string[] =>
-  commands.flatMap((command) => {
-    if (command.kind === 'publish') return command.entries.map(entryKey);
-    if (command.kind !== 'mark') return [];
+export function keysIn(commands: readonly Command[]): readonly string[] {
+  const keys: string[] = [];
+  for (const command of commands) {
+    if (command.kind === 'publish') for (const entry of command.entries) keys.push(entryKey(entry));
+    if (command.kind !== 'mark') continue;
     const { origin, ids } = command.mark.mark;
-    return [entryKey(command.mark), ...ids.map((id) => entryKey({ origin, id }))];
-  });
+    keys.push(entryKey(command.mark), ...ids.map((id) => entryKey({ origin, id })));
+  }
+  return keys;
+}
 
 const error = wireError.transform(fromWireError);
 
