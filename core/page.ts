@@ -1,4 +1,4 @@
-/** What the hub's page requests from the hub, and the answers (PROTOCOL.md, section "Page"). */
+/** What the hub's page requests from the hub, and the answers (PROTOCOL.md, section "Web UI"). */
 import type { EntryType } from './entry-types';
 import type { Role } from './people';
 import type { Standing } from './standing';

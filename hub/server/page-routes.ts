@@ -1,6 +1,6 @@
 /**
  * Serves the hub's page: the same static files for everybody, and for signed-in people the entries that they may read
- * (PROTOCOL.md, section "Page").
+ * (PROTOCOL.md, section "Web UI").
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';

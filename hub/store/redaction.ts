@@ -1,5 +1,5 @@
 /**
- * Takes back the text of entries in the files of a data directory (PROTOCOL.md, section "Text that was taken back").
+ * Takes back the text of entries in the files of a data directory (PROTOCOL.md, section "Redaction").
  * `entries.redacting` lists the unfinished work, so that the next start can finish it. The order is: write that file;
  * remove the checkpoint, which would no longer fit; blank the copies of the texts in other files; and last, blank the
  * texts in the log.

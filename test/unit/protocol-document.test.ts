@@ -68,9 +68,9 @@ describe('PROTOCOL.md', () => {
   });
 
   it('names every local code with its exit code', () => {
-    const said = section('### Errors').split('never travel:')[1]?.replaceAll('\n', ' ') ?? '';
+    const said = section('### Errors').split('raised locally')[1] ?? '';
     for (const code of LOCAL_CODES) {
-      const exit = new RegExp(`\`${code}\`(?: and \`[a-z_]+\`)? \\((\\d+)`).exec(said)?.[1];
+      const exit = new RegExp(`\`${code}\` +\\| (\\d+)`).exec(said)?.[1];
       assert.equal(exit, String(CODE_FACTS[code].exit), code);
     }
   });
@@ -80,9 +80,9 @@ describe('PROTOCOL.md', () => {
     const mib = (bytes: number): string => `${bytes / 1024 / 1024} MiB`;
     assert.match(said, new RegExp(`content +\\| ${mib(limits.MAX_CONTENT_BYTES)}`));
     assert.match(said, new RegExp(`frame +\\| ${mib(limits.MAX_FRAME_BYTES)}`));
-    assert.match(said, new RegExp(`batch +\\| ${limits.MAX_BATCH_ENTRIES} entries`));
-    assert.match(said, new RegExp(`id +\\| ${limits.MAX_ID_LENGTH} characters`));
-    assert.match(said, new RegExp(`answer +\\| ${limits.REQUEST_TIMEOUT_MS / 1_000} s`));
+    assert.match(said, new RegExp(`Batch +\\| ${limits.MAX_BATCH_ENTRIES} entries`));
+    assert.match(said, new RegExp(`ID +\\| ${limits.MAX_ID_LENGTH} characters`));
+    assert.match(said, new RegExp(`timeout +\\| ${limits.REQUEST_TIMEOUT_MS / 1_000} s`));
     assert.match(
       section('### Liveness'),
       new RegExp(`every ${limits.HEARTBEAT_INTERVAL_MS / 1_000} s[^]*for ${limits.HEARTBEAT_TIMEOUT_MS / 1_000} s`),
@@ -115,9 +115,9 @@ describe('PROTOCOL.md', () => {
           name,
         );
     }
-    const tables = named(section('### Received entries'));
+    const tables = named(section('### Local cache'));
     for (const [, name = ''] of SCHEMA.join('').matchAll(/create (?:virtual )?table (\w+)/g))
-      assert.ok(tables.includes(name) || name === 'copied', name);
+      assert.ok(tables.includes(name), name);
   });
 
   it('names every file of a data directory', () => {
@@ -128,8 +128,8 @@ describe('PROTOCOL.md', () => {
   });
 
   it('lists exactly the control actions', () => {
-    const row = /\| `POST \/v1\/control\/<action>` .*/.exec(protocol)?.[0] ?? '';
-    const said = [...(row.split('|')[3] ?? '').matchAll(/`([a-z_]+)`/g)].map((match) => match[1]);
+    const rows = section('### Control actions').match(/^\|.*/gm) ?? [];
+    const said = [...rows.join('\n').matchAll(/`([a-z_]+)`/g)].map((match) => match[1]);
     // Reads only the names, without using the hub.
     assert.deepEqual(said.sort(), [...controlActions({} as ControlParts).keys()].sort());
   });
@@ -140,7 +140,7 @@ describe('PROTOCOL.md', () => {
         (match) => match[1] ?? '',
       ),
     );
-    const table = section('## Command output').split('| kind')[1] ?? '';
+    const table = section('## Command output').split('| Kind')[1] ?? '';
     assert.deepEqual(named(table).sort(), [...new Set(kinds)].sort());
   });
 });

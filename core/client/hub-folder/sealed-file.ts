@@ -76,7 +76,7 @@ const MEMBERS_AT = BEGIN.length + Math.ceil((SEAL_BYTES * 4) / 3) + '",'.length;
 
 /**
  * Distinguishes what this user's ctx wrote in a project from what came with the repository (PROTOCOL.md, section
- * "Seals"). It is valid for one user, one place of the project's folder and one file. A line that was copied from
+ * "Signatures"). It is valid for one user, one place of the project's folder and one file. A line that was copied from
  * elsewhere is as invalid as a forged one.
  */
 export class Seal {

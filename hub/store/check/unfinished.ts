@@ -2,7 +2,7 @@
  * What a crash or an editor may have left unfinished in a log: texts that are being taken back, and a last line without
  * its line feed. Whoever checks the log sees it finished, so the digests tell whether it is whole.
  *
- * `entries.redacting` records where the texts are (PROTOCOL.md, section "Text that was taken back"). Until the hub has
+ * `entries.redacting` records where the texts are (PROTOCOL.md, section "Redaction"). Until the hub has
  * finished, each of them may be half blank.
  */
 import * as z from 'zod';
