@@ -1,4 +1,4 @@
-# A hub in a container. Build it from the root of the repository:
+# Container image for a hub. Build it from the repository root:
 #   docker build --file deploy/Dockerfile --tag ctx-hub .
 FROM node:22-alpine AS build
 WORKDIR /src
@@ -14,7 +14,7 @@ USER node
 ENV CTX_HUB_DATA_DIR=/data CTX_HUB_HOST=0.0.0.0
 VOLUME /data
 EXPOSE 9900
-# A hub that is only degraded does not get better by a restart, so it counts as healthy here.
+# A degraded hub counts as healthy, because restarting it would not help.
 HEALTHCHECK --start-period=60s --interval=10s --timeout=5s CMD ["node", "/app/ctx.js", "hub", "status"]
 ENTRYPOINT ["node", "/app/ctx.js", "hub"]
 CMD ["start"]

@@ -1,5 +1,5 @@
-# Two hubs that share a PostgreSQL database, on ports 9901 and 9902 of this machine only. Choose a password of letters and
-# digits (openssl rand -hex 24), because it becomes part of a URL, and keep it for later starts:
+# Runs two hubs that share a PostgreSQL database, on localhost ports 9901 and 9902. The password goes into a URL, so use
+# only letters and digits (openssl rand -hex 24). Save it, because you need the same password on every start:
 #   POSTGRES_PASSWORD=… docker compose --file deploy/compose.postgres.yaml up --detach
 services:
   database:
@@ -8,7 +8,7 @@ services:
     environment:
       POSTGRES_USER: ctx
       POSTGRES_DB: ctx
-      POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?choose a password of letters and digits}
+      POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?set an alphanumeric password}
     volumes:
       - database:/var/lib/postgresql/data
 
@@ -22,7 +22,7 @@ services:
     environment: &environment
       CTX_HUB_ADVERTISE: 127.0.0.1:9901
       CTX_HUB_ENGINE: postgres
-      CTX_HUB_ENGINE_URL: postgres://ctx:${POSTGRES_PASSWORD}@database/ctx?sslmode=disable # a private network
+      CTX_HUB_ENGINE_URL: postgres://ctx:${POSTGRES_PASSWORD}@database/ctx?sslmode=disable # private network, so no TLS
       CTX_HUB_SECRETS: /secrets
     ports:
       - 127.0.0.1:9901:9900

@@ -1,4 +1,4 @@
-# One hub, on port 9900 of this machine. HUB_ADDRESS is the name or address of this machine for others:
+# Runs a single hub on port 9900. Set HUB_ADDRESS to the hostname or IP address that clients use to reach this machine:
 #   export HUB_ADDRESS=hub.example.org
 #   docker compose --file deploy/compose.yaml up --detach
 #   docker compose --file deploy/compose.yaml exec hub cat /data/admin.token
@@ -9,7 +9,7 @@ services:
       dockerfile: deploy/Dockerfile
     restart: unless-stopped
     environment:
-      CTX_HUB_ADVERTISE: ${HUB_ADDRESS:?set it to the name or address of this machine}:9900
+      CTX_HUB_ADVERTISE: ${HUB_ADDRESS:?set it to the hostname or IP address of this machine}:9900
     ports:
       - 9900:9900
     volumes:

@@ -1,4 +1,4 @@
-# Publishes a tagged version. No token is stored: each place trusts this workflow (docs/releasing.md).
+# Publishes a tagged release. Every registry trusts this workflow directly, so no tokens are stored (docs/releasing.md).
 name: release
 on:
   push:
@@ -16,9 +16,9 @@ jobs:
           node-version: 24
       - run: npm test
       - run: npm run release -- "${GITHUB_REF_NAME#v}" --no-checks --out files
-      # The tag has to be on the commit that names its version.
+      # Fail unless the tagged commit already sets this version.
       - run: git diff --exit-code
-      # It is missing if package.json names no repository. That must not show only when half is published.
+      # server.json is missing if package.json has no repository field. Fail now, not halfway through publishing.
       - run: test -f files/server.json
       - uses: actions/upload-artifact@v4
         with:
@@ -43,7 +43,7 @@ jobs:
           node-version: 24
           registry-url: https://registry.npmjs.org
       - run: sha256sum --check SHA256SUMS
-      # A person publishes the first version, and a job that failed further down runs again from here.
+      # Skip a version that is already on npm: the first release is published manually, and a rerun repeats this step.
       - name: npm
         run: |
           package=$(jq --raw-output '.packages[0] | "\(.identifier)@\(.version)"' server.json)
