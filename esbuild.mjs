@@ -11,7 +11,7 @@ const SQLITE = 'node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.js';
 
 /** Entry points of the minified bundles, by output name. The hub is built separately, because it embeds the web UI. */
 const products = {
-  'page-index': 'hub/page-data/index-main.ts',
+  'page-index': 'hub/web-data/worker-main.ts',
   extension: 'extension/extension.ts',
   'language-server': 'extension/language/server-main.ts',
   uninstall: 'extension/uninstall.ts',
@@ -49,7 +49,7 @@ function thirdPartyNotices(inputs) {
   return `This product contains the following third-party software.\n\n${notices.join(`\n\n${'-'.repeat(80)}\n\n`)}\n`;
 }
 
-const PAGE = 'hub/page';
+const PAGE = 'hub/web-ui';
 const TYPES = { '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml' };
 
 /**

@@ -1,12 +1,12 @@
 /** `ctx completion <shell>`: prints a completion script for a shell, made from the commands. The script runs no ctx. */
 import type { Command } from 'commander';
-import { ENTRY_TYPES } from '../core/entry';
-import { HubError } from '../core/errors';
-import type { CommandContext } from './commands/context';
+import { ENTRY_TYPES } from '../core/entry/entry';
+import { HubError } from '../core/base/errors';
+import type { CommandContext } from './commands/command-context';
 import { connectionProgram } from './commands/connection/program';
-import { hubBundle } from './shared/bundles';
-import { addCommand } from './shared/output';
-import { wordsOf } from './shared/short-commands';
+import { hubBundle } from './common/bundles';
+import { addCommand } from './common/output';
+import { wordsOf } from './common/command-aliases';
 
 interface Word {
   readonly word: string;

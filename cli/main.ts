@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 /** The `ctx` process. It is small, because Node compiles it at every start. */
-import type { Program } from '../core/program';
-import { loadCommands } from './compiled-code';
+import type { Program } from '../core/base/program-io';
+import { loadCommands } from './code-cache';
 import type * as Commands from './run';
-import { hubBundle, serveAgents } from './shared/bundles';
+import { hubBundle, serveAgents } from './common/bundles';
 
 declare const CTX_VERSION: string;
 

@@ -2,10 +2,10 @@
 import type { Command } from 'commander';
 import { explainFailure, newProgram } from '../core/command-line/program';
 import { processIo } from '../core/machine/terminal/process-io';
-import type { ProgramIo } from '../core/program';
-import type { CommandContext } from './commands/context';
-import { hubBundle } from './shared/bundles';
-import { describeShortCommands, wordsOf } from './shared/short-commands';
+import type { ProgramIo } from '../core/base/program-io';
+import type { CommandContext } from './commands/command-context';
+import { hubBundle } from './common/bundles';
+import { describeShortCommands, wordsOf } from './common/command-aliases';
 
 declare const CTX_VERSION: string;
 
@@ -30,16 +30,16 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   [['init'], () => import('./commands/init')],
   [['add', ...NOUNS], () => import('./commands/add')],
   [['import'], () => import('./commands/import')],
-  [['list', 'show', ...NOUNS], () => import('./commands/browse-entries')],
+  [['list', 'show', ...NOUNS], () => import('./commands/list-and-show')],
   [['search'], () => import('./commands/search')],
   [['task'], () => import('./commands/task-state')],
-  [['retract', 'flag'], () => import('./commands/marks')],
+  [['retract', 'flag'], () => import('./commands/flag-and-retract')],
   [['review'], async () => ({ addTo: (await import('./commands/review')).addReviewCommand })],
-  [['open'], () => import('./commands/open-page')],
+  [['open'], () => import('./commands/open')],
   [['agent'], () => import('./commands/agent')],
   [['join'], () => import('./commands/join')],
   [['doctor'], () => import('./doctor/doctor')],
-  [['mcp', 'lsp'], () => import('./commands/servers')],
+  [['mcp', 'lsp'], () => import('./commands/mcp-and-lsp')],
   // Its script has the commands of all others.
   [[], () => import('./completion')],
 ];
@@ -63,7 +63,8 @@ export async function run(argv: readonly string[], io: ProgramIo = processIo()):
   const context: CommandContext = { io, version: CTX_VERSION, exit: { code: 0 }, run };
   try {
     if (first === 'hub') return await hubBundle().program(rest, io);
-    if (first === 'merge-file') return (await import('../core/client/project/merge-files')).mergeFiles(rest, io.cwd);
+    if (first === 'merge-file')
+      return (await import('../core/client/project/git-merge-driver')).mergeFiles(rest, io.cwd);
     const short = first === 'connection' ? [] : wordsOf(first);
     if (short === undefined) await (await programFor(first, context)).parseAsync(words, { from: 'user' });
     else {

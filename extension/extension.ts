@@ -1,11 +1,11 @@
 /** The extension entry point: creates the services and wires them together. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { messageOf } from '../core/errors';
+import { messageOf } from '../core/base/errors';
 import { AgentServers, firstOffers } from './commands/agents';
 import type { App } from './commands/app';
-import { commandTable } from './commands/commands';
-import { provideDocuments } from './feed/entry-documents';
+import { commandTable } from './commands/command-table';
+import { provideDocuments } from './feed/entry-document-provider';
 import { FeedController } from './feed/feed-controller';
 import { FeedView } from './feed/feed-view';
 import { HubService } from './hub/hub-service';
@@ -14,7 +14,7 @@ import type { Project } from './project/project';
 import { Projects } from './project/projects';
 import { StatusBar } from './project/status-bar';
 import { Sharing } from './share/sharing';
-import { registerCommands, setContext, watch } from './shared/editor';
+import { registerCommands, setContext, watch } from './common/vscode-helpers';
 
 declare const CTX_VERSION: string;
 

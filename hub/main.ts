@@ -2,13 +2,13 @@
 import type { Command } from 'commander';
 import { explainFailure, newProgram } from '../core/command-line/program';
 import { processIo } from '../core/machine/terminal/process-io';
-import type { ProgramIo } from '../core/program';
-import type { CommandContext } from './commands/context';
+import type { ProgramIo } from '../core/base/program-io';
+import type { CommandContext } from './commands/command-helpers';
 import { addBackupCommand } from './commands/backup';
 import { addClientCommands } from './commands/client';
 import { addImportCommand, addRejectedCommand } from './commands/import';
-import { addMarkCommands } from './commands/marks';
-import { addMoveCommand } from './commands/move';
+import { addMarkCommands } from './commands/redact-and-hide';
+import { addMoveCommand } from './commands/move-to-postgres';
 import { addPeerCommands } from './commands/peer';
 import { addPeopleCommands } from './commands/people';
 import { addRepairCommands } from './commands/repair';

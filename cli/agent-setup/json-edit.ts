@@ -5,8 +5,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { getNodeValue, parseTree, printParseErrorCode, type Node, type ParseError } from 'jsonc-parser';
-import { type ConfigFile, HOOK } from './agents';
-import { type ConfigValue, type Edit, ELEMENT, eolOf, isOurs, refuse, type Step } from './edit';
+import { type ConfigFile, HOOK } from './agent-configs';
+import { type ConfigValue, type Edit, ELEMENT, eolOf, isOurs, refuse, type Step } from './config-edit';
 
 function wrapped([step, ...rest]: readonly Step[], value: unknown): unknown {
   if (step === undefined) return value;

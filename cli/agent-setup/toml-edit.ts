@@ -1,8 +1,8 @@
 /** Appends a table with simple values to a TOML file. The parser only checks that nothing else has changed. */
 import { isDeepStrictEqual } from 'node:util';
 import { parse as parseToml, TomlError } from 'smol-toml';
-import type { ConfigFile } from './agents';
-import { appendBlock, cutBlock, eolOf, isOurs, refuse, type Edit } from './edit';
+import type { ConfigFile } from './agent-configs';
+import { appendBlock, cutBlock, eolOf, isOurs, refuse, type Edit } from './config-edit';
 
 type Table = Readonly<Record<string, unknown>>;
 

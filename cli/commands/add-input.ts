@@ -1,14 +1,14 @@
 /** Reads the text of a new entry from flags, a Markdown file, a JSON file or standard input. Flags take precedence. */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { textOfContent } from '../../core/context/draft';
-import type { Draft } from '../../core/context/model';
-import type { EntryType } from '../../core/entry';
-import { typeFacts } from '../../core/entry-types';
-import { HubError, messageOf } from '../../core/errors';
+import { textOfContent } from '../../core/markdown/draft';
+import type { Draft } from '../../core/markdown/model';
+import type { EntryType } from '../../core/entry/entry';
+import { typeFacts } from '../../core/entry/entry-types';
+import { HubError, messageOf } from '../../core/base/errors';
 import { fileError } from '../../core/machine/files/file-errors';
-import type { ProgramIo } from '../../core/program';
-import { type JsonFlag, shown } from '../shared/output';
+import type { ProgramIo } from '../../core/base/program-io';
+import { type JsonFlag, shown } from '../common/output';
 
 /** In commander's format: `--json-file` is `jsonFile`. The fields of each type have flags of their own. */
 export interface AddOptions extends JsonFlag {

@@ -2,23 +2,23 @@
 import path from 'node:path';
 import { Option, type Command } from 'commander';
 import { v7 as uuid } from 'uuid';
-import { entriesLike } from '../../core/client/entry-search';
-import type { KnownEntry } from '../../core/client/known-entries';
+import { entriesLike } from '../../core/client/query/entry-search';
+import type { KnownEntry } from '../../core/client/query/load-entries';
 import { addEntry } from '../../core/client/project/context-file';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import type { AddedEntry } from '../../core/context/add-drafts';
-import { checkDraft, cleanDraft, localDate } from '../../core/context/draft';
-import { withNotes } from '../../core/context/notes';
-import { ENTRY_TYPES, type EntryType } from '../../core/entry';
-import { CODE_FACTS, messageOf } from '../../core/errors';
-import { oneLine } from '../../core/foreign-text';
-import type { ProgramIo } from '../../core/program';
+import type { AddedEntry } from '../../core/markdown/add-drafts';
+import { checkDraft, cleanDraft, localDate } from '../../core/markdown/draft';
+import { withNotes } from '../../core/markdown/metadata-fields';
+import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
+import { CODE_FACTS, messageOf } from '../../core/base/errors';
+import { oneLine } from '../../core/entry/untrusted-text';
+import type { ProgramIo } from '../../core/base/program-io';
 import { referenceTo } from '../../core/review/references';
-import { standingOf } from '../../core/standing';
-import { replaceOwn } from '../shared/change-own';
-import { addCommand, jsonAnswer, shown, shownTitle } from '../shared/output';
+import { standingOf } from '../../core/entry/status';
+import { replaceOwn } from '../common/edit-local-entry';
+import { addCommand, jsonAnswer, shown, shownTitle } from '../common/output';
 import { type AddOptions, readInput } from './add-input';
-import { type CommandContext, projectOf } from './context';
+import { type CommandContext, projectOf } from './command-context';
 import { entryNamed, projectName } from './entry-lookup';
 import { reportShares, shareJson } from './share-report';
 
@@ -26,7 +26,7 @@ import { reportShares, shareJson } from './share-report';
 async function share({ id, entry: { type, content } }: AddedEntry, root: string, options: AddOptions, io: ProgramIo) {
   const entry = { id, type, content, timestamp: new Date().toISOString(), meta: { tool: 'ctx' } };
   try {
-    const { shareAdded } = await import('../shared/with-hub');
+    const { shareAdded } = await import('../common/hub-operations');
     const outcome = await shareAdded(root, options.allowSecret === true ? { ...entry, allow_secret: true } : entry, io);
     return { exit: reportShares([outcome], io, options.json), json: shareJson(outcome) };
   } catch (error) {

@@ -8,20 +8,20 @@ import {
   type PacketRequest,
   rankLocal,
   rankShared,
-} from '../../core/agent/packet';
-import { searchEntries } from '../../core/client/entry-search';
-import { knownEntries, type KnownEntry, ownEntries, type Wanted } from '../../core/client/known-entries';
+} from '../../core/agent/context-packet';
+import { searchEntries } from '../../core/client/query/entry-search';
+import { knownEntries, type KnownEntry, ownEntries, type Wanted } from '../../core/client/query/load-entries';
 import { changesIn, diffSince } from '../../core/client/project/git';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { isOpen } from '../../core/client/review';
-import { withoutQuestions } from '../../core/context/notes';
-import { ENTRY_TYPES, utf8Length } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import type { ProgramIo } from '../../core/program';
+import { isOpen } from '../../core/client/query/review';
+import { withoutQuestions } from '../../core/markdown/metadata-fields';
+import { ENTRY_TYPES, utf8Length } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
 import { parseQuestion, type Question, searchAmong, topicOf } from '../../core/search/search';
-import { fetchFirst } from '../shared/fetch-first';
-import { answer, type JsonFlag, noticeTo, shown } from '../shared/output';
-import { type CommandContext, projectOf } from './context';
+import { fetchFirst } from '../common/sync-before-read';
+import { answer, type JsonFlag, noticeTo, shown } from '../common/output';
+import { type CommandContext, projectOf } from './command-context';
 import { projectName } from './entry-lookup';
 
 export interface PacketOptions extends JsonFlag {

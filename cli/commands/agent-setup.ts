@@ -1,14 +1,14 @@
 /** Runs `ctx agent --install`, `--uninstall` and `--print`: selects the agents, and reports what is written where. */
 import path from 'node:path';
 import type { Env } from '../../core/machine/files/platform';
-import { type AgentName, AGENTS, CLIENT_NAMES, type ConfigFile } from '../agent-setup/agents';
-import { obstacleOnPath } from '../agent-setup/command';
+import { type AgentName, AGENTS, CLIENT_NAMES, type ConfigFile } from '../agent-setup/agent-configs';
+import { obstacleOnPath } from '../agent-setup/path-check';
 import { newJson, onOneLine } from '../agent-setup/json-edit';
-import { setUpAgents, type Change } from '../agent-setup/setup';
+import { setUpAgents, type Change } from '../agent-setup/apply-edits';
 import { newToml } from '../agent-setup/toml-edit';
-import { configTargets, findClients, instructionTargets, POINTER, updating } from '../agent-setup/targets';
-import { changedLines, jsonAnswer, type JsonFlag, shown } from '../shared/output';
-import { projectOf, type CommandContext } from './context';
+import { configTargets, findClients, instructionTargets, POINTER, updating } from '../agent-setup/target-files';
+import { changedLines, jsonAnswer, type JsonFlag, shown } from '../common/output';
+import { projectOf, type CommandContext } from './command-context';
 
 export interface SetupOptions extends JsonFlag {
   readonly install?: boolean;

@@ -1,12 +1,12 @@
 /** The options of `ctx agent`. Agents wait for its hooks, so only the wanted part is loaded. */
 import { Option, type Command } from 'commander';
-import { HubError } from '../../core/errors';
-import { AGENT_NAMES, type AgentName, CLIENT_NAMES } from '../agent-setup/agents';
+import { HubError } from '../../core/base/errors';
+import { AGENT_NAMES, type AgentName, CLIENT_NAMES } from '../agent-setup/agent-configs';
 import type { HookFormat, HookOptions } from './agent-hook';
 import type { PacketOptions } from './agent-packet';
 import type { SetupOptions } from './agent-setup';
-import { addCommand } from '../shared/output';
-import type { CommandContext } from './context';
+import { addCommand } from '../common/output';
+import type { CommandContext } from './command-context';
 
 const HOOK_FORMATS: readonly HookFormat[] = ['claude', 'copilot', 'cursor', 'antigravity', 'cline', 'text'];
 

@@ -1,14 +1,14 @@
 /** Finds the local and cached entries that a command works on. */
-import { projectToRead } from '../../core/client/anywhere';
-import { projectName as registeredName } from '../../core/client/connection-file';
-import { entriesFor, knownEntries, type KnownEntry } from '../../core/client/known-entries';
+import { projectToRead } from '../../core/client/query/reader-project';
+import { projectName as registeredName } from '../../core/client/state/connection-file';
+import { entriesFor, knownEntries, type KnownEntry } from '../../core/client/query/load-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { ENTRY_TYPES, type EntryType } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import type { BrowseOptions } from '../shared/entry-options';
-import { fetchFirst } from '../shared/fetch-first';
-import { noticeTo, shown } from '../shared/output';
-import { projectOf, type CommandContext } from './context';
+import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import type { BrowseOptions } from '../common/entry-options';
+import { fetchFirst } from '../common/sync-before-read';
+import { noticeTo, shown } from '../common/output';
+import { projectOf, type CommandContext } from './command-context';
 
 type Context = Pick<CommandContext, 'io'>;
 

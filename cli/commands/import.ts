@@ -1,26 +1,26 @@
 /** `ctx import`: shows what it finds, writes it to the project's own files, and shares it if requested. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { hubFolder } from '../../core/client/hub-folder/hub-folder';
+import { hubFolder } from '../../core/client/state/hub-folder';
 import { asPublished } from '../../core/client/project/local-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { shareEntries, type ShareOutcome } from '../../core/client/share';
-import { projectName } from '../../core/client/connection-file';
-import { VersionHistory } from '../../core/client/version-base';
-import { readVersions } from '../../core/client/versions';
-import { localDate } from '../../core/context/draft';
-import { renderDraft } from '../../core/context/render';
-import { ENTRY_TYPES, type PublishedEntry } from '../../core/entry';
-import { typeFacts } from '../../core/entry-types';
-import { CODE_FACTS, HubError } from '../../core/errors';
-import { groupBy } from '../../core/group-by';
+import { shareEntries, type ShareOutcome } from '../../core/client/publish/share';
+import { projectName } from '../../core/client/state/connection-file';
+import { VersionHistory } from '../../core/client/changes/version-base';
+import { readVersions } from '../../core/client/publish/entry-versions';
+import { localDate } from '../../core/markdown/draft';
+import { renderDraft } from '../../core/markdown/render';
+import { ENTRY_TYPES, type PublishedEntry } from '../../core/entry/entry';
+import { typeFacts } from '../../core/entry/entry-types';
+import { CODE_FACTS, HubError } from '../../core/base/errors';
+import { groupBy } from '../../core/base/group-by';
 import { confirm } from '../../core/machine/terminal/process-io';
-import type { ProgramIo } from '../../core/program';
+import type { ProgramIo } from '../../core/base/program-io';
 import { type Imported, type ImportedEntry, importSources } from '../import/import-sources';
 import { readSources } from '../import/read-sources';
 import { sourceFiles } from '../import/source-files';
-import { jsonAnswer, type JsonFlag, noticeTo, plural, shown, shownBlock, shownTitle } from '../shared/output';
-import { type CommandContext, projectOf } from './context';
+import { jsonAnswer, type JsonFlag, noticeTo, plural, shown, shownBlock, shownTitle } from '../common/output';
+import { type CommandContext, projectOf } from './command-context';
 import { hintAtPublishing, reportShares, shareJson } from './share-report';
 
 interface Flags extends JsonFlag {

@@ -4,12 +4,12 @@ import path from 'node:path';
 import { userHome } from '../../core/machine/files/platform';
 import { createContextFiles } from '../../core/client/project/context-file';
 import { findProject, newProjectRoot, projectPaths } from '../../core/client/project/project-directory';
-import { CODE_FACTS } from '../../core/errors';
-import type { Program, ProgramIo } from '../../core/program';
-import { ENTRY_TYPES } from '../../core/entry';
-import { entryLines } from '../shared/entry-output';
-import { addCommand, answer, type JsonFlag, shown } from '../shared/output';
-import type { CommandContext } from './context';
+import { CODE_FACTS } from '../../core/base/errors';
+import type { Program, ProgramIo } from '../../core/base/program-io';
+import { ENTRY_TYPES } from '../../core/entry/entry';
+import { entryLines } from '../common/entry-output';
+import { addCommand, answer, type JsonFlag, shown } from '../common/output';
+import type { CommandContext } from './command-context';
 import { gather } from './entry-lookup';
 
 interface Flags extends JsonFlag {

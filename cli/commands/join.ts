@@ -1,13 +1,13 @@
 /** `ctx join`: joins a hub with an invitation, once per machine. After that, projects connect without a secret. */
 import type { Command } from 'commander';
-import { follow, join, joinWith } from '../../core/client/join';
-import type { JoinedHub } from '../../core/client/joined-hubs';
-import { HubError } from '../../core/errors';
-import { parseAccess, parseInvitation } from '../../core/invitation';
+import { follow, join, joinWith } from '../../core/client/setup/join';
+import type { JoinedHub } from '../../core/client/state/joined-hubs';
+import { HubError } from '../../core/base/errors';
+import { parseAccess, parseInvitation } from '../../core/protocol/invitation';
 import { promptSecret } from '../../core/machine/terminal/process-io';
-import type { ProgramIo } from '../../core/program';
-import { addCommand, answer, type JsonFlag, shown } from '../shared/output';
-import type { CommandContext } from './context';
+import type { ProgramIo } from '../../core/base/program-io';
+import { addCommand, answer, type JsonFlag, shown } from '../common/output';
+import type { CommandContext } from './command-context';
 
 interface Flags extends JsonFlag {
   /** False with `--no-input`. */

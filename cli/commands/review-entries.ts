@@ -1,20 +1,20 @@
 /** Runs `ctx review`: lists own entries that may no longer hold, and writes what people or agents say about them. */
 import path from 'node:path';
-import { noteIn, type Notes } from '../../core/context/notes';
-import { ENTRY_TYPES } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { isOpen, reviewChange, reviewProject } from '../../core/client/review';
-import { entryMeant, type KnownEntry } from '../../core/client/known-entries';
-import { changeText } from '../../core/review/change';
+import { noteIn, type Notes } from '../../core/markdown/metadata-fields';
+import { ENTRY_TYPES } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { isOpen, reviewChange, reviewProject } from '../../core/client/query/review';
+import { entryMeant, type KnownEntry } from '../../core/client/query/load-entries';
+import { changeText } from '../../core/review/diff-relevance';
 import type { Finding } from '../../core/review/findings';
 import { confirmed, retired } from '../../core/review/verdicts';
-import { changeOwn, type OwnChange, today } from '../shared/change-own';
-import { parseLimit } from '../shared/entry-options';
-import { withStanding } from '../shared/entry-output';
-import { fetchFirst } from '../shared/fetch-first';
-import { answer, jsonAnswer, type JsonFlag, noticeTo, plural, shown, shownBlock } from '../shared/output';
+import { changeOwn, type OwnChange, today } from '../common/edit-local-entry';
+import { parseLimit } from '../common/entry-options';
+import { withStanding } from '../common/entry-output';
+import { fetchFirst } from '../common/sync-before-read';
+import { answer, jsonAnswer, type JsonFlag, noticeTo, plural, shown, shownBlock } from '../common/output';
 import { readSource } from './add-input';
-import { type CommandContext, projectOf } from './context';
+import { type CommandContext, projectOf } from './command-context';
 import { entryNamed, gather, projectName } from './entry-lookup';
 import { reportShares } from './share-report';
 

@@ -1,7 +1,7 @@
 /** The options of `ctx review`. The code that runs them is loaded on demand. */
 import type { Command } from 'commander';
-import { addCommand, type JsonFlag } from '../shared/output';
-import type { CommandContext } from './context';
+import { addCommand, type JsonFlag } from '../common/output';
+import type { CommandContext } from './command-context';
 import type { ReviewOptions } from './review-entries';
 
 const HELP = `

@@ -1,17 +1,17 @@
 /** `ctx search`: searches the local and received entries. The question never leaves this machine. */
 import type { Command } from 'commander';
-import { projectToRead } from '../../core/client/anywhere';
-import { searchEntries } from '../../core/client/entry-search';
-import { localDate } from '../../core/context/draft';
-import { ENTRY_TYPES, isCalendarDay } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { oneLine } from '../../core/foreign-text';
+import { projectToRead } from '../../core/client/query/reader-project';
+import { searchEntries } from '../../core/client/query/entry-search';
+import { localDate } from '../../core/markdown/draft';
+import { ENTRY_TYPES, isCalendarDay } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { oneLine } from '../../core/entry/untrusted-text';
 import { allWords, parseQuestion } from '../../core/search/search';
-import { addSourceOptions, type BrowseOptions, parseLimit, parseType } from '../shared/entry-options';
-import { entryLines, withStanding } from '../shared/entry-output';
-import { fetchFirst } from '../shared/fetch-first';
-import { addCommand, jsonAnswer, noticeTo, plural, shown } from '../shared/output';
-import type { CommandContext } from './context';
+import { addSourceOptions, type BrowseOptions, parseLimit, parseType } from '../common/entry-options';
+import { entryLines, withStanding } from '../common/entry-output';
+import { fetchFirst } from '../common/sync-before-read';
+import { addCommand, jsonAnswer, noticeTo, plural, shown } from '../common/output';
+import type { CommandContext } from './command-context';
 import { projectName } from './entry-lookup';
 
 interface SearchOptions extends BrowseOptions {

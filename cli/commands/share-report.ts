@@ -1,14 +1,14 @@
 /** The result of sharing, for programs, for people and as an exit code: 75 = saved here, but not shared yet. */
-import { projectName } from '../../core/client/connection-file';
-import { findHubFolder } from '../../core/client/hub-folder/hub-folder';
+import { projectName } from '../../core/client/state/connection-file';
+import { findHubFolder } from '../../core/client/state/hub-folder';
 import { type LocalEntry, localEntries } from '../../core/client/project/local-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import type { ShareOutcome } from '../../core/client/share';
-import { readVersions } from '../../core/client/versions';
-import { sharedContent } from '../../core/context/parse';
-import { CODE_FACTS } from '../../core/errors';
+import type { ShareOutcome } from '../../core/client/publish/share';
+import { readVersions } from '../../core/client/publish/entry-versions';
+import { sharedContent } from '../../core/markdown/parse';
+import { CODE_FACTS } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import type { ProgramIo } from '../../core/program';
+import type { ProgramIo } from '../../core/base/program-io';
 
 export function shareJson(outcome: ShareOutcome): object {
   const { id, kind: state } = outcome;

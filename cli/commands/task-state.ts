@@ -2,9 +2,9 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { setLocalTaskState } from '../../core/client/project/local-entries';
-import type { TaskState } from '../../core/context/model';
-import { answer, type JsonFlag, shown } from '../shared/output';
-import { type CommandContext, projectOf } from './context';
+import type { TaskState } from '../../core/markdown/model';
+import { answer, type JsonFlag, shown } from '../common/output';
+import { type CommandContext, projectOf } from './command-context';
 import { gather, projectName, withoutProject } from './entry-lookup';
 import { hintAtPublishing } from './share-report';
 

@@ -4,13 +4,13 @@ import os from 'node:os';
 import { createInterface } from 'node:readline';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { type Env, isWindows } from '../../core/machine/files/platform';
-import type { ProgramIo } from '../../core/program';
-import { type Agent, CLIENT_NAMES } from '../agent-setup/agents';
-import { agentsEnv, obstacleOnPath, quoted, START_TIMEOUT_MS } from '../agent-setup/command';
-import { setUpAgents } from '../agent-setup/setup';
-import { configTargets, type Target } from '../agent-setup/targets';
-import { shown } from '../shared/output';
-import { type Finding, ok, skipped, warning } from './finding';
+import type { ProgramIo } from '../../core/base/program-io';
+import { type Agent, CLIENT_NAMES } from '../agent-setup/agent-configs';
+import { agentsEnv, obstacleOnPath, quoted, START_TIMEOUT_MS } from '../agent-setup/path-check';
+import { setUpAgents } from '../agent-setup/apply-edits';
+import { configTargets, type Target } from '../agent-setup/target-files';
+import { shown } from '../common/output';
+import { type Finding, ok, skipped, warning } from './check-result';
 
 const START = {
   jsonrpc: '2.0',

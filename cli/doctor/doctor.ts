@@ -1,13 +1,13 @@
 /** `ctx doctor`: checks everything from this machine to the hub, and says what to do about the first failure. */
 import type { Command } from 'commander';
-import { readConnection } from '../../core/client/connection-file';
+import { readConnection } from '../../core/client/state/connection-file';
 import { findProject } from '../../core/client/project/project-directory';
-import { HubError, onFault } from '../../core/errors';
+import { HubError, onFault } from '../../core/base/errors';
 import { userHome } from '../../core/machine/files/platform';
-import type { ProgramIo } from '../../core/program';
-import { addCommand, answer, type JsonFlag, shown } from '../shared/output';
+import type { ProgramIo } from '../../core/base/program-io';
+import { addCommand, answer, type JsonFlag, shown } from '../common/output';
 import { checkAgents } from './agent-checks';
-import { type Finding, type Findings, ok, skipped, unreadable } from './finding';
+import { type Finding, type Findings, ok, skipped, unreadable } from './check-result';
 import { checkConnection, checkHub, checkLocalHub } from './hub-checks';
 import {
   checkCommand,

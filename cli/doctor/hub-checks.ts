@@ -1,18 +1,18 @@
 /** The checks of the connection to the hub, step by step, and of the difference between the clocks. */
 import path from 'node:path';
-import { clientIdOf, type Connection, earlierFolder } from '../../core/client/connection-file';
-import { STEP_ADVICE } from '../../core/client/hub-connect';
-import { type HubSession, inSession, openSession } from '../../core/client/hub-session';
-import { addressesOf, keepAddresses } from '../../core/client/open-any';
+import { clientIdOf, type Connection, earlierFolder } from '../../core/client/state/connection-file';
+import { STEP_ADVICE } from '../../core/client/transport/connect';
+import { type HubSession, inSession, openSession } from '../../core/client/transport/hub-session';
+import { addressesOf, keepAddresses } from '../../core/client/transport/address-failover';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { cursorOf } from '../../core/client/received';
-import { CONNECT_STEPS, HubError, onFault } from '../../core/errors';
-import type { Cursor } from '../../core/line';
-import { findLocalHub, ownDataDir, statusRequest } from '../../core/machine/local-hub/local-control';
-import type { ProgramIo } from '../../core/program';
-import { parseStatus } from '../../core/wire';
-import { isSkewed, shown } from '../shared/output';
-import { failed, type Finding, type Findings, ok, skipped, unreadable, warning } from './finding';
+import { cursorOf } from '../../core/client/cache/project-cache';
+import { CONNECT_STEPS, HubError, onFault } from '../../core/base/errors';
+import type { Cursor } from '../../core/protocol/log-line';
+import { findLocalHub, ownDataDir, statusRequest } from '../../core/machine/local-hub/control-client';
+import type { ProgramIo } from '../../core/base/program-io';
+import { parseStatus } from '../../core/protocol/responses';
+import { isSkewed, shown } from '../common/output';
+import { failed, type Finding, type Findings, ok, skipped, unreadable, warning } from './check-result';
 
 /** What happened. The advice has its own line. */
 const factOf = (error: HubError): string => shown(error.fact.replace(/\.$/, ''));

@@ -2,23 +2,23 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { projectName } from '../../core/client/connection-file';
-import { findHubFolder } from '../../core/client/hub-folder/hub-folder';
-import { KEY_BYTES, keyFile } from '../../core/client/hub-folder/sealed-file';
-import { Outbox } from '../../core/client/outbox';
-import { ownChanges } from '../../core/client/own-changes';
+import { projectName } from '../../core/client/state/connection-file';
+import { findHubFolder } from '../../core/client/state/hub-folder';
+import { KEY_BYTES, keyFile } from '../../core/client/state/signed-file';
+import { Outbox } from '../../core/client/publish/outbox';
+import { ownChanges } from '../../core/client/changes/local-changes';
 import { readContextFile } from '../../core/client/project/context-file';
 import { trackedFile } from '../../core/client/project/git';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { lineNumberAt } from '../../core/context/blocks';
-import { diagnose } from '../../core/context/diagnose';
-import { ENTRY_TYPES } from '../../core/entry';
-import { typeFacts } from '../../core/entry-types';
+import { lineNumberAt } from '../../core/markdown/blocks';
+import { diagnose } from '../../core/markdown/diagnose';
+import { ENTRY_TYPES } from '../../core/entry/entry';
+import { typeFacts } from '../../core/entry/entry-types';
 import { ctxHome, isMarkedReadOnly, isOpenToOthers } from '../../core/machine/files/platform';
-import type { ProgramIo } from '../../core/program';
-import { commandOnPath, mayWrite } from '../agent-setup/command';
-import { plural, shown } from '../shared/output';
-import { failed, type Finding, ok, skipped, warning } from './finding';
+import type { ProgramIo } from '../../core/base/program-io';
+import { commandOnPath, mayWrite } from '../agent-setup/path-check';
+import { plural, shown } from '../common/output';
+import { failed, type Finding, ok, skipped, warning } from './check-result';
 
 /** With less space than this, a hub or an outbox will soon be full. */
 const LITTLE_SPACE_BYTES = 100 * 1024 * 1024;

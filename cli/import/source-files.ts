@@ -4,11 +4,11 @@ import path from 'node:path';
 import { filesInGit } from '../../core/client/project/git-history';
 import { readContextFile } from '../../core/client/project/context-file';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { hidingProblems } from '../../core/context/diagnose';
-import { compare } from '../../core/context/fields';
-import { ENTRY_TYPES, type EntryType } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { isKnownPlace, isOtherText, isReadable } from '../../core/import/places';
+import { hidingProblems } from '../../core/markdown/diagnose';
+import { compare } from '../../core/markdown/fields';
+import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { isKnownPlace, isOtherText, isReadable } from '../../core/import/source-locations';
 import { cannot, errnoOf, fileError } from '../../core/machine/files/file-errors';
 
 interface FoundFile {

@@ -1,9 +1,9 @@
 /** Entry point of the `mcp.js` bundle, which speaks the Model Context Protocol on standard input and output. */
 // Before the SDK, which the bundle would otherwise let use zod before that is set up.
-import '../../core/schema';
+import '../../core/protocol/schemas';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import { processIo } from '../../core/machine/terminal/process-io';
-import type { ProgramIo } from '../../core/program';
+import type { ProgramIo } from '../../core/base/program-io';
 import { teamKnowledgeServer } from './tools';
 
 export function serve(io: ProgramIo = processIo(), project?: string): void {

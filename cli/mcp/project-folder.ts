@@ -3,11 +3,11 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { McpServer } from '@modelcontextprotocol/server';
-import { projectToRead } from '../../core/client/anywhere';
+import { projectToRead } from '../../core/client/query/reader-project';
 import { findProject } from '../../core/client/project/project-directory';
-import { HubError, onFault } from '../../core/errors';
+import { HubError, onFault } from '../../core/base/errors';
 import { userHome } from '../../core/machine/files/platform';
-import type { ProgramIo } from '../../core/program';
+import type { ProgramIo } from '../../core/base/program-io';
 
 /** An agent that offers folders but does not answer must not keep its own question waiting. */
 const ROOTS_TIMEOUT_MS = 1_000;

@@ -1,22 +1,22 @@
 /** The tools with which agents check whether what a project has written down still holds. */
 import * as z from 'zod';
-import { noteIn, type Notes, withoutQuestions } from '../../core/context/notes';
-import { sharedContent } from '../../core/context/parse';
-import { utf8Length } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { fenced, fencedEntry, oneLine } from '../../core/foreign-text';
-import type { KnownEntry } from '../../core/client/known-entries';
+import { noteIn, type Notes, withoutQuestions } from '../../core/markdown/metadata-fields';
+import { sharedContent } from '../../core/markdown/parse';
+import { utf8Length } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { fenced, fencedEntry, oneLine } from '../../core/entry/untrusted-text';
+import type { KnownEntry } from '../../core/client/query/load-entries';
 import { entryWith, localEntries } from '../../core/client/project/local-entries';
-import type { Knowledge } from '../../core/client/knowledge';
-import { isOpen, reviewProject } from '../../core/client/review';
-import type { ProgramIo } from '../../core/program';
-import { findSecret } from '../../core/secrets';
-import { standingOf } from '../../core/standing';
+import type { Knowledge } from '../../core/client/query/knowledge-base';
+import { isOpen, reviewProject } from '../../core/client/query/review';
+import type { ProgramIo } from '../../core/base/program-io';
+import { findSecret } from '../../core/protocol/secret-scanner';
+import { standingOf } from '../../core/entry/status';
 import { confirmed, retired } from '../../core/review/verdicts';
-import { changeOwn, type OwnChange, type OwnEdit, type OwnPlace, today } from '../shared/change-own';
-import { changedLines } from '../shared/output';
-import { READ_ONLY } from '../../core/agent/reading-tools';
-import { type Asked, requireEntry } from './tool';
+import { changeOwn, type OwnChange, type OwnEdit, type OwnPlace, today } from '../common/edit-local-entry';
+import { changedLines } from '../common/output';
+import { READ_ONLY } from '../../core/agent/tool-definitions';
+import { type Asked, requireEntry } from './register-tool';
 
 /** Leaves an agent room to look at the code. */
 const MAX_BYTES = 20_000;

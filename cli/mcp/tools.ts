@@ -3,27 +3,27 @@ import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/server';
 import { v7 as uuid } from 'uuid';
 import * as z from 'zod';
-import { typeFacts } from '../../core/entry-types';
-import { checkDraft, cleanDraft, localDate } from '../../core/context/draft';
-import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { entriesOf, listOf, NOTHING_FOUND, NO_SUCH_ENTRY } from '../../core/agent/answers';
-import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/reading-tools';
-import { Knowledge } from '../../core/client/knowledge';
+import { typeFacts } from '../../core/entry/entry-types';
+import { checkDraft, cleanDraft, localDate } from '../../core/markdown/draft';
+import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { entriesOf, listOf, NOTHING_FOUND, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
+import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
+import { Knowledge } from '../../core/client/query/knowledge-base';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { addEntry } from '../../core/client/project/context-file';
-import type { ProgramIo } from '../../core/program';
-import { withNotes } from '../../core/context/notes';
-import type { AddedEntry } from '../../core/context/add-drafts';
-import { entriesLike } from '../../core/client/entry-search';
-import { oneLine } from '../../core/foreign-text';
+import type { ProgramIo } from '../../core/base/program-io';
+import { withNotes } from '../../core/markdown/metadata-fields';
+import type { AddedEntry } from '../../core/markdown/add-drafts';
+import { entriesLike } from '../../core/client/query/entry-search';
+import { oneLine } from '../../core/entry/untrusted-text';
 import { referenceTo } from '../../core/review/references';
 import { confirmed, retired } from '../../core/review/verdicts';
 import { parseQuestion } from '../../core/search/search';
-import { changeOwn, type OwnPlace, replaceOwn, today } from '../shared/change-own';
-import { fetchAlways, freshness } from '../shared/fetch-first';
+import { changeOwn, type OwnPlace, replaceOwn, today } from '../common/edit-local-entry';
+import { fetchAlways, freshness } from '../common/sync-before-read';
 import { agentsFolder } from './project-folder';
-import { DAY_MS } from '../../core/quantity';
+import { DAY_MS } from '../../core/base/units';
 import {
   QUESTIONS,
   refusalOf,
@@ -35,7 +35,7 @@ import {
   UPDATE_INPUT,
   UPDATE_TOOL,
 } from './review-tools';
-import { type Asked, requireEntry, toolsOf } from './tool';
+import { type Asked, requireEntry, toolsOf } from './register-tool';
 
 declare const CTX_VERSION: string;
 
@@ -150,7 +150,7 @@ async function add(asked: Asked<typeof ADD_INPUT>, knowledge: Knowledge, io: Pro
     timestamp: now.toISOString(),
     meta: { tool: 'mcp' },
   };
-  const { shareAdded } = await import('../shared/with-hub');
+  const { shareAdded } = await import('../common/hub-operations');
   const outcome = await shareAdded(place.paths.root, entry, io)
     // Whatever failed, the entry is written: an agent that does not learn this adds it again.
     .catch((error: unknown) => ({ kind: 'refused', error: asHubError(error) }) as const);
@@ -186,7 +186,7 @@ async function flag(asked: Asked<typeof FLAG_INPUT>, knowledge: Knowledge, io: P
     return toldChange(entry, await changeOwn(place, entry, { notes }, io), place);
   }
   const kind = asked.flag === 'none' ? 'unflagged' : asked.flag === 'harmful' ? 'wrong' : asked.flag;
-  const { flagShared } = await import('../shared/with-hub');
+  const { flagShared } = await import('../common/hub-operations');
   await flagShared(place.paths.root, { origin, type, id }, kind, reason, io);
   if (asked.flag === 'none') return 'The flag is taken back for everybody.';
   return `Marked as ${kind} for everybody who can read it.`;

@@ -2,9 +2,9 @@
  * The text that an agent gets when its session starts: the project's latest decisions, news from other projects, and
  * when to search. It has only titles, in a few hundred tokens, and the agent decides what to read. Pure.
  */
-import { type StoredEntry, titleOf, utf8Length } from '../entry';
-import { fenced, oneLine } from '../foreign-text';
-import { standingOf } from '../standing';
+import { type StoredEntry, titleOf, utf8Length } from '../entry/entry';
+import { fenced, oneLine } from '../entry/untrusted-text';
+import { standingOf } from '../entry/status';
 
 /** At most 1,500 tokens, even if titles need more tokens than English prose. */
 const MAX_BYTES = 4_000;

@@ -1,8 +1,8 @@
 /** Creates the parser of every command line. Its messages make invisible characters in user input visible. */
 import { Command } from 'commander';
-import { HubError } from '../errors';
-import { visibleText } from '../foreign-text';
-import type { ProgramIo } from '../program';
+import { HubError } from '../base/errors';
+import { visibleText } from '../entry/untrusted-text';
+import type { ProgramIo } from '../base/program-io';
 
 /** After a mistake, each command refers to its own help, unless it has a hint of its own. */
 class HelpfulCommand extends Command {

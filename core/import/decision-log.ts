@@ -1,16 +1,16 @@
 /** Reads one file with many decisions: below headings of any level, in tables, in dated lists. Pure. */
-import { scanBlocks } from '../context/blocks';
-import { findDate, type FoundDate } from '../context/dates';
-import { isAboutFile } from '../context/outline';
-import { endWithoutSeparator } from '../context/parse';
-import { groupBy } from '../group-by';
+import { scanBlocks } from '../markdown/blocks';
+import { findDate, type FoundDate } from '../markdown/dates';
+import { isAboutFile } from '../markdown/outline';
+import { endWithoutSeparator } from '../markdown/parse';
+import { groupBy } from '../base/group-by';
 import { isOwnName, partOf } from './field-names';
-import type { FoundEntries, FoundEntry, LeftText } from './found';
+import type { FoundEntries, FoundEntry, LeftText } from './parsed-entries';
 import { labelledIn } from './labels';
-import { alikeSections, grouped, unitsOf } from './log-units';
-import { LINK_TO_FILE, withDecisionHeadings } from './meant-headings';
-import { isDecisionsTitle, isLogTitle } from './places';
-import { decisionOf, isTemplate, ownParts, partsOfRecord, type RecordParts } from './record';
+import { alikeSections, grouped, unitsOf } from './decision-sections';
+import { LINK_TO_FILE, withDecisionHeadings } from './inferred-headings';
+import { isDecisionsTitle, isLogTitle } from './source-locations';
+import { decisionOf, isTemplate, ownParts, partsOfRecord, type RecordParts } from './decision-record';
 import { type Section, sectionTree } from './section-tree';
 import { isLogTable, readLogTable, tablesIn } from './tables';
 import { isOnlyNumber, leadOf, withoutNumber } from './titles';

@@ -1,5 +1,5 @@
 /** What people call the parts of a decision, in ten languages, and our field for each. Pure. */
-import { typeFacts } from '../entry-types';
+import { typeFacts } from '../entry/entry-types';
 
 /** As one would compare them by ear: without accents, signs, numbers in front and upper case. */
 export function plainName(name: string): string {

@@ -1,6 +1,6 @@
 /** Reads the settings at the beginning of a Markdown file, as web sites, MADR, Cursor and Copilot write them. Pure. */
 import { parse as parseYaml } from 'yaml';
-import { HubError } from '../errors';
+import { HubError } from '../base/errors';
 import type { Part } from './labels';
 
 const FRONT_MATTER = /^\s*(---|\+\+\+)[ \t]*\n([\s\S]*?)\n\1[ \t]*(?:\n|$)/;

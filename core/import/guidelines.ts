@@ -1,13 +1,13 @@
 /** Reads instructions for people and agents (AGENTS.md, CLAUDE.md, rules of Cursor and others) as conventions. Pure. */
-import { type Block, type ItemBlock, scanBlocks } from '../context/blocks';
-import { textOfContent } from '../context/draft';
-import { applySplices } from '../context/insert';
-import { namesRules } from '../context/not-read';
-import { isIndexSection } from '../context/outline';
-import { parseContext } from '../context/parse';
-import type { FoundEntries, FoundEntry, LeftText } from './found';
+import { type Block, type ItemBlock, scanBlocks } from '../markdown/blocks';
+import { textOfContent } from '../markdown/draft';
+import { applySplices } from '../markdown/insert';
+import { namesRules } from '../markdown/unparsed-text';
+import { isIndexSection } from '../markdown/outline';
+import { parseContext } from '../markdown/parse';
+import type { FoundEntries, FoundEntry, LeftText } from './parsed-entries';
 import { isTableRule, type Part } from './labels';
-import { folderOfRules, isGuide, isRuleFile } from './places';
+import { folderOfRules, isGuide, isRuleFile } from './source-locations';
 import { linesIn, type Section, sectionTree } from './section-tree';
 import { leadOf } from './titles';
 

@@ -1,6 +1,6 @@
 /** The lines of a Markdown text, and its sections as a tree, whatever level of heading people use. Pure; linear. */
-import { type Block, type HeadingBlock, linesOf, scanBlocks } from '../context/blocks';
-import { endsOf, isInside } from '../context/outline';
+import { type Block, type HeadingBlock, linesOf, scanBlocks } from '../markdown/blocks';
+import { endsOf, isInside } from '../markdown/outline';
 
 export function linesIn(text: string) {
   const code = scanBlocks(text).filter(({ kind }) => kind === 'code');

@@ -1,8 +1,8 @@
 /** Finds the tables of a Markdown text, and reads those in which every row is a decision. Pure. */
-import { isPlaceholder } from '../context/fields';
+import { isPlaceholder } from '../markdown/fields';
 import { partOf, plainName } from './field-names';
-import type { FoundEntries } from './found';
-import { decisionOf } from './record';
+import type { FoundEntries } from './parsed-entries';
+import { decisionOf } from './decision-record';
 import { linesIn } from './section-tree';
 import { cellsOf, isTableRule } from './labels';
 

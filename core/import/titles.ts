@@ -1,5 +1,5 @@
 /** Titles of decisions: without numbers, from the name of a file, or from a text that has none. Pure. */
-import { capitalized } from '../context/fields';
+import { capitalized } from '../markdown/fields';
 
 /** `12. Title`, `ADR-0012: Title` and `0012 - Title` become `Title`. */
 export function withoutNumber(title: string): string {

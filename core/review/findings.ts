@@ -1,11 +1,11 @@
 /** Decides which of a project's own entries need a second look, and why. Pure. */
-import { localDate } from '../context/draft';
-import { noteIn } from '../context/notes';
-import type { EntryType, Flag } from '../entry';
-import { flagText, oneLine } from '../foreign-text';
-import { DAY_MS } from '../quantity';
-import { standingOf } from '../standing';
-import { goneOf, type FileHistory, type GoneFile } from './evidence';
+import { localDate } from '../markdown/draft';
+import { noteIn } from '../markdown/metadata-fields';
+import type { EntryType, Flag } from '../entry/entry';
+import { flagText, oneLine } from '../entry/untrusted-text';
+import { DAY_MS } from '../base/units';
+import { standingOf } from '../entry/status';
+import { goneOf, type FileHistory, type GoneFile } from './missing-files';
 import { replacedIn } from './references';
 
 interface Named {

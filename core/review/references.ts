@@ -3,8 +3,8 @@
  * A reference has no title, because a copied title would outlive a retraction and reach users who may not read its
  * project. Version 0.1 wrote the title before the parenthesis; that form is still read. Pure.
  */
-import { noteIn } from '../context/notes';
-import { oneLine } from '../foreign-text';
+import { noteIn } from '../markdown/metadata-fields';
+import { oneLine } from '../entry/untrusted-text';
 
 export interface Reference {
   /** Absent for an entry of the same project. */

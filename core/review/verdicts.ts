@@ -1,5 +1,5 @@
 /** What a second look at an entry ends with, as notes in its file. Pure. */
-import type { Notes } from '../context/notes';
+import type { Notes } from '../markdown/metadata-fields';
 import { type Reference, referenceTo } from './references';
 
 /** @param today `YYYY-MM-DD` */

@@ -1,7 +1,7 @@
 /** Turns scores into an answer: which entries are shown, and in what order. Loads only as many entries as it needs. */
-import { type EntryType, type Flag, titleOf } from '../entry';
-import { type Standing, standingOf } from '../standing';
-import { type Question, type TermFinder, wordsOf } from './question';
+import { type EntryType, type Flag, titleOf } from '../entry/entry';
+import { type Standing, standingOf } from '../entry/status';
+import { type Question, type TermFinder, wordsOf } from './query';
 
 /** The members of an entry that a search uses. */
 export interface Searchable {

@@ -5,12 +5,12 @@
  *     const hits = searchAmong(parseQuestion('how do we store dates'), entries, { types: ['decision'], limit: 8 });
  *     hits[0]?.entry, .score, .line                     best first; no hits = nothing is known about it
  *
- * For thousands of entries, `core/machine/received` finds the few hundred that are worth scoring.
+ * For thousands of entries, `core/machine/cache-db` finds the few hundred that are worth scoring.
  *
  * Any word of the question makes an entry a hit, but a "quoted phrase" must occur. Words are compared without their
  * English endings, and rare ones count more (BM25). One project has at most 4 of the first 10 hits. Superseded versions
  * are left out, and decisions that say that they no longer apply rank lower.
  */
-export { allWords, markedWords, parseQuestion, type Question, termsOf, topicOf, wordsOf } from './question';
+export { allWords, markedWords, parseQuestion, type Question, termsOf, topicOf, wordsOf } from './query';
 export { type Filter, type Hit, NO_OTHERS, type Others, partsOf, type Searchable, weightOf } from './rank';
-export { searchAmong } from './search-among';
+export { searchAmong } from './in-memory-search';

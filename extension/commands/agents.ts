@@ -1,11 +1,11 @@
 /** Sets up AI agents: the setup command, the first-run prompts and the MCP server provider. */
 import * as vscode from 'vscode';
-import { plural } from '../../core/quantity';
+import { plural } from '../../core/base/units';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import type { Projects } from '../project/projects';
-import { inform, offer, tick } from '../shared/editor';
-import { messageOf } from '../../core/errors';
+import { inform, offer, tick } from '../common/vscode-helpers';
+import { messageOf } from '../../core/base/errors';
 import type { App } from './app';
 import { findImportable } from './import-entries';
 

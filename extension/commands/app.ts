@@ -7,7 +7,7 @@ import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import type { Projects } from '../project/projects';
 import { WAYS_TO_CONNECT, type Sharing } from '../share/sharing';
-import { inform } from '../shared/editor';
+import { inform } from '../common/vscode-helpers';
 
 export interface App {
   readonly context: vscode.ExtensionContext;

@@ -1,24 +1,24 @@
 /** Connects a project to the local hub, or to a remote hub using an invitation or the admin token. */
 import * as vscode from 'vscode';
-import { clientOfFolder, defaultNames } from '../../core/client/connection-file';
-import { waitingElsewhere } from '../../core/client/earlier-folders';
-import { describeInvitation, join } from '../../core/client/join';
-import { type JoinedHub, joinedHubs } from '../../core/client/joined-hubs';
-import { Outbox } from '../../core/client/outbox';
+import { clientOfFolder, defaultNames } from '../../core/client/state/connection-file';
+import { waitingElsewhere } from '../../core/client/setup/moved-project';
+import { describeInvitation, join } from '../../core/client/setup/join';
+import { type JoinedHub, joinedHubs } from '../../core/client/state/joined-hubs';
+import { Outbox } from '../../core/client/publish/outbox';
 import {
   connectionBefore,
   register,
   type Registered,
   registerJoined,
   type Registration,
-} from '../../core/client/registration';
-import { isProjectName, titleOf } from '../../core/entry';
-import { HubError, messageOf } from '../../core/errors';
-import { parseHubAddress } from '../../core/hub-address';
-import { parseInvitation } from '../../core/invitation';
+} from '../../core/client/setup/registration';
+import { isProjectName, titleOf } from '../../core/entry/entry';
+import { HubError, messageOf } from '../../core/base/errors';
+import { parseHubAddress } from '../../core/protocol/hub-address';
+import { parseInvitation } from '../../core/protocol/invitation';
 import type { Project } from '../project/project';
-import { confirm, inform, setting, tick } from '../shared/editor';
-import { oneLine } from '../shared/one-line';
+import { confirm, inform, setting, tick } from '../common/vscode-helpers';
+import { oneLine } from '../common/safe-text';
 import { type App, requireProject, requireTrust } from './app';
 
 const { env } = process;

@@ -1,16 +1,16 @@
 /** Commands for the feed view and its rows. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { flagEntry, retractEntry } from '../../core/client/marks';
-import { ENTRY_TYPES, type FlaggedEntry } from '../../core/entry';
-import { typeFacts } from '../../core/entry-types';
-import { plainTitle } from '../../core/foreign-text';
-import { entryAddress, entryUri, findEntry, showEntry, showOwnEntry, tabOf } from '../feed/entry-documents';
+import { flagEntry, retractEntry } from '../../core/client/retract/flag-and-retract';
+import { ENTRY_TYPES, type FlaggedEntry } from '../../core/entry/entry';
+import { typeFacts } from '../../core/entry/entry-types';
+import { plainTitle } from '../../core/entry/untrusted-text';
+import { entryAddress, entryUri, findEntry, showEntry, showOwnEntry, tabOf } from '../feed/entry-document-provider';
 import { type Arrangement, SHOW_ALL } from '../feed/feed-groups';
 import { toFeedEntry } from '../feed/feed-model';
 import type { EntryNode } from '../feed/feed-view';
 import { copyLocally } from '../share/local-entry';
-import { confirm, inform, tick } from '../shared/editor';
+import { confirm, inform, tick } from '../common/vscode-helpers';
 import { type App, requireProject, requireTrust } from './app';
 
 export type Row = EntryNode;

@@ -4,16 +4,16 @@
  */
 import os from 'node:os';
 import * as vscode from 'vscode';
-import { replaceConnection } from '../../core/client/cache-lifecycle';
-import { requireConnection } from '../../core/client/connection-file';
-import { pageLink, signInLink } from '../../core/client/page-link';
-import { shareEntries } from '../../core/client/share';
-import { ENTRY_TYPES } from '../../core/entry';
-import { typeFacts } from '../../core/entry-types';
-import { plural } from '../../core/quantity';
+import { replaceConnection } from '../../core/client/cache/cache-lifecycle';
+import { requireConnection } from '../../core/client/state/connection-file';
+import { pageLink, signInLink } from '../../core/client/setup/web-ui-link';
+import { shareEntries } from '../../core/client/publish/share';
+import { ENTRY_TYPES } from '../../core/entry/entry';
+import { typeFacts } from '../../core/entry/entry-types';
+import { plural } from '../../core/base/units';
 import type { Project } from '../project/project';
 import { factsOf } from '../project/status-bar';
-import { confirm, inform, tick, warn } from '../shared/editor';
+import { confirm, inform, tick, warn } from '../common/vscode-helpers';
 import { type App, requireTrust } from './app';
 
 const { env } = process;

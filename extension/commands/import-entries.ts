@@ -1,8 +1,8 @@
 /** The command that imports existing ADRs and agent rules by running `ctx import`. */
 import * as vscode from 'vscode';
-import { plural } from '../../core/quantity';
+import { plural } from '../../core/base/units';
 import type { Project } from '../project/project';
-import { inform } from '../shared/editor';
+import { inform } from '../common/vscode-helpers';
 import type { App } from './app';
 
 /** Long enough for thousands of records. */

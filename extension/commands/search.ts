@@ -1,14 +1,14 @@
 /** Search-as-you-type across all projects in the window, ranked the same way as `ctx search`. */
 import * as vscode from 'vscode';
-import type { KnownEntry } from '../../core/client/known-entries';
-import { entryKey } from '../../core/entry';
-import { typeFacts } from '../../core/entry-types';
+import type { KnownEntry } from '../../core/client/query/load-entries';
+import { entryKey } from '../../core/entry/entry';
+import { typeFacts } from '../../core/entry/entry-types';
 import { allWords, type Hit, parseQuestion, type Question } from '../../core/search/search';
-import { entryUri, showEntry, showOwnEntry, tabOf } from '../feed/entry-documents';
+import { entryUri, showEntry, showOwnEntry, tabOf } from '../feed/entry-document-provider';
 import type { Project } from '../project/project';
 import { WAYS_TO_CONNECT } from '../share/sharing';
-import { inform } from '../shared/editor';
-import { listed } from '../shared/one-line';
+import { inform } from '../common/vscode-helpers';
+import { listed } from '../common/safe-text';
 import type { App } from './app';
 
 const MAX_HITS = 50;

@@ -1,16 +1,16 @@
 /** Loads entries from all projects into the feed and tracks which ones the user has read. */
 import * as vscode from 'vscode';
-import { ownEntries } from '../../core/client/known-entries';
-import { reviewProject } from '../../core/client/review';
-import { ENTRY_TYPES, entryKey } from '../../core/entry';
-import { onFault } from '../../core/errors';
-import { standingOf } from '../../core/standing';
+import { ownEntries } from '../../core/client/query/load-entries';
+import { reviewProject } from '../../core/client/query/review';
+import { ENTRY_TYPES, entryKey } from '../../core/entry/entry';
+import { onFault } from '../../core/base/errors';
+import { standingOf } from '../../core/entry/status';
 import type { News, Project } from '../project/project';
 import type { Projects } from '../project/projects';
-import { cachedNote, feedState, reasonOf } from '../project/status';
+import { cachedNote, feedState, reasonOf } from '../project/connection-status';
 import { type Arrangement, isFiltering, SHOW_ALL } from './feed-groups';
 import { EVERYTHING_READ, type FeedEntry, type FeedModel, type ReadMark, toFeedEntry } from './feed-model';
-import { gather } from './feed-times';
+import { gather } from './relative-time';
 import type { FeedView } from './feed-view';
 
 const MAX_REMEMBERED = 1_000;

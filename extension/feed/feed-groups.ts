@@ -1,6 +1,6 @@
 /** Filters and groups feed rows. Pure. */
-import type { EntryType } from '../../core/entry';
-import { groupBy } from '../../core/group-by';
+import type { EntryType } from '../../core/entry/entry';
+import { groupBy } from '../../core/base/group-by';
 import type { FeedEntry, FeedRow } from './feed-model';
 
 export interface Arrangement {

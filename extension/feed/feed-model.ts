@@ -1,10 +1,10 @@
 /** The feed's state: its entries, which are unread or new, and which are deferred while the user browses. Pure. */
-import { entryKey, type Flag, titleOf, type EntryType, type StoredEntry } from '../../core/entry';
-import { writtenAt } from '../../core/machine/received/received-entries';
-import { fairShare } from '../../core/newest';
-import { type Standing, standingOf } from '../../core/standing';
-import type { Flags } from '../../core/sync/flags';
-import { MAX_FEED_ENTRIES } from '../project/status';
+import { entryKey, type Flag, titleOf, type EntryType, type StoredEntry } from '../../core/entry/entry';
+import { writtenAt } from '../../core/machine/cache-db/entry-cache';
+import { fairShare } from '../../core/entry/version-chains';
+import { type Standing, standingOf } from '../../core/entry/status';
+import type { Flags } from '../../core/sync/entry-flags';
+import { MAX_FEED_ENTRIES } from '../project/connection-status';
 
 /** An entry without its content, which stays on disk to save memory. */
 export interface FeedEntry {

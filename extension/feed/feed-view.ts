@@ -1,20 +1,20 @@
 /** Shows the {@link FeedModel} as a tree, with icons, ages and labels for screen readers. */
 import * as vscode from 'vscode';
-import type { KnownEntry } from '../../core/client/known-entries';
-import { localDate } from '../../core/context/draft';
-import { entryKey } from '../../core/entry';
-import { typeFacts } from '../../core/entry-types';
-import { oneLine, plainTitle, visibleLine } from '../../core/foreign-text';
-import { DAY_MS, plural } from '../../core/quantity';
+import type { KnownEntry } from '../../core/client/query/load-entries';
+import { localDate } from '../../core/markdown/draft';
+import { entryKey } from '../../core/entry/entry';
+import { typeFacts } from '../../core/entry/entry-types';
+import { oneLine, plainTitle, visibleLine } from '../../core/entry/untrusted-text';
+import { DAY_MS, plural } from '../../core/base/units';
 import type { Finding } from '../../core/review/findings';
 import type { Projects } from '../project/projects';
-import type { FeedState } from '../project/status';
-import { setContext, setting } from '../shared/editor';
-import { statusLabel } from './entry-document';
-import { hoverOf } from './entry-documents';
+import type { FeedState } from '../project/connection-status';
+import { setContext, setting } from '../common/vscode-helpers';
+import { statusLabel } from './entry-markdown';
+import { hoverOf } from './entry-document-provider';
 import { type Arrangement, arrange, type FeedGroup, isFiltering, SHOW_ALL } from './feed-groups';
 import { FeedModel, type FeedRow } from './feed-model';
-import { gather, relativeTime, shortAge } from './feed-times';
+import { gather, relativeTime, shortAge } from './relative-time';
 
 /** The editor redraws a tree at most every 200 ms. */
 const GATHER_MS = 300;

@@ -1,9 +1,9 @@
 /** Runs the local hub using the extension's settings, and remembers whether the user wants it running. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { HubError, messageOf } from '../../core/errors';
+import { HubError, messageOf } from '../../core/base/errors';
 import { ctxHome } from '../../core/machine/files/platform';
-import { inform, setContext, setting, warn } from '../shared/editor';
+import { inform, setContext, setting, warn } from '../common/vscode-helpers';
 import { type BundleCopy, copyBundles, removeOldCopies } from './bundle-copy';
 import {
   ensureLocalHub,

@@ -4,10 +4,10 @@ import fs from 'node:fs/promises';
 import net from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { CODE_FACTS, HubError } from '../../core/errors';
+import { CODE_FACTS, HubError } from '../../core/base/errors';
 import { ignoring } from '../../core/machine/files/file-errors';
 import { type HubFile, readHubFile } from '../../core/machine/local-hub/hub-file';
-import { findLocalHub } from '../../core/machine/local-hub/local-control';
+import { findLocalHub } from '../../core/machine/local-hub/control-client';
 import { copyBundles, noteStarted } from './bundle-copy';
 
 export interface RunningHub extends HubFile {

@@ -1,6 +1,6 @@
 /** Determines which files the language server handles, and what they contain. Pure. */
-import { ENTRY_TYPES, typeFacts } from '../../core/entry-types';
-import type { EntryType } from '../../core/entry';
+import { ENTRY_TYPES, typeFacts } from '../../core/entry/entry-types';
+import type { EntryType } from '../../core/entry/entry';
 
 export interface ContextFile {
   /** The folder that contains `.context`. */

@@ -17,20 +17,20 @@ import {
   type Range,
 } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { EntryType } from '../../core/entry';
-import { typeFacts } from '../../core/entry-types';
-import { capitalized } from '../../core/context/fields';
-import { renderDraft } from '../../core/context/render';
-import { noteIn, type Notes, setNotes } from '../../core/context/notes';
-import { sharedContent } from '../../core/context/parse';
+import type { EntryType } from '../../core/entry/entry';
+import { typeFacts } from '../../core/entry/entry-types';
+import { capitalized } from '../../core/markdown/fields';
+import { renderDraft } from '../../core/markdown/render';
+import { noteIn, type Notes, setNotes } from '../../core/markdown/metadata-fields';
+import { sharedContent } from '../../core/markdown/parse';
 import { localIdOf } from '../../core/client/project/local-entries';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { confirmed, retired } from '../../core/review/verdicts';
-import { findSecret } from '../../core/secrets';
-import { standingOf } from '../../core/standing';
-import type { ContextDocument, Problem, ProblemCode, Span } from '../../core/context/model';
+import { findSecret } from '../../core/protocol/secret-scanner';
+import { standingOf } from '../../core/entry/status';
+import type { ContextDocument, Problem, ProblemCode, Span } from '../../core/markdown/model';
 import { lensTitle, type ProjectShares } from './share-states';
-import { emptyDraft, emptyField, missingFields, missingIn, plainOf, snippetOf } from './skeleton';
+import { emptyDraft, emptyField, missingFields, missingIn, plainOf, snippetOf } from './snippets';
 
 const SYMBOL_KINDS: Readonly<Record<EntryType, SymbolKind>> = {
   decision: SymbolKind.Event,

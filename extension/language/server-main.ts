@@ -11,10 +11,10 @@ import {
   type InitializeResult,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { diagnose } from '../../core/context/diagnose';
-import { localDate } from '../../core/context/draft';
-import type { ContextDocument } from '../../core/context/model';
-import { parseContext } from '../../core/context/parse';
+import { diagnose } from '../../core/markdown/diagnose';
+import { localDate } from '../../core/markdown/draft';
+import type { ContextDocument } from '../../core/markdown/model';
+import { parseContext } from '../../core/markdown/parse';
 import { contextFile, scannedAs, type ContextFile } from './context-file';
 import { completionsOf, diagnosticsOf, fixesOf, foldsOf, lensesOf, reviewsOf, secretsOf, symbolsOf } from './features';
 import { SHARES_NOTIFICATION, type ProjectShares } from './share-states';

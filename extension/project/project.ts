@@ -1,28 +1,33 @@
 /** A workspace project: its `.context` folder, hub connection and share state. */
 import fs from 'node:fs';
 import * as vscode from 'vscode';
-import { type Connection, earlierFolder, readConnection, writeConnection } from '../../core/client/connection-file';
-import { takeAlong } from '../../core/client/earlier-folders';
-import { watchFiles } from '../../core/client/file-watch';
-import { findHubFolder, hubFolder, type HubFolder } from '../../core/client/hub-folder/hub-folder';
-import { keyFile } from '../../core/client/hub-folder/sealed-file';
-import { Knowledge } from '../../core/client/knowledge';
+import {
+  type Connection,
+  earlierFolder,
+  readConnection,
+  writeConnection,
+} from '../../core/client/state/connection-file';
+import { takeAlong } from '../../core/client/setup/moved-project';
+import { watchFiles } from '../../core/machine/files/file-watch';
+import { findHubFolder, hubFolder, type HubFolder } from '../../core/client/state/hub-folder';
+import { keyFile } from '../../core/client/state/signed-file';
+import { Knowledge } from '../../core/client/query/knowledge-base';
 import { refuseTracked } from '../../core/client/project/git';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { readReceived } from '../../core/client/received';
-import { identityOf, SyncClient } from '../../core/client/sync-client';
-import { ENTRY_TYPES, entryKey, type EntryName, type FlaggedEntry, type StoredEntry } from '../../core/entry';
-import { HubError, messageOf } from '../../core/errors';
+import { readReceived } from '../../core/client/cache/project-cache';
+import { identityOf, SyncClient } from '../../core/client/cache/sync-client';
+import { ENTRY_TYPES, entryKey, type EntryName, type FlaggedEntry, type StoredEntry } from '../../core/entry/entry';
+import { HubError, messageOf } from '../../core/base/errors';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import { entriesNamed, fairlyNewest, type View } from '../../core/machine/received/find-entries';
-import { flagsIn } from '../../core/machine/received/received-entries';
-import { SerialQueue } from '../../core/serial-queue';
-import { type Flags, withMarks } from '../../core/sync/flags';
-import type { PlacedMark } from '../../core/sync/intake';
+import { entriesNamed, fairlyNewest, type View } from '../../core/machine/cache-db/queries';
+import { flagsIn } from '../../core/machine/cache-db/entry-cache';
+import { SerialQueue } from '../../core/base/serial-queue';
+import { type Flags, withMarks } from '../../core/sync/entry-flags';
+import type { PlacedMark } from '../../core/sync/validate-incoming';
 import type { HubService } from '../hub/hub-service';
-import { inform, watch } from '../shared/editor';
-import { readShares, type Shares } from './shares';
-import { type ConnectionFacts, MAX_FEED_ENTRIES, type ProjectStatus } from './status';
+import { inform, watch } from '../common/vscode-helpers';
+import { readShares, type Shares } from './read-share-states';
+import { type ConnectionFacts, MAX_FEED_ENTRIES, type ProjectStatus } from './connection-status';
 
 /** An event about entries received from other projects. */
 export type News =

@@ -1,10 +1,10 @@
 /** The status bar item: shows connection status and new and pending counts, and opens a menu when clicked. */
 import * as vscode from 'vscode';
-import { typeFacts } from '../../core/entry-types';
-import { visibleLine } from '../../core/foreign-text';
+import { typeFacts } from '../../core/entry/entry-types';
+import { visibleLine } from '../../core/entry/untrusted-text';
 import type { Projects } from './projects';
 import type { Project } from './project';
-import { lagOf, phaseWords, statusText } from './status';
+import { lagOf, phaseWords, statusText } from './connection-status';
 
 /** Connection details for the tooltip and diagnostics. Never includes a token. */
 export function factsOf({ origin, status, shares }: Project): readonly (readonly [label: string, value: string])[] {

@@ -3,13 +3,13 @@ import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { addEntry } from '../../core/client/project/context-file';
 import { conflictIn, localEntries, localIdOf } from '../../core/client/project/local-entries';
-import { currentVersion, type VersionOptions } from '../../core/client/version-base';
-import { checkDraft, cleanDraft, copiedEntry, localDate } from '../../core/context/draft';
-import type { ContextEntry, Draft } from '../../core/context/model';
-import { parseContext, sharedContent } from '../../core/context/parse';
-import { renderDraft } from '../../core/context/render';
-import type { EntryType, PublishedEntry, StoredEntry } from '../../core/entry';
-import { HubError } from '../../core/errors';
+import { currentVersion, type VersionOptions } from '../../core/client/changes/version-base';
+import { checkDraft, cleanDraft, copiedEntry, localDate } from '../../core/markdown/draft';
+import type { ContextEntry, Draft } from '../../core/markdown/model';
+import { parseContext, sharedContent } from '../../core/markdown/parse';
+import { renderDraft } from '../../core/markdown/render';
+import type { EntryType, PublishedEntry, StoredEntry } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
 import type { Project } from '../project/project';
 
 /** @throws HubError `io_failed` */

@@ -1,14 +1,14 @@
 /** Shares an entry that is already saved. If the hub is unreachable, queues it and warns once per outage. */
 import * as vscode from 'vscode';
-import { shareEntry, type ShareOutcome } from '../../core/client/share';
-import type { PublishedEntry } from '../../core/entry';
-import { plainTitle } from '../../core/foreign-text';
-import { findSecret } from '../../core/secrets';
+import { shareEntry, type ShareOutcome } from '../../core/client/publish/share';
+import type { PublishedEntry } from '../../core/entry/entry';
+import { plainTitle } from '../../core/entry/untrusted-text';
+import { findSecret } from '../../core/protocol/secret-scanner';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import type { Projects } from '../project/projects';
-import type { ConnectionFacts } from '../project/status';
-import { complain, confirm, inform, offer, type Offer, setting, tick, warn } from '../shared/editor';
+import type { ConnectionFacts } from '../project/connection-status';
+import { complain, confirm, inform, offer, type Offer, setting, tick, warn } from '../common/vscode-helpers';
 
 const NAMED_HUBS = 'namedHubs';
 const WARN = 'ctxHub.connection.warnWhenUnreachable';

@@ -1,6 +1,6 @@
 /** Applies committed entries to the state machine, one after the other, and then removes old ones from the Raft log. */
-import { HubError } from '../../core/errors';
-import { SerialQueue } from '../../core/serial-queue';
+import { HubError } from '../../core/base/errors';
+import { SerialQueue } from '../../core/base/serial-queue';
 import { WatermarkTimer } from '../engine/batch';
 import type { CommandResult } from '../state/commands';
 import type { DiskFullRetry } from './disk-full-retry';

@@ -1,11 +1,11 @@
 /** Changes of membership and leadership that the operator requests (thesis chapter 4). Any node takes them. */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
-import { HubError, onFault } from '../../core/errors';
+import { HubError, onFault } from '../../core/base/errors';
 import { MAX_NODES } from '../config/cluster-config';
 import { ELECTION_TIMEOUT_MS } from './election-timeout';
 import type { MemberDirectory } from './member-directory';
-import { type Member, type NodeInfo, parseNodeInfo } from './members';
+import { type Member, type NodeInfo, parseNodeInfo } from './member-status';
 import { PeerLink } from './peers/peer-link';
 import type { ConfigurationChange } from './raft/configuration';
 import { NOBODY } from './raft/message';

@@ -4,11 +4,11 @@
  * in the same form.
  */
 import * as z from 'zod';
-import { parsedAs } from '../../core/schema';
-import { isTimestamp } from '../../core/entry';
-import { HubError, toWireCode } from '../../core/errors';
-import { LF, textOfJson } from '../../core/line';
-import { fromWireError, toWireError, wireError } from '../../core/wire';
+import { parsedAs } from '../../core/protocol/schemas';
+import { isTimestamp } from '../../core/entry/entry';
+import { HubError, toWireCode } from '../../core/base/errors';
+import { LF, textOfJson } from '../../core/protocol/log-line';
+import { fromWireError, toWireError, wireError } from '../../core/protocol/responses';
 import {
   type AcceptedEntry,
   type Command,

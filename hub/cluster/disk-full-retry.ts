@@ -1,6 +1,6 @@
 /** Retries work that a full disk must not drop, until there is space or the node stops. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError } from '../../core/errors';
+import { HubError } from '../../core/base/errors';
 
 const RETRY_MS = 200;
 

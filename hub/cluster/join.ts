@@ -1,15 +1,15 @@
 /** The first start of a node: it founds a cluster, alone or with others, or waits to be added to one. */
-import { HubError } from '../../core/errors';
+import { HubError } from '../../core/base/errors';
 import { unreachableHint } from '../config/cluster-config';
-import { dataFiles, holdsAnything, writeHubId } from '../data/data-directory';
-import type { Disk } from '../data/disk';
-import { readMeta } from '../data/meta';
-import { removeIfThere } from '../data/whole-file';
+import { dataFiles, holdsAnything, writeHubId } from '../data-dir/data-directory';
+import type { Disk } from '../data-dir/disk';
+import { readMeta } from '../data-dir/meta-file';
+import { removeIfThere } from '../data-dir/durable-file';
 import { openStore } from '../store/open';
 import type { Store } from '../store/store';
-import { form, type Formation, type JoinOptions, openFormationServer } from './formation';
+import { form, type Formation, type JoinOptions, openFormationServer } from './bootstrap';
 import type { JoinedNode } from './member-directory';
-import type { Member } from './members';
+import type { Member } from './member-status';
 import {
   lostDataError,
   newNodeFile,

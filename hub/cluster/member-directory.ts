@@ -1,11 +1,11 @@
 /** Knows the members of the cluster, and keeps two connections to each: heartbeats never wait behind entries. */
 import { EventEmitter } from 'node:events';
-import { HubError } from '../../core/errors';
+import { HubError } from '../../core/base/errors';
 import type { RunningNode } from '../engine/batch';
-import { type Answer, type Member, type MemberInfo, parseNodeInfo, type PeerRow, peerRows } from './members';
+import { type Answer, type Member, type MemberInfo, parseNodeInfo, type PeerRow, peerRows } from './member-status';
 import { encodeMessage, type Frame, isBulk } from './peers/frame';
 import { PeerLink } from './peers/peer-link';
-import type { PeerChannel, PeerIdentity } from './peers/proof';
+import type { PeerChannel, PeerIdentity } from './peers/handshake';
 import { type Message, NOBODY } from './raft/message';
 
 export interface JoinedNode {

@@ -1,24 +1,24 @@
 /**
  * Opens the engine of a node of a cluster. Each part knows only those created before it; back there are only events.
  */
-import { HubError } from '../../core/errors';
+import { HubError } from '../../core/base/errors';
 import { durationText } from '../config/cluster-config';
-import { type Fault, faultOf } from '../config/troubles';
-import { freeBytes } from '../data/disk';
+import { type Fault, faultOf } from '../monitoring/alerts';
+import { freeBytes } from '../data-dir/disk';
 import { type LogEngine, overStore } from '../engine/log-engine';
 import { COMMAND_VERSION, requiredVersion } from '../state/commands';
 import { ClusterAdmin } from './cluster-admin';
-import type { JoinOptions } from './formation';
+import type { JoinOptions } from './bootstrap';
 import { joinCluster } from './join';
 import { type JoinedNode, MemberDirectory } from './member-directory';
-import type { MemberInfo, PeerRow } from './members';
+import type { MemberInfo, PeerRow } from './member-status';
 import { openData, type OpenedData, recordLostEntries, withoutRepair } from './node-data';
 import { answerPeer, IncomingEntryCheck, lineFetcher } from './peer-requests';
 import { PeerServer } from './peers/peer-server';
-import type { PeerIdentity } from './peers/proof';
+import type { PeerIdentity } from './peers/handshake';
 import { RaftEngine } from './raft-engine';
 import { LostEntriesError, NOBODY } from './raft/message';
-import { RejectedEntries } from './rejected-entries';
+import { RejectedEntries } from './discarded-entries';
 import { Replica } from './replica';
 import { StateMachine } from './state-machine';
 

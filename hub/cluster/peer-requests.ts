@@ -1,18 +1,18 @@
 /** What nodes ask each other besides consensus, and the check of what a leader sends. */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
-import { checkPublishedEntry, type PublishedEntry } from '../../core/entry';
-import { HubError, messageOf } from '../../core/errors';
-import { type Cursor, isBlank } from '../../core/line';
-import { parsedAs } from '../../core/schema';
+import { checkPublishedEntry, type PublishedEntry } from '../../core/entry/entry';
+import { HubError, messageOf } from '../../core/base/errors';
+import { type Cursor, isBlank } from '../../core/protocol/log-line';
+import { parsedAs } from '../../core/protocol/schemas';
 import type { LogLine } from '../state/hub-state';
-import { ChainChecker } from '../store/check/chain';
+import { ChainChecker } from '../store/integrity/hash-chain';
 import { StoredLine } from '../store/log-reader';
 import type { Store } from '../store/store';
 import { adminRequestSchema, type ClusterAdmin } from './cluster-admin';
 import { decodeBatch } from './command-batch';
 import type { MemberDirectory } from './member-directory';
-import type { MemberInfo } from './members';
+import type { MemberInfo } from './member-status';
 import type { PeerAnswer } from './peers/peer-server';
 import type { RaftEngine } from './raft-engine';
 import type { Entry, Message } from './raft/message';

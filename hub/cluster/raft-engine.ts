@@ -2,7 +2,7 @@
  * Takes commands and answers them: the leader proposes them in batches, a follower forwards them to the leader.
  * Commands are idempotent (ids, records), so the engine resends an unanswered command until its deadline.
  */
-import { HubError, onFault } from '../../core/errors';
+import { HubError, onFault } from '../../core/base/errors';
 import {
   answer,
   MAX_WAITING_BYTES,

@@ -1,7 +1,7 @@
 /** Drives the consensus core of one node. It knows entries and messages, but not commands. */
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
-import { type HubError, messageOf, onFault } from '../../core/errors';
+import { type HubError, messageOf, onFault } from '../../core/base/errors';
 import type { CommandResult } from '../state/commands';
 import { ApplyQueue, type ApplyQueueParts } from './apply-queue';
 import { DiskFullRetry } from './disk-full-retry';

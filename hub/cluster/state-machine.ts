@@ -4,9 +4,9 @@
  */
 import { EventEmitter } from 'node:events';
 import * as z from 'zod';
-import { HubError } from '../../core/errors';
-import type { Cursor } from '../../core/line';
-import { cursorSchema, parsedAs } from '../../core/schema';
+import { HubError } from '../../core/base/errors';
+import type { Cursor } from '../../core/protocol/log-line';
+import { cursorSchema, parsedAs } from '../../core/protocol/schemas';
 import { type CommandResult, keysIn } from '../state/commands';
 import type { HubState, KnownEntry, LogLine } from '../state/hub-state';
 import { personSchema, recordSchema } from '../state/records';
@@ -14,7 +14,7 @@ import { markIn } from '../store/log-reader';
 import { takenBackBy } from '../store/redaction';
 import type { Store } from '../store/store';
 import { type CommandBatch, decodeBatch, jsonOf } from './command-batch';
-import { type Member, memberSchema } from './members';
+import { type Member, memberSchema } from './member-status';
 import { configurationSchema } from './peers/frame';
 import { allMembers, type Configuration, type ConfigurationChange } from './raft/configuration';
 import type { Entry, Snapshot } from './raft/message';

@@ -1,14 +1,14 @@
 /** `ctx hub client list|revoke|approve|grant`: who may connect, and what they may read. Never shows a token. */
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { limitsText } from '../../core/access';
-import { accessSchema } from '../../core/schema';
-import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { askLocalHub } from '../../core/machine/local-hub/local-control';
-import type { ClientInfo } from '../../core/wire';
-import { askHub, type HubFlags, withRemoteFlags } from './ask-hub';
-import { addCommand, type CommandContext, type Flags, type Run, textTable } from './context';
+import { limitsText } from '../../core/protocol/read-access';
+import { accessSchema } from '../../core/protocol/schemas';
+import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { askLocalHub } from '../../core/machine/local-hub/control-client';
+import type { ClientInfo } from '../../core/protocol/responses';
+import { askHub, type HubFlags, withRemoteFlags } from './hub-request';
+import { addCommand, type CommandContext, type Flags, type Run, textTable } from './command-helpers';
 
 function stateOf({ access, revoked_at }: Pick<ClientInfo, 'access' | 'revoked_at'>): string {
   if (revoked_at !== undefined) return `revoked ${revoked_at}`;

@@ -3,17 +3,17 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { entryKey, type StampedEntry, titleOf } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { visibleLine, visibleText } from '../../core/foreign-text';
-import { MAX_BATCH_ENTRIES } from '../../core/limits';
-import { askLocalHub, findLocalHub } from '../../core/machine/local-hub/local-control';
-import { plural } from '../../core/quantity';
-import { stampedMembers } from '../../core/requests';
-import { readRejectedLines, rejectedPath } from '../cluster/rejected-entries';
+import { entryKey, type StampedEntry, titleOf } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { visibleLine, visibleText } from '../../core/entry/untrusted-text';
+import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
+import { askLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
+import { plural } from '../../core/base/units';
+import { stampedMembers } from '../../core/protocol/requests';
+import { readRejectedLines, rejectedPath } from '../cluster/discarded-entries';
 import { type ImportedEntry, importedSchema, importEntries } from '../engine/propose-entries';
 import { type BadImportLine, type ImportLine, OriginalEntries, readImport, withdrawnIn } from '../store/import';
-import { addCommand, type CommandContext, type Flags, type Run, textTable } from './context';
+import { addCommand, type CommandContext, type Flags, type Run, textTable } from './command-helpers';
 
 /** Imports a batch. The results are in the order of the entries. */
 type Importer = (entries: readonly StampedEntry[]) => Promise<readonly ImportedEntry[]>;

@@ -1,13 +1,13 @@
 /** `ctx hub peer add|remove|list`, `ctx hub stepdown`, and `ctx hub recover` after the loss of a majority. */
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { HubError } from '../../core/errors';
-import { parseHubAddress } from '../../core/hub-address';
-import { askLocalHub } from '../../core/machine/local-hub/local-control';
-import { type PeerRow, peersAnswerSchema } from '../cluster/members';
-import { type DataExtent, readDataExtent, recoverCluster } from '../cluster/recover';
-import { nodeDisk } from '../data/disk';
-import { addCommand, type CommandContext, type Flags, type Run, textTable } from './context';
+import { HubError } from '../../core/base/errors';
+import { parseHubAddress } from '../../core/protocol/hub-address';
+import { askLocalHub } from '../../core/machine/local-hub/control-client';
+import { type PeerRow, peersAnswerSchema } from '../cluster/member-status';
+import { type DataExtent, readDataExtent, recoverCluster } from '../cluster/quorum-recovery';
+import { nodeDisk } from '../data-dir/disk';
+import { addCommand, type CommandContext, type Flags, type Run, textTable } from './command-helpers';
 
 /** A change may have to wait for an election, for the new node's answer and for a commit. */
 const ADMIN_TIMEOUT_MS = 30_000;

@@ -1,23 +1,23 @@
 /** `ctx hub invite|people|role|remove|audit`: who belongs to the team, and what they did. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { limitsText } from '../../core/access';
+import { limitsText } from '../../core/protocol/read-access';
 import { jsonAnswer } from '../../core/command-line/program';
-import { HubError } from '../../core/errors';
-import { parseHubAddress } from '../../core/hub-address';
-import { accessLine, parseInvitation } from '../../core/invitation';
-import { invitationLink } from '../../core/invitation-link';
-import { readSmallFile } from '../../core/machine/files/plain-file';
-import { isRole, repositoryClient, type Role, ROLES } from '../../core/people';
-import { plural, timeText } from '../../core/quantity';
-import type { Request } from '../../core/requests';
-import { CERTIFICATE_AUTHORITY } from '../../core/token';
-import type { Answer, AuditLine, PersonInfo } from '../../core/wire';
+import { HubError } from '../../core/base/errors';
+import { parseHubAddress } from '../../core/protocol/hub-address';
+import { accessLine, parseInvitation } from '../../core/protocol/invitation';
+import { invitationLink } from '../../core/protocol/invitation-link';
+import { readSmallFile } from '../../core/machine/files/regular-file';
+import { isRole, repositoryClient, type Role, ROLES } from '../../core/protocol/roles';
+import { plural, timeText } from '../../core/base/units';
+import type { Request } from '../../core/protocol/requests';
+import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+import type { Answer, AuditLine, PersonInfo } from '../../core/protocol/responses';
 import { durationOf } from '../config/cluster-config';
 import { mintToken } from '../server/authenticator';
-import { askHub, type HubFlags, withRemoteFlags } from './ask-hub';
-import { addCommand, type CommandContext, type Run, textTable } from './context';
-import { askToMark } from './marks';
+import { askHub, type HubFlags, withRemoteFlags } from './hub-request';
+import { addCommand, type CommandContext, type Run, textTable } from './command-helpers';
+import { askToMark } from './redact-and-hide';
 
 function roleOf(text: string): Role {
   if (isRole(text)) return text;

@@ -1,16 +1,16 @@
 /** `ctx hub verify` checks the data of a hub; `ctx hub repair` removes damage, and says what was lost. */
 import type { Command } from 'commander';
-import { HubError } from '../../core/errors';
-import { findLocalHub } from '../../core/machine/local-hub/local-control';
-import { plural } from '../../core/quantity';
+import { HubError } from '../../core/base/errors';
+import { findLocalHub } from '../../core/machine/local-hub/control-client';
+import { plural } from '../../core/base/units';
 import { refuseNode } from '../cluster/node-data';
-import { dataFiles } from '../data/data-directory';
-import { nodeDisk } from '../data/disk';
-import { inspect, type Inspection, sequences } from '../store/check/diagnose';
-import { applyRepair, planRepair, type RepairOptions, type RepairPlan } from '../store/check/repair';
-import type { BadRegion } from '../store/check/survey';
+import { dataFiles } from '../data-dir/data-directory';
+import { nodeDisk } from '../data-dir/disk';
+import { inspect, type Inspection, sequences } from '../store/integrity/diagnose';
+import { applyRepair, planRepair, type RepairOptions, type RepairPlan } from '../store/integrity/repair';
+import type { BadRegion } from '../store/integrity/find-corruption';
 import { resumeRedaction } from '../store/redaction';
-import { addCommand, type CommandContext, type Flags, type Run } from './context';
+import { addCommand, type CommandContext, type Flags, type Run } from './command-helpers';
 
 const regionJson = ({ offset, length, lineNumber, lines, reason, lost }: BadRegion): object => ({
   offset,

@@ -1,19 +1,19 @@
 /** `ctx hub restore <dir>`: replaces the data of a stopped hub with a backup. Access changes made since stay in effect. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { HubError } from '../../core/errors';
+import { HubError } from '../../core/base/errors';
 import { confirm } from '../../core/machine/terminal/process-io';
-import { plural } from '../../core/quantity';
+import { plural } from '../../core/base/units';
 import { refuseNode } from '../cluster/node-data';
-import { whoCanConnect } from '../data/clients';
-import { prepareDataDirectory } from '../data/data-directory';
-import { asIoError, nodeDisk } from '../data/disk';
-import { placeOf } from '../data/in-database';
+import { whoCanConnect } from '../data-dir/clients-file';
+import { prepareDataDirectory } from '../data-dir/data-directory';
+import { asIoError, nodeDisk } from '../data-dir/disk';
+import { placeOf } from '../data-dir/database-marker';
 import { replayMarks } from '../engine/replay-marks';
 import { type Withdrawn, withdrawnIn } from '../store/import';
 import type { Redo } from '../store/replay/redo';
 import { planRestore, restore, type RestorePlan } from '../store/restore';
-import { addCommand, type CommandContext, type Flags, type Run } from './context';
+import { addCommand, type CommandContext, type Flags, type Run } from './command-helpers';
 
 type RestoreRun = Run<Flags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
 

@@ -3,16 +3,16 @@ import { type Command, Option } from 'commander';
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError } from '../../core/errors';
-import { DEFAULT_PORT } from '../../core/limits';
+import { HubError } from '../../core/base/errors';
+import { DEFAULT_PORT } from '../../core/base/limits';
 import { isOpenToOthers, isProcessAlive, processStartTime } from '../../core/machine/files/platform';
 import { type HubFile, hubLockPath } from '../../core/machine/local-hub/hub-file';
-import { controlRequest, findLocalHub } from '../../core/machine/local-hub/local-control';
-import type { ProgramIo } from '../../core/program';
+import { controlRequest, findLocalHub } from '../../core/machine/local-hub/control-client';
+import type { ProgramIo } from '../../core/base/program-io';
 import { unreachableHint } from '../config/cluster-config';
 import { dataDirOf, hubConfig, type HubConfig, type StartFlags } from '../config/config';
-import { serve, type ServeFlags, startDaemon } from '../run/serve';
-import { DATA_DIR_FLAG, ENGINE_URL_FLAG, type CommandContext, withFlags } from './context';
+import { serve, type ServeFlags, startDaemon } from '../runtime/serve';
+import { DATA_DIR_FLAG, ENGINE_URL_FLAG, type CommandContext, withFlags } from './command-helpers';
 
 type Flags = StartFlags & ServeFlags;
 

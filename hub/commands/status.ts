@@ -2,15 +2,15 @@
 import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { HubError, onFault } from '../../core/errors';
-import { parseHubAddress } from '../../core/hub-address';
-import { REQUEST_TIMEOUT_MS } from '../../core/limits';
-import { readConnection } from '../../core/client/connection-file';
-import { socketTrouble } from '../../core/client/hub-connect';
-import { type HubSession, inSession } from '../../core/client/hub-session';
-import { openJoined } from '../../core/client/join';
-import { findJoinedHub } from '../../core/client/joined-hubs';
-import { openFor } from '../../core/client/open-any';
+import { HubError, onFault } from '../../core/base/errors';
+import { parseHubAddress } from '../../core/protocol/hub-address';
+import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
+import { readConnection } from '../../core/client/state/connection-file';
+import { socketTrouble } from '../../core/client/transport/connect';
+import { type HubSession, inSession } from '../../core/client/transport/hub-session';
+import { openJoined } from '../../core/client/setup/join';
+import { findJoinedHub } from '../../core/client/state/joined-hubs';
+import { openFor } from '../../core/client/transport/address-failover';
 import { findProject } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
 import {
@@ -20,13 +20,13 @@ import {
   notRunning,
   parseHealth,
   statusRequest,
-} from '../../core/machine/local-hub/local-control';
-import type { ProgramIo } from '../../core/program';
-import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/token';
-import { parseStatus, type StatusInfo } from '../../core/wire';
-import type { PeerRow } from '../cluster/members';
-import { type HubFlags, tokenFrom, withRemoteFlags } from './ask-hub';
-import { addCommand, type CommandContext, type Run } from './context';
+} from '../../core/machine/local-hub/control-client';
+import type { ProgramIo } from '../../core/base/program-io';
+import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/protocol/token';
+import { parseStatus, type StatusInfo } from '../../core/protocol/responses';
+import type { PeerRow } from '../cluster/member-status';
+import { type HubFlags, tokenFrom, withRemoteFlags } from './hub-request';
+import { addCommand, type CommandContext, type Run } from './command-helpers';
 import { askPeers, peerTable } from './peer';
 
 type StatusRun = Run<HubFlags<never, 'exitCode' | 'watch'>>;

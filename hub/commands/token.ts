@@ -1,11 +1,11 @@
 /** `ctx hub open` and `ctx hub token rotate`: on the hub's own machine, they need no token. */
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { askLocalHub } from '../../core/machine/local-hub/local-control';
+import { askLocalHub } from '../../core/machine/local-hub/control-client';
 import { openPage } from '../../core/machine/terminal/browser';
-import { PAGE_HOST } from '../../core/page';
+import { PAGE_HOST } from '../../core/protocol/web-api';
 import { dataDirOf } from '../config/config';
-import { addCommand, type CommandContext, DATA_DIR_FLAG } from './context';
+import { addCommand, type CommandContext, DATA_DIR_FLAG } from './command-helpers';
 
 const OPEN_HELP = `
 The page of an operator shows everything, until 12 hours after the code.

@@ -1,8 +1,8 @@
 /** The configuration of a node of a cluster: checks the flags and returns one value. */
 import path from 'node:path';
-import { HubError } from '../../core/errors';
-import { isLoopbackHost, parseHubAddress } from '../../core/hub-address';
-import { readSmallFile } from '../../core/machine/files/plain-file';
+import { HubError } from '../../core/base/errors';
+import { isLoopbackHost, parseHubAddress } from '../../core/protocol/hub-address';
+import { readSmallFile } from '../../core/machine/files/regular-file';
 
 export type ClusterFlags = Readonly<
   Partial<Record<'peers' | 'advertise' | 'clusterSecretFile' | 'raftKeepEntries' | 'maxAuthAge', string>>

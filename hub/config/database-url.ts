@@ -2,10 +2,10 @@
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
-import { HubError } from '../../core/errors';
-import { isLoopbackHost } from '../../core/hub-address';
-import { readSmallFile } from '../../core/machine/files/plain-file';
-import type { ProgramIo } from '../../core/program';
+import { HubError } from '../../core/base/errors';
+import { isLoopbackHost } from '../../core/protocol/hub-address';
+import { readSmallFile } from '../../core/machine/files/regular-file';
+import type { ProgramIo } from '../../core/base/program-io';
 
 export type DatabaseUrl = Readonly<ReturnType<typeof parseDatabaseUrl>>;
 export type DatabaseServer = Readonly<ReturnType<typeof serverOf>>;

@@ -1,5 +1,5 @@
-/** Limits of a hub. Those of the wire protocol are in core/limits, those between nodes in hub/cluster/peers/frame. */
-import { MAX_FRAME_BYTES } from '../../core/limits';
+/** Limits of a hub. Those of the wire protocol are in core/base/limits, those between nodes in hub/cluster/peers/frame. */
+import { MAX_FRAME_BYTES } from '../../core/base/limits';
 
 export type ServerLimits = Readonly<typeof DEFAULT_LIMITS>;
 

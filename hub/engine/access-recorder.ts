@@ -3,8 +3,8 @@
  * "Recovery records"). It follows the engine's state instead of requests: no kind of change can be forgotten, and each
  * node records the changes that were made through other nodes.
  */
-import { onFault } from '../../core/errors';
-import { ACCESS_EVENTS, ACCESS_STATE, type Audit, MARK_STATE } from '../config/audit';
+import { onFault } from '../../core/base/errors';
+import { ACCESS_EVENTS, ACCESS_STATE, type Audit, MARK_STATE } from '../monitoring/audit-log';
 import { encodeRows, hashAccess } from '../state/access-rows';
 import type { Command, CommandResult } from '../state/commands';
 import type { LogLine } from '../store/log-reader';

@@ -1,6 +1,6 @@
 /** How engines collect commands into batches, and when they write the watermark. */
 import { EventEmitter } from 'node:events';
-import { HubError } from '../../core/errors';
+import { HubError } from '../../core/base/errors';
 import { type Command, type CommandResult, commandSince } from '../state/commands';
 import type { LogLine } from '../state/hub-state';
 

@@ -2,9 +2,9 @@
  * The entries that readers do not get, because an operator has hidden them or their text was taken back. A page that was
  * read just before may still contain such a text, and would reach a reader after the mark.
  */
-import { entryKey, type StampedEntry } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { HOUR_MS } from '../../core/quantity';
+import { entryKey, type StampedEntry } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { HOUR_MS } from '../../core/base/units';
 import { type LogLine, markIn, tailOf } from '../store/log-reader';
 import type { LogEngine } from './log-engine';
 

@@ -1,8 +1,8 @@
 /** What an engine does: it orders commands, makes them durable, and returns their results. */
-import { entryKey } from '../../core/entry';
-import type { HubError } from '../../core/errors';
-import type { Fault } from '../config/troubles';
-import type { Watermark } from '../data/meta';
+import { entryKey } from '../../core/entry/entry';
+import type { HubError } from '../../core/base/errors';
+import type { Fault } from '../monitoring/alerts';
+import type { Watermark } from '../data-dir/meta-file';
 import type { ClientDirectory } from '../state/client-directory';
 import type { Command, CommandResult } from '../state/commands';
 import type { HubState } from '../state/hub-state';

@@ -2,8 +2,8 @@
  * What is known of the whole log: which entries are versions of one another, and who has written for which project. It
  * reads the log once, when first asked, and then only what is new, so no request makes the hub read everything again.
  */
-import { entryKey, isEntryType, type StoredEntry } from '../../core/entry';
-import { SerialQueue } from '../../core/serial-queue';
+import { entryKey, isEntryType, type StoredEntry } from '../../core/entry/entry';
+import { SerialQueue } from '../../core/base/serial-queue';
 import { QUOTE_MARKERS, quotedKeys } from '../../core/review/references';
 import { type LogLine, type LogReader, pagesOf, tailOf } from '../store/log-reader';
 

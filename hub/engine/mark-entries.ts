@@ -1,14 +1,14 @@
 /** Marks entries: takes them back, hides them, shows them again, or flags them. */
 import { randomUUID } from 'node:crypto';
-import { mayRead, type Readable } from '../../core/access';
-import { changesFlag, checkContent, entryKey, isEntryType, type Mark, normalizeContent } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { MAX_MARK_IDS } from '../../core/limits';
-import { isBlank } from '../../core/line';
-import { personIn } from '../../core/people';
-import type { MarkOrder } from '../../core/requests';
+import { mayRead, type Readable } from '../../core/protocol/read-access';
+import { changesFlag, checkContent, entryKey, isEntryType, type Mark, normalizeContent } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { MAX_MARK_IDS } from '../../core/base/limits';
+import { isBlank } from '../../core/protocol/log-line';
+import { personIn } from '../../core/protocol/roles';
+import type { MarkOrder } from '../../core/protocol/requests';
 import { keysOf } from '../../core/review/references';
-import type { MarkedEntry, MarkReport } from '../../core/wire';
+import type { MarkedEntry, MarkReport } from '../../core/protocol/responses';
 import { unknownEntry } from '../state/hub-state';
 import type { Withdrawn } from '../store/import';
 import { type LogLine, pagesOf, StoredLine, tailOf } from '../store/log-reader';

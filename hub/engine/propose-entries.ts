@@ -1,10 +1,10 @@
 /** Every entry reaches an engine through this file, which checks all rules. Engines and logs take it as it is. */
 import * as z from 'zod';
-import { checkPublishedEntry, type PublishedEntry, type StampedEntry } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { MAX_BATCH_ENTRIES } from '../../core/limits';
-import { jsonBytes } from '../../core/line';
-import { stampedMembers } from '../../core/requests';
+import { checkPublishedEntry, type PublishedEntry, type StampedEntry } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
+import { jsonBytes } from '../../core/protocol/log-line';
+import { stampedMembers } from '../../core/protocol/requests';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
 import { done, type LogEngine } from './log-engine';
 

@@ -1,10 +1,10 @@
 /** Redacts and hides again, in a restored log, the entries that were redacted or hidden after the backup. */
 import * as z from 'zod';
-import { entryKey } from '../../core/entry';
-import { onFault } from '../../core/errors';
-import { markOrderMembers } from '../../core/requests';
-import type { AuditLine } from '../../core/wire';
-import { MARK_STATE } from '../config/audit';
+import { entryKey } from '../../core/entry/entry';
+import { onFault } from '../../core/base/errors';
+import { markOrderMembers } from '../../core/protocol/requests';
+import type { AuditLine } from '../../core/protocol/responses';
+import { MARK_STATE } from '../monitoring/audit-log';
 import type { Withdrawn } from '../store/import';
 import { tailOf } from '../store/log-reader';
 import { type AuditHistory, textIn } from '../store/replay/audit-history';

@@ -1,9 +1,9 @@
 /** Turns an `Authorization` header into an identity. It never logs or returns the token. */
 import { randomBytes, timingSafeEqual } from 'node:crypto';
-import { type ClientAccess, NOTHING, type Readable, readableWith } from '../../core/access';
+import { type ClientAccess, NOTHING, type Readable, readableWith } from '../../core/protocol/read-access';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import type { Role } from '../../core/people';
-import { formatToken, parseToken, splitTrust, type Token, type TokenKind } from '../../core/token';
+import type { Role } from '../../core/protocol/roles';
+import { formatToken, parseToken, splitTrust, type Token, type TokenKind } from '../../core/protocol/token';
 import type { ClientDirectory } from '../state/client-directory';
 
 /** Public id of a token, and the SHA-256 of its secret in hex, which is stored instead of the secret. */

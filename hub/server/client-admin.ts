@@ -1,8 +1,8 @@
 /** Registers, approves and revokes clients, for sessions and local control. Every change is audited. */
-import { type ClientAccess, limitsText } from '../../core/access';
-import { isClientName, isProjectName } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { personIn } from '../../core/people';
+import { type ClientAccess, limitsText } from '../../core/protocol/read-access';
+import { isClientName, isProjectName } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { personIn } from '../../core/protocol/roles';
 import { done } from '../engine/log-engine';
 import { withGranted } from '../state/client-table';
 import { type AccessChange, PER_CLIENT_APPROVAL_VERSION } from '../state/commands';

@@ -1,10 +1,10 @@
 /** Marks entries for sessions, the hub's page and local control, and writes it to the audit log. */
-import { changesFlag } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { checkReason } from '../../core/secrets';
-import type { MarkOrder } from '../../core/requests';
-import type { MarkReport } from '../../core/wire';
-import { InTurn } from '../config/in-turn';
+import { changesFlag } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { checkReason } from '../../core/protocol/secret-scanner';
+import type { MarkOrder } from '../../core/protocol/requests';
+import type { MarkReport } from '../../core/protocol/responses';
+import { InTurn } from '../base/per-user-queue';
 import { isClientOf, markEntries, type Marker, OPERATOR } from '../engine/mark-entries';
 import { type Identity, nameOf } from './authenticator';
 import type { HubContext } from './hub-context';

@@ -4,8 +4,8 @@
  * own pace until they have caught up.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { HubError } from '../../core/errors';
-import type { Cursor } from '../../core/line';
+import { HubError } from '../../core/base/errors';
+import type { Cursor } from '../../core/protocol/log-line';
 import {
   MAX_FEED_FRAME_BYTES,
   MAX_UNSENT_FEED_BYTES,

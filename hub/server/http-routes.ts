@@ -1,13 +1,13 @@
 /** HTTP routes: health for everyone, greeting, status and metrics with a token, control from the hub's own machine. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Hello, StatusInfo } from '../../core/wire';
+import type { Hello, StatusInfo } from '../../core/protocol/responses';
 import { MAX_CONTROL_BODY_BYTES } from '../config/limits';
-import { isFromThisMachine } from '../config/web-guard';
+import { isFromThisMachine } from '../network/origin-guard';
 import type { Identity, SessionIdentity } from './authenticator';
-import type { Gate } from './gate';
-import { answerJson, answerText, parametersIn, refuse, type Reply, reply } from './http-answers';
-import type { PageRoutes } from './page-routes';
-import { mayDo } from './rights';
+import type { Gate } from './request-gate';
+import { answerJson, answerText, parametersIn, refuse, type Reply, reply } from './http-responses';
+import type { PageRoutes } from './web-ui-routes';
+import { mayDo } from './permissions';
 
 export type ControlAction = (parameters: Readonly<Record<string, unknown>>) => Promise<object>;
 

@@ -1,5 +1,5 @@
 /** What the parts of a serving hub share. */
-import type { Audit } from '../config/audit';
+import type { Audit } from '../monitoring/audit-log';
 import type { HiddenEntries } from '../engine/hidden-entries';
 import type { LogEngine } from '../engine/log-engine';
 import type { LogSummary } from '../engine/log-summary';

@@ -5,12 +5,12 @@ import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Logger } from 'pino';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { HubError } from '../../core/errors';
-import { MAX_FRAME_BYTES } from '../../core/limits';
-import { SUBPROTOCOL } from '../../core/wire';
-import { addTls, type Certificate } from '../config/certificate';
-import { type Troubles, troubleText } from '../config/troubles';
-import { senderOf } from '../config/web-guard';
+import { HubError } from '../../core/base/errors';
+import { MAX_FRAME_BYTES } from '../../core/base/limits';
+import { SUBPROTOCOL } from '../../core/protocol/responses';
+import { addTls, type Certificate } from '../network/tls-certificate';
+import { type Troubles, troubleText } from '../monitoring/alerts';
+import { senderOf } from '../network/origin-guard';
 import {
   CLOSE_TIMEOUT_MS,
   MAX_HEADER_BYTES,
@@ -21,7 +21,7 @@ import {
 } from '../config/limits';
 import { isPeerPath, type PeerServer } from '../cluster/peers/peer-server';
 import type { SessionIdentity } from './authenticator';
-import { type RefusalStatus, refuseUpgrade } from './http-answers';
+import { type RefusalStatus, refuseUpgrade } from './http-responses';
 import { httpRoutes, type Routes } from './http-routes';
 import { Session, type SessionContext } from './session';
 import { SessionSocket } from './session-socket';

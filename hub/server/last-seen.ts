@@ -1,5 +1,5 @@
 /** Notes on which day each client and machine was connected, for all nodes. */
-import { onFault } from '../../core/errors';
+import { onFault } from '../../core/base/errors';
 import type { LogEngine } from '../engine/log-engine';
 
 /** Clients that connect within this time share one command. */

@@ -6,8 +6,8 @@
  * is missing. A repaired hub does not know these cursors, so such a reader begins again, and gets what the repair has
  * brought back.
  */
-import { mayRead, type Readable, readableWith, type ReadLimits } from '../../core/access';
-import type { Cursor } from '../../core/line';
+import { mayRead, type Readable, readableWith, type ReadLimits } from '../../core/protocol/read-access';
+import type { Cursor } from '../../core/protocol/log-line';
 import { type LogLine, type LogReader, markIn, tailOf } from '../store/log-reader';
 
 export interface LineFilter {

@@ -1,7 +1,7 @@
 /** Reads the log for listeners and for `sync`, in ranges of limited size, and past its damaged parts. */
-import { HubError } from '../../core/errors';
-import type { Cursor } from '../../core/line';
-import { InTurn } from '../config/in-turn';
+import { HubError } from '../../core/base/errors';
+import type { Cursor } from '../../core/protocol/log-line';
+import { InTurn } from '../base/per-user-queue';
 import type { LogLine, LogReader } from '../store/log-reader';
 import { filtered, type Hidden, type LineFilter, partOf, toldCursor, turned } from './line-filter';
 

@@ -1,9 +1,9 @@
 /** Answers `publish`: checks the entries for secrets, stamps them, proposes them together, and returns a result for each. */
-import type { PublishedEntry } from '../../core/entry';
-import { HubError, toWireCode } from '../../core/errors';
-import { jsonBytes } from '../../core/line';
-import { checkForSecrets, type FoundSecret } from '../../core/secrets';
-import { type PublishResult, toWireError } from '../../core/wire';
+import type { PublishedEntry } from '../../core/entry/entry';
+import { HubError, toWireCode } from '../../core/base/errors';
+import { jsonBytes } from '../../core/protocol/log-line';
+import { checkForSecrets, type FoundSecret } from '../../core/protocol/secret-scanner';
+import { type PublishResult, toWireError } from '../../core/protocol/responses';
 import { proposeEntries } from '../engine/propose-entries';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
 import type { ClientIdentity } from './authenticator';

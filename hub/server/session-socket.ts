@@ -5,8 +5,8 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
-import { COMMA, type Cursor } from '../../core/line';
-import { HEARTBEAT_TIMEOUT_MS } from '../../core/limits';
+import { COMMA, type Cursor } from '../../core/protocol/log-line';
+import { HEARTBEAT_TIMEOUT_MS } from '../../core/base/limits';
 import { STALLED_LISTENER_MS } from '../config/limits';
 import type { LogLine } from '../store/log-reader';
 

@@ -1,7 +1,7 @@
 /** All open sessions. Counts them per token, disconnects silent ones, and ends all of them when the hub stops. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { HEARTBEAT_INTERVAL_MS } from '../../core/limits';
+import { HEARTBEAT_INTERVAL_MS } from '../../core/base/limits';
 import { CLOSE_TIMEOUT_MS, LAST_ANSWERS_MS, MAX_SESSIONS_PER_PERSON } from '../config/limits';
 import type { SessionIdentity } from './authenticator';
 import type { Session } from './session';

@@ -2,28 +2,28 @@
  * One session: reads requests and answers them. It reads no faster than it can answer, and checks its token on every
  * message. An error in one request does not affect the others.
  */
-import { accessKey } from '../../core/access';
-import { type ErrorCode, HubError, toWireCode } from '../../core/errors';
-import type { Cursor } from '../../core/line';
-import type { Clock } from '../../core/program';
-import { SerialQueue } from '../../core/serial-queue';
-import { parseStrictJson } from '../../core/strict-json';
-import { parseRequest, type Request } from '../../core/requests';
-import { type Answer, type Hello, type StatusInfo, toWireError } from '../../core/wire';
+import { accessKey } from '../../core/protocol/read-access';
+import { type ErrorCode, HubError, toWireCode } from '../../core/base/errors';
+import type { Cursor } from '../../core/protocol/log-line';
+import type { Clock } from '../../core/base/program-io';
+import { SerialQueue } from '../../core/base/serial-queue';
+import { parseStrictJson } from '../../core/protocol/strict-json';
+import { parseRequest, type Request } from '../../core/protocol/requests';
+import { type Answer, type Hello, type StatusInfo, toWireError } from '../../core/protocol/responses';
 import { MAX_PENDING_REQUEST_BYTES, MAX_PENDING_REQUESTS, MAX_UNSENT_ANSWER_BYTES } from '../config/limits';
 import { type ClientIdentity, nameOf, type SessionIdentity } from './authenticator';
 import type { ClientAdmin } from './client-admin';
-import type { DailyBytes } from './daily-bytes';
+import type { DailyBytes } from './daily-quota';
 import type { Feed, Listener } from './feed';
-import type { Gate } from './gate';
+import type { Gate } from './request-gate';
 import type { HubContext } from './hub-context';
 import type { LastSeen } from './last-seen';
 import { filterOf, lastBefore, type LineFilter } from './line-filter';
-import type { PageSignIn } from './page-sign-in';
+import type { PageSignIn } from './web-ui-sign-in';
 import { isOrder, type Order, type PeopleAdmin } from './people-admin';
 import { publish } from './publish';
-import type { Rate } from './rate';
-import { costOf, requireRight } from './rights';
+import type { Rate } from './rate-limiter';
+import { costOf, requireRight } from './permissions';
 import { entriesFrame, pageFrame, type SessionSocket, textFrame } from './session-socket';
 
 export interface SessionContext extends HubContext {

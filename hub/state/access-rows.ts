@@ -1,5 +1,5 @@
 /** The client table as the audit log stores it: one row per client or person, with fingerprints in place of digests. */
-import { jsonIn } from '../../core/json-in';
+import { jsonIn } from '../../core/base/try-parse-json';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { ClientTable } from './client-table';
 import { type ClientRecord, type PersonRecord, personSchema, recordSchema, withCurrentName } from './records';

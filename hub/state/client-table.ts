@@ -1,6 +1,6 @@
 /** The registered clients and the people as an immutable value. Every change returns a new version. */
-import { normalAccess, type ClientAccess } from '../../core/access';
-import { HubError } from '../../core/errors';
+import { normalAccess, type ClientAccess } from '../../core/protocol/read-access';
+import { HubError } from '../../core/base/errors';
 import type { AccessChange } from './commands';
 import type { ClientRecord, PersonRecord } from './records';
 

@@ -1,10 +1,10 @@
 /** The commands that change a hub, and their results. A command has all stamps that a replica needs to apply it. */
 import * as z from 'zod';
-import { accessSchema, limitsSchema } from '../../core/schema';
-import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry';
-import { repositoryClient, ROLES } from '../../core/people';
-import { stampedMarkSchema, stampedMembers } from '../../core/requests';
-import { fromWireError, type Sent, wireError } from '../../core/wire';
+import { accessSchema, limitsSchema } from '../../core/protocol/schemas';
+import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry/entry';
+import { repositoryClient, ROLES } from '../../core/protocol/roles';
+import { stampedMarkSchema, stampedMembers } from '../../core/protocol/requests';
+import { fromWireError, type Sent, wireError } from '../../core/protocol/responses';
 import {
   type ClientRecord,
   invitationSchema,

@@ -1,8 +1,8 @@
 /** Decides what a batch of commands does. `plan` changes nothing; `commit` does, when the plan is durable. Pure. */
-import { contentHashOf, type Cursor, encodeLine, jsonBytes, type LineFields } from '../../core/line';
+import { contentHashOf, type Cursor, encodeLine, jsonBytes, type LineFields } from '../../core/protocol/log-line';
 import { sha256 } from '../../core/machine/files/sha256';
-import { entryKey, type LineType } from '../../core/entry';
-import { HubError } from '../../core/errors';
+import { entryKey, type LineType } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
 import { ClientDirectory } from './client-directory';
 import { withGranted, withRegistered, withRevoked, type ClientTable } from './client-table';
 import type { AcceptedEntry, Command, CommandResult, EntryResult, StampedMark } from './commands';

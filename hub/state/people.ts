@@ -1,8 +1,8 @@
 /** People, machines and invitations in the client table. Pure, so that all nodes decide the same. */
-import { HubError } from '../../core/errors';
-import { commonLimits } from '../../core/access';
-import { personIn, type Role } from '../../core/people';
-import { DAY_MS, timeText } from '../../core/quantity';
+import { HubError } from '../../core/base/errors';
+import { commonLimits } from '../../core/protocol/read-access';
+import { personIn, type Role } from '../../core/protocol/roles';
+import { DAY_MS, timeText } from '../../core/base/units';
 import type { ClientTable } from './client-table';
 import type { Command } from './commands';
 import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from './records';

@@ -1,9 +1,9 @@
 /** What a hub keeps about clients, people, their machines and their invitations, as `clients.json` has it. */
 import * as z from 'zod';
-import { accessSchema, projectSchema } from '../../core/schema';
-import { isClientName } from '../../core/entry';
-import { isPersonName, repositoryClient, ROLES } from '../../core/people';
-import type { Sent } from '../../core/wire';
+import { accessSchema, projectSchema } from '../../core/protocol/schemas';
+import { isClientName } from '../../core/entry/entry';
+import { isPersonName, repositoryClient, ROLES } from '../../core/protocol/roles';
+import type { Sent } from '../../core/protocol/responses';
 
 /** Public part of a token. */
 const tokenId = z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hex digits');

@@ -1,6 +1,6 @@
 /** Combines two versions of the client table whose order is unknown, so that no token can do more than in either. */
-import { type ClientAccess, normalAccess } from '../../core/access';
-import { includesRole } from '../../core/people';
+import { type ClientAccess, normalAccess } from '../../core/protocol/read-access';
+import { includesRole } from '../../core/protocol/roles';
 import { type AccessRow, applyRows, DISABLED_DIGEST, isPerson, type RowChanges, rowsById } from './access-rows';
 import type { ClientTable } from './client-table';
 import type { ClientRecord, PersonRecord } from './records';

@@ -1,16 +1,16 @@
 /** Copies a hub's data up to one point of its log, while it runs. meta.json comes last, after a check. */
 import path from 'node:path';
-import { HubError, messageOf } from '../../core/errors';
+import { HubError, messageOf } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { checkClients, encodeClients, withoutAppliedIndex } from '../data/clients';
-import { dataFiles, type DataFiles, writeHubId } from '../data/data-directory';
-import { type Disk, type DiskFile, isDiskFull } from '../data/disk';
-import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data/meta';
-import { closeAfter, copyRange, createFile, readWhole, writeFully, writeNew } from '../data/whole-file';
+import { checkClients, encodeClients, withoutAppliedIndex } from '../data-dir/clients-file';
+import { dataFiles, type DataFiles, writeHubId } from '../data-dir/data-directory';
+import { type Disk, type DiskFile, isDiskFull } from '../data-dir/disk';
+import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
+import { closeAfter, copyRange, createFile, readWhole, writeFully, writeNew } from '../data-dir/durable-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
-import { emptyLog, watermarkOf } from './check/chain';
-import { examineLog } from './check/diagnose';
-import { openFinished } from './check/unfinished';
+import { emptyLog, watermarkOf } from './integrity/hash-chain';
+import { examineLog } from './integrity/diagnose';
+import { openFinished } from './integrity/interrupted-writes';
 import { joined, type LogLine, markIn } from './log-reader';
 import { redactCopy, takenBackBy, takenBackIn } from './redaction';
 

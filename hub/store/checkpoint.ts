@@ -1,13 +1,13 @@
 /** `entries.index`: the tables of a long log, so that a start need not read all of it. Only a cache. */
 import { randomInt } from 'node:crypto';
 import * as z from 'zod';
-import { LF } from '../../core/line';
-import { cursorSchema } from '../../core/schema';
+import { LF } from '../../core/protocol/log-line';
+import { cursorSchema } from '../../core/protocol/schemas';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import type { DataFiles } from '../data/data-directory';
-import type { Disk } from '../data/disk';
-import { readWhole, replaceWhole } from '../data/whole-file';
-import type { LogEnd } from './check/chain';
+import type { DataFiles } from '../data-dir/data-directory';
+import type { Disk } from '../data-dir/disk';
+import { readWhole, replaceWhole } from '../data-dir/durable-file';
+import type { LogEnd } from './integrity/hash-chain';
 import { IdTable } from './id-table';
 import { LineTable } from './line-table';
 

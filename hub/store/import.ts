@@ -10,14 +10,14 @@ import {
   normalizeContent,
   projectNameFrom,
   type StampedEntry,
-} from '../../core/entry';
-import { HubError, messageOf } from '../../core/errors';
-import { LF } from '../../core/line';
+} from '../../core/entry/entry';
+import { HubError, messageOf } from '../../core/base/errors';
+import { LF } from '../../core/protocol/log-line';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { metaSchema, stampedMembers } from '../../core/requests';
-import { shapeFault } from '../../core/schema';
-import { nodeDisk } from '../data/disk';
-import { MAX_LINE_BYTES, stretchesIn, tooLong } from './check/scan';
+import { metaSchema, stampedMembers } from '../../core/protocol/requests';
+import { shapeFault } from '../../core/protocol/schemas';
+import { nodeDisk } from '../data-dir/disk';
+import { MAX_LINE_BYTES, stretchesIn, tooLong } from './integrity/read-chunks';
 import { marksIn } from './log-reader';
 
 const stampedSchema = z.object(stampedMembers);

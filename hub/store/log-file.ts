@@ -2,10 +2,10 @@
  * `entries.jsonl` while the hub runs: appends each batch completely or not at all. After a failed fsync nobody knows what
  * is on disk, so nothing is appended until the next start has read the file.
  */
-import { HubError, messageOf } from '../../core/errors';
-import { type Fault, faultOf, TROUBLES } from '../config/troubles';
-import { isDiskFull, type DiskFile } from '../data/disk';
-import { readFully, writeFully } from '../data/whole-file';
+import { HubError, messageOf } from '../../core/base/errors';
+import { type Fault, faultOf, TROUBLES } from '../monitoring/alerts';
+import { isDiskFull, type DiskFile } from '../data-dir/disk';
+import { readFully, writeFully } from '../data-dir/durable-file';
 
 const TRIAL_BYTES = 64 * 1024;
 

@@ -1,14 +1,14 @@
 /** Finds and reads entries of the log. Bytes that changed after they were verified are never served. */
 import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
-import { entryKey } from '../../core/entry';
-import { HubError, onFault } from '../../core/errors';
-import { asciiAt, CONTENT_HASH_CHARS, type Cursor, isBlank, SPACE, splitLine } from '../../core/line';
-import { type Fault, TROUBLES, troubleText } from '../config/troubles';
-import type { Meta } from '../data/meta';
+import { entryKey } from '../../core/entry/entry';
+import { HubError, onFault } from '../../core/base/errors';
+import { asciiAt, CONTENT_HASH_CHARS, type Cursor, isBlank, SPACE, splitLine } from '../../core/protocol/log-line';
+import { type Fault, TROUBLES, troubleText } from '../monitoring/alerts';
+import type { Meta } from '../data-dir/meta-file';
 import type { KnownEntry } from '../state/hub-state';
-import { ChainChecker, emptyLog } from './check/chain';
-import type { TextPlace } from './check/unfinished';
+import { ChainChecker, emptyLog } from './integrity/hash-chain';
+import type { TextPlace } from './integrity/interrupted-writes';
 import type { Tables } from './checkpoint';
 import type { Block } from './line-table';
 import type { LogFile } from './log-file';

@@ -1,10 +1,10 @@
 /** How everybody reads the log: ranges of encoded lines, and a wake-up per committed batch. */
-import { isMark, type LineType, type Mark, type StoredEntry } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { type Cursor, LF, type LineParts, nameAt, splitLine } from '../../core/line';
+import { isMark, type LineType, type Mark, type StoredEntry } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { type Cursor, LF, type LineParts, nameAt, splitLine } from '../../core/protocol/log-line';
 import type { LogLine } from '../state/hub-state';
-import { jsonIn } from '../../core/json-in';
-import { digestText, typeAt } from './check/chain';
+import { jsonIn } from '../../core/base/try-parse-json';
+import { digestText, typeAt } from './integrity/hash-chain';
 
 export type { LogLine };
 

@@ -1,5 +1,5 @@
 /** The part of a mark that a restore needs: which entries it redacts, hides or shows again. It has no text. */
-import type { Mark } from '../../core/entry';
+import type { Mark } from '../../core/entry/entry';
 import { type LogLine, markIn, tailOf } from './log-reader';
 
 export interface MarkRecord extends Pick<Mark, 'origin' | 'ids'>, Pick<LogLine, 'id' | 'sequence'> {

@@ -1,7 +1,7 @@
 /** Opens a data directory: creates a new one, refuses files that do not belong together, and recovers the log. */
 import { crc32 } from 'node:zlib';
-import { keyAt, splitLine } from '../../core/line';
-import { openClients, whoCanConnect } from '../data/clients';
+import { keyAt, splitLine } from '../../core/protocol/log-line';
+import { openClients, whoCanConnect } from '../data-dir/clients-file';
 import {
   type DataFiles,
   holdsAnything,
@@ -9,15 +9,15 @@ import {
   readHubId,
   RepairableError,
   writeHubId,
-} from '../data/data-directory';
-import type { Disk } from '../data/disk';
-import { DATA_FORMAT, identityFault, type Meta, type MetaFile, readMeta, writeMeta } from '../data/meta';
-import type { Reserve } from '../data/reserve';
-import { closeAfter, readFully, writeNew } from '../data/whole-file';
+} from '../data-dir/data-directory';
+import type { Disk } from '../data-dir/disk';
+import { DATA_FORMAT, identityFault, type Meta, type MetaFile, readMeta, writeMeta } from '../data-dir/meta-file';
+import type { Reserve } from '../data-dir/disk-reserve';
+import { closeAfter, readFully, writeNew } from '../data-dir/durable-file';
 import type { ClientTable } from '../state/client-table';
-import { digestText, emptyLog, typeAt, watermarkOf } from './check/chain';
-import { recoverLog } from './check/start';
-import type { SurveyOptions } from './check/survey';
+import { digestText, emptyLog, typeAt, watermarkOf } from './integrity/hash-chain';
+import { recoverLog } from './integrity/startup-recovery';
+import type { SurveyOptions } from './integrity/find-corruption';
 import { type Checkpoint, emptyTables, readCheckpoint } from './checkpoint';
 import { LogFile } from './log-file';
 import { resumeRedaction } from './redaction';

@@ -5,13 +5,21 @@
  * texts in the log.
  */
 import path from 'node:path';
-import { asciiAt, CONTENT_HASH_CHARS, endOfString, LF, type LineParts, nameAt, SPACE } from '../../core/line';
-import type { Mark } from '../../core/entry';
-import type { DataFiles } from '../data/data-directory';
-import type { Disk, DiskFile } from '../data/disk';
-import { closeAfter, readFully, readWhole, removeIfThere, replaceWhole, writeFully } from '../data/whole-file';
-import { stretchesIn } from './check/scan';
-import { CONTENT, placesIn, readRedacting, type TextPlace } from './check/unfinished';
+import {
+  asciiAt,
+  CONTENT_HASH_CHARS,
+  endOfString,
+  LF,
+  type LineParts,
+  nameAt,
+  SPACE,
+} from '../../core/protocol/log-line';
+import type { Mark } from '../../core/entry/entry';
+import type { DataFiles } from '../data-dir/data-directory';
+import type { Disk, DiskFile } from '../data-dir/disk';
+import { closeAfter, readFully, readWhole, removeIfThere, replaceWhole, writeFully } from '../data-dir/durable-file';
+import { stretchesIn } from './integrity/read-chunks';
+import { CONTENT, placesIn, readRedacting, type TextPlace } from './integrity/interrupted-writes';
 import { marksIn } from './log-reader';
 
 export function placeOf(bytes: Uint8Array, parts: LineParts, offset: number): TextPlace {

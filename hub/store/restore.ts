@@ -1,16 +1,16 @@
 /** Replaces a hub's log with a backup, but keeps the access changes that were made since. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../core/errors';
-import { auditPath } from '../config/audit';
-import { hubKeyOf } from '../config/certificate';
-import { readClients, writeClients } from '../data/clients';
-import { type DataFiles, dataFiles, prepareDataDirectory, readHubId, writeHubId } from '../data/data-directory';
-import type { Disk } from '../data/disk';
-import { type Meta, writeMeta } from '../data/meta';
-import { closeAfter, copyRange, createFile, readWhole, removeIfThere, replaceWhole } from '../data/whole-file';
+import { HubError } from '../../core/base/errors';
+import { auditPath } from '../monitoring/audit-log';
+import { hubKeyOf } from '../network/tls-certificate';
+import { readClients, writeClients } from '../data-dir/clients-file';
+import { type DataFiles, dataFiles, prepareDataDirectory, readHubId, writeHubId } from '../data-dir/data-directory';
+import type { Disk } from '../data-dir/disk';
+import { type Meta, writeMeta } from '../data-dir/meta-file';
+import { closeAfter, copyRange, createFile, readWhole, removeIfThere, replaceWhole } from '../data-dir/durable-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
-import { requireSound } from './check/diagnose';
+import { requireSound } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
 import { readHistory, rotatedFiles } from './replay/audit-history';
 import type { Redo } from './replay/redo';

@@ -1,16 +1,16 @@
 /** The hub's store while it runs: makes batches durable and reads the log. The engine makes one append at a time. */
-import type { Cursor } from '../../core/line';
-import { HubError, onFault } from '../../core/errors';
-import { refuseOverEdit, writeClients } from '../data/clients';
-import type { DataFiles } from '../data/data-directory';
-import { type Disk, isDiskFull } from '../data/disk';
-import { type Meta, type Watermark, writeMeta } from '../data/meta';
-import type { Reserve } from '../data/reserve';
-import { removeIfThere, ReplaceError } from '../data/whole-file';
+import type { Cursor } from '../../core/protocol/log-line';
+import { HubError, onFault } from '../../core/base/errors';
+import { refuseOverEdit, writeClients } from '../data-dir/clients-file';
+import type { DataFiles } from '../data-dir/data-directory';
+import { type Disk, isDiskFull } from '../data-dir/disk';
+import { type Meta, type Watermark, writeMeta } from '../data-dir/meta-file';
+import type { Reserve } from '../data-dir/disk-reserve';
+import { removeIfThere, ReplaceError } from '../data-dir/durable-file';
 import type { ClientTable } from '../state/client-table';
 import { HubState } from '../state/hub-state';
-import { emptyLog, type LogEnd, watermarkOf } from './check/chain';
-import { readRedacting } from './check/unfinished';
+import { emptyLog, type LogEnd, watermarkOf } from './integrity/hash-chain';
+import { readRedacting } from './integrity/interrupted-writes';
 import { type Checkpoint, type Tables, writeCheckpoint } from './checkpoint';
 import type { LogFile } from './log-file';
 import { LogRanges } from './log-ranges';

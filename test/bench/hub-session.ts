@@ -1,5 +1,5 @@
 /** A session that sends requests and publishes entries: numbered requests, answers parsed as JSON. */
-import type { Hello, PublishResult, ServerMessage } from '../../core/wire';
+import type { Hello, PublishResult, ServerMessage } from '../../core/protocol/responses';
 import { openHubSocket, type HubSocket } from './hub-socket';
 import { payload } from './payload';
 

@@ -3,7 +3,7 @@
  * bare socket, a manual handshake, and frames split without copying. It passes received data on as bytes.
  */
 import { randomBytes } from 'node:crypto';
-import { SUBPROTOCOL } from '../../core/wire';
+import { SUBPROTOCOL } from '../../core/protocol/responses';
 import { connectPeer, type PeerSocket } from './peers/socket';
 
 const HEADERS_END = '\r\n\r\n';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Copy } from '../../core/client/copies';
-import type { MarkReport } from '../../core/wire';
+import type { Copy } from '../../core/client/retract/find-quoting-entries';
+import type { MarkReport } from '../../core/protocol/responses';
 import { changeAccess, listedClients } from '../support/access';
 import { startAgent } from '../support/agent-client';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';

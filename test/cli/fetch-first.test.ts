@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { followHub } from '../../cli/shared/with-hub';
+import { followHub } from '../../cli/common/hub-operations';
 import { startAgent } from '../support/agent-client';
 import { startHub, type HubProcess } from '../support/hub-process';
 import { hasGit, removeTempDirs, tempDir, until } from '../support/processes';

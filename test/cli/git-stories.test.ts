@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { hubFolder } from '../../core/client/hub-folder/hub-folder';
-import { ownChanges } from '../../core/client/own-changes';
+import { hubFolder } from '../../core/client/state/hub-folder';
+import { ownChanges } from '../../core/client/changes/local-changes';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { startAgent } from '../support/agent-client';
 import { clone, commit, edit, git } from '../support/git';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { parseContext } from '../../core/context/parse';
+import { parseContext } from '../../core/markdown/parse';
 import { mirrorEntries } from '../support/mirror';
 import { ctx, removeTempDirs, tempDir, userEnv, type Finished } from '../support/processes';
 import { shared } from '../support/shared-entry';

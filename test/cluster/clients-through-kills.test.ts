@@ -2,10 +2,10 @@
  * Clients are registered and revoked while leaders are killed: acknowledged changes apply on all nodes (FM-31, FM-36).
  */
 import assert from 'node:assert/strict';
-import { HubError } from '../../core/errors';
-import { splitTrust, withTrust } from '../../core/token';
-import { openSession, type HubSession } from '../../core/client/hub-session';
-import type { ClientInfo } from '../../core/wire';
+import { HubError } from '../../core/base/errors';
+import { splitTrust, withTrust } from '../../core/protocol/token';
+import { openSession, type HubSession } from '../../core/client/transport/hub-session';
+import type { ClientInfo } from '../../core/protocol/responses';
 import { whoLeads } from '../support/cluster-clients';
 import { sharedCluster, type ClusterNode } from '../support/cluster-processes';
 import { until } from '../support/processes';

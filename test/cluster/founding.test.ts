@@ -1,6 +1,6 @@
 /** Three nodes found a cluster, and one is killed at any single disk operation. Its next start makes it a member. */
 import assert from 'node:assert/strict';
-import { type Disk, type DiskFile, nodeDisk } from '../../hub/data/disk';
+import { type Disk, type DiskFile, nodeDisk } from '../../hub/data-dir/disk';
 import { freePorts } from '../support/cluster-processes';
 import { entry, publish } from '../support/entries';
 import { LabNode } from '../support/lab-node';

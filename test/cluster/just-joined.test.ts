@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { type JoinOptions, openFormationServer } from '../../hub/cluster/formation';
+import { type JoinOptions, openFormationServer } from '../../hub/cluster/bootstrap';
 import { newNodeFile, writeNodeFile } from '../../hub/cluster/node-data';
-import { dataFiles, prepareDataDirectory, writeHubId } from '../../hub/data/data-directory';
-import { nodeDisk } from '../../hub/data/disk';
+import { dataFiles, prepareDataDirectory, writeHubId } from '../../hub/data-dir/data-directory';
+import { nodeDisk } from '../../hub/data-dir/disk';
 import { openStore } from '../../hub/store/open';
 import { TEST_KEY } from '../support/certificates';
 import { freePorts, secretFileIn, startNode } from '../support/cluster-processes';

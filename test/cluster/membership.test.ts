@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { publishAnywhere, sameLogs, statusOf } from '../support/cluster-clients';
 import { freePorts, logOf, secretFileIn, startNode } from '../support/cluster-processes';
 import { hubCommand, published, publishEach } from '../support/hub-log';

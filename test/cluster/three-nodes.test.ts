@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { PublishedEntry } from '../../core/entry';
-import { openSession, type HubSession } from '../../core/client/hub-session';
+import type { PublishedEntry } from '../../core/entry/entry';
+import { openSession, type HubSession } from '../../core/client/transport/hub-session';
 import { logOf, startCluster, startNode, type ClusterNode, type TestCluster } from '../support/cluster-processes';
 import { publishAnywhere, sameLogs, statusOf, whoLeads } from '../support/cluster-clients';
 import { hubCommand, logEntries, published } from '../support/hub-log';

@@ -2,9 +2,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
-import { openSession } from '../../core/client/hub-session';
-import type { EntryType } from '../../core/entry';
-import { HOUR_MS } from '../../core/quantity';
+import { openSession } from '../../core/client/transport/hub-session';
+import type { EntryType } from '../../core/entry/entry';
+import { HOUR_MS } from '../../core/base/units';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';
 import { until } from '../support/processes';
 import { Driver } from './support/driver';
@@ -85,7 +85,8 @@ async function captureEditor(window: Driver, hub: HubProcess): Promise<void> {
   await window.welcome('Start Sharing on This Machine').waitFor();
   await page.setViewportSize({ width: 940, height: 540 });
   await page.addStyleTag({
-    content: '[id="status.workbench.keyboardLayout"], .progress-badge, .monaco-progress-container { display: none !important }',
+    content:
+      '[id="status.workbench.keyboardLayout"], .progress-badge, .monaco-progress-container { display: none !important }',
   });
   await captureBothThemes(window, 'welcome');
 

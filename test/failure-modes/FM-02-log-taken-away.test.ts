@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import type { HubSession } from '../../core/client/hub-session';
+import type { HubSession } from '../../core/client/transport/hub-session';
 import { filledData, hubCommand, logEntries, logFile, openHub, published } from '../support/hub-log';
 import { removeTempDirs, until } from '../support/processes';
 

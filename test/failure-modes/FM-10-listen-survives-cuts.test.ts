@@ -1,7 +1,7 @@
 /** FM-10: `listen` gets every newer entry exactly once, however often its connection breaks. */
 import assert from 'node:assert/strict';
-import { openSession } from '../../core/client/hub-session';
-import type { PublishedEntry } from '../../core/entry';
+import { openSession } from '../../core/client/transport/hub-session';
+import type { PublishedEntry } from '../../core/entry/entry';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs, until } from '../support/processes';
 import { connect, logOf, mirroredIds, newProject, type CliProject } from '../support/projects';

@@ -3,7 +3,7 @@
  * duplicates.
  */
 import assert from 'node:assert/strict';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { changeConnection } from '../support/connection';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs, until } from '../support/processes';

@@ -2,7 +2,7 @@
  * FM-21: after a failed fsync nobody knows what is on disk. The hub reports this, stops writing, and does not retry.
  */
 import assert from 'node:assert/strict';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { diskFaults, diskFaultsImpossible } from '../support/faults/disk-faults';
 import { registerClient, startHub } from '../support/hub-process';
 import { hubCommand, logEntries, published } from '../support/hub-log';

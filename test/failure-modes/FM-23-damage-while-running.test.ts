@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import type { HubSession } from '../../core/client/hub-session';
+import type { HubSession } from '../../core/client/transport/hub-session';
 import { filledData, hubCommand, logFile, openHub, published } from '../support/hub-log';
 import { removeTempDirs, until } from '../support/processes';
-import type { Cursor } from '../../core/line';
+import type { Cursor } from '../../core/protocol/log-line';
 
 const ENTRIES = 300;
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { registerClient, startHub } from '../support/hub-process';
 import { logEntries, logFile, publishEach, published } from '../support/hub-log';
 import { removeTempDirs } from '../support/processes';

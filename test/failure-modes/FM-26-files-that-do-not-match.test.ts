@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { registerClient, startHub } from '../support/hub-process';
 import {
   filledData,

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { entryKey, type StoredEntry } from '../../core/entry';
-import { openSession } from '../../core/client/hub-session';
+import { entryKey, type StoredEntry } from '../../core/entry/entry';
+import { openSession } from '../../core/client/transport/hub-session';
 import { hubCommand, logEntries, logFile } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs, tempDir, until, type Running } from '../support/processes';

@@ -1,6 +1,6 @@
 /** FM-50: the client's time is stored as sent, next to the hub's time, and entries are ordered by sequence. */
 import assert from 'node:assert/strict';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { logEntries } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';

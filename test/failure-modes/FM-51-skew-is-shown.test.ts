@@ -3,7 +3,7 @@
  * machine's clock with the hub's.
  */
 import assert from 'node:assert/strict';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { makeConnection } from '../support/connection';
 import { FakeHub } from '../support/fake-hub';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';

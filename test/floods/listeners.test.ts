@@ -3,10 +3,10 @@
  * side keeps the pending entries in memory.
  */
 import assert from 'node:assert/strict';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { projectPaths } from '../../core/client/project/project-directory';
-import { cursorOf, readReceived } from '../../core/client/received';
-import { newestEntries } from '../../core/machine/received/find-entries';
+import { cursorOf, readReceived } from '../../core/client/cache/project-cache';
+import { newestEntries } from '../../core/machine/cache-db/queries';
 import { fillLog } from '../support/fill-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { bytesMoved, peakMib } from '../support/process-figures';

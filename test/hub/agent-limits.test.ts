@@ -1,6 +1,6 @@
 /** An operator sees an agent's read limits wherever the hub lists who can connect. */
 import assert from 'node:assert/strict';
-import type { AgentInfo, PersonInfo } from '../../core/wire';
+import type { AgentInfo, PersonInfo } from '../../core/protocol/responses';
 import { hubCommand } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';

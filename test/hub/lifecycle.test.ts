@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { isProcessAlive } from '../../core/machine/files/platform';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { rawSession } from '../support/raw-session';

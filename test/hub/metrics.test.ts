@@ -1,6 +1,6 @@
 /** The metrics that a monitoring system reads from `/metrics`. */
 import assert from 'node:assert/strict';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { makeAuthority, makePair } from '../support/certificates';
 import { freePorts, secretFileIn } from '../support/cluster-processes';
 import { published } from '../support/hub-log';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { hubCommand, published } from '../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';
 import { joined } from '../support/people';

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
-import type { PublishedEntry } from '../../core/entry';
-import { MAX_BATCH_ENTRIES } from '../../core/limits';
-import type { EntryList, ProjectRow, WholeEntry } from '../../core/page';
+import { openSession } from '../../core/client/transport/hub-session';
+import type { PublishedEntry } from '../../core/entry/entry';
+import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
+import type { EntryList, ProjectRow, WholeEntry } from '../../core/protocol/web-api';
 import { changeAccess } from '../support/access';
 import { filesWith } from '../support/files-with';
 import { hubCommand } from '../support/hub-log';

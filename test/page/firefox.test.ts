@@ -1,6 +1,6 @@
 /** The main web UI workflows in Firefox. Skipped if Firefox isn't installed. */
 import assert from 'node:assert/strict';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { FIREFOX, type Firefox, startFirefox } from '../support/firefox';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';

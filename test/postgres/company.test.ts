@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { makeAuthority, makePair, type Authority } from '../support/certificates';
 import { published } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { Client } from 'pg';
-import { HubError } from '../../core/errors';
-import { troubleText } from '../../hub/config/troubles';
+import { HubError } from '../../core/base/errors';
+import { troubleText } from '../../hub/monitoring/alerts';
 import type { LogEngine } from '../../hub/engine/log-engine';
 import { entry, publish, record } from '../support/entries';
 import { type LabHub, linesIn, openLabHub } from '../support/postgres-lab';

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { backupTarget, hubCommand, logText, openHub, published } from '../support/hub-log';
 import { startHub } from '../support/hub-process';
 import { joined, operate } from '../support/people';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { Listener } from '../support/cluster-lab/listener';
 import { Writers } from '../support/cluster-lab/writers';
 import { filesWith } from '../support/files-with';

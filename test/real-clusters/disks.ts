@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import type { Lab, LabNode } from '../support/cluster-lab/lab';
 import { MemoryDisks } from '../support/faults/memory-disks';
 import { WrongClocks } from '../support/faults/wrong-clocks';

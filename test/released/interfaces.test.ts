@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { CODE_FACTS } from '../../core/errors';
+import { CODE_FACTS } from '../../core/base/errors';
 import { connectAgent, startAgent, type AgentClient } from '../support/agent-client';
 import { makeAuthority, makePair } from '../support/certificates';
 import { freePorts, secretFileIn, startNode } from '../support/cluster-processes';

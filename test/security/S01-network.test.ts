@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import os from 'node:os';
 import { WebSocket } from 'ws';
-import { openSession } from '../../core/client/hub-session';
-import { splitTrust } from '../../core/token';
-import { SUBPROTOCOL } from '../../core/wire';
+import { openSession } from '../../core/client/transport/hub-session';
+import { splitTrust } from '../../core/protocol/token';
+import { SUBPROTOCOL } from '../../core/protocol/responses';
 import { hubCommand } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';

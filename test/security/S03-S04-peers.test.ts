@@ -9,8 +9,8 @@ import https from 'node:https';
 import type net from 'node:net';
 import tls from 'node:tls';
 import { WebSocket, WebSocketServer } from 'ws';
-import { presentedTrust } from '../../core/machine/hub-proof';
-import type { Trust } from '../../core/token';
+import { presentedTrust } from '../../core/machine/tls-pinning';
+import type { Trust } from '../../core/protocol/token';
 import { encodeFrame, encodeMessage } from '../../hub/cluster/peers/frame';
 import { PeerLink } from '../../hub/cluster/peers/peer-link';
 import {
@@ -20,7 +20,7 @@ import {
   proofOf,
   type PeerIdentity,
   type ProofOf,
-} from '../../hub/cluster/peers/proof';
+} from '../../hub/cluster/peers/handshake';
 import { makeAuthority, makePair, TEST_KEY } from '../support/certificates';
 import { startCluster, type ClusterNode, type TestCluster } from '../support/cluster-processes';
 import { hubCommand, readJson } from '../support/hub-log';

@@ -3,7 +3,7 @@
  * takes effect at once.
  */
 import assert from 'node:assert/strict';
-import { ENTRY_TYPES } from '../../core/entry';
+import { ENTRY_TYPES } from '../../core/entry/entry';
 import { changeAccess, closeCode, idsIn, listedClients, listening, pushedIds, readable } from '../support/access';
 import { hubCommand, publishEach } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess, type RegisteredClient } from '../support/hub-process';

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
-import { parseToken, splitTrust } from '../../core/token';
+import { openSession } from '../../core/client/transport/hub-session';
+import { parseToken, splitTrust } from '../../core/protocol/token';
 import { registerClient, startHub } from '../support/hub-process';
 import { ctx, removeTempDirs, tempDir, until, userEnv, type Finished } from '../support/processes';
 import { shared } from '../support/shared-entry';

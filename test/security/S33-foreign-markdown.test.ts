@@ -1,10 +1,10 @@
 /** S33: foreign text is shown as inert Markdown inside a fence. Checked with an independent CommonMark parser. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import type { StoredEntry } from '../../core/entry';
-import { foreignEntry, visibleText } from '../../core/foreign-text';
-import { entryDocument } from '../../extension/feed/entry-document';
-import { oneLine } from '../../extension/shared/one-line';
+import type { StoredEntry } from '../../core/entry/entry';
+import { foreignEntry, visibleText } from '../../core/entry/untrusted-text';
+import { entryDocument } from '../../extension/feed/entry-markdown';
+import { oneLine } from '../../extension/common/safe-text';
 import { HOSTILE_ENTRIES } from '../support/hostile-entries';
 import { blocksOf, nodesOf, textOf } from '../support/markdown';
 import { scaled } from '../support/scale';

@@ -1,7 +1,7 @@
 /** T07: clients continue to work after the hub has announced a new certificate and new addresses. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { makeAuthority, makePair } from '../support/certificates';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';
 import { onEachLayout } from '../support/layouts';

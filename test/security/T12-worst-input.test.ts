@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { normalizeContent } from '../../core/entry';
-import { openSession } from '../../core/client/hub-session';
+import { normalizeContent } from '../../core/entry/entry';
+import { openSession } from '../../core/client/transport/hub-session';
 import { cpuMsOf, TELLS_CPU_TIME } from '../support/cpu-time';
 import { published } from '../support/hub-log';
 import { registerClient, startHub } from '../support/hub-process';

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { derivedId } from '../../core/context/model';
+import { derivedId } from '../../core/markdown/model';
 import { sha256 } from '../../core/machine/files/sha256';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';

@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { invitationLink } from '../../core/invitation-link';
-import { openSession } from '../../core/client/hub-session';
-import { formatToken } from '../../core/token';
+import { invitationLink } from '../../core/protocol/invitation-link';
+import { openSession } from '../../core/client/transport/hub-session';
+import { formatToken } from '../../core/protocol/token';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { invited } from '../support/people';
 import { removeTempDirs, type Finished } from '../support/processes';

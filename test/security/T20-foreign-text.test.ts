@@ -3,10 +3,10 @@
  * of the text. Nothing in it can execute, hide text or imitate our own output.
  */
 import assert from 'node:assert/strict';
-import { ENTRY_TYPES } from '../../core/entry';
-import { MAX_BATCH_ENTRIES } from '../../core/limits';
-import { openSession } from '../../core/client/hub-session';
-import { entryDocument } from '../../extension/feed/entry-document';
+import { ENTRY_TYPES } from '../../core/entry/entry';
+import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
+import { openSession } from '../../core/client/transport/hub-session';
+import { entryDocument } from '../../extension/feed/entry-markdown';
 import { startAgent } from '../support/agent-client';
 import { HOSTILE_ENTRIES, WHOLE_TEXTS } from '../support/hostile-entries';
 import { logEntries } from '../support/hub-log';

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
-import { copiedEntry } from '../../core/context/draft';
-import { ENTRY_TYPES, normalizeContent, type EntryType } from '../../core/entry';
-import { HubError } from '../../core/errors';
+import { copiedEntry } from '../../core/markdown/draft';
+import { ENTRY_TYPES, normalizeContent, type EntryType } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
 import { addEntry } from '../../core/client/project/context-file';
-import { renderDraft } from '../../core/context/render';
-import type { ForeignEntry } from '../../core/foreign-text';
+import { renderDraft } from '../../core/markdown/render';
+import type { ForeignEntry } from '../../core/entry/untrusted-text';
 import { WHOLE_TEXTS } from '../support/hostile-entries';
 import { removeTempDirs } from '../support/processes';
 import { scaled } from '../support/scale';

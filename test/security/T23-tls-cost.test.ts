@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import { v7 as uuid } from 'uuid';
 import { WebSocket } from 'ws';
-import { openSession } from '../../core/client/hub-session';
-import { splitTrust } from '../../core/token';
-import { SUBPROTOCOL } from '../../core/wire';
+import { openSession } from '../../core/client/transport/hub-session';
+import { splitTrust } from '../../core/protocol/token';
+import { SUBPROTOCOL } from '../../core/protocol/responses';
 import { published } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { cpuMs } from '../support/process-figures';

@@ -1,6 +1,6 @@
 /** T26: whoever is limited, removed or unapproved finds no way around it, and operators' commands do what they say. */
 import assert from 'node:assert/strict';
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 import { readable } from '../support/access';
 import { hubCommand, publishEach, published } from '../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';

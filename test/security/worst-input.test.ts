@@ -3,21 +3,21 @@
  * commands are in test/security.
  */
 import assert from 'node:assert/strict';
-import { agentPacket, rankShared } from '../../core/agent/packet';
-import { diagnose } from '../../core/context/diagnose';
-import { checkDraft, cleanDraft, textOfContent } from '../../core/context/draft';
-import { isPlaceholder } from '../../core/context/fields';
-import { insertEntry } from '../../core/context/insert';
-import type { Draft } from '../../core/context/model';
-import { parseContext } from '../../core/context/parse';
-import { checkContent, type EntryType, normalizeContent, titleOf } from '../../core/entry';
-import { HubError } from '../../core/errors';
-import { foreignEntry, oneLine } from '../../core/foreign-text';
-import { readForeignFile } from '../../core/import/read';
-import { chainsOf } from '../../core/newest';
+import { agentPacket, rankShared } from '../../core/agent/context-packet';
+import { diagnose } from '../../core/markdown/diagnose';
+import { checkDraft, cleanDraft, textOfContent } from '../../core/markdown/draft';
+import { isPlaceholder } from '../../core/markdown/fields';
+import { insertEntry } from '../../core/markdown/insert';
+import type { Draft } from '../../core/markdown/model';
+import { parseContext } from '../../core/markdown/parse';
+import { checkContent, type EntryType, normalizeContent, titleOf } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { foreignEntry, oneLine } from '../../core/entry/untrusted-text';
+import { readForeignFile } from '../../core/import/parse-file';
+import { chainsOf } from '../../core/entry/version-chains';
 import { allWords, parseQuestion, type Searchable, searchAmong, topicOf } from '../../core/search/search';
-import { findSecret } from '../../core/secrets';
-import { parseStrictJson } from '../../core/strict-json';
+import { findSecret } from '../../core/protocol/secret-scanner';
+import { parseStrictJson } from '../../core/protocol/strict-json';
 import { plainText, WORST_TEXTS } from '../support/worst-texts';
 
 const draft = (type: EntryType, more: Partial<Draft> = {}): Draft => ({

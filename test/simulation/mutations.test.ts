@@ -1,9 +1,9 @@
 /** Changes to cleanly stopped stores (P6, P7, FM-23, FM-26, FM-47): each is found and named, and never served. */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { HubError } from '../../core/errors';
+import { HubError } from '../../core/base/errors';
 import type { LogEngine } from '../../hub/engine/log-engine';
-import { inspect } from '../../hub/store/check/diagnose';
+import { inspect } from '../../hub/store/integrity/diagnose';
 import { scaled } from '../support/scale';
 import { seeded } from '../support/simulated-disk';
 import { firstDifference, mutated, MUTATION_KINDS, type MutationKind } from './mutations';

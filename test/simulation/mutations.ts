@@ -2,7 +2,7 @@
  * Changes to a file as accidents, other programs and people cause them: to bytes and whole lines, some of which stay
  * valid JSON.
  */
-import type { StoredEntry } from '../../core/entry';
+import type { StoredEntry } from '../../core/entry/entry';
 import { sha256 } from '../../core/machine/files/sha256';
 import { lineText } from '../support/line-text';
 

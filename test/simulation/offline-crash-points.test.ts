@@ -3,10 +3,10 @@
  * torn tail (FM-22, FM-25, FM-29).
  */
 import assert from 'node:assert/strict';
-import { HubError } from '../../core/errors';
-import type { Disk, DiskFile, OpenMode } from '../../hub/data/disk';
+import { HubError } from '../../core/base/errors';
+import type { Disk, DiskFile, OpenMode } from '../../hub/data-dir/disk';
 import { backUpData, backUpLines } from '../../hub/store/backup';
-import { inspect } from '../../hub/store/check/diagnose';
+import { inspect } from '../../hub/store/integrity/diagnose';
 import type { LogLine } from '../../hub/store/log-reader';
 import { entry, publish } from '../support/entries';
 import type { SimulatedDisk } from '../support/simulated-disk';

@@ -4,9 +4,9 @@
  * of seeds, `CTX_SHARED_FROM` the first.
  */
 import assert from 'node:assert/strict';
-import { HubError } from '../../core/errors';
+import { HubError } from '../../core/base/errors';
 import type { LogEngine } from '../../hub/engine/log-engine';
-import { openSharedEngine } from '../../hub/engine/shared/shared-engine';
+import { openSharedEngine } from '../../hub/engine/shared-log/shared-engine';
 import { type Command, COMMAND_VERSION } from '../../hub/state/commands';
 import { idOf } from '../conformance/engine/recorder';
 import { entry, publish, record } from '../support/entries';
@@ -14,7 +14,7 @@ import { checkHistory, type Listening, type Operation, type Told } from '../supp
 import { scaled } from '../support/scale';
 import { EventQueue } from './event-queue';
 import { Random } from './random';
-import { type LogStatements, Unreached } from '../../hub/engine/shared/shared-log';
+import { type LogStatements, Unreached } from '../../hub/engine/shared-log/shared-log';
 import { type Fault, SimulatedDatabase, SimulatedLog } from './simulated-log';
 
 const SEEDS = Number(process.env['CTX_SHARED_SEEDS'] ?? scaled(150, 20_000));

@@ -2,8 +2,8 @@
  * A shared log in memory, in virtual time. It simulates connections that are lost before, during and after a write,
  * statements that take effect after their client is gone, times without contact, and a restore of an older state.
  */
-import { type Cursor, emptyLogDigest, SPACE, splitLine } from '../../core/line';
-import { entryKey } from '../../core/entry';
+import { type Cursor, emptyLogDigest, SPACE, splitLine } from '../../core/protocol/log-line';
+import { entryKey } from '../../core/entry/entry';
 import {
   changesOf,
   type ClientChange,
@@ -11,7 +11,7 @@ import {
   type Position,
   type SharedLog,
   Unreached,
-} from '../../hub/engine/shared/shared-log';
+} from '../../hub/engine/shared-log/shared-log';
 import type { ClientTable } from '../../hub/state/client-table';
 import type { LogLine } from '../../hub/state/hub-state';
 import { sha256 } from '../../core/machine/files/sha256';

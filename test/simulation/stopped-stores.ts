@@ -1,11 +1,11 @@
 /** Cleanly stopped stores as files in memory, and the operations on a changed copy: start, verify, repair. */
 import assert from 'node:assert/strict';
-import { HubError } from '../../core/errors';
-import { openFileEngine } from '../../hub/engine/single-node';
+import { HubError } from '../../core/base/errors';
+import { openFileEngine } from '../../hub/engine/file-engine';
 import type { LogEngine } from '../../hub/engine/log-engine';
-import { dataFiles } from '../../hub/data/data-directory';
-import { inspect } from '../../hub/store/check/diagnose';
-import { applyRepair, planRepair } from '../../hub/store/check/repair';
+import { dataFiles } from '../../hub/data-dir/data-directory';
+import { inspect } from '../../hub/store/integrity/diagnose';
+import { applyRepair, planRepair } from '../../hub/store/integrity/repair';
 import { entry, publish, record } from '../support/entries';
 import { seeded, SimulatedDisk } from '../support/simulated-disk';
 

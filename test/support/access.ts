@@ -1,6 +1,6 @@
 /** What a token may read, as the protocol and the operator's commands show it. */
 import assert from 'node:assert/strict';
-import type { ClientAccess } from '../../core/access';
+import type { ClientAccess } from '../../core/protocol/read-access';
 import { hubCommand } from './hub-log';
 import type { HubProcess } from './hub-process';
 import { until } from './processes';

@@ -3,7 +3,7 @@
  * layouts of Agent Plugins 1.0, Claude Code, Codex and Copilot; Antigravity refuses their manifests, so it has its own.
  */
 import fs from 'node:fs';
-import { AGENTS } from '../../cli/agent-setup/agents';
+import { AGENTS } from '../../cli/agent-setup/agent-configs';
 import { newJson } from '../../cli/agent-setup/json-edit';
 
 const SCHEMAS = 'https://agent-plugins.org/schemas/1.0.0';

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { generate } from 'selfsigned';
-import { hubKeyOf, newHubKey } from '../../hub/config/certificate';
+import { hubKeyOf, newHubKey } from '../../hub/network/tls-certificate';
 
 /** The key of all hubs and nodes that tests run in their own process. */
 export const TEST_KEY = hubKeyOf(newHubKey());

@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
-import type { PublishedEntry } from '../../core/entry';
-import type { StatusInfo } from '../../core/wire';
+import { openSession } from '../../core/client/transport/hub-session';
+import type { PublishedEntry } from '../../core/entry/entry';
+import type { StatusInfo } from '../../core/protocol/responses';
 import { logOf, type ClusterNode } from './cluster-processes';
 import { published } from './hub-log';
 import { until } from './processes';

@@ -1,5 +1,5 @@
 /** Reads and changes the sealed connection of a project that was registered on the command line. */
-import { readConnection, writeConnection, type Connection } from '../../core/client/connection-file';
+import { readConnection, writeConnection, type Connection } from '../../core/client/state/connection-file';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { TEST_KEY } from './certificates';
 import type { CliProject } from './projects';

@@ -4,8 +4,8 @@
  */
 import fs from 'node:fs';
 import assert from 'node:assert/strict';
-import { HubError } from '../../core/errors';
-import { openSession, type HubSession } from '../../core/client/hub-session';
+import { HubError } from '../../core/base/errors';
+import { openSession, type HubSession } from '../../core/client/transport/hub-session';
 import { checkHistory, type Operation, type Told } from './history';
 import { registerClient, type HubProcess } from './hub-process';
 import { logFile, published } from './hub-log';

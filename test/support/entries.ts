@@ -1,6 +1,6 @@
 /** Entries and client records for tests, with the stamps of a session. */
-import type { StampedEntry } from '../../core/entry';
-import { jsonBytes } from '../../core/line';
+import type { StampedEntry } from '../../core/entry/entry';
+import { jsonBytes } from '../../core/protocol/log-line';
 import type { AcceptedEntry, Command } from '../../hub/state/commands';
 import type { ClientRecord } from '../../hub/state/records';
 

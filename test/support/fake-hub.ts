@@ -6,11 +6,11 @@
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { type Cursor, emptyLogDigest } from '../../core/line';
-import { entryKey, type EntryType, type Mark, type PublishedEntry, type StoredEntry } from '../../core/entry';
-import { HubError, type WireCode } from '../../core/errors';
-import { parseRequest, type Request } from '../../core/requests';
-import { toWireError, type PublishResult } from '../../core/wire';
+import { type Cursor, emptyLogDigest } from '../../core/protocol/log-line';
+import { entryKey, type EntryType, type Mark, type PublishedEntry, type StoredEntry } from '../../core/entry/entry';
+import { HubError, type WireCode } from '../../core/base/errors';
+import { parseRequest, type Request } from '../../core/protocol/requests';
+import { toWireError, type PublishResult } from '../../core/protocol/responses';
 import { TEST_KEY } from './certificates';
 import { lineText } from './line-text';
 import { sha256 } from './sha256';

@@ -4,9 +4,9 @@
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
-import type { StampedEntry } from '../../core/entry';
-import { type Disk, type DiskFile, nodeDisk } from '../../hub/data/disk';
-import { openFileEngine } from '../../hub/engine/single-node';
+import type { StampedEntry } from '../../core/entry/entry';
+import { type Disk, type DiskFile, nodeDisk } from '../../hub/data-dir/disk';
+import { openFileEngine } from '../../hub/engine/file-engine';
 import { publish } from './entries';
 
 const PER_COMMAND = 64;

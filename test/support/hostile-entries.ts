@@ -2,7 +2,7 @@
  * Texts that attackers put into entries, and texts that only look unusual. Every place that shows entries of others is
  * tested with them.
  */
-import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../core/entry';
+import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../core/entry/entry';
 
 const TRICKS: readonly string[] = [
   // Ends a fence, or opens one that contains the following text.

@@ -1,9 +1,9 @@
 /** The files of a hub in tests: fill them through a real hub, read them, damage them, and run offline commands on them. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession, type HubSession } from '../../core/client/hub-session';
-import type { PublishedEntry, StoredEntry } from '../../core/entry';
-import { openFileEngine } from '../../hub/engine/single-node';
+import { openSession, type HubSession } from '../../core/client/transport/hub-session';
+import type { PublishedEntry, StoredEntry } from '../../core/entry/entry';
+import { openFileEngine } from '../../hub/engine/file-engine';
 import { entry, publish } from './entries';
 import { registerClient, startHub, type HubProcess } from './hub-process';
 import { start, tempDir, userEnv, type Finished } from './processes';

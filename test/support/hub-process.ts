@@ -1,8 +1,8 @@
 /** A real hub process of the built `ctx` for black-box tests, and clients that are registered with it. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { openSession } from '../../core/client/hub-session';
-import { splitTrust, withTrust } from '../../core/token';
+import { openSession } from '../../core/client/transport/hub-session';
+import { splitTrust, withTrust } from '../../core/protocol/token';
 import { ctx, start, tempDir, userEnv, type Finished, type Running } from './processes';
 
 export interface HubProcess {

@@ -5,9 +5,9 @@ import http from 'node:http';
 import path from 'node:path';
 import type { LogEngine } from '../../hub/engine/log-engine';
 import { openRaftEngine, type RaftEngineOptions } from '../../hub/cluster/open';
-import { addTls } from '../../hub/config/certificate';
+import { addTls } from '../../hub/network/tls-certificate';
 import { isPeerPath } from '../../hub/cluster/peers/peer-server';
-import { nodeDisk } from '../../hub/data/disk';
+import { nodeDisk } from '../../hub/data-dir/disk';
 import { TEST_KEY } from './certificates';
 import { faultyDisk, type FaultyDisk } from '../conformance/engine/faulty-disk';
 

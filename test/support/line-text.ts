@@ -1,5 +1,5 @@
 /** A line of the log as text, from an entry whose content is text. */
-import { encodeLine, jsonBytes, type EncodedLine, type LineFields, type Sha256 } from '../../core/line';
+import { encodeLine, jsonBytes, type EncodedLine, type LineFields, type Sha256 } from '../../core/protocol/log-line';
 
 export type TextFields = Omit<LineFields, 'content'> & { readonly content: string };
 

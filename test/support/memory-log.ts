@@ -1,6 +1,6 @@
 /** A log in memory and sockets without a network, so that a test controls everything that the feed uses. */
-import { ENTRY_TYPES } from '../../core/entry';
-import { type Cursor, emptyLogDigest } from '../../core/line';
+import { ENTRY_TYPES } from '../../core/entry/entry';
+import { type Cursor, emptyLogDigest } from '../../core/protocol/log-line';
 import type { FeedSocket } from '../../hub/server/feed';
 import { type LogLine, type LogReader, StoredLine } from '../../hub/store/log-reader';
 import { lineText } from './line-text';

@@ -1,10 +1,10 @@
 /** Stores received entries exactly as ctx does, for tests that need no hub. */
-import { ENTRY_TYPES, type StoredEntry } from '../../core/entry';
-import { readConnection, writeConnection } from '../../core/client/connection-file';
-import { hubFolder } from '../../core/client/hub-folder/hub-folder';
+import { ENTRY_TYPES, type StoredEntry } from '../../core/entry/entry';
+import { readConnection, writeConnection } from '../../core/client/state/connection-file';
+import { hubFolder } from '../../core/client/state/hub-folder';
 import { defaultProjectName, projectPaths } from '../../core/client/project/project-directory';
-import { writeCopies } from '../../core/client/readable-copies';
-import { findReceived } from '../../core/client/received';
+import { writeCopies } from '../../core/client/cache/markdown-export';
+import { findReceived } from '../../core/client/cache/project-cache';
 import { TEST_KEY } from './certificates';
 
 type MirroredEntry = Omit<StoredEntry, 'received_at' | 'digest'>;

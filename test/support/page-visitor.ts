@@ -1,5 +1,5 @@
 /** Asks a hub for the same as a browser with its page, as a client of a project. */
-import { openSession } from '../../core/client/hub-session';
+import { openSession } from '../../core/client/transport/hub-session';
 
 export interface PageVisitor {
   /** What every request of the page has. */

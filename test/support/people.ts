@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { requireConnection } from '../../core/client/connection-file';
-import type { HubSession } from '../../core/client/hub-session';
-import { addressesOf, openAny } from '../../core/client/open-any';
+import { requireConnection } from '../../core/client/state/connection-file';
+import type { HubSession } from '../../core/client/transport/hub-session';
+import { addressesOf, openAny } from '../../core/client/transport/address-failover';
 import { projectPaths } from '../../core/client/project/project-directory';
 import type { HubProcess } from './hub-process';
 import { type Finished, tempDir, userEnv } from './processes';

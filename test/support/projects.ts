@@ -1,8 +1,8 @@
 /** Projects of separate users, created, registered and examined through the command line. */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { StoredEntry } from '../../core/entry';
-import { findHubFolder } from '../../core/client/hub-folder/hub-folder';
+import type { StoredEntry } from '../../core/entry/entry';
+import { findHubFolder } from '../../core/client/state/hub-folder';
 import { createContextFiles } from '../../core/client/project/context-file';
 import { projectPaths } from '../../core/client/project/project-directory';
 import type { HubProcess } from './hub-process';

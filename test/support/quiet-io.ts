@@ -1,4 +1,4 @@
-import type { ProgramIo } from '../../core/program';
+import type { ProgramIo } from '../../core/base/program-io';
 
 /** Without input or output. */
 export const QUIET_IO: ProgramIo = {

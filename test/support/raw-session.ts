@@ -1,7 +1,7 @@
 /** A WebSocket to a hub, for tests that send what no correct client would send. */
 import { WebSocket, type ClientOptions } from 'ws';
-import { splitTrust } from '../../core/token';
-import { SUBPROTOCOL } from '../../core/wire';
+import { splitTrust } from '../../core/protocol/token';
+import { SUBPROTOCOL } from '../../core/protocol/responses';
 
 /** A message from the hub, as parsed JSON. */
 export type Message = Readonly<Record<string, unknown>>;

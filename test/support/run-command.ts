@@ -4,7 +4,7 @@
  * `test/cli/json-answers.test.ts` runs each command in a process.
  */
 import { createRequire } from 'node:module';
-import type { Program } from '../../core/program';
+import type { Program } from '../../core/base/program-io';
 import { ctx, CTX, IN_EDITOR, type Finished, type RunOptions } from './processes';
 
 /** The process itself reads these variables, not only the command. */

@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { EntryType } from '../../core/entry';
+import type { EntryType } from '../../core/entry/entry';
 
 export interface SampleFile {
   readonly name: string;

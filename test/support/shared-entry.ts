@@ -1,5 +1,5 @@
 /** Entries for tests, as a client sends them. */
-import type { PublishedEntry } from '../../core/entry';
+import type { PublishedEntry } from '../../core/entry/entry';
 
 export const shared = (id: string, more: Partial<PublishedEntry> = {}): PublishedEntry => ({
   id,

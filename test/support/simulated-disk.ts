@@ -4,7 +4,7 @@
  * same interface as the real disk.
  */
 import path from 'node:path';
-import type { Disk, DiskFile, FileFacts, OpenMode } from '../../hub/data/disk';
+import type { Disk, DiskFile, FileFacts, OpenMode } from '../../hub/data-dir/disk';
 
 /** What a power failure does to bytes and names that were not synced. `kill` ends only the process. */
 export type Crash = 'kill' | 'lost' | 'torn' | 'nul' | 'kept';

@@ -1,6 +1,6 @@
 /** A file engine on a simulated disk, with a fixed workload and a recorded history. */
-import { HubError } from '../../core/errors';
-import { openFileEngine } from '../../hub/engine/single-node';
+import { HubError } from '../../core/base/errors';
+import { openFileEngine } from '../../hub/engine/file-engine';
 import type { LogEngine } from '../../hub/engine/log-engine';
 import type { Command } from '../../hub/state/commands';
 import { entry, publish, record } from './entries';

@@ -1,8 +1,8 @@
 /** A project folder with a connection, for tests of the client library without the CLI. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { writeConnection, type Connection } from '../../core/client/connection-file';
-import { hubFolder, type HubFolder } from '../../core/client/hub-folder/hub-folder';
+import { writeConnection, type Connection } from '../../core/client/state/connection-file';
+import { hubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { projectPaths, type ProjectPaths } from '../../core/client/project/project-directory';
 import { TEST_KEY } from './certificates';
 import { tempDir } from './processes';

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { controlActions, type ControlParts } from '../../hub/run/control';
-import { dataFiles } from '../../hub/data/data-directory';
-import { CODE_FACTS, LOCAL_CODES, WIRE_CODES } from '../../core/errors';
-import * as limits from '../../core/limits';
-import { folderAt } from '../../core/client/hub-folder/hub-folder';
-import { copyFile } from '../../core/client/readable-copies';
-import { ENTRY_TYPES } from '../../core/entry';
-import { SCHEMA } from '../../core/machine/received/schema';
+import { controlActions, type ControlParts } from '../../hub/runtime/control-actions';
+import { dataFiles } from '../../hub/data-dir/data-directory';
+import { CODE_FACTS, LOCAL_CODES, WIRE_CODES } from '../../core/base/errors';
+import * as limits from '../../core/base/limits';
+import { folderAt } from '../../core/client/state/hub-folder';
+import { copyFile } from '../../core/client/cache/markdown-export';
+import { ENTRY_TYPES } from '../../core/entry/entry';
+import { SCHEMA } from '../../core/machine/cache-db/schema';
 import { projectPaths } from '../../core/client/project/project-directory';
 
 const protocol = fs.readFileSync('PROTOCOL.md', 'utf8');

@@ -1,21 +1,26 @@
 /** `ctx connection …`: all commands about the connection of a project. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { disconnect } from '../../../core/client/cache-lifecycle';
-import { earlierFolder, notConnected, readConnection, requireConnection } from '../../../core/client/connection-file';
-import { takeAlong } from '../../../core/client/earlier-folders';
-import { Journal } from '../../../core/client/journal';
-import { recordJournal } from '../../../core/client/journal-list';
-import { SyncClient } from '../../../core/client/sync-client';
+import { disconnect } from '../../../core/client/cache/cache-lifecycle';
+import {
+  earlierFolder,
+  notConnected,
+  readConnection,
+  requireConnection,
+} from '../../../core/client/state/connection-file';
+import { takeAlong } from '../../../core/client/setup/moved-project';
+import { Journal } from '../../../core/client/cache/journal';
+import { recordJournal } from '../../../core/client/cache/journal-list';
+import { SyncClient } from '../../../core/client/cache/sync-client';
 import { newProgram } from '../../../core/command-line/program';
-import { type StoredEntry, titleOf } from '../../../core/entry';
-import { CODE_FACTS, HubError, onFault } from '../../../core/errors';
-import { oneLine } from '../../../core/foreign-text';
-import type { SyncSnapshot } from '../../../core/sync/state';
-import { parseToken } from '../../../core/token';
-import { addCommand, answer, isSkewed, jsonAnswer, type JsonFlag, shown } from '../../shared/output';
-import { receive } from '../../shared/with-hub';
-import { type CommandContext, projectOf } from '../context';
+import { type StoredEntry, titleOf } from '../../../core/entry/entry';
+import { CODE_FACTS, HubError, onFault } from '../../../core/base/errors';
+import { oneLine } from '../../../core/entry/untrusted-text';
+import type { SyncSnapshot } from '../../../core/sync/sync-state';
+import { parseToken } from '../../../core/protocol/token';
+import { addCommand, answer, isSkewed, jsonAnswer, type JsonFlag, shown } from '../../common/output';
+import { receive } from '../../common/hub-operations';
+import { type CommandContext, projectOf } from '../command-context';
 import { addPublishCommand } from './publish';
 import { addRegisterCommand } from './register';
 import { addStatusCommand } from './status';

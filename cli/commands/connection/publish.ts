@@ -4,20 +4,20 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { v7 as uuid } from 'uuid';
-import { startBackFill } from '../../../core/client/back-fill';
-import { requireConnection } from '../../../core/client/connection-file';
-import { hubFolder } from '../../../core/client/hub-folder/hub-folder';
-import { inSession } from '../../../core/client/hub-session';
-import { openFor } from '../../../core/client/open-any';
-import { Outbox } from '../../../core/client/outbox';
-import { drainOutbox } from '../../../core/client/outbox-sender';
-import { type NamedEntry, ownChanges, type OwnChanges } from '../../../core/client/own-changes';
+import { startBackFill } from '../../../core/client/publish/backfill-marker';
+import { requireConnection } from '../../../core/client/state/connection-file';
+import { hubFolder } from '../../../core/client/state/hub-folder';
+import { inSession } from '../../../core/client/transport/hub-session';
+import { openFor } from '../../../core/client/transport/address-failover';
+import { Outbox } from '../../../core/client/publish/outbox';
+import { drainOutbox } from '../../../core/client/publish/outbox-sender';
+import { type NamedEntry, ownChanges, type OwnChanges } from '../../../core/client/changes/local-changes';
 import { asPublished, localEntries, setLocalNotes } from '../../../core/client/project/local-entries';
-import { reviewProject } from '../../../core/client/review';
-import { addToOutbox, shareEntries } from '../../../core/client/share';
-import { currentVersion } from '../../../core/client/version-base';
-import { readVersions } from '../../../core/client/versions';
-import { isDerivedId } from '../../../core/context/model';
+import { reviewProject } from '../../../core/client/query/review';
+import { addToOutbox, shareEntries } from '../../../core/client/publish/share';
+import { currentVersion } from '../../../core/client/changes/version-base';
+import { readVersions } from '../../../core/client/publish/entry-versions';
+import { isDerivedId } from '../../../core/markdown/model';
 import {
   checkPublishedEntry,
   entryLines,
@@ -25,21 +25,21 @@ import {
   normalizeContent,
   type PublishedEntry,
   titleOf,
-} from '../../../core/entry';
-import { CODE_FACTS, HubError, onFault } from '../../../core/errors';
-import { REQUEST_TIMEOUT_MS } from '../../../core/limits';
+} from '../../../core/entry/entry';
+import { CODE_FACTS, HubError, onFault } from '../../../core/base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import { cannot } from '../../../core/machine/files/file-errors';
 import { showProgress } from '../../../core/machine/terminal/process-io';
-import type { ProgramIo } from '../../../core/program';
-import { doubtIn, standingOf } from '../../../core/standing';
-import type { BatchOutcome, RejectedResult } from '../../../core/sync/drain';
-import type { OwnPlace } from '../../shared/change-own';
-import { parseType } from '../../shared/entry-options';
-import { addCommand, answer, jsonAnswer, type JsonFlag, noticeTo, plural, shown } from '../../shared/output';
-import { isShortPause, receiveIfPossible } from '../../shared/with-hub';
-import { type CommandContext, projectOf } from '../context';
+import type { ProgramIo } from '../../../core/base/program-io';
+import { doubtIn, standingOf } from '../../../core/entry/status';
+import type { BatchOutcome, RejectedResult } from '../../../core/sync/outbox-batches';
+import type { OwnPlace } from '../../common/edit-local-entry';
+import { parseType } from '../../common/entry-options';
+import { addCommand, answer, jsonAnswer, type JsonFlag, noticeTo, plural, shown } from '../../common/output';
+import { isShortPause, receiveIfPossible } from '../../common/hub-operations';
+import { type CommandContext, projectOf } from '../command-context';
 import { withoutProject } from '../entry-lookup';
-import { ownId } from '../marks';
+import { ownId } from '../flag-and-retract';
 import { reportShares, shareExitCode, shareJson } from '../share-report';
 import { changeLines, changesJson, listed, stateText } from './status';
 

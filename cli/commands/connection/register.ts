@@ -2,28 +2,28 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
-import { clientOfFolder, type Connection, defaultNames } from '../../../core/client/connection-file';
-import { waitingElsewhere } from '../../../core/client/earlier-folders';
-import { hubFolder } from '../../../core/client/hub-folder/hub-folder';
-import { findJoinedHub } from '../../../core/client/joined-hubs';
+import { clientOfFolder, type Connection, defaultNames } from '../../../core/client/state/connection-file';
+import { waitingElsewhere } from '../../../core/client/setup/moved-project';
+import { hubFolder } from '../../../core/client/state/hub-folder';
+import { findJoinedHub } from '../../../core/client/state/joined-hubs';
 import { mainRootOf, projectPaths } from '../../../core/client/project/project-directory';
 import {
   connectionBefore,
   register as registerProject,
   type Registered,
   registerJoined,
-} from '../../../core/client/registration';
-import { isClientName, isProjectName } from '../../../core/entry';
-import { HubError } from '../../../core/errors';
-import { isLoopbackHost, parseHubAddress } from '../../../core/hub-address';
-import { readSmallFile } from '../../../core/machine/files/plain-file';
+} from '../../../core/client/setup/registration';
+import { isClientName, isProjectName } from '../../../core/entry/entry';
+import { HubError } from '../../../core/base/errors';
+import { isLoopbackHost, parseHubAddress } from '../../../core/protocol/hub-address';
+import { readSmallFile } from '../../../core/machine/files/regular-file';
 import type { Env } from '../../../core/machine/files/platform';
-import { findLocalHub, localAddress, ownDataDir } from '../../../core/machine/local-hub/local-control';
+import { findLocalHub, localAddress, ownDataDir } from '../../../core/machine/local-hub/control-client';
 import { promptSecret } from '../../../core/machine/terminal/process-io';
-import type { ProgramIo } from '../../../core/program';
-import { requireToken } from '../../../core/token';
-import { addCommand, answer, noticeTo, plural } from '../../shared/output';
-import { type CommandContext, projectOf } from '../context';
+import type { ProgramIo } from '../../../core/base/program-io';
+import { requireToken } from '../../../core/protocol/token';
+import { addCommand, answer, noticeTo, plural } from '../../common/output';
+import { type CommandContext, projectOf } from '../command-context';
 import { type SubscriptionFlags, subscriptionOf, withSubscriptionFlags } from './subscription';
 
 interface Flags extends SubscriptionFlags {

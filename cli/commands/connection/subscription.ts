@@ -1,14 +1,14 @@
 /** `ctx connection subscribe` and `unsubscribe` select the entries that a project receives. */
 import type { Command } from 'commander';
-import type { Subscription } from '../../../core/access';
-import { replaceConnection } from '../../../core/client/cache-lifecycle';
-import { requireConnection } from '../../../core/client/connection-file';
-import { ENTRY_TYPES, isProjectName } from '../../../core/entry';
-import { HubError } from '../../../core/errors';
-import { MAX_SUBSCRIBED_PROJECTS } from '../../../core/limits';
-import { parseType } from '../../shared/entry-options';
-import { addCommand, answer, type JsonFlag, plural } from '../../shared/output';
-import { type CommandContext, projectOf } from '../context';
+import type { Subscription } from '../../../core/protocol/read-access';
+import { replaceConnection } from '../../../core/client/cache/cache-lifecycle';
+import { requireConnection } from '../../../core/client/state/connection-file';
+import { ENTRY_TYPES, isProjectName } from '../../../core/entry/entry';
+import { HubError } from '../../../core/base/errors';
+import { MAX_SUBSCRIBED_PROJECTS } from '../../../core/base/limits';
+import { parseType } from '../../common/entry-options';
+import { addCommand, answer, type JsonFlag, plural } from '../../common/output';
+import { type CommandContext, projectOf } from '../command-context';
 
 export interface SubscriptionFlags extends JsonFlag {
   readonly from?: string;

@@ -1,6 +1,6 @@
 /** The client name of this person and machine: `<user>@<host>`, with only the allowed characters. */
 import os from 'node:os';
-import { isClientName, isProjectName, plainName } from '../../entry';
+import { isClientName, isProjectName, plainName } from '../../entry/entry';
 
 const FALLBACK = 'client';
 

@@ -1,18 +1,18 @@
 /** Reads and changes the `.context` files: under a lock, from what the file says then, and atomically. */
 import fsp from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
-import { addDrafts, type AddedEntry, type AddOutcome, readingOf, type ReadText } from '../../context/add-drafts';
-import type { Draft } from '../../context/model';
-import { templateOf } from '../../context/render';
-import { ENTRY_TYPES, type EntryType } from '../../entry';
-import { HubError, onFault } from '../../errors';
+import { addDrafts, type AddedEntry, type AddOutcome, readingOf, type ReadText } from '../../markdown/add-drafts';
+import type { Draft } from '../../markdown/model';
+import { templateOf } from '../../markdown/render';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
+import { HubError, onFault } from '../../base/errors';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { errnoOf, fileError } from '../../machine/files/file-errors';
 import { withLock } from '../../machine/files/file-lock';
 import { makeHubDir } from './git';
-import { parsedOnce, readPlainFile } from '../../machine/files/plain-file';
+import { parsedOnce, readPlainFile } from '../../machine/files/regular-file';
 import { syncDirectory } from '../../machine/files/platform';
-import { setUpMerging } from './merge-files';
+import { setUpMerging } from './git-merge-driver';
 import type { ProjectPaths } from './project-directory';
 
 export interface ContextFile extends ReadText {

@@ -1,8 +1,8 @@
 /** What git knows of a project's past: its files, when they came and went, and which repository it is. */
 import path from 'node:path';
-import { projectNameFrom } from '../../entry';
+import { projectNameFrom } from '../../entry/entry';
 import { sha256Hex } from '../../machine/files/sha256';
-import { type GoneFile, FileHistory } from '../../review/evidence';
+import { type GoneFile, FileHistory } from '../../review/missing-files';
 import { ask, PLAIN_LOG } from './git';
 import { defaultProjectName, mainRootOf } from './project-directory';
 

@@ -4,10 +4,10 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
-import { HubError } from '../../errors';
+import { HubError } from '../../base/errors';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { cannot, fileError, ignoring } from '../../machine/files/file-errors';
-import { readPlainFile } from '../../machine/files/plain-file';
+import { readPlainFile } from '../../machine/files/regular-file';
 import { isWindows, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { CONTEXT_DIR, type ProjectPaths, repositoryOf } from './project-directory';
 

@@ -1,12 +1,12 @@
 /** Entries of the local `.context` files, in the form in which they are published. */
-import { lineNumberAt } from '../../context/blocks';
-import { conflictsIn } from '../../context/conflicts';
-import { HubError } from '../../errors';
-import { type ContextEntry, derivedId, type TaskState } from '../../context/model';
-import { applySplice, applySplices, findTask, setTaskState } from '../../context/insert';
-import { type Notes, setNotes } from '../../context/notes';
-import { headingOf, parseContext, sharedContent } from '../../context/parse';
-import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../entry';
+import { lineNumberAt } from '../../markdown/blocks';
+import { conflictsIn } from '../../markdown/conflict-markers';
+import { HubError } from '../../base/errors';
+import { type ContextEntry, derivedId, type TaskState } from '../../markdown/model';
+import { applySplice, applySplices, findTask, setTaskState } from '../../markdown/insert';
+import { type Notes, setNotes } from '../../markdown/metadata-fields';
+import { headingOf, parseContext, sharedContent } from '../../markdown/parse';
+import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../entry/entry';
 import { sha256 } from '../../machine/files/sha256';
 import { changeContextFile, readContextFile } from './context-file';
 import type { ProjectPaths } from './project-directory';

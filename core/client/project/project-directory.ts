@@ -1,9 +1,9 @@
 /** Finds a project and knows the paths of its files. Does not read or write them. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { byType, typeFacts } from '../../entry-types';
-import { projectNameFrom, type EntryType } from '../../entry';
-import { HubError } from '../../errors';
+import { byType, typeFacts } from '../../entry/entry-types';
+import { projectNameFrom, type EntryType } from '../../entry/entry';
+import { HubError } from '../../base/errors';
 import { onFile } from '../../machine/files/file-errors';
 
 export const CONTEXT_DIR = '.context';

@@ -10,8 +10,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError } from '../../errors';
-import { SerialQueue } from '../../serial-queue';
+import { HubError } from '../../base/errors';
+import { SerialQueue } from '../../base/serial-queue';
 import { cannot, errnoOf, fileError, onFile } from '../files/file-errors';
 import { withLock } from '../files/file-lock';
 import { makePrivateDir, nowMs, PRIVATE_FILE_MODE } from '../files/platform';

@@ -5,10 +5,10 @@
 import type { FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import fs from 'node:fs';
-import { LF } from '../../line';
-import { jsonIn } from '../../json-in';
+import { LF } from '../../protocol/log-line';
+import { jsonIn } from '../../base/try-parse-json';
 import { fileError } from './file-errors';
-import { openPlainFile, readPlainFile } from './plain-file';
+import { openPlainFile, readPlainFile } from './regular-file';
 import { PRIVATE_FILE_MODE, syncDirectory } from './platform';
 
 const TAIL_BYTES = 64 * 1024;

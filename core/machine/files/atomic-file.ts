@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import fs, { type Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { HubError } from '../../errors';
+import { HubError } from '../../base/errors';
 import { errnoOf, fileError } from './file-errors';
 import { isMarkedReadOnly, isWindows, PRIVATE_FILE_MODE, replaceFile, syncDirectory } from './platform';
 

@@ -1,6 +1,6 @@
 /** Converts errors of the file system to a {@link HubError} that says what failed, for which file, and what to do. */
 import os from 'node:os';
-import { type ErrorCode, HubError, messageOf } from '../../errors';
+import { type ErrorCode, HubError, messageOf } from '../../base/errors';
 
 const EXPLAINED: Readonly<Record<string, readonly [ErrorCode, string]>> = {
   EACCES: ['cannot_create', 'permission denied. Check who owns it and its mode'],

@@ -3,12 +3,12 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { isTrust } from '../../token';
+import { isTrust } from '../../protocol/token';
 import { writeFileAtomic } from '../files/atomic-file';
 import { errnoOf, fileError } from '../files/file-errors';
 import { PRIVATE_FILE_MODE } from '../files/platform';
-import { readChecked } from '../files/plain-file';
-import { jsonIn } from '../../json-in';
+import { readChecked } from '../files/regular-file';
+import { jsonIn } from '../../base/try-parse-json';
 
 const schema = z.object({
   pid: z.int().min(1),

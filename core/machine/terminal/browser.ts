@@ -1,7 +1,7 @@
 /** Opens a link with a secret in the user's browser. If there is no browser, tells the user what to do. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { ProgramIo } from '../../program';
+import type { ProgramIo } from '../../base/program-io';
 import { writeFileAtomic } from '../files/atomic-file';
 import { ctxHome, PRIVATE_FILE_MODE } from '../files/platform';
 

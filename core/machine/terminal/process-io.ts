@@ -1,7 +1,7 @@
 /** This process as a {@link ProgramIo}. */
 import type readline from 'node:readline';
 import { Writable } from 'node:stream';
-import type { ProgramIo } from '../../program';
+import type { ProgramIo } from '../../base/program-io';
 import { fileError, onFile } from '../files/file-errors';
 
 async function readAll(deadlineMs?: number): Promise<string> {

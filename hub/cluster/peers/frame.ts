@@ -1,11 +1,11 @@
 /** A frame between peers: a JSON head and binary parts, each after its length. */
 import type { WebSocket } from 'ws';
 import * as z from 'zod';
-import { HubError } from '../../../core/errors';
+import { HubError } from '../../../core/base/errors';
 import { decodeEntry, encodeEntry } from '../raft-log/record';
 import type { Configuration } from '../raft/configuration';
 import type { Message } from '../raft/message';
-import { jsonIn } from '../../../core/json-in';
+import { jsonIn } from '../../../core/base/try-parse-json';
 
 export interface Frame {
   readonly head: unknown;

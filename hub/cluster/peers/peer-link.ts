@@ -2,13 +2,13 @@
 import type { IncomingMessage } from 'node:http';
 import { WebSocket } from 'ws';
 import * as z from 'zod';
-import { HubError } from '../../../core/errors';
-import { parseHubAddress } from '../../../core/hub-address';
+import { HubError } from '../../../core/base/errors';
+import { parseHubAddress } from '../../../core/protocol/hub-address';
 import { unlessAborted, within } from '../../../core/machine/deadline';
-import { NO_AUTHORITIES, presentedTrust } from '../../../core/machine/hub-proof';
-import type { Trust } from '../../../core/token';
-import { fromWireError, type WireError } from '../../../core/wire';
-import { jsonIn } from '../../../core/json-in';
+import { NO_AUTHORITIES, presentedTrust } from '../../../core/machine/tls-pinning';
+import type { Trust } from '../../../core/protocol/token';
+import { fromWireError, type WireError } from '../../../core/protocol/responses';
+import { jsonIn } from '../../../core/base/try-parse-json';
 import { decodeFrame, encodeFrame, type Frame, MAX_PEER_FRAME_BYTES, PEER_HANDSHAKE_MS, watchSilence } from './frame';
 import {
   acceptSchema,
@@ -22,7 +22,7 @@ import {
   type PeerIdentity,
   proofOf,
   type ProofOf,
-} from './proof';
+} from './handshake';
 
 const RECONNECT_MIN_MS = 50;
 const RECONNECT_MAX_MS = 500;

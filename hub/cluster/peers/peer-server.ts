@@ -2,10 +2,10 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { HubError, toWireCode } from '../../../core/errors';
-import type { Trust } from '../../../core/token';
-import { toWireError } from '../../../core/wire';
-import { Refusals } from '../../config/log';
+import { HubError, toWireCode } from '../../../core/base/errors';
+import type { Trust } from '../../../core/protocol/token';
+import { toWireError } from '../../../core/protocol/responses';
+import { Refusals } from '../../monitoring/logger';
 import type { Message } from '../raft/message';
 import {
   decodeFrame,
@@ -27,7 +27,7 @@ import {
   type PeerIdentity,
   proofOf,
   type ProofOf,
-} from './proof';
+} from './handshake';
 
 export interface PeerAnswer {
   readonly body: unknown;

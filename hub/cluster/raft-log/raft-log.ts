@@ -3,11 +3,11 @@
  * has no effect: the next start removes an incomplete last write, and refuses damage anywhere else. After a failed
  * fsync nobody knows what is on disk, so the node must end.
  */
-import type { HubError } from '../../../core/errors';
-import { SerialQueue } from '../../../core/serial-queue';
-import { makeFolders } from '../../data/data-directory';
-import { isDiskFull } from '../../data/disk';
-import { readFully, writeFully } from '../../data/whole-file';
+import type { HubError } from '../../../core/base/errors';
+import { SerialQueue } from '../../../core/base/serial-queue';
+import { makeFolders } from '../../data-dir/data-directory';
+import { isDiskFull } from '../../data-dir/disk';
+import { readFully, writeFully } from '../../data-dir/durable-file';
 import { fullDisk, LogFile } from '../../store/log-file';
 import type { Entry, HardState, LogPosition } from '../raft/message';
 import type { Recovered } from '../raft/state';

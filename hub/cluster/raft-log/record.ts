@@ -6,7 +6,7 @@
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import * as z from 'zod';
-import { HubError } from '../../../core/errors';
+import { HubError } from '../../../core/base/errors';
 import type { ConfigurationChange } from '../raft/configuration';
 import type { Entry } from '../raft/message';
 

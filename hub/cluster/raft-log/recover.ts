@@ -1,7 +1,7 @@
 /** Reads the segments of a Raft log at a start. Removes an incomplete last write, and refuses damage anywhere else. */
-import { HubError } from '../../../core/errors';
-import type { Disk } from '../../data/disk';
-import { closeAfter, readWhole } from '../../data/whole-file';
+import { HubError } from '../../../core/base/errors';
+import type { Disk } from '../../data-dir/disk';
+import { closeAfter, readWhole } from '../../data-dir/durable-file';
 import { type Entry, type HardState, LOG_START, type LogPosition } from '../raft/message';
 import type { Recovered } from '../raft/state';
 import {

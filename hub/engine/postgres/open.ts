@@ -1,15 +1,15 @@
 /** Opens the engine on PostgreSQL, which any number of hub processes can share. They store no data themselves. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError, messageOf } from '../../../core/errors';
+import { HubError, messageOf } from '../../../core/base/errors';
 import type { DatabaseUrl } from '../../config/database-url';
 import type { LogEngine } from '../log-engine';
-import { openSharedEngine } from '../shared/shared-engine';
-import { Unreached } from '../shared/shared-log';
-import { Link } from './link';
-import { HubNodes, type OwnNode } from './nodes';
+import { openSharedEngine } from '../shared-log/shared-engine';
+import { Unreached } from '../shared-log/shared-log';
+import { Link } from './connection';
+import { HubNodes, type OwnNode } from './node-registry';
 import { openSchema } from './schema';
-import { PostgresLog } from './statements';
+import { PostgresLog } from './postgres-log';
 
 export interface PostgresEngineOptions {
   readonly url: DatabaseUrl;

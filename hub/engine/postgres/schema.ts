@@ -1,12 +1,12 @@
 /** The tables of a hub in PostgreSQL. Each hub has its own schema, which is created at the first start. */
 import { randomUUID } from 'node:crypto';
-import { HubError } from '../../../core/errors';
-import { emptyLogDigest } from '../../../core/line';
+import { HubError } from '../../../core/base/errors';
+import { emptyLogDigest } from '../../../core/protocol/log-line';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { COMMAND_VERSION } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { joined } from '../../store/log-reader';
-import type { Link } from './link';
+import type { Link } from './connection';
 
 const FORMAT = 1;
 

@@ -1,7 +1,7 @@
 /** Works out who may do what after a restore, from the backup, the surviving client table and the audit logs. */
-import { HubError } from '../../../core/errors';
-import type { AuditLine } from '../../../core/wire';
-import { ACCESS_EVENTS } from '../../config/audit';
+import { HubError } from '../../../core/base/errors';
+import type { AuditLine } from '../../../core/protocol/responses';
+import { ACCESS_EVENTS } from '../../monitoring/audit-log';
 import { encodeRows, indexDigests, rowsById } from '../../state/access-rows';
 import type { ClientTable } from '../../state/client-table';
 import { restrictRows } from '../../state/restrict-access';

@@ -1,11 +1,11 @@
 /** Reads audit logs for a restore. They may be large, rotated, corrupt, or mixed with a container's other output. */
 import fs from 'node:fs';
 import readline from 'node:readline';
-import { jsonIn } from '../../../core/json-in';
+import { jsonIn } from '../../../core/base/try-parse-json';
 import { cannot } from '../../../core/machine/files/file-errors';
-import type { AuditLine } from '../../../core/wire';
-import { ACCESS_EVENTS, ACCESS_STATE, MARK_STATE } from '../../config/audit';
-import { LOG_FILES } from '../../config/log';
+import type { AuditLine } from '../../../core/protocol/responses';
+import { ACCESS_EVENTS, ACCESS_STATE, MARK_STATE } from '../../monitoring/audit-log';
+import { LOG_FILES } from '../../monitoring/logger';
 
 export interface CorruptLine {
   /** `file:line`. */

@@ -2,13 +2,13 @@
  * Replays audit events that no `access_state` record covers, such as those that version 0.1.0 wrote. An event omits
  * details, so it disables whichever token it may have ended.
  */
-import type { ReadLimits } from '../../../core/access';
-import { isEntryType } from '../../../core/entry';
-import { HubError } from '../../../core/errors';
-import { isRole, personIn, repositoryClient } from '../../../core/people';
-import { limitsSchema } from '../../../core/schema';
-import type { AuditLine } from '../../../core/wire';
-import { MAX_VALUE_LENGTH } from '../../config/audit';
+import type { ReadLimits } from '../../../core/protocol/read-access';
+import { isEntryType } from '../../../core/entry/entry';
+import { HubError } from '../../../core/base/errors';
+import { isRole, personIn, repositoryClient } from '../../../core/protocol/roles';
+import { limitsSchema } from '../../../core/protocol/schemas';
+import type { AuditLine } from '../../../core/protocol/responses';
+import { MAX_VALUE_LENGTH } from '../../monitoring/audit-log';
 import { DISABLED_DIGEST } from '../../state/access-rows';
 import { type ClientTable, withGranted, withRegistered, withRevoked } from '../../state/client-table';
 import { withInvited, withoutPerson, withRole } from '../../state/people';

@@ -1,5 +1,5 @@
 /** What a restore couldn't replay, and the operator must redo or check. */
-import { personIn, repositoryClient } from '../../../core/people';
+import { personIn, repositoryClient } from '../../../core/protocol/roles';
 import { DISABLED_DIGEST, isUnusable } from '../../state/access-rows';
 import type { ClientTable } from '../../state/client-table';
 import type { ClientRecord, PersonRecord } from '../../state/records';

@@ -1,6 +1,6 @@
 /** Replays the audit log's `access_state` records, and checks the result against the hash in the newest one. */
 import * as z from 'zod';
-import { ACCESS_STATE } from '../../config/audit';
+import { ACCESS_STATE } from '../../monitoring/audit-log';
 import { type AccessRow, applyRows, decodeRow, hashAccess } from '../../state/access-rows';
 import type { ClientTable } from '../../state/client-table';
 import { disableUnverified, restrictRows } from '../../state/restrict-access';

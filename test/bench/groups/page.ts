@@ -8,7 +8,7 @@ import { atLeast, comparisonRow, type Row } from '../report';
 const GROUP = 'page';
 const OPEN = 'hub, a page open';
 const CLOSED = 'hub, no page open';
-/** As `hub/page/state.ts` waits before it asks again. */
+/** As `hub/web-ui/state.ts` waits before it asks again. */
 const CALM_MS = 250;
 
 export async function pageGroup(bench: Bench): Promise<readonly Row[]> {

@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { StoredEntry } from '../../../core/entry';
+import type { StoredEntry } from '../../../core/entry/entry';
 import { mirrorEntries } from '../../support/mirror';
 import type { Bench } from '../bench';
 import { EVERYDAY } from '../everyday-prompts';

@@ -4,10 +4,10 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { withNotes } from '../../../core/context/notes';
-import { ENTRY_TYPES, type EntryType } from '../../../core/entry';
-import { candidatesFor } from '../../../core/machine/received/find-entries';
-import { ReceivedEntries } from '../../../core/machine/received/received-entries';
+import { withNotes } from '../../../core/markdown/metadata-fields';
+import { ENTRY_TYPES, type EntryType } from '../../../core/entry/entry';
+import { candidatesFor } from '../../../core/machine/cache-db/queries';
+import { ReceivedEntries } from '../../../core/machine/cache-db/entry-cache';
 import { parseQuestion, searchAmong } from '../../../core/search/search';
 import type { Bench } from '../bench';
 import { atLeast, figureRow, missingRow, type Row } from '../report';

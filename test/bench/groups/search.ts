@@ -1,6 +1,6 @@
 /** How long a search takes over the entries of many projects: with `ctx search`, and by an agent over `ctx mcp`. */
 import path from 'node:path';
-import { ENTRY_TYPES, type StoredEntry } from '../../../core/entry';
+import { ENTRY_TYPES, type StoredEntry } from '../../../core/entry/entry';
 import { mirrorEntries } from '../../support/mirror';
 import { startAgent } from '../agent';
 import { race, roundsWanted, type Bench } from '../bench';

@@ -1,9 +1,9 @@
 /** The results of a publish, and the log afterwards. */
 import assert from 'node:assert/strict';
-import type { Mark, StampedEntry } from '../../../core/entry';
-import { HubError } from '../../../core/errors';
-import { emptyLogDigest } from '../../../core/line';
-import { ChainChecker } from '../../../hub/store/check/chain';
+import type { Mark, StampedEntry } from '../../../core/entry/entry';
+import { HubError } from '../../../core/base/errors';
+import { emptyLogDigest } from '../../../core/protocol/log-line';
+import { ChainChecker } from '../../../hub/store/integrity/hash-chain';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { accepted, entry, publish } from '../../support/entries';
 import type { InLab } from './engine-conformance';

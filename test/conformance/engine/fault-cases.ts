@@ -1,6 +1,6 @@
 /** Disks that are full or fail: a write is either certainly refused, or reported as unknown. Reads continue. */
 import assert from 'node:assert/strict';
-import { HubError, type ErrorCode } from '../../../core/errors';
+import { HubError, type ErrorCode } from '../../../core/base/errors';
 import { entry, publish } from '../../support/entries';
 import type { InLab } from './engine-conformance';
 import type { EngineLab, LabFaults } from './engine-lab';

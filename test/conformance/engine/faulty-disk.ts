@@ -1,5 +1,5 @@
 /** Wraps a disk that can be made to fail: full, one failed sync, or completely gone. */
-import type { Disk, DiskFile } from '../../../hub/data/disk';
+import type { Disk, DiskFile } from '../../../hub/data-dir/disk';
 import { errno } from '../../support/simulated-disk';
 import type { LabFaults } from './engine-lab';
 

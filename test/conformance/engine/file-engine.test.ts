@@ -1,9 +1,9 @@
 /** The file engine in the conformance suite: on a simulated disk that fails on demand, and on the real disk. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { openFileEngine } from '../../../hub/engine/single-node';
+import { openFileEngine } from '../../../hub/engine/file-engine';
 import type { LogEngine } from '../../../hub/engine/log-engine';
-import { nodeDisk } from '../../../hub/data/disk';
+import { nodeDisk } from '../../../hub/data-dir/disk';
 import type { LoggedLine } from '../../support/history';
 import { tempDir } from '../../support/processes';
 import { seeded, SimulatedDisk } from '../../support/simulated-disk';

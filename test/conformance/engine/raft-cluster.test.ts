@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../../core/errors';
+import { HubError } from '../../../core/base/errors';
 import { entry, publish, record } from '../../support/entries';
 import { LabNode } from '../../support/lab-node';
 import { freePorts } from '../../support/cluster-processes';

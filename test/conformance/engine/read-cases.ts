@@ -1,7 +1,7 @@
 /** The guarantees for readers of the log. The feed depends only on these. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { emptyLogDigest } from '../../../core/line';
+import { emptyLogDigest } from '../../../core/protocol/log-line';
 import { lastBefore } from '../../../hub/server/line-filter';
 import type { LogLine } from '../../../hub/store/log-reader';
 import { sha256 } from '../../../core/machine/files/sha256';

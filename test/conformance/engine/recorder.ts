@@ -2,8 +2,8 @@
  * Publishers and listeners that record their requests, the answers and the entries they saw, for the history checker.
  */
 import assert from 'node:assert/strict';
-import { HubError } from '../../../core/errors';
-import type { StampedEntry } from '../../../core/entry';
+import { HubError } from '../../../core/base/errors';
+import type { StampedEntry } from '../../../core/entry/entry';
 import { checkHistory, type Listening, type NodeLog, type Operation, type Told } from '../../support/history';
 import { entry, publish } from '../../support/entries';
 import type { LogEngine } from '../../../hub/engine/log-engine';

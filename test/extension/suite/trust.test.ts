@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { hubFolder } from '../../../core/client/hub-folder/hub-folder';
+import { hubFolder } from '../../../core/client/state/hub-folder';
 import { until } from '../../support/processes';
 import { connectBoth, isLive, project, run, statusOf } from './host';
 

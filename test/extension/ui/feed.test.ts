@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ENTRY_TYPES } from '../../../core/entry';
+import { ENTRY_TYPES } from '../../../core/entry/entry';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 import { connect, projectAt } from '../../support/projects';

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { invitationLine, parseInvitation } from '../../../core/invitation';
-import { invitationLink } from '../../../core/invitation-link';
+import { invitationLine, parseInvitation } from '../../../core/protocol/invitation';
+import { invitationLink } from '../../../core/protocol/invitation-link';
 import { ctx, removeTempDirs, until, userEnv } from '../../support/processes';
 import { registerClient } from '../../support/hub-process';
 import { invited } from '../../support/people';

@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../../core/errors';
-import type { StatusInfo } from '../../../core/wire';
+import { HubError } from '../../../core/base/errors';
+import type { StatusInfo } from '../../../core/protocol/responses';
 import { rejectedIds, statusOf, sameLogs, whoLeads } from '../cluster-clients';
 import { secretFileIn } from '../cluster-processes';
 import { checkHistory, type Listening } from '../history';

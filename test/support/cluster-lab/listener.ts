@@ -2,8 +2,8 @@
  * A client that keeps listening through every failover: it moves from node to node with its cursor, and records what it
  * receives for the checker.
  */
-import type { Cursor } from '../../../core/line';
-import { openSession } from '../../../core/client/hub-session';
+import type { Cursor } from '../../../core/protocol/log-line';
+import { openSession } from '../../../core/client/transport/hub-session';
 import type { Listening } from '../history';
 
 const TIMEOUT_MS = 4_000;

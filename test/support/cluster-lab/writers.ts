@@ -2,8 +2,8 @@
  * Clients that continuously publish to the nodes of a cluster, like clients with an outbox, and record the answers for
  * the checker.
  */
-import { HubError } from '../../../core/errors';
-import { openSession, type HubSession } from '../../../core/client/hub-session';
+import { HubError } from '../../../core/base/errors';
+import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
 import type { Operation, Told } from '../history';
 import { published } from '../hub-log';
 import { until } from '../processes';

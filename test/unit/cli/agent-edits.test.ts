@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parse as parseJson } from 'jsonc-parser';
 import { parse as parseToml } from 'smol-toml';
-import { type ConfigValue, type Edit, ELEMENT } from '../../../cli/agent-setup/edit';
-import { pointer } from '../../../cli/agent-setup/targets';
+import { type ConfigValue, type Edit, ELEMENT } from '../../../cli/agent-setup/config-edit';
+import { pointer } from '../../../cli/agent-setup/target-files';
 import { jsonEdit } from '../../../cli/agent-setup/json-edit';
 import { tomlEdit } from '../../../cli/agent-setup/toml-edit';
 

@@ -8,9 +8,9 @@ import {
   normalizeContent,
   titleOf,
   type PublishedEntry,
-} from '../../../core/entry';
-import { CODE_FACTS, HubError, LOCAL_CODES, WIRE_CODES } from '../../../core/errors';
-import { MAX_CONTENT_BYTES } from '../../../core/limits';
+} from '../../../core/entry/entry';
+import { CODE_FACTS, HubError, LOCAL_CODES, WIRE_CODES } from '../../../core/base/errors';
+import { MAX_CONTENT_BYTES } from '../../../core/base/limits';
 
 const entry = (more: Partial<PublishedEntry> = {}): PublishedEntry => ({
   id: 'e-1',

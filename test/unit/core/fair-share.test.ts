@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { fairShare } from '../../../core/newest';
+import { fairShare } from '../../../core/entry/version-chains';
 
 interface Item {
   readonly origin: string;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { utf8Length } from '../../../core/entry';
-import { foreignEntry, oneLine, type ForeignEntry } from '../../../core/foreign-text';
+import { utf8Length } from '../../../core/entry/entry';
+import { foreignEntry, oneLine, type ForeignEntry } from '../../../core/entry/untrusted-text';
 
 const entryOf = (content: string): ForeignEntry => ({
   ...{ type: 'decision', sequence: 12, origin: 'shop', client: 'ada@laptop', timestamp: '2026-12-17T09:00:00Z' },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
-import { ENTRY_TYPES, type Mark, type StoredEntry } from '../../../core/entry';
+import { ENTRY_TYPES, type Mark, type StoredEntry } from '../../../core/entry/entry';
 import {
   asciiAt,
   contentHashOf,
@@ -11,8 +11,8 @@ import {
   lineDigest,
   splitLine,
   textOfJson,
-} from '../../../core/line';
-import { ChainChecker } from '../../../hub/store/check/chain';
+} from '../../../core/protocol/log-line';
+import { ChainChecker } from '../../../hub/store/integrity/hash-chain';
 import { lineText, type TextFields } from '../../support/line-text';
 import { sha256 } from '../../support/sha256';
 

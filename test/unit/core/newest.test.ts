@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chainsOf } from '../../../core/newest';
+import { chainsOf } from '../../../core/entry/version-chains';
 
 /** The newest version of each id. */
 function newest(...versions: readonly (readonly [id: string, supersedes?: string])[]): Record<string, string> {

@@ -1,6 +1,6 @@
 /** Which entries of other projects the review of a change names, in a hub of thousands. */
 import assert from 'node:assert/strict';
-import { about, subjectOf } from '../../../core/review/change';
+import { about, subjectOf } from '../../../core/review/diff-relevance';
 import { parseQuestion } from '../../../core/search/search';
 
 interface Change {

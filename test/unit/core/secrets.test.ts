@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { HubError } from '../../../core/errors';
-import { checkForSecrets, findSecret } from '../../../core/secrets';
-import { formatToken, TOKEN_KINDS } from '../../../core/token';
+import { HubError } from '../../../core/base/errors';
+import { checkForSecrets, findSecret } from '../../../core/protocol/secret-scanner';
+import { formatToken, TOKEN_KINDS } from '../../../core/protocol/token';
 import { CLEAN_TEXTS, secretSamples } from '../../support/secret-samples';
 
 const SEEDS = Array.from({ length: 50 }, (_, seed) => seed);

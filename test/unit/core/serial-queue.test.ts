@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { SerialQueue } from '../../../core/serial-queue';
+import { SerialQueue } from '../../../core/base/serial-queue';
 
 describe('SerialQueue', () => {
   it('runs jobs in order, without overlap', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { standingOf } from '../../../core/standing';
+import { standingOf } from '../../../core/entry/status';
 
 const linesOf = (name: string): readonly string[] =>
   fs.readFileSync(`test/fixtures/${name}`, 'utf8').trim().split('\n');

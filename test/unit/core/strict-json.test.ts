@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { HubError } from '../../../core/errors';
-import { MAX_JSON_VALUES, parseStrictJson } from '../../../core/strict-json';
+import { HubError } from '../../../core/base/errors';
+import { MAX_JSON_VALUES, parseStrictJson } from '../../../core/protocol/strict-json';
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { HubError } from '../../../core/errors';
-import { crc32Hex, formatToken, parseToken, requireToken, TOKEN_KINDS, type Token } from '../../../core/token';
+import { HubError } from '../../../core/base/errors';
+import { crc32Hex, formatToken, parseToken, requireToken, TOKEN_KINDS, type Token } from '../../../core/protocol/token';
 
 const hex = (length: number): fc.Arbitrary<string> =>
   fc

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { visibleLine, visibleText } from '../../../core/foreign-text';
+import { visibleLine, visibleText } from '../../../core/entry/untrusted-text';
 
 /** Invisible characters that are needed in their position: without them, the text reads differently. */
 const WHOLE: Readonly<Record<string, readonly string[]>> = {

@@ -1,6 +1,6 @@
 /** How an entry is rendered in the editor. Sanitization is tested in test/security. */
 import assert from 'node:assert/strict';
-import { entryDocument } from '../../../extension/feed/entry-document';
+import { entryDocument } from '../../../extension/feed/entry-markdown';
 
 const documentOf = (...paragraphs: readonly string[]): string =>
   entryDocument({

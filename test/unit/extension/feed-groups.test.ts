@@ -1,6 +1,6 @@
 /** How the feed is organized: groups by project or day, filters, and hidden projects. */
 import assert from 'node:assert/strict';
-import type { EntryType } from '../../../core/entry';
+import type { EntryType } from '../../../core/entry/entry';
 import { arrange, type Arrangement, SHOW_ALL } from '../../../extension/feed/feed-groups';
 import { FeedModel, type FeedRow, toFeedEntry } from '../../../extension/feed/feed-model';
 

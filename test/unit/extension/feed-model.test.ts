@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { arrange, SHOW_ALL } from '../../../extension/feed/feed-groups';
 import { FeedModel, type FeedEntry } from '../../../extension/feed/feed-model';
-import { MAX_FEED_ENTRIES } from '../../../extension/project/status';
+import { MAX_FEED_ENTRIES } from '../../../extension/project/connection-status';
 
 const NOTHING_READ = { upTo: 0, beyond: [], looked: 0 };
 

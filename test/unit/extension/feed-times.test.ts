@@ -1,6 +1,6 @@
 /** Update throttling and relative time formatting. */
 import assert from 'node:assert/strict';
-import { gather, relativeTime } from '../../../extension/feed/feed-times';
+import { gather, relativeTime } from '../../../extension/feed/relative-time';
 import { until } from '../../support/processes';
 
 describe('throttling', () => {

@@ -7,8 +7,8 @@ import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { isProcessAlive } from '../../../core/machine/files/platform';
-import { readConnection } from '../../../core/client/connection-file';
-import { register } from '../../../core/client/registration';
+import { readConnection } from '../../../core/client/state/connection-file';
+import { register } from '../../../core/client/setup/registration';
 import {
   ensureLocalHub,
   findRunningHub,

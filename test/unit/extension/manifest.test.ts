@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import * as z from 'zod';
-import { invitationLink } from '../../../core/invitation-link';
-import { FEED_STATES } from '../../../extension/project/status';
+import { invitationLink } from '../../../core/protocol/invitation-link';
+import { FEED_STATES } from '../../../extension/project/connection-status';
 
 const menuItem = z.looseObject({
   command: z.string().optional(),

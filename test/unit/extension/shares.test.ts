@@ -1,9 +1,9 @@
 /** The share state of local entries that have several versions. */
 import assert from 'node:assert/strict';
-import type { PublishedEntry } from '../../../core/entry';
-import { HubError } from '../../../core/errors';
-import { Outbox } from '../../../core/client/outbox';
-import { readShares } from '../../../extension/project/shares';
+import type { PublishedEntry } from '../../../core/entry/entry';
+import { HubError } from '../../../core/base/errors';
+import { Outbox } from '../../../core/client/publish/outbox';
+import { readShares } from '../../../extension/project/read-share-states';
 import { removeTempDirs } from '../../support/processes';
 import { makeProject } from '../../support/test-project';
 

@@ -1,7 +1,7 @@
 /** Feed and status bar text for each project state. */
 import assert from 'node:assert/strict';
-import { HubError } from '../../../core/errors';
-import type { SyncPhase, SyncSnapshot } from '../../../core/sync/state';
+import { HubError } from '../../../core/base/errors';
+import type { SyncPhase, SyncSnapshot } from '../../../core/sync/sync-state';
 import { contextFile } from '../../../extension/language/context-file';
 import { lensTitle } from '../../../extension/language/share-states';
 import {
@@ -12,7 +12,7 @@ import {
   statusText,
   type ConnectionFacts,
   type ProjectStatus,
-} from '../../../extension/project/status';
+} from '../../../extension/project/connection-status';
 
 const digest = '0.AAAAAAAAAAAAAAAAAAAAAA';
 

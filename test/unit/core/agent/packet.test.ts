@@ -8,9 +8,9 @@ import {
   type PacketEntry,
   rankLocal,
   rankShared,
-} from '../../../../core/agent/packet';
-import { ENTRY_TYPES, titleOf, utf8Length } from '../../../../core/entry';
-import { visibleText } from '../../../../core/foreign-text';
+} from '../../../../core/agent/context-packet';
+import { ENTRY_TYPES, titleOf, utf8Length } from '../../../../core/entry/entry';
+import { visibleText } from '../../../../core/entry/untrusted-text';
 import { type MarkdownNode, textOf } from '../../../support/markdown';
 
 const NOW = Date.parse('2026-03-01T12:00:00Z');

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { HubError } from '../../../../core/errors';
-import { deleteConnection, readConnection, requireConnection } from '../../../../core/client/connection-file';
+import type { HubError } from '../../../../core/base/errors';
+import { deleteConnection, readConnection, requireConnection } from '../../../../core/client/state/connection-file';
 import { isWindows } from '../../../../core/machine/files/platform';
-import { keyFile } from '../../../../core/client/hub-folder/sealed-file';
+import { keyFile } from '../../../../core/client/state/signed-file';
 import { removeTempDirs } from '../../../support/processes';
 import { makeProject } from '../../../support/test-project';
 

@@ -1,7 +1,7 @@
 /** One session with a hub: if opening it fails, no connection stays open. */
 import assert from 'node:assert/strict';
-import { openSession } from '../../../../core/client/hub-session';
-import { HubError } from '../../../../core/errors';
+import { openSession } from '../../../../core/client/transport/hub-session';
+import { HubError } from '../../../../core/base/errors';
 import { TEST_KEY } from '../../../support/certificates';
 import { FakeHub } from '../../../support/fake-hub';
 import { until } from '../../../support/processes';

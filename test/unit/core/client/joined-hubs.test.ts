@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { changeKnownHubs, joinedHubs, joinedHubsPath } from '../../../../core/client/joined-hubs';
+import { changeKnownHubs, joinedHubs, joinedHubsPath } from '../../../../core/client/state/joined-hubs';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 const HUB = { invitation: 'i', hub_id: 'h', addresses: ['hub:9900'], trust: 'ca', client: 'ada@laptop', token: 't' };

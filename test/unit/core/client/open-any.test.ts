@@ -1,6 +1,6 @@
 /** The addresses that a hub announces are only hints. */
 import assert from 'node:assert/strict';
-import { usableAddresses } from '../../../../core/client/open-any';
+import { usableAddresses } from '../../../../core/client/transport/address-failover';
 
 describe('addresses that a hub names', () => {
   it('are used when they are valid, in one form', () => {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
-import type { PublishedEntry } from '../../../../core/entry';
-import { HubError } from '../../../../core/errors';
-import { readConnection } from '../../../../core/client/connection-file';
-import { Outbox } from '../../../../core/client/outbox';
-import { readLedger } from '../../../../core/client/share-ledger';
+import type { PublishedEntry } from '../../../../core/entry/entry';
+import { HubError } from '../../../../core/base/errors';
+import { readConnection } from '../../../../core/client/state/connection-file';
+import { Outbox } from '../../../../core/client/publish/outbox';
+import { readLedger } from '../../../../core/client/publish/share-ledger';
 import { removeTempDirs } from '../../../support/processes';
 import { makeProject, type TestProject } from '../../../support/test-project';
 

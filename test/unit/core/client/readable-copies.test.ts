@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { ENTRY_TYPES, META_KEYS, normalizeContent, type StoredEntry } from '../../../../core/entry';
-import { markdownOf } from '../../../../core/client/readable-copies';
+import { ENTRY_TYPES, META_KEYS, normalizeContent, type StoredEntry } from '../../../../core/entry/entry';
+import { markdownOf } from '../../../../core/client/cache/markdown-export';
 import { HOSTILE_ENTRIES } from '../../../support/hostile-entries';
 import { blocksOf } from '../../../support/markdown';
 import { scaled } from '../../../support/scale';

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ENTRY_TYPES, type StoredEntry } from '../../../../core/entry';
-import { writeConnection } from '../../../../core/client/connection-file';
-import { searchEntries } from '../../../../core/client/entry-search';
-import { hubFolder } from '../../../../core/client/hub-folder/hub-folder';
+import { ENTRY_TYPES, type StoredEntry } from '../../../../core/entry/entry';
+import { writeConnection } from '../../../../core/client/state/connection-file';
+import { searchEntries } from '../../../../core/client/query/entry-search';
+import { hubFolder } from '../../../../core/client/state/hub-folder';
 import { projectPaths, type ProjectPaths } from '../../../../core/client/project/project-directory';
-import { cursorOf } from '../../../../core/client/received';
+import { cursorOf } from '../../../../core/client/cache/project-cache';
 import { sha256Hex } from '../../../../core/machine/files/sha256';
 import { allWords, type Filter, parseQuestion, searchAmong } from '../../../../core/search/search';
 import { TEST_KEY } from '../../../support/certificates';

@@ -3,16 +3,16 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
-import { readConnection, requireConnection, writeConnection } from '../../../../core/client/connection-file';
-import { hubFolder } from '../../../../core/client/hub-folder/hub-folder';
-import { openSession } from '../../../../core/client/hub-session';
+import { readConnection, requireConnection, writeConnection } from '../../../../core/client/state/connection-file';
+import { hubFolder } from '../../../../core/client/state/hub-folder';
+import { openSession } from '../../../../core/client/transport/hub-session';
 import { projectPaths, type ProjectPaths } from '../../../../core/client/project/project-directory';
-import { register, type Registration } from '../../../../core/client/registration';
-import { shareEntry } from '../../../../core/client/share';
-import { readLedger } from '../../../../core/client/share-ledger';
+import { register, type Registration } from '../../../../core/client/setup/registration';
+import { shareEntry } from '../../../../core/client/publish/share';
+import { readLedger } from '../../../../core/client/publish/share-ledger';
 import { registerClient, startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../../support/processes';
-import { splitTrust, withTrust } from '../../../../core/token';
+import { splitTrust, withTrust } from '../../../../core/protocol/token';
 
 describe('registration', function () {
   this.timeout(60_000);

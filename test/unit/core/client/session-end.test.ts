@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import type { WebSocket } from 'ws';
-import { watchSilence } from '../../../../core/client/session-end';
+import { watchSilence } from '../../../../core/client/transport/session-close';
 
 const SECOND = 1_000;
 

@@ -1,7 +1,7 @@
 /** How every command ends: one form of JSON answers, and one mapping from errors to exit codes. */
 import assert from 'node:assert/strict';
 import { explainFailure, jsonAnswer } from '../../../../core/command-line/program';
-import { HubError } from '../../../../core/errors';
+import { HubError } from '../../../../core/base/errors';
 import { QUIET_IO } from '../../../support/quiet-io';
 
 function ended(error: unknown, signal = QUIET_IO.signal): { exit: number; said: string } {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { addDrafts, type AddOutcome, readingOf } from '../../../../core/context/add-drafts';
-import type { Draft } from '../../../../core/context/model';
-import type { EntryType } from '../../../../core/entry';
-import { HubError } from '../../../../core/errors';
+import { addDrafts, type AddOutcome, readingOf } from '../../../../core/markdown/add-drafts';
+import type { Draft } from '../../../../core/markdown/model';
+import type { EntryType } from '../../../../core/entry/entry';
+import { HubError } from '../../../../core/base/errors';
 
 const FILES = [
   '',

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { fromMarkdown } from 'mdast-util-from-markdown';
-import { scanBlocks } from '../../../../core/context/blocks';
+import { scanBlocks } from '../../../../core/markdown/blocks';
 import { withSamples } from '../../../support/samples';
 
 type Node = ReturnType<typeof fromMarkdown>['children'][number];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { derivedId, isDerivedId } from '../../../../core/context/model';
-import { headingOf } from '../../../../core/context/parse';
-import { isEntryId } from '../../../../core/entry';
+import { derivedId, isDerivedId } from '../../../../core/markdown/model';
+import { headingOf } from '../../../../core/markdown/parse';
+import { isEntryId } from '../../../../core/entry/entry';
 import { sha256 } from '../../../support/sha256';
 
 const id = (project: string, type: 'decision' | 'task', heading: string): string =>

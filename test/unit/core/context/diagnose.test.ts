@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { diagnose } from '../../../../core/context/diagnose';
-import { parseContext } from '../../../../core/context/parse';
-import type { EntryType } from '../../../../core/entry';
+import { diagnose } from '../../../../core/markdown/diagnose';
+import { parseContext } from '../../../../core/markdown/parse';
+import type { EntryType } from '../../../../core/entry/entry';
 import { fixtures, withSamples } from '../../../support/samples';
 
 /** `code: text at its position`, in order. */

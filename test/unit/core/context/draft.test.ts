@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { typeFacts } from '../../../../core/entry-types';
-import { checkDraft, cleanDraft, textOfContent, titleAsRead } from '../../../../core/context/draft';
-import { fieldKey, isPlaceholder } from '../../../../core/context/fields';
-import { applySplice, insertEntry } from '../../../../core/context/insert';
-import type { Draft } from '../../../../core/context/model';
-import { parseContext } from '../../../../core/context/parse';
-import { checkContent, ENTRY_TYPES, type EntryType } from '../../../../core/entry';
-import { HubError } from '../../../../core/errors';
+import { typeFacts } from '../../../../core/entry/entry-types';
+import { checkDraft, cleanDraft, textOfContent, titleAsRead } from '../../../../core/markdown/draft';
+import { fieldKey, isPlaceholder } from '../../../../core/markdown/fields';
+import { applySplice, insertEntry } from '../../../../core/markdown/insert';
+import type { Draft } from '../../../../core/markdown/model';
+import { parseContext } from '../../../../core/markdown/parse';
+import { checkContent, ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
+import { HubError } from '../../../../core/base/errors';
 
 function draft(type: EntryType, more: Partial<Draft> = {}): Draft {
   const fields = Object.fromEntries(typeFacts(type).required.map((field) => [field, `About ${field}`]));

@@ -1,11 +1,11 @@
 /** Adding an entry only inserts text: every other byte of the file stays the same, and so do its other entries. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { applySplice, insertEntry } from '../../../../core/context/insert';
-import type { Draft } from '../../../../core/context/model';
-import { parseContext } from '../../../../core/context/parse';
-import { templateOf } from '../../../../core/context/render';
-import { ENTRY_TYPES, type EntryType } from '../../../../core/entry';
+import { applySplice, insertEntry } from '../../../../core/markdown/insert';
+import type { Draft } from '../../../../core/markdown/model';
+import { parseContext } from '../../../../core/markdown/parse';
+import { templateOf } from '../../../../core/markdown/render';
+import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { fixtures, withSamples, type SampleFile } from '../../../support/samples';
 
 const FIELDS: Readonly<Record<EntryType, Record<string, string>>> = {

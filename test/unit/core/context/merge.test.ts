@@ -1,12 +1,12 @@
 /** Two versions of a `.context` file are merged entry by entry: no entry is lost, mixed with another or doubled. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { applySplices, insertEntries, setTaskState } from '../../../../core/context/insert';
-import { mergeContext, type MergeLines } from '../../../../core/context/merge';
-import type { Draft } from '../../../../core/context/model';
-import { parseContext } from '../../../../core/context/parse';
-import { templateOf } from '../../../../core/context/render';
-import { ENTRY_TYPES, type EntryType } from '../../../../core/entry';
+import { applySplices, insertEntries, setTaskState } from '../../../../core/markdown/insert';
+import { mergeContext, type MergeLines } from '../../../../core/markdown/merge';
+import type { Draft } from '../../../../core/markdown/model';
+import { parseContext } from '../../../../core/markdown/parse';
+import { templateOf } from '../../../../core/markdown/render';
+import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 
 /** Both sides of an entry in one text, as git marks them. */
 const conflict: MergeLines = (_base, ours, theirs) => ({

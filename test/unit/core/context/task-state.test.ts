@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { applySplice, findTask, type NamedTask, setTaskState } from '../../../../core/context/insert';
-import { parseContext } from '../../../../core/context/parse';
-import { HubError } from '../../../../core/errors';
+import { applySplice, findTask, type NamedTask, setTaskState } from '../../../../core/markdown/insert';
+import { parseContext } from '../../../../core/markdown/parse';
+import { HubError } from '../../../../core/base/errors';
 
 const TEXT = [
   '# Tasks',

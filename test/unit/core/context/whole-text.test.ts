@@ -1,9 +1,9 @@
 /** What somebody writes by hand into a `.context` file is an entry, or named with what to write. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { diagnose } from '../../../../core/context/diagnose';
-import { parseContext } from '../../../../core/context/parse';
-import type { EntryType } from '../../../../core/entry';
+import { diagnose } from '../../../../core/markdown/diagnose';
+import { parseContext } from '../../../../core/markdown/parse';
+import type { EntryType } from '../../../../core/entry/entry';
 
 /** `§` stands for a word that occurs once. */
 const TEXTS: Readonly<Record<EntryType, readonly string[]>> = {

@@ -1,8 +1,8 @@
 /** What teams have written, in the forms that they use. */
 import assert from 'node:assert/strict';
-import { findDate } from '../../../../core/context/dates';
-import { isKnownPlace } from '../../../../core/import/places';
-import { readForeignFile } from '../../../../core/import/read';
+import { findDate } from '../../../../core/markdown/dates';
+import { isKnownPlace } from '../../../../core/import/source-locations';
+import { readForeignFile } from '../../../../core/import/parse-file';
 
 const read = (file: string, ...lines: string[]): ReturnType<typeof readForeignFile> =>
   readForeignFile(file, lines.join('\n'));

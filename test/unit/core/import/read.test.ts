@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { HubError } from '../../../../core/errors';
-import type { FoundEntry } from '../../../../core/import/found';
-import { readForeignFile } from '../../../../core/import/read';
+import { HubError } from '../../../../core/base/errors';
+import type { FoundEntry } from '../../../../core/import/parsed-entries';
+import { readForeignFile } from '../../../../core/import/parse-file';
 
 function only(file: string, lines: readonly string[]): FoundEntry {
   const { entries } = readForeignFile(file, lines.join('\n'));

@@ -1,7 +1,7 @@
 /** No word of a file is lost in silence: it is in an entry, or in a text that a note names. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { readForeignFile } from '../../../../core/import/read';
+import { readForeignFile } from '../../../../core/import/parse-file';
 
 const FILES = [
   ...['docs/adr/0007-x.md', 'docs/DECISIONS.md', 'AGENTS.md', '.cursor/rules/x.mdc', 'docs/adr/0008-x.rst'],

@@ -1,9 +1,9 @@
 /** Among very many entries, only some are ranked for a question. Those that answer it must be among them. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import { ENTRY_TYPES } from '../../../../core/entry';
-import { candidatesFor } from '../../../../core/machine/received/find-entries';
-import { ReceivedEntries } from '../../../../core/machine/received/received-entries';
+import { ENTRY_TYPES } from '../../../../core/entry/entry';
+import { candidatesFor } from '../../../../core/machine/cache-db/queries';
+import { ReceivedEntries } from '../../../../core/machine/cache-db/entry-cache';
 import { parseQuestion, searchAmong } from '../../../../core/search/search';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 

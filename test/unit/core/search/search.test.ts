@@ -13,7 +13,7 @@ import {
   type Question,
   type Searchable,
 } from '../../../../core/search/search';
-import { termFinder } from '../../../../core/search/question';
+import { termFinder } from '../../../../core/search/query';
 
 let made = 0;
 const entry = (content: string, more: Partial<Searchable> = {}): Searchable => ({

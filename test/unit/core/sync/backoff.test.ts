@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { backoffBoundMs, backoffMs } from '../../../../core/sync/backoff';
+import { backoffBoundMs, backoffMs } from '../../../../core/sync/reconnect-backoff';
 
 describe('backoff', () => {
   it('first at most half a second, doubles, never above 30 s', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { utf8Length, type PublishedEntry } from '../../../../core/entry';
-import { HubError, WIRE_CODES, type ErrorCode } from '../../../../core/errors';
-import { judgeFailure, judgeResults, nextBatch } from '../../../../core/sync/drain';
-import { toWireError, type PublishResult } from '../../../../core/wire';
+import { utf8Length, type PublishedEntry } from '../../../../core/entry/entry';
+import { HubError, WIRE_CODES, type ErrorCode } from '../../../../core/base/errors';
+import { judgeFailure, judgeResults, nextBatch } from '../../../../core/sync/outbox-batches';
+import { toWireError, type PublishResult } from '../../../../core/protocol/responses';
 
 const entry = (id: string, content = 'x'): PublishedEntry => ({
   id,

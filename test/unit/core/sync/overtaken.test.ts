@@ -1,8 +1,8 @@
 /** Whatever order machines send their versions in, readers never go back to an ancestor of the newest one. */
 import assert from 'node:assert/strict';
-import type { PublishedEntry } from '../../../../core/entry';
-import { chainsOf } from '../../../../core/newest';
-import { findOvertaken, type HubVersion } from '../../../../core/sync/overtaken';
+import type { PublishedEntry } from '../../../../core/entry/entry';
+import { chainsOf } from '../../../../core/entry/version-chains';
+import { findOvertaken, type HubVersion } from '../../../../core/sync/version-conflicts';
 import { includesChange } from '../../../../core/sync/text-changes';
 
 const version = (id: string, supersedes?: string, content = id): PublishedEntry => ({

@@ -1,6 +1,6 @@
 /** A full disk: required work is retried until there is space, but a node that stops does not wait for it. */
 import assert from 'node:assert/strict';
-import { HubError } from '../../../../core/errors';
+import { HubError } from '../../../../core/base/errors';
 import { DiskFullRetry } from '../../../../hub/cluster/disk-full-retry';
 
 const full = (): HubError => new HubError('disk_full', 'The disk is full. Free space there.');

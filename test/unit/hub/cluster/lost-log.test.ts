@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../../../core/errors';
-import type { Disk, DiskFile } from '../../../../hub/data/disk';
+import { HubError } from '../../../../core/base/errors';
+import type { Disk, DiskFile } from '../../../../hub/data-dir/disk';
 import { freePorts } from '../../../support/cluster-processes';
 import { entry, publish, record } from '../../../support/entries';
 import { LabNode } from '../../../support/lab-node';

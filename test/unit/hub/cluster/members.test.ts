@@ -1,6 +1,6 @@
 /** FM-65: what `ctx hub status` reports about a follower that is behind. */
 import assert from 'node:assert/strict';
-import { type MemberInfo, peerRow } from '../../../../hub/cluster/members';
+import { type MemberInfo, peerRow } from '../../../../hub/cluster/member-status';
 
 const info: MemberInfo = {
   ...{ state: 'member', cluster: 'c', hub: 'h', hub_key: '', node: 2, uid: 'u', address: '127.0.0.1:2', version: '1' },

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import { recordLostEntries, newNodeFile, readNodeFile, writeNodeFile } from '../../../../hub/cluster/node-data';
-import { type Disk, nodeDisk } from '../../../../hub/data/disk';
+import { type Disk, nodeDisk } from '../../../../hub/data-dir/disk';
 import { LostEntriesError } from '../../../../hub/cluster/raft/message';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 

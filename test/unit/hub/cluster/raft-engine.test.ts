@@ -1,7 +1,7 @@
 /** What a follower reports about a forwarded command: refused only if it certainly had no effect. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import { HubError } from '../../../../core/errors';
+import { HubError } from '../../../../core/base/errors';
 import { encodeResult, type ForwardedResult } from '../../../../hub/cluster/command-batch';
 import { PROPOSE_DEADLINE_MS, RaftEngine, RETRY_MS } from '../../../../hub/cluster/raft-engine';
 import type { Replica } from '../../../../hub/cluster/replica';

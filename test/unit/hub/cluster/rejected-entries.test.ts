@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { mock } from 'node:test';
 import { encodeBatch } from '../../../../hub/cluster/command-batch';
-import { pendingPath, RejectedEntries, rejectedPath, SETTLE_MS } from '../../../../hub/cluster/rejected-entries';
+import { pendingPath, RejectedEntries, rejectedPath, SETTLE_MS } from '../../../../hub/cluster/discarded-entries';
 import type { Entry } from '../../../../hub/cluster/raft/message';
 import { publish } from '../../../support/entries';
 import { published } from '../../../support/hub-log';

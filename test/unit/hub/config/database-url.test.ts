@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { HubError } from '../../../../core/errors';
+import { HubError } from '../../../../core/base/errors';
 import { databaseUrlFrom, parseDatabaseUrl } from '../../../../hub/config/database-url';
 
 const refusal = (text: string): string => {

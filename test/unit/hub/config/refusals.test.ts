@@ -1,7 +1,7 @@
 /** What a node logs about refused connections: enough to act on, but a limited amount. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import { Refusals } from '../../../../hub/config/log';
+import { Refusals } from '../../../../hub/monitoring/logger';
 
 const MINUTE_MS = 60_000;
 

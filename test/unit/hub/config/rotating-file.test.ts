@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { mock } from 'node:test';
-import { RotatingFile } from '../../../../hub/config/log';
+import { RotatingFile } from '../../../../hub/monitoring/logger';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 const FILE_BYTES = 10 * 1024 * 1024;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { Reserve } from '../../../../hub/data/reserve';
+import { Reserve } from '../../../../hub/data-dir/disk-reserve';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 describe('the reserve of a data directory', () => {

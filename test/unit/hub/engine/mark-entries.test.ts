@@ -1,9 +1,9 @@
 /** Who may mark which entries (T08, T16). */
 import assert from 'node:assert/strict';
-import { HubError } from '../../../../core/errors';
-import type { MarkOrder } from '../../../../core/requests';
-import type { MarkReport } from '../../../../core/wire';
-import { type ClientAccess, readableWith } from '../../../../core/access';
+import { HubError } from '../../../../core/base/errors';
+import type { MarkOrder } from '../../../../core/protocol/requests';
+import type { MarkReport } from '../../../../core/protocol/responses';
+import { type ClientAccess, readableWith } from '../../../../core/protocol/read-access';
 import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
 import { isClientOf, markEntries, type Marker, OPERATOR } from '../../../../hub/engine/mark-entries';
 import type { LogEngine } from '../../../../hub/engine/log-engine';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { openFileEngine } from '../../../../hub/engine/single-node';
+import { openFileEngine } from '../../../../hub/engine/file-engine';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { entry, publish, record } from '../../../support/entries';
 import { removeTempDirs, tempDir } from '../../../support/processes';

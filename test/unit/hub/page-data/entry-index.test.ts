@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import type { Readable } from '../../../../core/access';
-import type { Mark, StoredEntry } from '../../../../core/entry';
-import { EntryIndex } from '../../../../hub/page-data/entry-index';
+import type { Readable } from '../../../../core/protocol/read-access';
+import type { Mark, StoredEntry } from '../../../../core/entry/entry';
+import { EntryIndex } from '../../../../hub/web-data/entry-index';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 const AT = '2026-01-31T09:30:00.000Z';

@@ -2,24 +2,24 @@
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import fc from 'fast-check';
-import { type ClientAccess, readableWith, type ReadLimits } from '../../../../core/access';
+import { type ClientAccess, readableWith, type ReadLimits } from '../../../../core/protocol/read-access';
 import { entriesFrame, pageFrame, textFrame } from '../../../../hub/server/session-socket';
-import { DailyBytes } from '../../../../hub/server/daily-bytes';
-import { Rate } from '../../../../hub/server/rate';
+import { DailyBytes } from '../../../../hub/server/daily-quota';
+import { Rate } from '../../../../hub/server/rate-limiter';
 import { ClientDirectory } from '../../../../hub/state/client-directory';
 import { NO_CLIENTS } from '../../../../hub/state/client-table';
 import type { SessionIdentity } from '../../../../hub/server/authenticator';
-import { requireRight } from '../../../../hub/server/rights';
+import { requireRight } from '../../../../hub/server/permissions';
 import {
   isFromThisMachine,
   type ReceivedRequest,
   refusedByGuard,
   senderOf,
   type WebGuard,
-} from '../../../../hub/config/web-guard';
+} from '../../../../hub/network/origin-guard';
 import { filtered, filterOf, lastBefore, letsThrough, type LineFilter } from '../../../../hub/server/line-filter';
 import { type LogLine, StoredLine } from '../../../../hub/store/log-reader';
-import type { RequestKind } from '../../../../core/requests';
+import type { RequestKind } from '../../../../core/protocol/requests';
 import { lineText } from '../../../support/line-text';
 import { MemoryLog, payloadOf } from '../../../support/memory-log';
 import { sha256 } from '../../../support/sha256';

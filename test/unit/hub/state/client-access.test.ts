@@ -1,7 +1,7 @@
 /** How registering, approving and limiting change a client's record, and that the file keeps it. */
 import assert from 'node:assert/strict';
-import type { ClientAccess } from '../../../../core/access';
-import { HubError } from '../../../../core/errors';
+import type { ClientAccess } from '../../../../core/protocol/read-access';
+import { HubError } from '../../../../core/base/errors';
 import { decodeBatch, encodeBatch } from '../../../../hub/cluster/command-batch';
 import type { AccessChange } from '../../../../hub/state/commands';
 import type { ClientRecord } from '../../../../hub/state/records';
@@ -12,8 +12,8 @@ import {
   withRevoked,
   type ClientTable,
 } from '../../../../hub/state/client-table';
-import { decodeClients, encodeClients } from '../../../../hub/data/clients';
-import { withChanges } from '../../../../hub/engine/shared/shared-log';
+import { decodeClients, encodeClients } from '../../../../hub/data-dir/clients-file';
+import { withChanges } from '../../../../hub/engine/shared-log/shared-log';
 
 const AT = '2026-11-24T12:00:00.000Z';
 const [ONE, TWO] = ['1'.repeat(16), '2'.repeat(16)];

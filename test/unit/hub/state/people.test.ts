@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { ClientAccess } from '../../../../core/access';
-import { HubError } from '../../../../core/errors';
+import type { ClientAccess } from '../../../../core/protocol/read-access';
+import { HubError } from '../../../../core/base/errors';
 import { type ClientTable, NO_CLIENTS, withRegistered } from '../../../../hub/state/client-table';
 import type { ClientRecord } from '../../../../hub/state/records';
 import { withInvited, withJoined, withoutPerson, withRole } from '../../../../hub/state/people';

@@ -3,11 +3,11 @@
  * Damaged lines are never served.
  */
 import assert from 'node:assert/strict';
-import { HubError } from '../../../../core/errors';
-import { troubleText } from '../../../../hub/config/troubles';
-import { openFileEngine } from '../../../../hub/engine/single-node';
+import { HubError } from '../../../../core/base/errors';
+import { troubleText } from '../../../../hub/monitoring/alerts';
+import { openFileEngine } from '../../../../hub/engine/file-engine';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
-import type { Disk } from '../../../../hub/data/disk';
+import type { Disk } from '../../../../hub/data-dir/disk';
 import { entry, publish } from '../../../support/entries';
 import { until } from '../../../support/processes';
 import { seeded, SimulatedDisk } from '../../../support/simulated-disk';

@@ -1,6 +1,6 @@
 /** Entry types are defined in one list. The hub can read every type that it accepts because of that list. */
 import assert from 'node:assert/strict';
-import { ENTRY_TYPES, type EntryType } from '../../../../core/entry';
+import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { entry, publish } from '../../../support/entries';
 import { seeded, SimulatedDisk } from '../../../support/simulated-disk';
 
@@ -9,7 +9,7 @@ describe('a new entry type', () => {
     const added = 'note' as EntryType;
     (ENTRY_TYPES as unknown as EntryType[]).push(added);
     // Loaded only now, to simulate a build whose list has the new type.
-    const { openFileEngine } = await import('../../../../hub/engine/single-node');
+    const { openFileEngine } = await import('../../../../hub/engine/file-engine');
     const disk = new SimulatedDisk(undefined, seeded(1));
     disk.poke('/srv', 'folder');
     const engine = await openFileEngine({

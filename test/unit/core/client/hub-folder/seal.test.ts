@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { Seal } from '../../../../../core/client/hub-folder/sealed-file';
+import { Seal } from '../../../../../core/client/state/signed-file';
 
 const key = fc.uint8Array({ minLength: 32, maxLength: 32 });
 const value = fc.dictionary(fc.string({ minLength: 1 }), fc.jsonValue(), { minKeys: 1 });

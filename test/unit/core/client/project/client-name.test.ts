@@ -1,7 +1,7 @@
 /** The default client name is always valid for a hub. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { isClientName } from '../../../../../core/entry';
+import { isClientName } from '../../../../../core/entry/entry';
 import { defaultClientName } from '../../../../../core/client/project/client-name';
 
 describe('default client name', () => {

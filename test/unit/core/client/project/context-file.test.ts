@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
-import { cleanDraft, titleAsRead } from '../../../../../core/context/draft';
-import type { Draft } from '../../../../../core/context/model';
-import type { EntryType } from '../../../../../core/entry';
-import { HubError } from '../../../../../core/errors';
+import { cleanDraft, titleAsRead } from '../../../../../core/markdown/draft';
+import type { Draft } from '../../../../../core/markdown/model';
+import type { EntryType } from '../../../../../core/entry/entry';
+import { HubError } from '../../../../../core/base/errors';
 import {
   addEntry,
   changeContextFile,

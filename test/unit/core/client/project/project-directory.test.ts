@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import fs from 'node:fs';
 import path from 'node:path';
-import { isProjectName } from '../../../../../core/entry';
+import { isProjectName } from '../../../../../core/entry/entry';
 import { ctxHome } from '../../../../../core/machine/files/platform';
 import {
   defaultProjectName,

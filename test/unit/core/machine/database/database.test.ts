@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { mock } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError } from '../../../../../core/errors';
+import { HubError } from '../../../../../core/base/errors';
 import { isSuspended } from '../../../../../core/machine/files/platform';
 import { Database } from '../../../../../core/machine/database/database';
 import type { BuildName, Sqlite } from '../../../../../core/machine/database/sqlite';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { HubError } from '../../../../../core/errors';
+import { HubError } from '../../../../../core/base/errors';
 import { writeFileAtomic } from '../../../../../core/machine/files/atomic-file';
 import { isWindows } from '../../../../../core/machine/files/platform';
 import { removeTempDirs, tempDir } from '../../../../support/processes';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../../../../core/errors';
+import { HubError } from '../../../../../core/base/errors';
 import { acquireLock, copiedFrom, withLock } from '../../../../../core/machine/files/file-lock';
 import { machineId, processStartTime } from '../../../../../core/machine/files/platform';
 import { removeTempDirs, tempDir } from '../../../../support/processes';

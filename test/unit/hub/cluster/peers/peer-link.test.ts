@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import type { Socket } from 'node:net';
-import { addTls } from '../../../../../hub/config/certificate';
+import { addTls } from '../../../../../hub/network/tls-certificate';
 import { PeerServer } from '../../../../../hub/cluster/peers/peer-server';
 import { PeerLink } from '../../../../../hub/cluster/peers/peer-link';
 import { TEST_KEY } from '../../../../support/certificates';

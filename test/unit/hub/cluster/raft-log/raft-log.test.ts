@@ -1,6 +1,6 @@
 /** The Raft log on disk: confirmed data survives any crash, damage is reported, and a full disk loses nothing. */
 import assert from 'node:assert/strict';
-import { HubError } from '../../../../../core/errors';
+import { HubError } from '../../../../../core/base/errors';
 import type { Entry } from '../../../../../hub/cluster/raft/message';
 import { decodeEntry, encodeEntry } from '../../../../../hub/cluster/raft-log/record';
 import { RaftLog, type OpenedRaftLog, type RaftWrite } from '../../../../../hub/cluster/raft-log/raft-log';

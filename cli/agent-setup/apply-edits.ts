@@ -1,0 +1,166 @@
+/** Adds our text to the files of agents, or removes it. Each file is written in one step, or left as it was. */
+import fs from 'node:fs';
+import fsp from 'node:fs/promises';
+import path from 'node:path';
+import * as z from 'zod';
+import { HubError } from '../../core/base/errors';
+import { writeFileAtomic } from '../../core/machine/files/atomic-file';
+import { errnoOf, fileError } from '../../core/machine/files/file-errors';
+import { readPlainFile } from '../../core/machine/files/regular-file';
+import { ctxHome, type Env, makePrivateDir, userHome } from '../../core/machine/files/platform';
+import { jsonIn } from '../../core/base/try-parse-json';
+import type { Edit } from './config-edit';
+import { editOf, type Target } from './target-files';
+
+/**
+ * What the files themselves do not tell: for a file with our server, the projects that it was written for. None, also
+ * for an empty folder: it was there before, and stays.
+ */
+const OWNERS = z.record(z.string(), z.array(z.string()));
+
+const ownersFile = (env: Env): string => ctxHome(env, 'agent-setup.json');
+
+async function readOwners(env: Env): Promise<z.infer<typeof OWNERS>> {
+  const text = await fsp.readFile(ownersFile(env), 'utf8').catch(() => '');
+  return OWNERS.safeParse(jsonIn(text)).data ?? {}; // Without it, this is like a colleague's machine.
+}
+
+/** @param owners `undefined` forgets the place */
+async function noteOwners(place: string, owners: readonly string[] | undefined, env: Env): Promise<void> {
+  const text = JSON.stringify({ ...(await readOwners(env)), [place]: owners });
+  if (text !== '{}') return makePrivateDir(ctxHome(env)).then(() => writeFileAtomic(ownersFile(env), text));
+  await fsp.rm(ownersFile(env), { force: true });
+  await fsp.rmdir(ctxHome(env)).catch(() => undefined);
+}
+
+/** Call this before something is created in `dir`, which may not exist yet. */
+async function noteFolder(dir: string, env: Env): Promise<void> {
+  if (dir === userHome(env)) return;
+  const names = await fsp.readdir(dir).catch(() => undefined);
+  const parent = path.dirname(dir);
+  if (names === undefined && parent !== dir) return noteFolder(parent, env);
+  if (names?.length === 0) await noteOwners(dir, [], env);
+}
+
+/** Removes `dir` and its parents, as far as they are empty and were not there before. */
+async function removeFolders(dir: string, env: Env): Promise<void> {
+  if (dir === userHome(env) || (await fsp.readdir(dir)).length > 0) return;
+  if (dir in (await readOwners(env))) return noteOwners(dir, undefined, env);
+  await fsp.rmdir(dir).catch(() => undefined);
+  if (!fs.existsSync(dir)) await removeFolders(path.dirname(dir), env);
+}
+
+/** The path of a file with all links resolved. The file need not exist. */
+async function realPlace(file: string): Promise<string> {
+  try {
+    return await fsp.realpath(file);
+  } catch (error) {
+    const parent = path.dirname(file);
+    if (errnoOf(error) !== 'ENOENT' || parent === file) throw fileError(error, 'read', file);
+    return path.join(await realPlace(parent), path.basename(file));
+  }
+}
+
+/** A repository could otherwise make us write anywhere. @throws HubError `cannot_create` */
+async function placeOf({ file, inProject }: Target, root: string): Promise<string> {
+  const place = await realPlace(file);
+  const way = path.relative(await realPlace(root), place);
+  if (!inProject || !(way.startsWith('..') || path.isAbsolute(way))) return place;
+  const what = `${file} leads out of the project, to ${place}, through a symbolic link`;
+  throw new HubError('cannot_create', `${what}. It was not changed.`);
+}
+
+/** The UTF-8 byte order mark, with one character per byte. */
+const BYTE_ORDER_MARK = '\u00EF\u00BB\u00BF';
+/** Windows PowerShell writes UTF-16 with `>`. */
+const UTF_16 = /^(?:\u00FF\u00FE|\u00FE\u00FF)/;
+
+/** The next text of the file, after the byte order mark, which stays at the start. @throws HubError `bad_data` */
+function edited(bytes: string | undefined, { put, take }: Edit, install: boolean): string | undefined {
+  if (bytes !== undefined && UTF_16.test(bytes)) throw new HubError('bad_data', 'it is UTF-16 text. Save it as UTF-8');
+  const mark = bytes?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : '';
+  const before = bytes?.slice(mark.length);
+  const text = install ? put(before) : before === undefined ? undefined : take(before);
+  return text === undefined ? undefined : mark + text;
+}
+
+export interface Change {
+  readonly target: Target;
+  /** `undefined` when the file does not exist. */
+  readonly before: string | undefined;
+  readonly after: string | undefined;
+  /** Whether the file had our text for this project. */
+  readonly wasSetUp: boolean;
+  /** What the user should know about the file as it is left. */
+  readonly doubt: string | undefined;
+}
+
+interface SetupRequest {
+  readonly root: string;
+  readonly env: Env;
+  readonly install: boolean;
+  readonly dryRun: boolean;
+}
+
+const SERVER_STAYS = 'its server stays, because it was written by hand or for another project';
+
+/** Whose the server in a file is. @returns its next owners, and the edit for `--uninstall` if the server has to stay */
+async function claim(target: Target, place: string, before: string | undefined, { root, env, install }: SetupRequest) {
+  const { config = { values: [] }, looksInstalled = false } = target;
+  const servers = config.values.filter(({ value }) => 'args' in value);
+  if (servers.length === 0) return undefined;
+  const alone = editOf({ ...config, values: servers });
+  if (edited(before, alone, false) === before) return { owners: install ? [root] : undefined };
+  const owners = (await readOwners(env))[place] ?? (looksInstalled ? [root] : []);
+  const isOwner = owners.includes(root);
+  const others = owners.filter((each) => each !== root && fs.existsSync(each));
+  if (install) return { owners: owners.length === 0 ? [] : [...others, root], isOwner };
+  if (owners.length > 0 && others.length === 0) return { isOwner };
+  const onlyHooks = editOf({ ...config, values: config.values.filter((each) => !servers.includes(each)) });
+  return { owners: others.length === 0 ? undefined : others, isOwner, onlyHooks };
+}
+
+async function change(target: Target, place: string, request: SetupRequest): Promise<Change> {
+  const { install, dryRun, env } = request;
+  const { bytes, stats } = (await readPlainFile(place)) ?? {};
+  // latin1 preserves every byte of a file in any encoding.
+  const before = bytes?.toString('latin1');
+  const dir = path.dirname(place);
+  try {
+    const server = await claim(target, place, before, request);
+    const after = edited(before, server?.onlyHooks ?? target.edit, install);
+    const why = target.edit.doubt?.(after?.replace(BYTE_ORDER_MARK, '') ?? '') ?? (server?.onlyHooks && SERVER_STAYS);
+    const wasSetUp = target.inProject ? edited(before, target.edit, false) !== before : server?.isOwner === true;
+    if (!dryRun && after !== before) {
+      if (before === undefined) await noteFolder(dir, env).then(() => fsp.mkdir(dir, { recursive: true }));
+      if (after === undefined) await fsp.rm(place).then(() => removeFolders(dir, env));
+      else await writeFileAtomic(place, Buffer.from(after, 'latin1'), { expected: { stats } });
+    }
+    // Agents can be set up even if the user folder cannot be written.
+    if (!dryRun && server !== undefined) await noteOwners(place, server.owners, env).catch(() => undefined);
+    return { target, before, after, wasSetUp, doubt: why && `${target.file}: ${why}.` };
+  } catch (error) {
+    if (!(error instanceof HubError) || error.code !== 'bad_data') throw fileError(error, 'write', target.file);
+    throw new HubError('bad_data', `Cannot use ${target.file}: ${error.message}.`, { cause: error });
+  }
+}
+
+/** Continues with the other files when one cannot be changed. @returns what became of each file, or why nothing did */
+export async function setUpAgents(targets: readonly Target[], request: SetupRequest) {
+  const files: Change[] = [];
+  const problems: HubError[] = [];
+  const seen = new Set<string>();
+  for (const target of targets) {
+    try {
+      const place = await placeOf(target, request.root);
+      // Two names may lead to the same file.
+      if (seen.has(place)) continue;
+      seen.add(place);
+      files.push(await change(target, place, request));
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+      problems.push(error);
+    }
+  }
+  return { files, problems };
+}

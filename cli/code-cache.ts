@@ -1,0 +1,86 @@
+/**
+ * Loads `commands.js` with a V8 code cache, because compiling takes a third of a short command's CPU time. The cache is
+ * written on exit, so it includes every function that ran. Node's built-in cache is written earlier and saves little.
+ */
+import { createHash } from 'node:crypto';
+import fs from 'node:fs';
+import { createRequire } from 'node:module';
+import path from 'node:path';
+import vm from 'node:vm';
+import { ctxHome, isOpenToOthers, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../core/machine/files/platform';
+import { DAY_MS } from '../core/base/units';
+
+/** Files of earlier versions must go some day, and the others are soon made again. */
+const KEPT_MS = 7 * DAY_MS;
+const DIGEST_BYTES = 32;
+
+const digestOf = (build: string, code: Buffer | string): Buffer =>
+  createHash('sha256').update(build).update(code).digest();
+
+function keptFolder(): string {
+  try {
+    return process.env['CTX_CODE_CACHE'] ?? ctxHome(process.env, 'compiled');
+  } catch {
+    // The user of a container may have no home.
+    return '';
+  }
+}
+
+/** V8 only checks the length of the source, so we check a digest of the build and the code. */
+function read(file: string, build: string): Buffer | undefined {
+  try {
+    const { uid, mode } = fs.statSync(file);
+    if (uid !== (process.getuid?.() ?? uid) || isOpenToOthers(mode)) return undefined;
+    const bytes = fs.readFileSync(file);
+    const code = bytes.subarray(DIGEST_BYTES);
+    return digestOf(build, code).equals(bytes.subarray(0, DIGEST_BYTES)) ? code : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function write(file: string, build: string, script: vm.Script): void {
+  const folder = path.dirname(file);
+  try {
+    // Not recursive: without a user folder this fails, and nothing is kept.
+    if (!fs.existsSync(folder)) fs.mkdirSync(folder, PRIVATE_DIR_MODE);
+    for (const old of fs.readdirSync(folder).filter((name) => /^[a-z]+-[\da-f]{16}\.v8$/.test(name))) {
+      if (fs.statSync(path.join(folder, old)).mtimeMs < Date.now() - KEPT_MS) fs.rmSync(path.join(folder, old));
+    }
+    const code = script.createCachedData();
+    fs.rmSync(file, { force: true });
+    fs.writeFileSync(file, Buffer.concat([digestOf(build, code), code]), { mode: PRIVATE_FILE_MODE, flag: 'wx' });
+  } catch {
+    // The command has done its work, and will take as long again.
+  }
+}
+
+/** Compiles a CommonJS file into a script that evaluates to its module function. */
+function compile(filename: string, command: string): vm.Script {
+  const { ino, size, ctimeMs } = fs.statSync(filename);
+  const build = [filename, ino, size, ctimeMs, process.execPath, process.version].join();
+  const folder = keptFolder();
+  const useCache = path.isAbsolute(folder) && /^[a-z]{1,20}$/.test(command);
+  const file = path.join(folder, `${command}-${digestOf(build, '').toString('hex', 0, 8)}.v8`);
+  const cachedData = useCache ? read(file, build) : undefined;
+  // The wrapper stays on the first line, so that line numbers match the file.
+  const source = `(function (module, exports, require, __filename, __dirname) {${fs.readFileSync(filename, 'utf8')}\n})`;
+  const script = new vm.Script(source, { filename, cachedData });
+  if (useCache && (cachedData === undefined || script.cachedDataRejected === true)) {
+    // A failed command hasn't run the usual functions, so its code isn't worth caching.
+    process.once('exit', (code) => code === 0 && write(file, build, script));
+  }
+  return script;
+}
+
+/**
+ * Returns the exports of `cli/run.ts`.
+ * @param command selects the cache file, because each command runs different functions; without it, nothing is cached
+ */
+export function loadCommands(command = ''): unknown {
+  const filename = path.join(__dirname, 'commands.js');
+  const initialize = compile(filename, command).runInThisContext() as (...args: unknown[]) => void;
+  const bundle = { exports: {} };
+  initialize(bundle, bundle.exports, createRequire(filename), filename, __dirname);
+  return bundle.exports;
+}

@@ -1,0 +1,91 @@
+/** `ctx list` and `ctx show`, on the local and received entries. */
+import path from 'node:path';
+import type { Command } from 'commander';
+import { projectToRead } from '../../core/client/query/reader-project';
+import type { KnownEntry } from '../../core/client/query/load-entries';
+import { resolveTitles } from '../../core/client/query/reference-titles';
+import { unseen } from '../../core/client/query/unread-entries';
+import { ENTRY_TYPES, type EntryType, isEntryType } from '../../core/entry/entry';
+import { flagText, foreignEntry, replacedText } from '../../core/entry/untrusted-text';
+import { addSourceOptions, type BrowseOptions, parseType } from '../common/entry-options';
+import { entryLines, withStanding } from '../common/entry-output';
+import { addCommand, answer, jsonAnswer, type JsonFlag, shown, shownBlock } from '../common/output';
+import { projectOf, type CommandContext } from './command-context';
+import { gather, versionsNamed } from './entry-lookup';
+
+type Context = Pick<CommandContext, 'io'>;
+
+async function list(types: readonly EntryType[], options: BrowseOptions, { io }: Context): Promise<void> {
+  const warnings: string[] = [];
+  const stderr = (text: string): void => {
+    warnings.push(text);
+    io.stderr(text);
+  };
+  // The archive may contain very many old entries, so it is read only with `--all`.
+  const found = await gather(types, options, options.all === true, { io: { ...io, stderr } });
+  if (options.json === true) io.stdout(jsonAnswer('entries', { entries: found.map(withStanding) }));
+  else {
+    io.stdout(entryLines(found, types.length > 1).join(''));
+    await unseen(projectOf({ io }), io.env, found, true);
+  }
+  // After a warning, there may be some, but not in a form that can be read.
+  if (options.json !== true && found.length === 0 && warnings.length === 0)
+    io.stderr('There are no entries yet. To add one, see "ctx add --help".\n');
+}
+
+/** One line for each fact that is not `undefined`. */
+function factLines(facts: Readonly<Record<string, string | undefined>>): string {
+  const lines = Object.entries(facts).map(([name, value]) => value && `${`${name}:`.padEnd(10)}${shown(value)}\n`);
+  return lines.join('');
+}
+
+function entryText(entry: KnownEntry, asked: KnownEntry, cwd: string): string {
+  const { type, id, date, section, state, tags, content, flag, replaced_for, supersedes, superseded_by: newer } = entry;
+  const note = replaced_for && replacedText(replaced_for);
+  const file = `${path.relative(cwd, entry.file)}:${entry.line}`;
+  if (entry.source === 'local') {
+    const marks = tags.map((tag) => `#${tag}`).join(' ') || undefined;
+    const facts = { type, id, date, section, state, flag: flag && flagText(flag), note, tags: marks, file };
+    return `${factLines(facts)}\n${shownBlock(content)}\n`;
+  }
+  const { origin = '', client = '', sequence = 0 } = entry;
+  const facts = {
+    id,
+    replaces: supersedes,
+    replaced: newer && `by ${newer}`,
+    asked: asked.id === id ? undefined : `for ${asked.id}, an older version, which follows`,
+    note,
+    file: entry.line === 0 ? undefined : file,
+  };
+  return foreignEntry({ type, content, timestamp: date ?? '', origin, client, sequence, flag }) + factLines(facts);
+}
+
+async function show(id: string, options: JsonFlag, { io }: Context): Promise<void> {
+  const { asked, newest, paths, wanted } = await versionsNamed(id, { io });
+  const members = { entry: withStanding(newest), ...(asked === newest ? {} : { asked: withStanding(asked) }) };
+  const titled = await resolveTitles([...new Set([newest, asked])], paths, wanted);
+  const texts = titled.map((entry) => entryText(entry, asked, io.cwd));
+  answer(options, io, 'entry', members, texts.join('\n'));
+  if (options.json !== true) await unseen(await projectToRead(io.cwd, io.env), io.env, [newest, asked], true);
+}
+
+export function addTo(program: Command, context: CommandContext): void {
+  const help = '\nExamples:\n  $ ctx list\n  $ ctx list decision --json';
+  const about = 'list entries: first those of this project, then those of others';
+  addSourceOptions(addCommand(program, 'list', about, help))
+    .argument('[type]', ENTRY_TYPES.join(', '))
+    .action((type: string | undefined, options: BrowseOptions) =>
+      list(type === undefined ? ENTRY_TYPES : [parseType(type)], options, context),
+    );
+  for (const noun of program.commands) {
+    const type = noun.name();
+    if (!isEntryType(type)) continue;
+    const listing = addCommand(noun, 'list', `list ${type}s`, `\nExample:\n  $ ctx ${type} list --json`);
+    addSourceOptions(listing).action((options: BrowseOptions) => list([type], options, context));
+  }
+  const examples = '\nExamples:\n  $ ctx show 0198a2\n  $ ctx show 12\n  $ ctx show shop/0198a2';
+  addCommand(program, 'show', 'show one entry', examples)
+    .argument('<id>', 'its id, the beginning of its id, or the number of a shared entry')
+    .option('--json', 'print one line of JSON')
+    .action((id: string, options: JsonFlag) => show(id, options, context));
+}

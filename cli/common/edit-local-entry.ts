@@ -1,0 +1,155 @@
+/** Changes an own entry in its file, as a person would. If the entry was shared, readers get the new version. */
+import { readingOf, type ReadText } from '../../core/markdown/add-drafts';
+import { hidingProblems } from '../../core/markdown/diagnose';
+import { localDate } from '../../core/markdown/draft';
+import { applySplice, lineEndOf } from '../../core/markdown/insert';
+import type { ContextEntry, Span, TaskState } from '../../core/markdown/model';
+import { indentOf, type Notes } from '../../core/markdown/metadata-fields';
+import { sharedContent } from '../../core/markdown/parse';
+import { hubFolder } from '../../core/client/state/hub-folder';
+import type { KnownEntry } from '../../core/client/query/load-entries';
+import {
+  asPublished,
+  type ChangedEntry,
+  changeEntry,
+  entryWith,
+  localEntries,
+  localIdOf,
+  setLocalNotes,
+  setLocalTaskState,
+} from '../../core/client/project/local-entries';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import type { ShareOutcome } from '../../core/client/publish/share';
+import { readVersions } from '../../core/client/publish/entry-versions';
+import { HubError, onFault } from '../../core/base/errors';
+import { oneLine } from '../../core/entry/untrusted-text';
+import type { ProgramIo } from '../../core/base/program-io';
+import { retired } from '../../core/review/verdicts';
+import { standingOf } from '../../core/entry/status';
+
+export const today = (): string => localDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
+
+export interface OwnPlace {
+  readonly paths: ProjectPaths;
+  /** Name of the project. */
+  readonly project: string;
+}
+
+/** What to change in an own entry. */
+export interface OwnEdit {
+  readonly notes?: Notes;
+  /** Of a task. */
+  readonly state?: TaskState | undefined;
+  /** Puts the text in the place of a part of the entry's text. */
+  readonly correction?: { readonly part: string; readonly text: string } | undefined;
+}
+
+export interface OwnChange extends ChangedEntry {
+  /** Whether readers in other projects get the change; `undefined` when the entry was never shared. */
+  readonly outcome: ShareOutcome | undefined;
+}
+
+/** White space may differ, because the files have other line breaks and indentations than what agents read. */
+function placeOf(part: string, text: string, { span }: ContextEntry): Span {
+  const escaped = part.trim().replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`);
+  const pattern = new RegExp(escaped.replaceAll(/\s+/g, String.raw`\s+`), 'gu');
+  const found = escaped === '' ? [] : [...text.slice(span.start, span.end).matchAll(pattern)];
+  const [first] = found;
+  if (first === undefined) throw new HubError('bad_data', 'The entry does not contain this text.');
+  if (found.length > 1)
+    throw new HubError('bad_data', `The entry contains this text ${found.length} times: give more.`);
+  const start = span.start + first.index;
+  return { start, end: start + first[0].length };
+}
+
+/** How often something in the file hides what is below it. */
+const hidden = ({ document, text, outline }: ReadText): number => hidingProblems(document, text, outline).length;
+
+/** @throws HubError `bad_data` when the text is not there once, or the file would have other entries then */
+const correctText = (
+  { paths, project }: OwnPlace,
+  { id, type }: KnownEntry,
+  correction: NonNullable<OwnEdit['correction']>,
+  signal: AbortSignal,
+): Promise<ChangedEntry> =>
+  changeEntry(paths, type, { project, signal }, (entries, text) => {
+    const { entry } = entryWith(id, entries, paths.files[type]);
+    const span = placeOf(correction.part, text, entry);
+    const indent = indentOf(type, text, entry);
+    const lines = correction.text.trim().split(/\r?\n/);
+    const indented = lines.map((line, index) => (index === 0 || line === '' ? line : indent + line));
+    const next = applySplice(text, { span, text: indented.join(lineEndOf(text)) });
+    const after = readingOf(type, next);
+    const corrected = after.document.entries.find((each) => each.span.start === entry.span.start);
+    const isWhole = after.document.entries.length === entries.length && hidden(after) === hidden(readingOf(type, text));
+    if (corrected === undefined || !isWhole || corrected.id !== entry.id) {
+      throw new HubError('bad_data', 'With this text, the entry would end early or swallow the next one.');
+    }
+    return { id: localIdOf(corrected, project), entry: corrected, next };
+  });
+
+/** @param id of the entry now: without one in the file, it gets another one with each new title */
+async function shareChange({ paths, project }: OwnPlace, before: KnownEntry, id: string, io: ProgramIo) {
+  const newest = (await readVersions(hubFolder(paths, io.env))).get(before.id)?.at(-1);
+  const written = (await localEntries(paths, project)).find((each) => each.id === id);
+  // After a text was taken back, only its id shares another one.
+  if (newest === undefined || newest.redacted === true || written === undefined) return undefined;
+  const replaced = id === before.id ? {} : { supersedes: newest.id };
+  const entry = { ...asPublished(written, new Date()), ...replaced, meta: { tool: 'ctx' } };
+  return (await import('./hub-operations')).shareAdded(paths.root, entry, io, sharedContent(before));
+}
+
+/** A confirmation takes back a retirement. Other words that make an entry past would contradict it. */
+function fitting(notes: Notes, { type, title, content }: KnownEntry): Notes {
+  if (notes.confirmed === undefined || standingOf({ type, content }) !== 'past') return notes;
+  if (content.includes('**Status**: Retired on ')) return { ...notes, status: type === 'decision' ? 'Accepted' : '' };
+  throw new HubError('bad_data', `"${oneLine(title)}" says that it is past. If it holds, change its status first.`);
+}
+
+/** What cannot be shared is written all the same. @throws HubError `usage` for an entry of another project */
+export async function changeOwn(
+  place: OwnPlace,
+  before: KnownEntry,
+  { notes = {}, state, correction }: OwnEdit,
+  io: ProgramIo,
+): Promise<OwnChange> {
+  const { paths, project } = place;
+  const { id, type, source, origin = '', flag } = before;
+  if (source !== 'local') {
+    throw new HubError('usage', `This entry is ${origin}'s. "ctx flag" says beside it that it is outdated or wrong.`);
+  }
+  if (notes.status?.includes(`(${id})`) === true) throw new HubError('bad_data', 'An entry cannot replace itself.');
+  const by = { project, signal: io.signal };
+  const corrected = correction && (await correctText(place, before, correction, io.signal));
+  const named = corrected?.id ?? id;
+  const moved = state && (await setLocalTaskState(paths, named, state, by));
+  const fitted = corrected || moved ? notes : fitting(notes, before);
+  const noted = await setLocalNotes(paths, { id: named, type }, fitted, by);
+  const changed = [corrected, moved, noted].some((each) => each?.changed === true);
+  const tell = async (): Promise<ShareOutcome | undefined> => {
+    if (changed) return shareChange(place, before, named, io);
+    // A new version has no flag, but on the same day there is none.
+    if (notes.confirmed !== undefined && flag !== undefined)
+      await (
+        await import('./hub-operations')
+      ).flagShared(paths.root, { origin: project, type, id }, 'unflagged', '', io);
+    return undefined;
+  };
+  const outcome = await tell().catch(onFault((error) => ({ kind: 'refused', id: named, error }) as const));
+  return { ...noted, changed, outcome };
+}
+
+/** Says in own entries that a new one replaces them. Those of others stay as they are. @returns what readers do not get */
+export async function replaceOwn(
+  place: OwnPlace,
+  replaced: readonly KnownEntry[],
+  by: { readonly id: string },
+  io: ProgramIo,
+) {
+  const refused = [];
+  for (const entry of replaced.filter(({ source }) => source === 'local')) {
+    const { outcome } = await changeOwn(place, entry, { notes: retired(today(), '', by) }, io);
+    if (outcome?.kind === 'refused') refused.push({ ...outcome, entry });
+  }
+  return refused;
+}

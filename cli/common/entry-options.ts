@@ -1,0 +1,31 @@
+/** Command-line options and arguments that select entries. */
+import { Option, type Command } from 'commander';
+import { ENTRY_TYPES, type EntryType, isEntryType } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { type JsonFlag, shown } from './output';
+
+export interface BrowseOptions extends JsonFlag {
+  readonly local?: boolean;
+  readonly hub?: boolean;
+  /** Includes superseded entries. */
+  readonly all?: boolean;
+}
+
+/** Accepts `decisions` and `decision`. @param others what else may stand there @throws HubError `usage` */
+export function parseType(word: string, others = ''): EntryType {
+  const type = word.toLowerCase().replace(/s$/, '');
+  if (isEntryType(type)) return type;
+  throw new HubError('usage', `"${word}" is not an entry type. The types are: ${ENTRY_TYPES.join(', ')}${others}.`);
+}
+
+export function parseLimit(limit: string): number {
+  if (/^[1-9]\d{0,8}$/.test(limit)) return Number(limit);
+  throw new HubError('usage', `--limit must be a whole number above 0, not "${shown(limit)}".`);
+}
+
+export const addSourceOptions = (command: Command): Command =>
+  command
+    .option('--json', 'print one line of JSON')
+    .addOption(new Option('--local', "only this project's own entries").conflicts('hub'))
+    .option('--hub', 'only entries of other projects')
+    .option('--all', 'include archived entries and those replaced by a newer version');

@@ -1,0 +1,339 @@
+/**
+ * Applies what the hub sends: adds it to what this machine has received, records own entries in the ledger, writes the
+ * journal and the readable copies, and tells the listener. Everything happens in order, one step at a time. Each
+ * destination has its own cursor and skips what it already has.
+ */
+import { accessKey } from '../../protocol/read-access';
+import type { Cursor } from '../../protocol/log-line';
+import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
+import { HubError } from '../../base/errors';
+import { DAY_MS, plural } from '../../base/units';
+import { SerialQueue } from '../../base/serial-queue';
+import { type IntakeRules, type PlacedMark, sortIntake } from '../../sync/validate-incoming';
+import type { EntriesPush, Hello } from '../../protocol/responses';
+import { asHubError } from '../../machine/files/file-errors';
+import type { Env } from '../../machine/files/platform';
+import { entriesOf } from '../../machine/cache-db/queries';
+import { isNoted, isSeeded, type Reading, readingIn, retractionsIn } from '../../machine/cache-db/entry-cache';
+import { freezeCache, unfreezeCache } from './cache-lifecycle';
+import type { Connection } from '../state/connection-file';
+import type { HubFolder } from '../state/hub-folder';
+import type { HubSession, Wanted } from '../transport/hub-session';
+import type { Journal } from './journal';
+import type { Outbox } from '../publish/outbox';
+import { refuseTracked } from '../project/git';
+import { copiedTo, exportedSequence, placeAt, writeCopies } from './markdown-export';
+import { frozenFile, openReceived, type ProjectReceived, receivedOf, viewOf } from './project-cache';
+import { eraseFromEarlierMirror, eraseRetracted } from './erase-retracted';
+
+export interface Listener {
+  readonly env: Env;
+  /** Gets messages for the user: reconnects, a restored hub, refused entries. */
+  readonly log: (message: string) => void;
+  /** Gets entries of other projects, each once, after they are stored here. */
+  readonly onEntries: (entries: readonly StoredEntry[]) => void;
+  /** Gets the marks on entries after they have been applied here. Some entries must no longer be shown. */
+  readonly onMarks?: ((marks: readonly PlacedMark[]) => void) | undefined;
+  /** Everything that was received is outdated, and arrives again as far as the hub still has it. */
+  readonly onStartedOver?: (() => void) | undefined;
+  /** The project now reads another database, so entries on display must be reloaded. */
+  readonly onCacheReplaced?: (() => void) | undefined;
+  readonly journal?: Journal | undefined;
+  /** For a command that only wants to know what is new. It leaves copies alone for which nothing arrives. */
+  readonly isBrief?: boolean | undefined;
+}
+
+interface IntakeOptions extends Listener {
+  readonly folder: HubFolder;
+  readonly connection: Connection;
+  readonly outbox: Outbox;
+}
+
+const COPY_AFTER_MS = 500;
+/** The pause after a copy, as a multiple of what it took. */
+const COPY_PAUSES = 10;
+
+const sequenceOf = (cursor: Cursor | undefined): number => cursor?.sequence ?? 0;
+
+export class Intake {
+  private reading: Reading | undefined;
+  /** The last position that this process has handled. Others may have added more to what was received. */
+  private seen: Cursor | undefined;
+  /** Everything up to there was told, or was here before. It may arrive again, when hidden entries are shown again. */
+  private told = 0;
+  private readonly known = new Set<string>();
+  /** Own entries whose text is no longer here, because it was taken back. */
+  private readonly forgotten = new Set<string>();
+  private readonly stale = new Set<EntryType>();
+  private readonly copies = new SerialQueue();
+  private copied: string | undefined;
+  private copyLater: NodeJS.Timeout | undefined;
+  private copyAfterMs = COPY_AFTER_MS;
+  /** Whether the hub has let this token read. Until then, what other projects have received isn't exported. */
+  private isAuthorized = false;
+  private needsSweep = false;
+
+  private constructor(
+    private readonly options: IntakeOptions,
+    private received: ProjectReceived,
+  ) {}
+
+  static async open(options: IntakeOptions): Promise<Intake> {
+    const { folder, env, connection, isBrief = false, log } = options;
+    if (!isBrief) await refuseTracked(folder.project);
+    const intake = new Intake(options, await openReceived(folder, env, connection, log));
+    for (const { id, redacted, sha256 } of (await options.outbox.tidy()).values()) {
+      // What was never seen may still come.
+      if (sha256 !== '') intake.known.add(id);
+      if (redacted === true) intake.forgotten.add(id);
+    }
+    await intake.look();
+    intake.told = sequenceOf(intake.seen);
+    intake.copied = copiedTo(folder.project);
+    // An export that was edited, or that comes from another database, is replaced even offline.
+    const isUsable = exportedSequence(folder.project, intake.reading?.epoch) !== undefined;
+    if (!isUsable && intake.copied !== intake.place) intake.copySoon(ENTRY_TYPES);
+    return intake;
+  }
+
+  get connection(): Connection {
+    return this.received.connection;
+  }
+
+  /** Where to listen from, so that every destination gets what it lacks. */
+  get cursor(): Cursor | undefined {
+    const { journal } = this.options;
+    return journal === undefined || sequenceOf(this.seen) <= sequenceOf(journal.cursor) ? this.seen : journal.cursor;
+  }
+
+  get wanted(): Wanted {
+    if (this.options.journal !== undefined) return {};
+    const { types, origins } = this.options.connection;
+    return { types, origins, since: this.reading?.since };
+  }
+
+  /** Called when the hub has been reached, with what it lets this client read. */
+  async readUnder({ access, time, head }: Pick<Hello, 'access' | 'time' | 'head'>): Promise<void> {
+    const { journal, env, log } = this.options;
+    const { connection } = this.received;
+    await unfreezeCache(env, connection);
+    await this.reopen();
+    this.isAuthorized = true;
+    this.needsSweep = true;
+    if (journal !== undefined && accessKey(journal.access) !== accessKey(access)) await journal.startOver(access);
+    if (accessKey(connection.access) !== accessKey(access)) {
+      const hadRead = this.reading?.cursor !== undefined;
+      // It may have entries that this client must no longer read. Other projects get theirs again.
+      await this.received.entries.remove();
+      this.received = receivedOf(env, { ...connection, access }, log);
+      await this.startedOver(hadRead);
+      if (hadRead) log('The operator changed what this client may read; reading all entries again.');
+    }
+    const { days } = connection;
+    const since = days === undefined ? undefined : new Date(Date.parse(time) - days * DAY_MS).toISOString();
+    const isCurrent = head.sequence <= sequenceOf(this.reading?.cursor);
+    const isFirstSync = this.reading === undefined || (isSeeded(this.reading) && connection.types?.length !== 0);
+    if (isFirstSync || (isCurrent && !isNoted(this.reading)))
+      this.reading = await this.received.entries.begin(since, isCurrent);
+    this.copySoon(copiedTo(this.options.folder.project) === this.place ? [] : ENTRY_TYPES);
+  }
+
+  /** Called when the hub denies reading. The project keeps what it has, and gets nothing that other projects receive. */
+  async freeze(): Promise<void> {
+    const { env, folder } = this.options;
+    const upTo = this.isAuthorized ? sequenceOf(this.seen) : exportedSequence(folder.project, this.reading?.epoch);
+    this.isAuthorized = false;
+    await this.copies.run(async () => {
+      await freezeCache(env, this.received, upTo ?? 0);
+      await this.reopen();
+    });
+  }
+
+  /** Switches databases if this or another process has frozen or unfrozen the project. */
+  private async reopen(): Promise<void> {
+    const { env, log, onCacheReplaced } = this.options;
+    const received = receivedOf(env, this.connection, log);
+    if (received.entries.file === this.received.entries.file) return;
+    this.received = received;
+    await this.look();
+    this.told = sequenceOf(this.seen);
+    this.copySoon(ENTRY_TYPES);
+    onCacheReplaced?.();
+  }
+
+  /** Fetches entries of projects that were missing in what an older version had stored for one of them. */
+  async backfill(session: Pick<HubSession, 'syncPage'>): Promise<void> {
+    const { project } = this.options.connection;
+    const to = this.reading?.cursor;
+    for (const origin of this.reading?.lacks ?? []) {
+      if (origin === project || to === undefined) continue;
+      for (let cursor: Cursor | undefined, more = true; more;) {
+        const page = await session.syncPage({ ...this.wanted, origins: [origin], to, cursor });
+        if (page.more && page.cursor.sequence <= sequenceOf(cursor)) {
+          throw new HubError('internal', 'The hub sends the same page again and again.');
+        }
+        const { others } = sortIntake(page.entries, { ...this.rules, origins: [origin] });
+        ({ cursor, more } = page);
+        await this.received.entries.fill(others, more ? undefined : origin);
+        this.options.onEntries(others);
+      }
+      this.copySoon(ENTRY_TYPES);
+    }
+  }
+
+  /** The hub has another history now: own entries return to the outbox, and everything else is read again. */
+  async rewind(): Promise<void> {
+    const { outbox, journal, log } = this.options;
+    const back = await outbox.refillFromLedger();
+    await journal?.startOver(journal.access);
+    await this.received.entries.startOver(this.reading?.epoch);
+    this.known.clear();
+    await this.startedOver(true);
+    const own = back === 0 ? '' : ` ${plural(back, 'own entry is', 'own entries are')} sent to it again.`;
+    log(`The hub was restored; reading its entries again.${own}`);
+  }
+
+  private async startedOver(isTold: boolean): Promise<void> {
+    await this.look();
+    this.told = 0;
+    this.copySoon(ENTRY_TYPES);
+    if (isTold) this.options.onStartedOver?.();
+  }
+
+  /** @returns `rebased` = listen again from the intake's cursor @throws HubError; then no cursor has moved */
+  async apply({ entries, cursor }: EntriesPush): Promise<'applied' | 'rebased'> {
+    const { outbox, journal, connection, log, onEntries, onMarks } = this.options;
+    const after = sequenceOf(this.seen);
+    const { others, own, marks, skipped } = sortIntake(entries, this.rules);
+    if (cursor.sequence > after) {
+      const fresh = [...others, ...own].sort((a, b) => a.sequence - b.sequence);
+      const taken = await this.received.entries.take({ after, entries: fresh, marks, cursor });
+      if (taken === 'behind') {
+        await this.look();
+        return 'rebased';
+      }
+    }
+    if (marks.some(({ kind }) => kind === 'redacted')) this.needsSweep = true;
+    await journal?.take(entries, cursor);
+    await this.noteOwn(own);
+    const withheld = marks.filter(
+      ({ kind, origin }) => origin === connection.project && (kind === 'redacted' || kind === 'hidden'),
+    );
+    await outbox.noteWithheld(withheld);
+    for (const { kind, ids, at } of withheld) {
+      // Keep newer versions, because their author wants to share them instead.
+      if (kind === 'redacted') await outbox.forget(ids, Date.parse(at));
+    }
+    // A colleague's branch, or another repository with the same name.
+    const elsewhere = await this.notInFiles(own);
+    if (after < cursor.sequence) this.seen = cursor;
+    if (skipped > 0 && cursor.sequence > after) log(`${skipped} entries that this version cannot show were skipped.`);
+    const arrived = [...others, ...elsewhere];
+    // Local entries count too: an export that was already running mistakes them for another project's.
+    this.copySoon([...others, ...own, ...marks].map(({ type }) => type));
+    const isNew = ({ sequence }: { readonly sequence: number }): boolean => sequence > this.told;
+    const [news, newMarks] = [arrived.filter(isNew), marks.filter(isNew)];
+    this.told = Math.max(this.told, cursor.sequence);
+    if (news.length > 0) onEntries(news);
+    if (newMarks.length > 0) onMarks?.(newMarks);
+    return 'applied';
+  }
+
+  async close(): Promise<void> {
+    clearTimeout(this.copyLater);
+    this.copy();
+    await this.copies.settled();
+  }
+
+  /** Continues from what this machine has received, through any process. */
+  private async look(): Promise<void> {
+    const { entries, connection } = this.received;
+    const found = await entries.read((sql) => ({
+      reading: readingIn(sql),
+      own: entriesOf(sql, connection.project, this.known),
+      takenBack: retractionsIn(sql).filter(({ origin }) => origin === connection.project),
+    }));
+    this.reading = found?.reading;
+    this.seen = this.reading?.cursor;
+    await this.noteOwn(found?.own ?? []);
+    const takenBack = (found?.takenBack ?? []).filter(({ ids }) => !ids.every((id) => this.forgotten.has(id)));
+    await this.options.outbox.noteWithheld(takenBack);
+    for (const { ids, at } of takenBack) {
+      await this.options.outbox.forget(ids, Date.parse(at));
+      for (const id of ids) this.forgotten.add(id);
+    }
+  }
+
+  private get rules(): IntakeRules {
+    const { origins, project, types = ENTRY_TYPES } = this.options.connection;
+    return { origin: project, types, origins, since: this.reading?.since };
+  }
+
+  private async notInFiles(own: readonly StoredEntry[]): Promise<readonly StoredEntry[]> {
+    const [first] = own;
+    if (first === undefined) return [];
+    const { connection, entries } = this.received;
+    const view = await viewOf(this.options.folder, connection, entries, first.sequence - 1);
+    return own.filter(({ sequence, type }) => !view.own.includes(sequence) && view.types.includes(type));
+  }
+
+  private async noteOwn(own: readonly StoredEntry[]): Promise<void> {
+    const fresh = own.filter(({ id }) => !this.known.has(id));
+    await this.options.outbox.noteSeen(fresh);
+    for (const { id } of fresh) this.known.add(id);
+  }
+
+  private get place(): string {
+    const { connection, entries } = this.received;
+    // `freeze` trusts this position, so it only advances as far as this token is known to have access.
+    const isConfirmed = this.isAuthorized || entries.file === frozenFile(this.options.env, connection);
+    return placeAt(this.reading?.epoch, isConfirmed ? this.seen : undefined);
+  }
+
+  private copySoon(types: readonly EntryType[]): void {
+    for (const type of types) this.stale.add(type);
+    if (this.stale.size > 0 || this.needsSweep)
+      this.copyLater ??= setTimeout(() => this.copy(), this.copyAfterMs).unref();
+  }
+
+  private copy(): void {
+    this.copyLater = undefined;
+    const report = (error: unknown): void => this.options.log(asHubError(error).message);
+    this.copies.run(() => this.writeCopies()).catch(report);
+    this.copies.run(() => this.sweep()).catch(report);
+  }
+
+  /** Applies this database's retractions to the user's other files, including those that a previous version received. */
+  private async sweep(): Promise<void> {
+    if (!this.needsSweep) return;
+    this.needsSweep = false;
+    const { env, folder, log } = this.options;
+    const { connection, entries } = this.received;
+    const found = await entries.read((sql) => ({ reading: readingIn(sql), retractions: retractionsIn(sql) }));
+    if (found?.reading === undefined) return;
+    const { reading, retractions } = found;
+    // A project that only version 0.1 had used was unknown to earlier sweeps.
+    await eraseFromEarlierMirror(folder, retractions);
+    if (reading.swept === retractions.length) return;
+    const failures = await eraseRetracted(env, connection, retractions);
+    for (const { path, reason } of failures) log(`Retracted text may remain in ${path}: ${reason}`);
+    if (failures.length === 0) await entries.markSwept(reading.epoch, retractions.length);
+  }
+
+  private async writeCopies(): Promise<void> {
+    const types = [...this.stale];
+    this.stale.clear();
+    const place = this.place;
+    if (types.length === 0 && (place === this.copied || !this.isAuthorized)) return;
+    this.copied = place;
+    const began = performance.now();
+    const { folder, isBrief = false } = this.options;
+    if (isBrief) await refuseTracked(folder.project);
+    await writeCopies(folder, this.received, types, place).catch((error: unknown) => {
+      for (const type of types) this.stale.add(type);
+      throw error;
+    });
+    // Whoever receives a large hub for the first time would otherwise do little else.
+    this.copyAfterMs = Math.max(COPY_AFTER_MS, COPY_PAUSES * (performance.now() - began));
+  }
+}

@@ -1,0 +1,168 @@
+/**
+ * Erases retracted text from everything that ctx stores for this user. A project that is idle, deleted or revoked never
+ * receives the retraction itself, so the first project that does cleans up for the others.
+ */
+import fs from 'node:fs';
+import path from 'node:path';
+import readline from 'node:readline';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
+import { jsonIn } from '../../base/try-parse-json';
+import { linesIn } from '../../machine/files/append-file';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { asHubError } from '../../machine/files/file-errors';
+import { namesIn, readPlainFile } from '../../machine/files/regular-file';
+import { ctxHome, type Env } from '../../machine/files/platform';
+import { ReceivedEntries, type Retraction } from '../../machine/cache-db/entry-cache';
+import { pruneCaches } from './cache-lifecycle';
+import { backupDirs, type ConnectedProject, listConnectedProjects } from '../state/connected-projects';
+import type { Connection } from '../state/connection-file';
+import { earlierMirrorFiles, removeEarlierMirror } from './legacy-mirror';
+import { type HubFolder, otherFolders } from '../state/hub-folder';
+import { knownJournals } from './journal-list';
+import { Outbox } from '../publish/outbox';
+import { refuseTracked } from '../project/git';
+import { copyFile, writeCopies } from './markdown-export';
+import { isSameHub, receivedFile, receivedOf } from './project-cache';
+
+type RetractedIds = Pick<Retraction, 'origin' | 'ids'>;
+type LineTest = (line: string) => boolean;
+
+interface StoredText {
+  readonly id?: unknown;
+  /** Absent in the outbox and the ledger, which hold only local entries. */
+  readonly origin?: unknown;
+  readonly content?: unknown;
+}
+
+/** Builds a test for JSON lines that hold the text of a retracted entry, either directly or in their `entry` field. */
+function matchRetracted(retractions: readonly RetractedIds[]): LineTest {
+  const ids = new Set(retractions.flatMap((retraction) => retraction.ids));
+  return (line) => {
+    const record = (jsonIn(line) ?? {}) as StoredText & { readonly entry?: StoredText | null };
+    const { id, origin, content } = record.entry ?? record;
+    if (typeof id !== 'string' || !ids.has(id) || typeof content !== 'string' || content.trim() === '') return false;
+    return origin === undefined || retractions.some((other) => other.origin === origin && other.ids.includes(id));
+  };
+}
+
+const readLines = async (file: string): Promise<readonly string[]> => linesIn((await readPlainFile(file))?.bytes);
+
+async function filterFiles(files: readonly string[], isRetracted: LineTest): Promise<string[]> {
+  const found: string[] = [];
+  for (const file of files) {
+    const isFile = fs.lstatSync(file, { throwIfNoEntry: false })?.isFile() === true;
+    if (isFile && (await readLines(file)).some(isRetracted)) found.push(file);
+  }
+  return found;
+}
+
+const jsonLineFiles = (dir: string): string[] =>
+  namesIn(dir).flatMap((name) => (name.endsWith('.jsonl') ? [path.join(dir, name)] : []));
+
+/** Deletes the mirror of version 0.1 if it holds retracted text. That version then fetches its entries again. */
+export async function eraseFromEarlierMirror(folder: HubFolder, retractions: readonly RetractedIds[]): Promise<void> {
+  if (retractions.length === 0) return;
+  const affected = await filterFiles(earlierMirrorFiles(folder), matchRetracted(retractions));
+  if (affected.length > 0) await removeEarlierMirror(folder);
+}
+
+async function eraseFromExport(folder: HubFolder, env: Env, connection: Connection, isRetracted: LineTest) {
+  const types: EntryType[] = [];
+  for (const type of ENTRY_TYPES) {
+    if ((await filterFiles([copyFile(folder.project, type)], isRetracted)).length > 0) types.push(type);
+  }
+  if (types.length === 0) return;
+  await refuseTracked(folder.project);
+  const received = receivedOf(env, connection, () => undefined);
+  await writeCopies(folder, received, types);
+}
+
+/** Erases a project's own entries from its outbox and ledger, or from their backups if the project is missing. */
+async function eraseFromLedger({ connection, backupDir, folder }: ConnectedProject, all: readonly Retraction[]) {
+  const retractions = all.filter(({ origin }) => origin === connection.project);
+  if (retractions.length === 0) return;
+  const isRetracted = matchRetracted(retractions);
+  const files = await filterFiles(jsonLineFiles(backupDir), isRetracted);
+  if (files.length === 0) return;
+  if (folder !== undefined) {
+    const outbox = new Outbox(folder);
+    for (const { ids, at } of retractions) await outbox.forget(ids, Date.parse(at));
+    return;
+  }
+  for (const file of files) {
+    // Each line has its own signature, so the remaining lines stay valid.
+    const kept = (await readLines(file)).filter((line) => !isRetracted(line));
+    await writeFileAtomic(file, kept.map((line) => `${line}\n`).join(''));
+  }
+}
+
+export interface EraseFailure {
+  /** A file or directory that may still hold the text. */
+  readonly path: string;
+  readonly reason: string;
+}
+
+/** Erases the entries from all projects of the same hub. A failure in one location doesn't stop the others. */
+export async function eraseRetracted(
+  env: Env,
+  current: Connection,
+  retractions: readonly Retraction[],
+): Promise<readonly EraseFailure[]> {
+  const failures: EraseFailure[] = [];
+  const attempt = (location: string, erase: Promise<void>): Promise<void> =>
+    erase.catch((error: unknown) => void failures.push({ path: location, reason: asHubError(error).message }));
+  await attempt(ctxHome(env, 'received'), pruneCaches(env, current));
+  if (retractions.length === 0) return failures;
+  const projects = (await listConnectedProjects(env)).filter(({ connection }) => isSameHub(connection, current));
+  const connections = [current, ...projects.map(({ connection }) => connection)];
+  for (const file of new Set(connections.map((connection) => receivedFile(env, connection)))) {
+    await attempt(file, new ReceivedEntries(file).erase(retractions));
+  }
+  const isRetracted = matchRetracted(retractions);
+  for (const project of projects) {
+    const { folder, connection, backupDir } = project;
+    await attempt(folder?.dir ?? backupDir, eraseFromLedger(project, retractions));
+    if (folder === undefined) continue;
+    await attempt(folder.project.hubDir, eraseFromExport(folder, env, connection, isRetracted));
+    await attempt(folder.dir, eraseFromEarlierMirror(folder, retractions));
+  }
+  return failures;
+}
+
+/** Streams the file, because a journal is as large as the hub's log. */
+async function journalContains(file: string, isRetracted: LineTest): Promise<boolean> {
+  const input = fs.createReadStream(file);
+  try {
+    let line = '';
+    for await (const part of readline.createInterface({ input, crlfDelay: Infinity })) {
+      // Node also splits at U+2028 and U+2029, which an entry may contain.
+      line = part.startsWith('{"id":') ? part : line + part;
+      if (isRetracted(line)) return true;
+    }
+    return false;
+  } finally {
+    input.destroy();
+  }
+}
+
+/**
+ * Lists the files that still hold a retracted entry and that only the user may delete: journals, files that ctx set
+ * aside, and the ledgers of other users or previous connections.
+ */
+export async function findRemainingCopies(folder: HubFolder, env: Env, retraction: RetractedIds): Promise<string[]> {
+  const isRetracted = matchRetracted([retraction]);
+  const projects = await listConnectedProjects(env);
+  const connected = new Set(projects.map(({ backupDir }) => backupDir));
+  const others = otherFolders(folder.project, folder).map((name) => path.join(folder.project.hubDir, name));
+  const dirs = [folder.dir, ...others].flatMap((dir) => [dir, path.join(dir, 'set-aside'), path.join(dir, 'archive')]);
+  const disconnected = backupDirs(env).filter((dir) => !connected.has(dir));
+  const found: string[] = [];
+  // A file that can't be read may hold the text, so it is listed.
+  for (const file of [...dirs, ...disconnected].flatMap(jsonLineFiles)) {
+    found.push(...(await filterFiles([file], isRetracted).catch(() => [file])));
+  }
+  for (const file of await knownJournals(env)) {
+    if (await journalContains(file, isRetracted).catch(() => true)) found.push(file);
+  }
+  return found;
+}

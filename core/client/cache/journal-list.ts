@@ -1,0 +1,22 @@
+/** The paths of the journals that this user has written, so that `ctx retract` can list those that hold a text. */
+import fs from 'node:fs';
+import { appendValues, readValues } from '../../machine/files/append-file';
+import { withLock } from '../../machine/files/file-lock';
+import { ctxHome, type Env } from '../../machine/files/platform';
+
+const listFile = (env: Env): string => ctxHome(env, 'journals.jsonl');
+
+async function readPaths(env: Env): Promise<readonly string[]> {
+  const records = (await readValues(listFile(env))) as readonly ({ readonly path?: unknown } | null)[];
+  return records.flatMap((record) => (typeof record?.path === 'string' ? [record.path] : []));
+}
+
+/** Lists the journals that still exist. */
+export const knownJournals = async (env: Env): Promise<readonly string[]> =>
+  (await readPaths(env)).filter((file) => fs.existsSync(file));
+
+export function recordJournal(env: Env, path: string): Promise<void> {
+  return withLock(`${listFile(env)}.lock`, { what: 'the list of journals' }, async () => {
+    if (!(await readPaths(env)).includes(path)) await appendValues(listFile(env), [{ path }]);
+  });
+}

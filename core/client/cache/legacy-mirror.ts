@@ -1,0 +1,95 @@
+/**
+ * Versions up to 0.1 kept the received entries of each project in its own folder: files of JSON lines, and a sealed
+ * record of their lengths and hashes. What is there is taken over once, without asking the hub again.
+ */
+import fs from 'node:fs';
+import path from 'node:path';
+import { accessKey, type ClientAccess } from '../../protocol/read-access';
+import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
+import type { Cursor } from '../../protocol/log-line';
+import { acquireLock } from '../../machine/files/file-lock';
+import { namesIn, readPlainFile } from '../../machine/files/regular-file';
+import { sha256Hex } from '../../machine/files/sha256';
+import type { Flags } from '../../sync/entry-flags';
+import { isShown } from '../../sync/validate-incoming';
+import type { Connection } from '../state/connection-file';
+import type { HubFolder } from '../state/hub-folder';
+
+interface FileRecord {
+  readonly bytes: number;
+  readonly sha256: string;
+}
+
+type Records = Readonly<Partial<Record<EntryType, FileRecord>>>;
+
+interface MirrorState {
+  readonly hub_id: string;
+  readonly cursor: Cursor | null;
+  readonly types: readonly EntryType[];
+  readonly project?: string;
+  readonly access?: ClientAccess;
+  readonly origins?: readonly string[];
+  readonly days?: number;
+  readonly since?: string;
+  readonly shown?: number;
+  readonly flags?: Flags;
+  readonly files: Records;
+  /** After a kill, a file may already be as it was to become. */
+  readonly next?: Records;
+  readonly archive: Readonly<Record<string, FileRecord>>;
+}
+
+async function recordedEntries(file: string, type: EntryType, records: readonly (FileRecord | undefined)[]) {
+  const content = (await readPlainFile(file).catch(() => undefined))?.bytes ?? Buffer.alloc(0);
+  const record = records.find((each) => each?.sha256 === sha256Hex(content.subarray(0, each?.bytes)));
+  if (record === undefined) return undefined;
+  const lines = content.toString('utf8', 0, record.bytes).split('\n').slice(0, -1);
+  const entries = lines.map((line) => JSON.parse(line) as StoredEntry);
+  return entries.filter((entry) => entry.type === type && isShown(entry));
+}
+
+async function allEntries(dir: string, state: MirrorState): Promise<readonly StoredEntry[] | undefined> {
+  const found = new Map<number, StoredEntry>();
+  for (const type of ENTRY_TYPES) {
+    const files = Object.entries(state.archive)
+      .filter(([name]) => name.startsWith(`${type}s-`))
+      .map(([name, record]): [string, (FileRecord | undefined)[]] => [path.join('archive', name), [record]]);
+    if (state.files[type] !== undefined) files.push([`${type}s.jsonl`, [state.files[type], state.next?.[type]]]);
+    for (const [name, records] of files) {
+      const entries = await recordedEntries(path.join(dir, name), type, records);
+      if (entries === undefined) return undefined;
+      for (const entry of entries) found.set(entry.sequence, entry);
+    }
+  }
+  return [...found.values()].sort((a, b) => a.sequence - b.sequence);
+}
+
+function isFor(state: MirrorState, { hub_id: hub, project, types = ENTRY_TYPES, origins, days }: Connection): boolean {
+  const isSame = accessKey({ types, origins }) === accessKey({ types: state.types, origins: state.origins });
+  return isSame && state.hub_id === hub && state.project === project && state.days === days;
+}
+
+/** @returns `undefined` when there is nothing that can be used; the hub then sends everything */
+export async function readEarlierMirror({ dir, mirrorState }: HubFolder, connection: Connection) {
+  const [state] = (await mirrorState.read()).values as readonly MirrorState[];
+  if (state === undefined || state.cursor === null || !isFor(state, connection)) return undefined;
+  const entries = await allEntries(dir, state);
+  const { access, cursor, since, shown, flags = {} } = state;
+  return entries && { entries, flags, access, reading: { cursor, since, shown } };
+}
+
+/** Lists the JSON files that can hold entries. Each Markdown file repeats one of them. */
+export const earlierMirrorFiles = ({ dir }: HubFolder): readonly string[] => [
+  ...ENTRY_TYPES.map((type) => path.join(dir, `${type}s.jsonl`)),
+  ...namesIn(path.join(dir, 'archive')).map((name) => path.join(dir, 'archive', name)),
+];
+
+/** Does nothing while an older version of ctx uses the files. */
+export async function removeEarlierMirror({ dir, mirrorLock, mirrorState }: HubFolder): Promise<void> {
+  const lock = await acquireLock(mirrorLock, { deadlineMs: 0 }).catch(() => undefined);
+  if (lock === undefined) return;
+  const names = ENTRY_TYPES.flatMap((type) => [`${type}s.md`, `${type}s.jsonl`]);
+  for (const name of [...names, 'archive', path.basename(mirrorState.file)])
+    fs.rmSync(path.join(dir, name), { recursive: true, force: true });
+  await lock.release();
+}

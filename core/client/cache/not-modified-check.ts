@@ -1,0 +1,68 @@
+/**
+ * Most commands find nothing new at the hub, and a session is a quarter of their work. If neither this project's files
+ * nor the hub's greeting have changed since a session, another one would do nothing: one request tells.
+ */
+import { once } from 'node:events';
+import fs from 'node:fs';
+import path from 'node:path';
+import { parseHubAddress } from '../../protocol/hub-address';
+import { unlessAborted } from '../../machine/deadline';
+import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { sha256Hex } from '../../machine/files/sha256';
+import { openTls } from '../../machine/tls-pinning';
+import { isNoted } from '../../machine/cache-db/entry-cache';
+import type { SyncSnapshot } from '../../sync/sync-state';
+import type { Connection } from '../state/connection-file';
+import { stampOf } from '../../machine/files/file-watch';
+import type { HubFolder } from '../state/hub-folder';
+import { copiedTo, placeAt } from './markdown-export';
+import { receivedOf } from './project-cache';
+
+/** A hub that needs longer for a session, or is behind a proxy, would not answer the question in time. */
+const NEAR_MS = 250;
+
+/** Node's client for HTTP takes longer to load than all of this. */
+async function isUnchanged({ hub_addr, trust, token }: Connection, etag: string, signal: AbortSignal) {
+  const address = parseHubAddress(hub_addr);
+  const socket = await openTls(address, trust, signal);
+  try {
+    const headers = [`host: ${address.text}`, `authorization: Bearer ${token}`, `if-none-match: "${etag}"`];
+    socket.write(`GET /v1/hello HTTP/1.1\r\n${headers.join('\r\n')}\r\nconnection: close\r\n\r\n`);
+    const [start] = (await unlessAborted(
+      signal,
+      Promise.race([once(socket, 'data'), once(socket, 'end')]),
+    )) as unknown[];
+    return /^HTTP\/1\.[01] 304 /.test(String(start));
+  } finally {
+    socket.destroy();
+  }
+}
+
+/** Call this before the session: whatever changes during it is then noticed the next time. */
+export async function lastSession(folder: HubFolder, env: Env, connection: Connection, note: (text: string) => void) {
+  const { entries } = receivedOf(env, connection, note);
+  const reading = await entries.reading();
+  const copied = copiedTo(folder.project);
+  const files = [folder.connection, folder.outbox, folder.ledger, folder.rejected, folder.mirrorState];
+  const here = sha256Hex(JSON.stringify([{ ...reading, at: '' }, copied, files.map(({ file }) => stampOf(file))]));
+  const file = path.join(folder.keptDir, 'last-session');
+  return {
+    /** Rejects if no session was recorded, or if the hub does not answer. */
+    async isEnough(withinMs: number): Promise<boolean> {
+      const [then, etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
+      const signal = AbortSignal.timeout(Math.min(withinMs, NEAR_MS));
+      if (then !== here || !(await isUnchanged(connection, etag, signal))) return false;
+      if (!isNoted(reading)) await entries.begin(undefined, true);
+      return true;
+    },
+    /** @param end of a session that has read everything; without one, the next command does not ask first */
+    async keep(end: SyncSnapshot | undefined, tookMs: number): Promise<void> {
+      const isDone =
+        end?.outbox === 0 && end.waitsForApproval !== true && copied === placeAt(reading?.epoch, reading?.cursor);
+      // A fallback node may be cut off from its cluster.
+      const isNear = tookMs < NEAR_MS && end?.address === connection.hub_addr;
+      if (!isDone || !isNear || end.etag === undefined) await fs.promises.rm(file, { force: true });
+      else await fs.promises.writeFile(file, `${here} ${end.etag}`, { mode: PRIVATE_FILE_MODE });
+    },
+  };
+}

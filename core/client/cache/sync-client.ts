@@ -1,0 +1,378 @@
+/**
+ * Keeps a project in sync with its hub: connects, reads what is new, sends what waits, and connects again whenever that
+ * ends. Both the CLI and the editor use it. It runs until it is closed, and notices when another process changes the
+ * outbox or the connection.
+ *
+ *     connecting ─▶ replaying ─▶ live   reads what it has missed, and then every entry as it comes
+ *     waiting       no address answers, or the session was lost: until the time is over, or somebody wants to send
+ *     stopped       all addresses refuse this client for good, or its own files cannot be used
+ */
+import fs from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { accessKey, waitingText } from '../../protocol/read-access';
+import { type ErrorCode, HubError, onFault } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import type { Cursor } from '../../protocol/log-line';
+import type { Random } from '../../base/program-io';
+import { SerialQueue } from '../../base/serial-queue';
+import { backoffMs, HEALTHY_AFTER_MS } from '../../sync/reconnect-backoff';
+import type { BatchOutcome } from '../../sync/outbox-batches';
+import type { SyncSnapshot } from '../../sync/sync-state';
+import type { EntriesPush } from '../../protocol/responses';
+import { asHubError } from '../../machine/files/file-errors';
+import { PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { amendConnection, clientIdOf, type Connection, otherPeople, requireConnection } from '../state/connection-file';
+import { watchFiles } from '../../machine/files/file-watch';
+import { hubFolder, type HubFolder } from '../state/hub-folder';
+import type { HubSession } from '../transport/hub-session';
+import { Intake, type Listener } from './cache-writer';
+import { joinedHubsPath } from '../state/joined-hubs';
+import { addressesOf, keepAddresses, openAny, usableAddresses } from '../transport/address-failover';
+import { Outbox } from '../publish/outbox';
+import { FOREVER_MS, OutboxSender } from '../publish/outbox-sender';
+import { OutdatedVersions } from '../publish/outdated-versions';
+import { projectPaths } from '../project/project-directory';
+import { LIVE_EVERY_MS, liveFile } from './project-cache';
+import { type Ledger, readLedger } from '../publish/share-ledger';
+
+export interface SyncClientOptions extends Listener {
+  readonly projectDir: string;
+  readonly onChange: (snapshot: SyncSnapshot) => void;
+  /** Gets a message when somebody else begins to share as this project; `log` by default. */
+  readonly onSharing?: ((message: string) => void) | undefined;
+  readonly onShared?: ((outcome: BatchOutcome) => void) | undefined;
+  /** Sends nothing. */
+  readonly isReader?: boolean | undefined;
+  readonly random?: Random | undefined;
+}
+
+/** Registering again makes the hub refuse the old token a moment before the new one is stored here. */
+const REPLACED_TOKEN_GRACE_MS = 2_000;
+
+/** Refusals that another attempt at the same address cannot change. */
+const HOPELESS: ReadonlySet<ErrorCode> = new Set([
+  'unauthenticated',
+  'forbidden',
+  'unsupported_version',
+  'config',
+  'usage',
+]);
+
+const isHopeless = ({ code }: HubError): boolean => HOPELESS.has(code);
+
+/** How an attempt ended: at once again, with files that cannot be used, for now, or for good. */
+type End = 'again' | { readonly kind: 'files' | 'lost' | 'refused'; readonly error: HubError };
+
+/** What makes it another connection. Everything else may change while it is used. */
+export const identityOf = ({ hub_addr, hub_id, token, trust, project, types, origins, days }: Connection): string =>
+  JSON.stringify([hub_addr, hub_id, token, trust, project, types, origins, days]);
+
+/** Positions in one history only increase, so a lower one is late and outdated. */
+const later = (one: Cursor | undefined, other: Cursor | undefined): Cursor | undefined =>
+  (other?.sequence ?? -1) > (one?.sequence ?? -1) ? other : one;
+
+type Shown = Omit<SyncSnapshot, 'outbox' | 'outboxError'>;
+
+export class SyncClient {
+  private readonly folder: HubFolder;
+  private readonly random: Random;
+  private readonly outbox: Outbox;
+  private readonly sender: OutboxSender;
+  private shown: Shown = { phase: 'idle', address: undefined, cursor: undefined, head: undefined };
+  private connection: Connection | undefined;
+  private intake: Intake | undefined;
+  private session: HubSession | undefined;
+  private preferred: readonly string[] = [];
+  /** Aborted when the client is closed or gets another connection. */
+  private attempt = new AbortController();
+  /** Aborted when somebody wants to send, which ends a pause. */
+  private pause = new AbortController();
+  private taking: Promise<void> = Promise.resolve();
+  private readonly fileChanges = new SerialQueue();
+  private unwatch: (() => void) | undefined;
+  private life: NodeJS.Timeout | undefined;
+  private running: Promise<void> | undefined;
+  private closed: Promise<void> | undefined;
+
+  constructor(private readonly options: SyncClientOptions) {
+    const { env, log, onShared, projectDir, random = Math.random } = options;
+    this.folder = hubFolder(projectPaths(projectDir), env);
+    this.random = random;
+    this.outbox = new Outbox(this.folder, { onNotice: log });
+    this.sender = new OutboxSender({
+      outbox: this.outbox,
+      random,
+      log,
+      onShared: (outcome) => onShared?.(outcome),
+      onChange: () => this.show({}),
+    });
+  }
+
+  /** Starts the client. Never throws: the snapshot shows what went wrong. */
+  start(): void {
+    const { env, isBrief = false, log } = this.options;
+    const { outbox, connection } = this.folder;
+    if (!isBrief && this.unwatch === undefined) {
+      // The last one contains the new address of a hub that has moved.
+      this.unwatch = watchFiles([outbox.file, connection.file, joinedHubsPath(env)], () => {
+        this.fileChanges.run(() => this.noteChange()).catch((error: unknown) => log(asHubError(error).message));
+      });
+      this.life = setInterval(() => this.showLife(), LIVE_EVERY_MS).unref();
+    }
+    this.running ??= this.run();
+  }
+
+  private showLife(): void {
+    if (this.connection === undefined || this.life === undefined) return;
+    const file = liveFile(this.options.env, this.connection);
+    try {
+      if (this.shown.phase === 'live') fs.writeFileSync(file, `${process.pid}`, { mode: PRIVATE_FILE_MODE });
+      else fs.rmSync(file, { force: true });
+    } catch {
+      // Without it, others ask the hub themselves.
+    }
+  }
+
+  /** Connects now if the client is waiting or could not start, and sends the outbox. */
+  flush(): void {
+    this.sender.wake();
+    this.pause.abort();
+  }
+
+  snapshot(): SyncSnapshot {
+    return { ...this.shown, outbox: this.sender.waiting, outboxError: this.sender.hindrance };
+  }
+
+  /** Finishes what is being stored. @param graceMs how long to wait for a hub that does not answer */
+  close(graceMs?: number): Promise<void> {
+    return (this.closed ??= this.end(graceMs));
+  }
+
+  private async end(graceMs: number | undefined): Promise<void> {
+    this.unwatch?.();
+    clearInterval(this.life);
+    const left = this.session?.close(graceMs);
+    this.attempt.abort(new HubError('going_away', 'No longer needed.'));
+    await Promise.all([left, this.sender.settled, this.running]);
+    await this.fileChanges.settled();
+    await this.intake?.close();
+  }
+
+  private show(changes: Partial<Shown>): void {
+    this.shown = { ...this.shown, ...changes };
+    if (this.closed === undefined) this.options.onChange(this.snapshot());
+  }
+
+  private stored(): Promise<Connection> {
+    return requireConnection(this.folder.project, this.options.env);
+  }
+
+  /** Entries were added, or the connection, its subscription or the hub's address has changed. */
+  private async noteChange(): Promise<void> {
+    const known = this.connection;
+    const now = await this.stored().catch(onFault(() => undefined, 'config'));
+    const isSame = now !== undefined && known !== undefined && identityOf(now) === identityOf(known);
+    if (!isSame) this.attempt.abort(new HubError('going_away', 'The connection was replaced.'));
+    await this.sender.count();
+    if (isSame) this.flush();
+  }
+
+  private async run(): Promise<void> {
+    for (let failures = 0; this.closed === undefined;) {
+      this.attempt = new AbortController();
+      const { signal } = this.attempt;
+      const began = performance.now();
+      const end = await this.connect(signal).catch((error: unknown): End => {
+        return { kind: 'files', error: asHubError(error) };
+      });
+      if (end === 'again' || signal.aborted) continue;
+      if (performance.now() - began >= HEALTHY_AFTER_MS) failures = 0;
+      const { kind, error } = end;
+      const waitMs = Math.max(backoffMs(failures++, this.random), error.retryAfterMs ?? 0);
+      this.pause = new AbortController();
+      if (kind === 'lost') this.show({ phase: 'waiting', lastError: error, retryInMs: waitMs });
+      else this.show({ phase: 'stopped', lastError: error, ...(kind === 'files' && { address: undefined }) });
+      // The disk may have space again, or another process may release its lock. But only another connection helps
+      // against a refusal.
+      const [ms, ends] = kind === 'refused' ? [FOREVER_MS, [signal]] : [waitMs, [signal, this.pause.signal]];
+      await delay(ms, undefined, { signal: AbortSignal.any(ends) }).catch(() => undefined);
+      this.shown = { ...this.shown, retryInMs: undefined };
+    }
+  }
+
+  /** Opens a session, and uses it until it ends. @throws HubError when files of this project cannot be used */
+  private async connect(signal: AbortSignal): Promise<End> {
+    const { intake, connection } = await this.openIntake();
+    await this.sender.count();
+    await this.sender.settled;
+    // Read before the session opens, so that the hub has acknowledged everything in the ledger by its hello.
+    const ledger = await readLedger(this.folder);
+    const addresses = [...new Set([...this.preferred, ...addressesOf(connection)])];
+    this.show({ phase: 'connecting', address: addresses[0], cursor: intake.cursor });
+    const failures: HubError[] = [];
+    const opening = openAny(addresses, connection, REQUEST_TIMEOUT_MS, signal, (error) => failures.push(error));
+    const session = await opening.catch(asHubError);
+    const end = session instanceof HubError ? session : await this.use(session, intake, ledger, signal);
+    if (end === 'again') return end;
+    // Another node may not refuse it.
+    const isFinal =
+      session instanceof HubError ? failures.every(isHopeless) : isHopeless(end) && addresses.length === 1;
+    const isRejected = end.code === 'unauthenticated';
+    if (isFinal && isRejected && this.options.isBrief !== true) {
+      // Uses the new connection if it was replaced in the meantime.
+      await delay(REPLACED_TOKEN_GRACE_MS, undefined, { signal }).catch(() => undefined);
+      await this.noteChange();
+    }
+    if (isRejected && !signal.aborted) await intake.freeze();
+    return { kind: isFinal ? 'refused' : 'lost', error: end };
+  }
+
+  /** Continues where the last session ended, unless there is another connection. */
+  private async openIntake(): Promise<{ readonly intake: Intake; readonly connection: Connection }> {
+    const connection = await this.stored().catch((error: unknown) => {
+      // Whatever is in the way of the file now, the project is still connected.
+      if (this.connection !== undefined && asHubError(error).code !== 'config') return this.connection;
+      this.connection = undefined;
+      throw error;
+    });
+    let intake = this.intake;
+    if (intake === undefined || identityOf(connection) !== identityOf(intake.connection)) {
+      await intake?.close();
+      this.preferred = [];
+      const [folder, outbox] = [this.folder, this.outbox];
+      this.intake = intake = await Intake.open({ ...this.options, folder, connection, outbox });
+    }
+    // Its entries were read with this access.
+    this.connection = { ...connection, access: intake.connection.access };
+    return { intake, connection: this.connection };
+  }
+
+  private async use(
+    session: HubSession,
+    intake: Intake,
+    ledger: Ledger,
+    signal: AbortSignal,
+  ): Promise<HubError | 'again'> {
+    const leave = (): void => void session.close();
+    signal.addEventListener('abort', leave, { once: true });
+    if (signal.aborted) leave();
+    this.session = session;
+    const place = { isMoved: false };
+    const take = async (push: EntriesPush): Promise<void> => {
+      if (this.session !== session || place.isMoved) return;
+      place.isMoved = (await intake.apply(push)) === 'rebased';
+      // Another process has lost what was received, so listen again from the place where it is now.
+      if (place.isMoved) leave();
+      else this.moveTo(push.cursor, push.cursor);
+    };
+    const taken = (push: EntriesPush): Promise<void> => (this.taking = take(push));
+    let failure: HubError | undefined;
+    try {
+      this.show({ address: session.address, head: session.hello.head, etag: session.hello.etag });
+      // The outbox does not wait for the replay.
+      if (this.options.isReader !== true) this.sender.begin(session, signal);
+      const rewind = async (): Promise<Cursor> => {
+        await intake.rewind();
+        // What waits again must be known before somebody asks whether all is sent.
+        await this.sender.count();
+        this.sender.wake();
+        this.shown = { ...this.shown, head: undefined };
+        return this.listen(session, intake, new Map(), taken);
+      };
+      const head = await this.listen(session, intake, ledger, taken).catch(onFault(rewind, 'diverged'));
+      this.shown = { ...this.shown, phase: 'replaying' };
+      this.moveTo(undefined, head);
+      await session.closed;
+    } catch (error) {
+      failure = asHubError(error);
+    }
+    await session.close();
+    const { error, addresses } = await session.closed;
+    this.session = undefined;
+    this.show({ phase: 'connecting' });
+    this.showLife();
+    await this.taking.catch(() => undefined);
+    if (place.isMoved) return 'again';
+    const known = this.connection === undefined ? [] : addressesOf(this.connection);
+    this.preferred = [...usableAddresses(addresses), ...known.filter((address) => address !== session.address)];
+    return failure ?? error;
+  }
+
+  private moveTo(cursor: Cursor | undefined, head: Cursor | undefined): void {
+    const { phase, ...before } = this.shown;
+    const now = { cursor: later(before.cursor, cursor), head: later(before.head, head) };
+    const isLive = phase === 'replaying' && (now.head?.sequence ?? 0) <= (now.cursor?.sequence ?? 0);
+    this.show(isLive ? { ...now, phase: 'live', lastError: undefined } : now);
+    if (isLive) this.showLife();
+  }
+
+  /** @returns the end of the hub's log when it began to send @throws HubError `diverged` */
+  private async listen(
+    session: HubSession,
+    intake: Intake,
+    ledger: Ledger,
+    take: (push: EntriesPush) => Promise<void>,
+  ): Promise<Cursor> {
+    const { access, head } = session.hello;
+    const { env, log } = this.options;
+    await this.checkAcknowledged(session, intake, ledger);
+    if (this.connection !== undefined)
+      this.connection = await keepAddresses(this.folder.project, env, this.connection, session);
+    const isPending = access?.pending === true;
+    if (isPending && this.shown.waitsForApproval !== true) log(waitingText(clientIdOf(intake.connection)));
+    this.shown = { ...this.shown, waitsForApproval: isPending };
+    await this.noteSharing(session);
+    if (isPending) await intake.freeze();
+    else {
+      await intake.readUnder(session.hello);
+      // Without the hub, it tells which entries this project may show.
+      if (accessKey(this.connection?.access) !== accessKey(access)) await this.remember({ access });
+      await intake.backfill(session);
+    }
+    const { cursor, wanted } = intake;
+    // With no subscriptions, or before the approval, the session only serves the outbox.
+    const isIdle = isPending || wanted.types?.length === 0;
+    this.show({ cursor: isIdle ? head : cursor });
+    return isIdle ? head : session.listen(cursor, wanted, take);
+  }
+
+  /** Anybody can connect another folder under this project's name, so its people hear of everybody who does. */
+  private async noteSharing({ hello: { sharing } }: HubSession): Promise<void> {
+    if (sharing === undefined || this.connection === undefined) return;
+    const { project, sharing: known } = this.connection;
+    const fresh = otherPeople(sharing, this.connection).filter((name) => known?.includes(name) !== true);
+    if (known !== undefined && fresh.length === 0) return;
+    await this.remember({ sharing });
+    // The first time, nobody is new.
+    if (known === undefined) return;
+    const what = `${fresh.join(' and ')} now ${fresh.length === 1 ? 'shares' : 'share'} as ${project} too.`;
+    const next = 'If that is another project, ask for another name there: ctx connection register --project <name>';
+    (this.options.onSharing ?? this.options.log)(`${what} ${next}`);
+  }
+
+  private async remember(change: Partial<Connection>): Promise<void> {
+    const { project } = this.folder;
+    if (this.connection !== undefined)
+      this.connection = await amendConnection(project, this.options.env, this.connection, change);
+  }
+
+  /** Whether this is the hub that we know: what it has lost may come after the cursor. @throws HubError `diverged` */
+  private async checkAcknowledged(session: HubSession, intake: Intake, ledger: Ledger): Promise<void> {
+    const { head, cluster } = session.hello;
+    const lost = (at: number): HubError =>
+      new HubError('diverged', `The hub has lost entry #${at}, which it had acknowledged.`);
+    const records = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
+    const { sequence = 0 } = records.at(-1) ?? {};
+    // A node of a cluster may only be behind.
+    if (sequence > head.sequence && cluster.length === 0) throw lost(sequence);
+    const { entry, sequence: sent = 0 } = records.findLast((record) => record.entry !== undefined) ?? {};
+    if (entry === undefined || sent <= (intake.cursor?.sequence ?? 0)) return;
+    // Sending it again would put it after the newer version.
+    const outdated = new OutdatedVersions(session, this.outbox).isLostAndOutdated(entry, ledger, intake.cursor);
+    if (await outdated.catch(onFault((error) => error.code === 'diverged'))) throw lost(sent);
+    // The log may have lost entries and grown again since. It is safe to send an entry again, and the answer says where
+    // it is. Without an answer we know nothing: a hub that accepts no writes now can still be read.
+    const [result] = await session.publish([entry]).catch(onFault(() => []));
+    if (result !== undefined && 'sequence' in result && result.sequence !== sent) throw lost(sent);
+  }
+}

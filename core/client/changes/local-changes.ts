@@ -1,0 +1,148 @@
+/** Compares a project's files with what others have of them: an entry follows its file, but only if a person says so. */
+import { isDerivedId } from '../../markdown/model';
+import { withStatus } from '../../markdown/metadata-fields';
+import type { EntryType, PublishedEntry } from '../../entry/entry';
+import { sha256Hex } from '../../machine/files/sha256';
+import { likeness } from '../../search/query';
+import { standingOf } from '../../entry/status';
+import type { HubFolder } from '../state/hub-folder';
+import { type BranchTexts, isBehindDefaultBranch, type PastTexts } from '../publish/branch-history';
+import { asPublished, type LocalEntry, localEntries } from '../project/local-entries';
+import { isLater, VersionHistory } from './version-base';
+import { asVersion, readVersions, type Version, type Versions, wasTakenBack } from '../publish/entry-versions';
+
+export interface NamedEntry {
+  readonly type: EntryType;
+  readonly title: string;
+  /** In the local file. */
+  readonly id: string;
+  /** What others get if the files of this branch decide; absent if they need nothing. */
+  readonly merged?: PublishedEntry | undefined;
+  /** The newest shared version, if a new title has given the entry a new id. */
+  readonly supersedes?: string;
+}
+
+interface ChangedEntry extends NamedEntry {
+  readonly state: LocalEntry['entry']['state'];
+  /** The new version, ready to be sent. */
+  readonly next: PublishedEntry;
+}
+
+export interface OwnChanges {
+  /** The file has a newer text than the hub. */
+  readonly changed: readonly ChangedEntry[];
+  /** The file has changed, but is not based on the newest version, which came from another branch or machine. */
+  readonly contested: readonly NamedEntry[];
+  /** Deleted here, and still read by others. */
+  readonly removed: readonly NamedEntry[];
+  /** Entries with the text of an older version, as on another branch or in a clone that is not up to date. */
+  readonly behind: readonly NamedEntry[];
+  readonly unshared: readonly NamedEntry[];
+  /** Nobody may read what was shared, and the file has another text, or one that this machine cannot compare. */
+  readonly takenBack: readonly NamedEntry[];
+  /** Files of which nothing can be shared, and why. */
+  readonly conflicts: readonly string[];
+}
+
+const pastOf = (chain: readonly Version[], branch: BranchTexts | undefined): PastTexts | undefined =>
+  chain.map(({ id }) => branch?.texts.get(id)).find((texts) => texts !== undefined);
+
+/** @returns nothing if others have the entry as it is, or know none of its versions */
+function differenceOf(each: LocalEntry, versions: Versions, now: Date) {
+  const chain = versions.get(each.id) ?? [];
+  const newest = chain.at(-1);
+  const entry = asPublished(each, now);
+  const sha256 = sha256Hex(entry.content);
+  if (newest === undefined || newest.sha256 === sha256 || wasTakenBack(chain, sha256)) return [];
+  const isOld = chain.some((version) => version.sha256 === sha256);
+  return [{ each, entry, chain, newest, isOld }];
+}
+
+/** The status of an entry that is in the files no longer, for its readers. */
+const REMOVED = 'Retired, because its project has removed it';
+
+/** An entry without an id comment gets another id with each new title. Then its old one seems to be gone. */
+const SAME_ENTRY = 0.5;
+
+export async function ownChanges(folder: HubFolder, project: string, now: Date): Promise<OwnChanges> {
+  const versions = await readVersions(folder);
+  const found = await localEntries(folder.project, project);
+  const local = found.filter(({ obstacle }) => obstacle === undefined);
+  const present = new Set(found.map(({ id }) => versions.get(id)));
+  // In a file with a merge conflict, nobody can tell what is gone.
+  const unclear = new Set(found.filter(({ obstacle }) => obstacle !== undefined).map(({ entry }) => entry.type));
+  const gone = [...new Set(versions.values())].filter(
+    (chain) => !present.has(chain) && chain.at(-1)?.redacted !== true && !chain.some(({ type }) => unclear.has(type)),
+  );
+  const differing = local.flatMap((each) => differenceOf(each, versions, now));
+  const history = new VersionHistory(folder, project);
+  let isBehindDefault: Promise<boolean> | undefined;
+  /** The default branch overrides a draft from another branch, but an old checkout must not override a correction. */
+  const mayOverride = async ({ type }: Pick<Version, 'type'>, newest: Version): Promise<boolean> => {
+    const branch = await history.texts(type);
+    if (branch === undefined || !isLater(newest, branch.at)) return false;
+    return !(await (isBehindDefault ??= isBehindDefaultBranch(folder.project.root)));
+  };
+
+  const changed: ChangedEntry[] = [];
+  const contested: NamedEntry[] = [];
+  const behind: NamedEntry[] = [];
+  const takenBack: NamedEntry[] = [];
+  for (const differs of differing) {
+    const { each, entry, chain, newest, isOld } = differs;
+    const { type, title, state } = each.entry;
+    const named = { type, title, id: each.id };
+    const branch = await history.texts(type);
+    // After a text was taken back, only its id shares another one.
+    const next = newest.redacted === true ? undefined : asVersion(entry, versions, true);
+    // Deleted, and restored since.
+    const isRestored = newest.sha256 === sha256Hex(withStatus(entry.content, REMOVED)) && isLater(newest, branch?.at);
+    // The hub may know this very version, and withhold it.
+    if (next === undefined || versions.has(next.id)) takenBack.push(named);
+    else if ((await history.baseOf(entry, chain)) !== 'older') changed.push({ ...named, state, next });
+    else if (isOld) behind.push({ ...named, merged: isRestored ? next : undefined });
+    else contested.push({ ...named, merged: (await mayOverride(entry, newest)) ? next : undefined });
+  }
+
+  const unshared = new Set(local.filter(({ id }) => !versions.has(id)));
+  const removed: NamedEntry[] = [];
+  for (const chain of gone) {
+    const newest = chain.at(-1);
+    if (newest === undefined) continue;
+    const { id, type, entry } = newest;
+    const branch = await history.texts(type);
+    const before = pastOf(chain, branch);
+    // Without a history, only what this machine shared itself was certainly here.
+    if (before === undefined && (branch !== undefined || entry === undefined)) continue;
+    const content = before && withStatus(before.content, REMOVED);
+    // Its readers know.
+    if (content !== undefined && newest.sha256 === sha256Hex(content)) continue;
+    const title = before?.title ?? entry?.content.split('\n', 1)[0] ?? id;
+    const successor = isDerivedId(chain[0]?.id ?? id)
+      ? [...unshared].find((each) => each.entry.type === type && likeness(each.entry.title, title) >= SAME_ENTRY)
+      : undefined;
+    if (successor === undefined) {
+      const last = content === undefined ? undefined : { id, type, content, timestamp: now.toISOString() };
+      const isShareable =
+        before !== undefined &&
+        !wasTakenBack(chain, sha256Hex(before.content)) &&
+        ((await history.baseOf({ id, type, content: before.content }, chain)) !== 'older' ||
+          (await mayOverride(newest, newest)));
+      removed.push({ type, title, id, merged: last && isShareable ? asVersion(last, versions, true) : undefined });
+    } else {
+      unshared.delete(successor);
+      const { state } = successor.entry;
+      const next = { ...asPublished(successor, now), supersedes: id };
+      const renamed = { type, title: successor.entry.title, id: successor.id };
+      if ((await history.baseOf(next, chain)) !== 'older') changed.push({ ...renamed, state, next });
+      else contested.push({ ...renamed, supersedes: id, merged: (await mayOverride(next, newest)) ? next : undefined });
+    }
+  }
+  const named = [...unshared].map((each) => {
+    const { type, title, state = 'open' } = each.entry;
+    const isOver = state !== 'open' || standingOf(each.entry) === 'past';
+    return { type, title, id: each.id, merged: isOver ? undefined : asPublished(each, now) };
+  });
+  const conflicts = [...new Set(found.flatMap(({ obstacle }) => obstacle?.message ?? []))];
+  return { changed, contested, removed, behind, unshared: named, takenBack, conflicts };
+}

@@ -1,0 +1,199 @@
+/**
+ * Decides whether a local text is based on the newest shared version of its entry. If it isn't, sharing it would undo a
+ * correction for all readers. `outdated-versions.ts` repeats the check against the hub when the text is sent.
+ */
+import { withoutNote } from '../../markdown/metadata-fields';
+import { checkPublishedEntry, type EntryType, type PublishedEntry } from '../../entry/entry';
+import { HubError, onFault } from '../../base/errors';
+import { sha256Hex } from '../../machine/files/sha256';
+import { linesOf } from '../../machine/cache-db/queries';
+import { entryIn } from '../../machine/cache-db/entry-cache';
+import { distance, includesChange } from '../../sync/text-changes';
+import {
+  type BranchTexts,
+  type CommittedText,
+  formerTips,
+  stashCommits,
+  textsOfBranch,
+} from '../publish/branch-history';
+import { projectName } from '../state/connection-file';
+import type { HubFolder } from '../state/hub-folder';
+import { findReceived } from '../cache/project-cache';
+import {
+  asVersion,
+  overwriteAdvice,
+  readVersions,
+  type Version,
+  type Versions,
+  wasTakenBack,
+} from '../publish/entry-versions';
+
+/** What a text is based on. `unknown`: there is no Git history, and the texts don't tell either. */
+export type Base = 'newest' | 'older' | 'unknown';
+
+type LocalText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
+
+/** Commit times have no milliseconds. */
+const SECOND_MS = 1_000;
+
+/** Whether a commit was made after another machine shared this version. */
+export const isLater = ({ received_at: shared }: Version, committed: string | undefined): boolean =>
+  committed !== undefined && (shared === undefined || Date.parse(shared) < Date.parse(committed) + SECOND_MS);
+
+/** A CI job adds this note without committing it, so no branch has it. */
+const withoutDoubt = (text: string): string => withoutNote(text, 'not confirmed');
+
+/** @param commits newest first */
+function hasNewest(commits: readonly CommittedText[], chain: readonly Version[]): boolean {
+  const hashes = commits.map(({ sha256 }) => sha256);
+  const [newest = '', previous = '', ...older] = chain.map(({ sha256 }) => sha256).toReversed();
+  if (!hashes.includes(newest)) return false;
+  // After a revert, a branch from before it has had the same text, but not after the version that was reverted.
+  const isRevert = older.includes(newest) && hashes.includes(previous);
+  return !isRevert || hashes.indexOf(newest) < hashes.lastIndexOf(previous);
+}
+
+/** Reads the Git history once for any number of entries, so use one instance for one command. */
+export class VersionHistory {
+  private readonly logs = new Map<string, Promise<BranchTexts | undefined>>();
+  private otherRefs: Promise<readonly string[]> | undefined;
+  private rewrittenRefs: Promise<readonly string[]> | undefined;
+
+  constructor(
+    private readonly folder: HubFolder,
+    private readonly project: string,
+  ) {}
+
+  /** @param refs as `git log` takes them; by default the checked-out branch */
+  texts(type: EntryType, refs: readonly string[] = []): Promise<BranchTexts | undefined> {
+    const key = [type, ...refs].join(' ');
+    const log = this.logs.get(key) ?? textsOfBranch(this.folder.project, this.project, [type], refs);
+    this.logs.set(key, log);
+    return log;
+  }
+
+  /** @param before the text before the edit, if ctx made the edit itself */
+  async baseOf(local: LocalText, chain: readonly Version[], before?: string): Promise<Base> {
+    const newest = chain.at(-1);
+    if (newest === undefined || (before !== undefined && sha256Hex(before) === newest.sha256)) return 'newest';
+    const commits = await this.commits(local, chain);
+    if (hasNewest(commits, chain)) return 'newest';
+
+    const texts = await this.versionTexts(chain, commits);
+    const newestText = texts.get(newest.sha256);
+    if (before !== undefined && withoutDoubt(before) === newestText) return 'newest';
+    const earlier = chain.slice(0, -1).filter(({ sha256 }) => sha256 !== newest.sha256);
+    const lastCommitted = earlier.findLast(({ sha256 }) => commits.some((commit) => commit.sha256 === sha256));
+    const bases = (lastCommitted ? [lastCommitted] : earlier).flatMap(({ sha256 }) => texts.get(sha256) ?? []);
+    if (bases.length === 0 && commits[0] !== undefined) bases.push(withoutDoubt(commits[0].content));
+    const includesNewest = (text: string): boolean =>
+      newestText !== undefined &&
+      bases.length > 0 &&
+      bases.every((base) => includesChange(base, newestText, withoutDoubt(text)));
+    const sha256 = sha256Hex(local.content);
+    const isOld = earlier.some((version) => version.sha256 === sha256);
+    if (!isOld && includesNewest(local.content)) return 'newest';
+
+    const branch = await this.texts(local.type);
+    if (newest.entry !== undefined) {
+      // It was shared from this folder, so the file had it, and was edited since unless Git has put that text away.
+      if (branch === undefined) return 'newest';
+      const isNewer = (text: CommittedText): boolean =>
+        text.sha256 === newest.sha256 ||
+        (!commits.some((commit) => commit.sha256 === text.sha256) && (isOld || includesNewest(text.content)));
+      return (await this.isLeftBehind(local, chain, isNewer, isOld)) ? 'older' : 'newest';
+    }
+    const text = withoutDoubt(local.content);
+    const resemblesOld =
+      newestText !== undefined && bases.some((base) => distance(base, text) < distance(newestText, text));
+    if (isOld) return 'older';
+    if (branch === undefined) return resemblesOld ? 'older' : 'unknown';
+    // In a shallow clone, only the time of the commit is known.
+    const isCommittedLater = commits.some((commit) => commit.sha256 === sha256) && isLater(newest, branch.only);
+    const isShallowEdit = isCommittedLater && (earlier.length === 0 || !resemblesOld);
+    return isShallowEdit ? 'newest' : 'older';
+  }
+
+  /**
+   * Prepares a local entry for the hub: as it was sent or, if it has changed, as a new version.
+   * @param before see {@link baseOf}
+   * @throws HubError `id_conflict` if it is not based on the newest version
+   */
+  async nextVersion(entry: PublishedEntry, versions: Versions, before?: string): Promise<PublishedEntry> {
+    const chain = versions.get(entry.supersedes ?? entry.id) ?? [];
+    const newest = chain.at(-1);
+    const sha256 = sha256Hex(entry.content);
+    if (newest === undefined || newest.redacted === true || newest.sha256 === sha256 || wasTakenBack(chain, sha256))
+      return asVersion(entry, versions, false);
+    const base = await this.baseOf(entry, chain, before);
+    if (base !== 'older') return asVersion(entry, versions, base === 'newest');
+    const what =
+      newest.entry === undefined
+        ? `Another machine of this project has shared entry ${entry.id} with different text, and your text isn't based on it.`
+        : `A newer version of entry ${entry.id} was shared from another branch or is in a stash, and your text isn't based on it.`;
+    throw new HubError('id_conflict', `${what} Your text is saved locally but wasn't shared.`, {
+      advice: overwriteAdvice(entry.id),
+    });
+  }
+
+  /** Whether another branch or a stash has the newest version, and this branch has not taken it over in another form. */
+  private async isLeftBehind(
+    local: LocalText,
+    chain: readonly Version[],
+    isNewer: (text: CommittedText) => boolean,
+    isOld: boolean,
+  ): Promise<boolean> {
+    const { root } = this.folder.project;
+    const stashes = await (this.otherRefs ??= stashCommits(root));
+    const first = (await this.commits(local, chain, ['--all', ...stashes, '^HEAD'])).findLast(isNewer);
+    if (first === undefined) return false;
+    if (isOld) return true;
+    // An amend or a rebase leaves the original commit on the remote branch.
+    const tips = await (this.rewrittenRefs ??= formerTips(root));
+    const rewritten = tips.length === 0 ? [] : await this.commits(local, chain, [...tips, '^HEAD']);
+    if (rewritten.some(({ commit }) => commit === first.commit)) return false;
+    // A squash merge brings only the last text of a branch.
+    const later = await this.commits(local, chain, ['--all', '--ancestry-path', `^${first.commit}`]);
+    const here = new Set([sha256Hex(local.content), ...(await this.commits(local, chain)).map(({ sha256 }) => sha256)]);
+    return !later.some(({ sha256 }) => here.has(sha256) && !chain.some((version) => version.sha256 === sha256));
+  }
+
+  /** The committed texts of an entry, newest first. An entry without an id comment gets a new id with each title. */
+  private async commits({ id, type }: LocalText, chain: readonly Version[], refs?: readonly string[]) {
+    const log = await this.texts(type, refs);
+    const ids = new Set([id, ...chain.flatMap((version) => [version.id, version.supersedes ?? version.id])]);
+    return [...ids].flatMap((name) => log?.texts.get(name)?.commits ?? []).sort((a, b) => a.position - b.position);
+  }
+
+  /** The texts that this machine has of the versions, by hash. */
+  private async versionTexts(chain: readonly Version[], commits: readonly CommittedText[]) {
+    const { project, env } = this.folder;
+    const sequences = chain.flatMap(({ entry, sequence }) => (entry === undefined ? (sequence ?? []) : []));
+    const readCache = async (): Promise<readonly string[] | undefined> =>
+      (await findReceived(project, env, () => undefined))?.entries.read((sql) => linesOf(sql, sequences));
+    const cached = sequences.length === 0 ? [] : await readCache().catch(onFault(() => undefined));
+    const known = [...chain.flatMap(({ entry }) => entry ?? []), ...(cached ?? []).map(entryIn), ...new Set(commits)];
+    const texts = new Set(known.map(({ content }) => content));
+    return new Map([...texts].map((text) => [sha256Hex(text), withoutDoubt(text)]));
+  }
+}
+
+export interface VersionOptions {
+  /** The user has asked to overwrite the newest version, whatever it is. */
+  readonly replace?: boolean | undefined;
+  /** The text before the edit, if ctx made the edit itself. */
+  readonly before?: string | undefined;
+}
+
+/** {@link VersionHistory.nextVersion} for one entry. @throws HubError also if no hub would accept it */
+export async function currentVersion(
+  folder: HubFolder,
+  entry: PublishedEntry,
+  { replace = false, before }: VersionOptions = {},
+): Promise<PublishedEntry> {
+  checkPublishedEntry(entry);
+  const versions = await readVersions(folder);
+  if (replace) return asVersion(entry, versions, true);
+  const project = await projectName(folder.project, folder.env, () => undefined);
+  return new VersionHistory(folder, project).nextVersion(entry, versions, before);
+}

@@ -1,0 +1,102 @@
+/**
+ * Lets git merge `.context` files entry by entry. An attribute in the project names the way; this machine's program for
+ * it stands in the repository's own configuration. Where ctx is missing, git merges these files as any others.
+ */
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { mergeContext, type MergeLines } from '../../markdown/merge';
+import { ENTRY_TYPES } from '../../entry/entry';
+import { typeFacts } from '../../entry/entry-types';
+import { HubError } from '../../base/errors';
+import { errnoOf } from '../../machine/files/file-errors';
+import { gitProgram } from './git';
+import { gitFolderOf, type ProjectPaths, repositoryOf } from './project-directory';
+
+const ATTRIBUTES = `# git merges these files entry by entry if ctx is installed. "ctx init" in a clone sets that up.
+/*.md merge=ctx
+/imported.jsonl merge=union
+`;
+
+/** Exit code for a conflict that a person has to settle. Node uses 1 where the program is missing. */
+const CONFLICT_LEFT = 3;
+
+const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+
+/** If ctx is gone by then, git's own merge takes over, so that no side's text is dropped. */
+function driverOf(script: string): string {
+  const ctx = `ELECTRON_RUN_AS_NODE=1 ${quoted(process.execPath)} ${quoted(script)} merge-file %A %O %B %P`;
+  return `${ctx}; case $? in 0) exit 0;; ${CONFLICT_LEFT}) exit 1;; esac; git merge-file %A %O %B`;
+}
+
+/** Never fails: without this, git only asks more often. */
+export function setUpMerging({ root, contextDir }: ProjectPaths): void {
+  try {
+    // Also before the folder belongs to a repository, so that its first commit has it.
+    fs.writeFileSync(path.join(contextDir, '.gitattributes'), ATTRIBUTES, { flag: 'wx' });
+  } catch (error) {
+    if (errnoOf(error) !== 'EEXIST') return;
+  }
+  const repository = repositoryOf(root);
+  const git = gitProgram();
+  const script = path.join(__dirname, 'ctx.js');
+  if (repository === undefined || git === undefined || !fs.existsSync(script)) return;
+  try {
+    const config = fs.readFileSync(path.join(gitFolderOf(repository), 'config'), 'utf8');
+    const [, node = '', known = ''] = /'([^'\n]+)' '([^'\n]+)' merge-file %A/.exec(config) ?? [];
+    if (fs.existsSync(node) && fs.existsSync(known)) return;
+    const settings = { name: 'entries of .context, one by one', driver: driverOf(script) };
+    for (const [name, value] of Object.entries(settings))
+      execFileSync(git, ['config', '--local', `merge.ctx.${name}`, value], { cwd: repository, stdio: 'pipe' });
+  } catch {
+    // For example a repository that this user cannot change.
+  }
+}
+
+/** Like `git merge-file`: writes the result into the first file. @returns whether it needs no person */
+function mergeByLines(git: string, ours: string, base: string, theirs: string): { text: string; clean: boolean } {
+  const names = ['-L', 'ours', '-L', 'base', '-L', 'theirs'];
+  try {
+    return { text: execFileSync(git, ['merge-file', '-p', ...names, ours, base, theirs]).toString(), clean: true };
+  } catch (error) {
+    const { status, stdout } = error as { readonly status?: number | null; readonly stdout?: Buffer };
+    // The exit code is the number of conflicts; larger ones are errors.
+    const isConflict = typeof status === 'number' && status < 128;
+    if (isConflict && stdout !== undefined) return { text: stdout.toString(), clean: false };
+    throw error;
+  }
+}
+
+/** What git runs for `merge=ctx`. Whatever it can merge by itself stays as it was. @returns the exit code */
+export function mergeFiles(words: readonly string[], cwd: string): number {
+  const [ours, base, theirs, name] = words.map((word) => path.resolve(cwd, word));
+  if (ours === undefined || base === undefined || theirs === undefined || name === undefined) {
+    throw new HubError('usage', 'Git runs this command to merge .context files: ctx merge-file %A %O %B %P');
+  }
+  const git = gitProgram();
+  if (git === undefined) throw new HubError('config', 'ctx needs git to merge files. Install git.');
+  const byLines = mergeByLines(git, ours, base, theirs);
+  const type = ENTRY_TYPES.find((each) => typeFacts(each).file === path.basename(name));
+  let result = byLines;
+  if (!byLines.clean && type !== undefined) {
+    const scratch = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-merge-'));
+    const lines: MergeLines = (...texts) => {
+      const files = texts.map((text, index) => {
+        const file = path.join(scratch, String(index));
+        fs.writeFileSync(file, `${text}\n`);
+        return file;
+      }) as [string, string, string];
+      const merged = mergeByLines(git, files[1], files[0], files[2]);
+      return { ...merged, text: merged.text.replace(/\n$/, '') };
+    };
+    try {
+      const read = (file: string): string => fs.readFileSync(file, 'utf8');
+      result = mergeContext(type, { base: read(base), ours: read(ours), theirs: read(theirs) }, lines) ?? byLines;
+    } finally {
+      fs.rmSync(scratch, { recursive: true, force: true });
+    }
+  }
+  fs.writeFileSync(ours, result.text);
+  return result.clean ? 0 : CONFLICT_LEFT;
+}

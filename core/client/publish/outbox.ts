@@ -1,0 +1,312 @@
+/**
+ * Entries on their way to the hub. They are fsynced to `outbox.jsonl` before the first attempt. They leave it only when
+ * the hub has them (they are then in the ledger), or will never accept them (they are then in the rejected list, with
+ * the reason). Every change takes one short lock, so that any number of processes can share and send at the same time.
+ */
+import fs from 'node:fs';
+import fsp from 'node:fs/promises';
+import path from 'node:path';
+import type { Mark, PublishedEntry, StoredEntry } from '../../entry/entry';
+import { CODE_FACTS, type ErrorCode, HubError } from '../../base/errors';
+import { MAX_OUTBOX_BYTES, MAX_OUTBOX_ENTRIES } from '../../base/limits';
+import { chainsOf } from '../../entry/version-chains';
+import { plural } from '../../base/units';
+import type { RejectedResult, SharedResult } from '../../sync/outbox-batches';
+import { appendLines } from '../../machine/files/append-file';
+import { withLock } from '../../machine/files/file-lock';
+import { type HubFolder, keepFiles, makeHubFolder } from '../state/hub-folder';
+import type { SealedFile, SealedLines } from '../state/signed-file';
+import { startBackFill } from './backfill-marker';
+import { stampOf } from '../../machine/files/file-watch';
+import { refuseTracked } from '../project/git';
+import { type Ledger, ledgerOf, readLedger, seenRecord, type SharedRecord, unseenRecord } from './share-ledger';
+
+/** A line is either an entry, or says that an earlier entry has left the outbox. */
+type OutboxLine = PublishedEntry | { readonly settled: string };
+
+interface Refusal {
+  readonly entry: PublishedEntry;
+  readonly code: string;
+  readonly message: string;
+  readonly at: string;
+}
+
+interface Contents {
+  readonly waiting: ReadonlyMap<string, PublishedEntry>;
+  readonly lines: number;
+  readonly foreign: readonly string[];
+}
+
+function fold({ values, foreign }: SealedLines): Contents {
+  const waiting = new Map<string, PublishedEntry>();
+  for (const line of values as readonly OutboxLine[]) {
+    if ('settled' in line) waiting.delete(line.settled);
+    else waiting.set(line.id, line);
+  }
+  return { waiting, lines: values.length, foreign };
+}
+
+const same = (a: PublishedEntry | undefined, b: PublishedEntry): boolean => JSON.stringify(a) === JSON.stringify(b);
+
+/** Ids of these entries and of their newer versions, if written by then. @param entries older versions first */
+function versionsOf(ids: readonly string[], entries: readonly PublishedEntry[], untilMs = Infinity): Set<string> {
+  const versions = new Set(ids);
+  for (const { id, supersedes = '', timestamp } of entries) {
+    if (versions.has(supersedes) && Date.parse(timestamp) <= untilMs) versions.add(id);
+  }
+  return versions;
+}
+
+/**
+ * Drops the versions that were rejected as outdated, once the ledger has the newer one. From then on, `ctx status`
+ * compares the file with that version, and stops reporting the entry when the user has merged or discarded the edit.
+ */
+function withoutOutdated(refusals: readonly Refusal[], ledger: Ledger): readonly Refusal[] {
+  const conflicts = refusals.filter(({ code, entry }) => code === 'id_conflict' && entry.supersedes !== undefined);
+  if (conflicts.length === 0) return refusals;
+  const shared = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
+  const chains = chainsOf<SharedRecord | PublishedEntry>([...shared, ...conflicts.map(({ entry }) => entry)]);
+  const isOutdated = ({ entry }: Refusal): boolean => {
+    const chain = chains.get(entry.id) ?? [];
+    const newest = chain.findLast((version) => 'sequence' in version);
+    return newest !== undefined && !chain.some(({ supersedes }) => supersedes === newest.id);
+  };
+  return refusals.filter((refusal) => !conflicts.includes(refusal) || !isOutdated(refusal));
+}
+
+interface OutboxOptions {
+  readonly onNotice?: ((message: string) => void) | undefined;
+  readonly maxEntries?: number;
+  readonly maxBytes?: number;
+}
+
+const LOCK_DEADLINE_MS = 4_000;
+/** The ledger is rewritten only if it has at least this many unneeded lines. */
+const LEDGER_SLACK_LINES = 256;
+
+export class Outbox {
+  private cache: { readonly stamp: string; readonly contents: Contents } | undefined;
+
+  constructor(
+    readonly folder: HubFolder,
+    private readonly options: OutboxOptions = {},
+  ) {}
+
+  /** Durable when it resolves. An entry replaces one that already waits under the same id. */
+  add(entries: readonly PublishedEntry[]): Promise<void> {
+    const { maxEntries = MAX_OUTBOX_ENTRIES, maxBytes = MAX_OUTBOX_BYTES } = this.options;
+    const { outbox } = this.folder;
+    return this.locked(async ({ waiting }) => {
+      const fresh = entries.filter((entry) => !same(waiting.get(entry.id), entry));
+      const size = fs.statSync(outbox.file, { throwIfNoEntry: false })?.size ?? 0;
+      const bytes = fresh.reduce((sum, entry) => sum + Buffer.byteLength(JSON.stringify(entry)), size);
+      if (fresh.length > 0 && (waiting.size + fresh.length > maxEntries || bytes > maxBytes)) {
+        const what = `The outbox ${outbox.file} is full: ${waiting.size} entries wait already`;
+        throw new HubError('cannot_create', `${what}. Send them first: ctx connection publish.`);
+      }
+      await outbox.append(fresh);
+    });
+  }
+
+  /** Adds everything of another folder of this user: see `takeAlong`. */
+  takeIn(other: HubFolder): Promise<void> {
+    return this.locked(async () => {
+      for (const name of ['ledger', 'rejected', 'outbox'] as const)
+        await this.folder[name].append((await other[name].read()).values);
+    });
+  }
+
+  /** Called when a client starts. Sets foreign lines aside, and rewrites a ledger if most of its lines are outdated. */
+  tidy(): Promise<Ledger> {
+    return this.locked(async () => {
+      let ledger: Ledger = new Map();
+      await this.change(this.folder.ledger, (values) => {
+        ledger = ledgerOf(values);
+        return values.length < ledger.size * 2 + LEDGER_SLACK_LINES ? undefined : [...ledger.values()];
+      });
+      await this.change<Refusal>(this.folder.rejected, (refusals) => {
+        const kept = withoutOutdated(refusals, ledger);
+        return kept.length === refusals.length ? undefined : kept;
+      });
+      return ledger;
+    });
+  }
+
+  async waiting(): Promise<readonly PublishedEntry[]> {
+    return [...(await this.read()).waiting.values()];
+  }
+
+  async count(): Promise<number> {
+    return (await this.read()).waiting.size;
+  }
+
+  /** Lines of the file that this user's ctx did not write here. */
+  async foreign(): Promise<readonly string[]> {
+    return (await this.read()).foreign;
+  }
+
+  /**
+   * Removes entries for which the hub has answered. The ledger and the rejected list are durable first: after a kill in
+   * between, an entry is sent once more, and the hub recognizes it.
+   */
+  async settle(answered: {
+    readonly shared: readonly SharedResult[];
+    readonly rejected: readonly RejectedResult[];
+  }): Promise<void> {
+    const { shared, rejected } = answered;
+    if (shared.length + rejected.length === 0) return;
+    await this.locked(async ({ waiting, lines }) => {
+      const { ledger, outbox } = this.folder;
+      await ledger.append(shared.map(({ entry, sequence }) => ({ ...seenRecord({ ...entry, sequence }), entry })));
+      const at = new Date().toISOString();
+      // Entries that were taken back in the meantime must not be written again.
+      const refused = rejected.filter(({ entry }) => waiting.has(entry.id));
+      const refusals = refused.map(({ entry, error: { code, message } }): Refusal => ({ entry, code, message, at }));
+      await this.folder.rejected.append(refusals);
+      // If an entry was replaced while its old version was being sent, the new one still waits.
+      const left = [...shared, ...rejected].filter(({ entry }) => same(waiting.get(entry.id), entry));
+      const rest = new Map(waiting);
+      for (const { entry } of left) rest.delete(entry.id);
+      // Short marks while most lines are still needed, otherwise a new file: the work stays proportional to what is sent.
+      const isShort = rest.size * 2 < lines + left.length;
+      if (isShort) await outbox.replace([...rest.values()]);
+      else await outbox.append(left.map(({ entry }) => ({ settled: entry.id })));
+      // Otherwise the whole file would be read again after each batch.
+      const contents = { waiting: rest, lines: isShort ? rest.size : lines + left.length, foreign: [] };
+      this.cache = { stamp: stampOf(outbox.file), contents };
+      await this.dropRefusals(new Set(shared.map(({ entry }) => entry.id)));
+      const again = shared.filter(({ duplicate }) => duplicate);
+      if (again.length === 0) return;
+      // The hub has the entry, but perhaps no longer its text.
+      const known = await readLedger(this.folder);
+      await this.forgetIds(
+        new Set(again.flatMap(({ entry: { id } }) => (known.get(id)?.redacted === true ? [id] : []))),
+      );
+    });
+  }
+
+  async noteSeen(entries: readonly StoredEntry[]): Promise<void> {
+    const records = entries.map((entry) => ({ ...seenRecord(entry), redacted: false }));
+    if (entries.length > 0) await this.locked(() => this.folder.ledger.append(records));
+  }
+
+  /** @param marks of own entries that the hub withholds, perhaps since before this machine could see them */
+  async noteWithheld(marks: readonly Pick<Mark, 'ids'>[]): Promise<void> {
+    if (marks.length === 0) return;
+    await this.locked(async () => {
+      const known = await readLedger(this.folder);
+      const unseen = marks.flatMap(({ ids }) => ids.filter((id) => !known.has(id)));
+      await this.folder.ledger.append(unseen.map(unseenRecord));
+    });
+  }
+
+  /** Removes texts that were taken back, also from newer versions that were written before that and not shared yet. */
+  forget(ids: readonly string[], untilMs?: number): Promise<void> {
+    return this.locked(async ({ waiting }) => {
+      const refused = (await this.refusals()).map(({ entry }) => entry);
+      await this.forgetIds(versionsOf(ids, [...refused, ...waiting.values()], untilMs));
+    });
+  }
+
+  /** Keeps back what waits of an entry, in any version. @returns whether anything did */
+  async withhold(id: string): Promise<boolean> {
+    const waiting = await this.waiting();
+    const versions = versionsOf([id], waiting);
+    const held = waiting.flatMap((entry) => (versions.has(entry.id) ? [entry.id] : []));
+    if (held.length > 0) await this.forget(held);
+    return held.length > 0;
+  }
+
+  private async forgetIds(gone: ReadonlySet<string>): Promise<void> {
+    if (gone.size === 0) return;
+    const isKept = ({ id, entry, redacted }: SharedRecord): boolean =>
+      gone.has(id) && (entry !== undefined || redacted !== true);
+    await this.change<SharedRecord>(this.folder.ledger, (lines) => {
+      const records = [...ledgerOf(lines).values()];
+      if (!records.some(isKept)) return undefined;
+      return records.map((record) => (isKept(record) ? { ...record, entry: undefined, redacted: true } : record));
+    });
+    await this.dropRefusals(gone);
+    await this.change<OutboxLine>(this.folder.outbox, (lines) => {
+      const kept = lines.filter((line) => 'settled' in line || !gone.has(line.id));
+      // An older ctx may hold the entry, and must not write it again.
+      return kept.length === lines.length ? undefined : [...kept, ...[...gone].map((id) => ({ settled: id }))];
+    });
+  }
+
+  /** Everything that this machine ever sent waits again. The hub recognizes what it still has. @returns how many */
+  refillFromLedger(): Promise<number> {
+    return this.locked(async ({ waiting }) => {
+      const sent = [...(await readLedger(this.folder)).values()];
+      const back = sent.flatMap(({ id, entry }) => (entry === undefined || waiting.has(id) ? [] : [entry]));
+      if (back.length > 0) await startBackFill(this.folder);
+      await this.folder.outbox.append(back);
+      await this.change(this.folder.ledger, (lines) => (lines.length === 0 ? undefined : []));
+      return back.length;
+    });
+  }
+
+  /** The latest refusal of each entry that is not waiting again. */
+  async rejected() {
+    const { waiting } = await this.read();
+    const latest = new Map((await this.refusals()).map((refusal) => [refusal.entry.id, refusal]));
+    return [...latest.values()].flatMap(({ entry, code, message, at }) => {
+      // A newer version may have written a code that this one does not know.
+      const known = Object.hasOwn(CODE_FACTS, code) ? (code as ErrorCode) : 'internal';
+      return waiting.has(entry.id) ? [] : [{ entry, error: new HubError(known, message), at }];
+    });
+  }
+
+  private async refusals(): Promise<readonly Refusal[]> {
+    return (await this.folder.rejected.read()).values as readonly Refusal[];
+  }
+
+  private dropRefusals(ids: ReadonlySet<string>): Promise<void> {
+    return this.change<Refusal>(this.folder.rejected, (refusals) => {
+      const kept = refusals.filter(({ entry }) => !ids.has(entry.id));
+      return kept.length === refusals.length ? undefined : kept;
+    });
+  }
+
+  /** Replaces the lines of a file, unless nothing changes. Those that ctx did not write here go aside first. */
+  private async change<T extends object>(
+    sealed: SealedFile,
+    change: (lines: readonly T[]) => readonly T[] | undefined,
+  ): Promise<void> {
+    const { values, foreign } = await sealed.read();
+    const next = change(values as readonly T[]);
+    if (foreign.length > 0) {
+      const { project, asideDir } = this.folder;
+      // The lines most likely came with a checkout.
+      await refuseTracked(project);
+      await fsp.mkdir(asideDir, { recursive: true });
+      const aside = path.join(asideDir, path.basename(sealed.file));
+      await appendLines(aside, foreign);
+      const what = `${sealed.file} contained ${plural(foreign.length, 'line')} that ctx did not write here for this user`;
+      const next = `To see them, run: ctx connection publish --dry-run --from ${aside}`;
+      this.options.onNotice?.(`${what}. ctx does not use them. ${next}`);
+    }
+    if (next !== undefined || foreign.length > 0) await sealed.replace(next ?? values);
+  }
+
+  private async read(): Promise<Contents> {
+    const { outbox } = this.folder;
+    const stamp = stampOf(outbox.file);
+    if (this.cache?.stamp !== stamp) this.cache = { stamp, contents: fold(await outbox.read()) };
+    return this.cache.contents;
+  }
+
+  /** Runs `work` under the lock, after setting foreign lines of the outbox aside. */
+  private async locked<T>(work: (now: Contents) => Promise<T>): Promise<T> {
+    const { folder } = this;
+    await makeHubFolder(folder);
+    return withLock(folder.outboxLock, { deadlineMs: LOCK_DEADLINE_MS, what: 'the outbox' }, async () => {
+      if ((await this.read()).foreign.length > 0) await this.change(folder.outbox, () => undefined);
+      try {
+        return await work(await this.read());
+      } finally {
+        keepFiles(folder);
+      }
+    });
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * Checks the outbox against the hub just before it is sent. This machine may not have synced since another one shared a
+ * newer version, and a queued version may have waited for days.
+ */
+import { revisionId } from '../../markdown/model';
+import { isEntryType, type PublishedEntry } from '../../entry/entry';
+import { HubError, onFault } from '../../base/errors';
+import type { Cursor } from '../../protocol/log-line';
+import { sha256 } from '../../machine/files/sha256';
+import { DAY_MS } from '../../base/units';
+import { findSecret } from '../../protocol/secret-scanner';
+import type { RejectedResult } from '../../sync/outbox-batches';
+import { findOvertaken, type HubVersion, type Overtaken } from '../../sync/version-conflicts';
+import { isBackFilling } from './backfill-marker';
+import { projectName } from '../state/connection-file';
+import type { HubSession } from '../transport/hub-session';
+import type { Outbox } from './outbox';
+import { type Ledger, readLedger } from './share-ledger';
+import { overwriteAdvice } from './entry-versions';
+
+function rejection(entry: PublishedEntry, newer: HubVersion, id: string): RejectedResult {
+  const what = `Another machine of this project has shared a newer version of entry ${id} (#${newer.sequence}), and your text isn't based on it.`;
+  const error = new HubError('id_conflict', `${what} Your text is saved locally but wasn't shared.`, {
+    advice: overwriteAdvice(id),
+  });
+  return { entry, error };
+}
+
+/** A time before the hub received these versions; `undefined` if one is unknown. */
+function startOf(ids: readonly string[], ledger: Ledger): string | undefined {
+  const times = ids.map((id) => Date.parse(ledger.get(id)?.received_at ?? ledger.get(id)?.entry?.timestamp ?? ''));
+  const start = times.reduce((earliest, time) => Math.min(earliest, time), Infinity) - DAY_MS;
+  return start > 0 && Number.isFinite(start) ? new Date(start).toISOString() : undefined;
+}
+
+/** Lasts for one run through the outbox, so that each batch reads only what is new on the hub. */
+export class OutdatedVersions {
+  private readonly onHub = new Map<string, HubVersion>();
+  /** The hub has these ids, but doesn't send their text. */
+  private readonly withheld = new Set<string>();
+  private cursor: Cursor | undefined;
+  private hasWholeLog = false;
+
+  constructor(
+    private readonly session: HubSession,
+    private readonly outbox: Outbox,
+  ) {}
+
+  /**
+   * Also queues the newest version again if older ones are about to be restored below it.
+   * @returns the entries that must not be sent @throws HubError if the hub can't be read right now
+   */
+  async check(waiting: readonly PublishedEntry[]): Promise<readonly RejectedResult[]> {
+    const { folder } = this.outbox;
+    const isBackFill = isBackFilling(folder);
+    if (!isBackFill && waiting.every(({ supersedes }) => supersedes === undefined)) return [];
+    const ledger = await readLedger(folder);
+    const queued = new Set(waiting.map(({ id }) => id));
+    const bases = waiting.flatMap(({ supersedes: id }) => (id === undefined || queued.has(id) ? [] : id));
+    if (!isBackFill && bases.length === 0) return [];
+    // A client that awaits approval may publish, but not read.
+    await this.catchUp(bases, isBackFill ? undefined : startOf(bases, ledger)).catch(
+      onFault(() => undefined, 'forbidden'),
+    );
+
+    const { outdated, gaps } = this.compare(waiting, ledger);
+    const rejected = outdated.map(({ entry, newer, root }) => rejection(entry, newer, root));
+    for (const { entries, newer } of gaps) {
+      const { id: supersedes, type, content, timestamp } = newer;
+      const id = revisionId({ supersedes, type, content }, sha256);
+      // Only its author may allow a secret.
+      if (findSecret(content) !== undefined)
+        rejected.push(...entries.map((entry) => rejection(entry, newer, entry.id)));
+      else await this.outbox.add([{ id, type, content, timestamp, supersedes }]);
+    }
+    return rejected;
+  }
+
+  /**
+   * Whether the hub lacks an entry that it once acknowledged, and has a newer version of it.
+   * @param cursor a position before the entry @throws HubError if the hub can't be read
+   */
+  async isLostAndOutdated(entry: PublishedEntry, ledger: Ledger, cursor: Cursor | undefined): Promise<boolean> {
+    this.cursor = cursor;
+    await this.read(startOf([entry.id], ledger));
+    // The sequences in the ledger may be those of a log that no longer exists.
+    const { outdated, gaps } = this.compare([entry], new Map());
+    return outdated.length + gaps.length > 0;
+  }
+
+  private compare(entries: readonly PublishedEntry[], ledger: Ledger): Overtaken {
+    const sendable = entries.filter(({ id }) => !this.withheld.has(id));
+    return findOvertaken(sendable, [...this.onHub.values()], [...ledger.values()]);
+  }
+
+  /** Reads the project's entries, at least from each of the base versions on. */
+  private async catchUp(bases: readonly string[], since: string | undefined): Promise<void> {
+    if (this.hasWholeLog || since !== undefined) await this.read(since);
+    if (this.hasWholeLog || (since !== undefined && bases.every((id) => this.onHub.has(id)))) return;
+    this.cursor = undefined;
+    await this.read(undefined);
+    this.hasWholeLog = true;
+  }
+
+  private async read(since: string | undefined): Promise<void> {
+    const { project, env } = this.outbox.folder;
+    const origin = await projectName(project, env, () => undefined);
+    for (let more = true; more;) {
+      const { cursor } = this;
+      const page = await this.session.syncPage({ origins: [origin], ...(cursor ? { cursor } : { since }) });
+      if (page.more && page.cursor.sequence <= (cursor?.sequence ?? 0))
+        throw new HubError('internal', 'The hub keeps sending the same page.');
+      for (const entry of page.entries) {
+        const { type, mark } = entry;
+        if (mark?.origin === origin && (mark.kind === 'redacted' || mark.kind === 'hidden'))
+          for (const id of mark.ids) this.withheld.add(id);
+        if (entry.origin === origin && isEntryType(type)) this.onHub.set(entry.id, { ...entry, type });
+      }
+      this.cursor = page.cursor;
+      more = page.more;
+    }
+  }
+}

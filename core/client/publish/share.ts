@@ -1,0 +1,115 @@
+/** Shares entries: checks them for secrets, adds them to the outbox, then sends them within one deadline. */
+import type { PublishedEntry } from '../../entry/entry';
+import { HubError } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { secondsText } from '../../base/program-io';
+import { checkForSecrets } from '../../protocol/secret-scanner';
+import type { BatchOutcome, RejectedResult } from '../../sync/outbox-batches';
+import { unlessAborted, within } from '../../machine/deadline';
+import { asHubError } from '../../machine/files/file-errors';
+import type { Env } from '../../machine/files/platform';
+import { requireConnection } from '../state/connection-file';
+import { hubFolder } from '../state/hub-folder';
+import { inSession } from '../transport/hub-session';
+import { addressesOf, openFor } from '../transport/address-failover';
+import { Outbox } from './outbox';
+import { drainOutbox } from './outbox-sender';
+import { type ProjectPaths, projectPaths } from '../project/project-directory';
+import { readLedger } from './share-ledger';
+
+export type ShareOutcome =
+  | { readonly kind: 'shared'; readonly id: string; readonly sequence: number; readonly duplicate: boolean }
+  /** In the outbox; `listen`, the editor or `publish` sends it later. */
+  | { readonly kind: 'pending'; readonly id: string; readonly reason: HubError }
+  /** It contains a secret and was not sent, or the hub will never accept it and it is in the rejected list. */
+  | { readonly kind: 'refused'; readonly id: string; readonly error: HubError };
+
+export interface ShareOptions {
+  readonly env: Env;
+  /** For everything: waiting for other processes, connecting, and the answer. Default 5 s. */
+  readonly deadlineMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly onNotice?: ((message: string) => void) | undefined;
+}
+
+/** Every entry enters the outbox here. @returns those with a secret: they would stay on disk and be sent later */
+export async function addToOutbox(outbox: Outbox, entries: readonly PublishedEntry[]) {
+  const clean: PublishedEntry[] = [];
+  const rejected: RejectedResult[] = [];
+  for (const entry of entries) {
+    try {
+      checkForSecrets(entry);
+      clean.push(entry);
+    } catch (error) {
+      rejected.push({ entry, error: asHubError(error) });
+    }
+  }
+  if (clean.length > 0) await outbox.add(clean);
+  return rejected;
+}
+
+/** Several nodes may stop, one after the other, while entries are being shared. */
+const MAX_TRIES = 3;
+
+/** If a node stops in the middle of this, another one gets the rest. @returns why entries may still wait */
+async function sendAll(
+  project: { readonly paths: ProjectPaths; readonly env: Env },
+  outbox: Outbox,
+  deadlineMs: number,
+  signal: AbortSignal,
+  onBatch: (outcome: BatchOutcome) => void,
+): Promise<HubError | undefined> {
+  const end = performance.now() + deadlineMs;
+  const connection = await requireConnection(project.paths, project.env);
+  for (let tries = 1; ; tries++) {
+    const opening = openFor(project, connection, end - performance.now(), signal);
+    const reason = await inSession(opening, (session) => {
+      signal.addEventListener('abort', () => session.terminate(), { once: true });
+      return drainOutbox(session, outbox, signal, onBatch);
+    });
+    const isGone = reason?.code === 'going_away' || reason?.code === 'unreachable';
+    if (!isGone || addressesOf(connection).length === 1 || tries === MAX_TRIES || signal.aborted) return reason;
+  }
+}
+
+/** Shares these and whatever waits. In the outbox they are safe, so later errors are outcomes, not exceptions. */
+export async function shareEntries(
+  projectDir: string,
+  entries: readonly PublishedEntry[],
+  { env, deadlineMs = REQUEST_TIMEOUT_MS, signal, onNotice }: ShareOptions,
+): Promise<readonly ShareOutcome[]> {
+  const paths = projectPaths(projectDir);
+  const folder = hubFolder(paths, env);
+  const outbox = new Outbox(folder, { onNotice });
+  const outcomes = new Map<string, ShareOutcome>();
+  const note = ({ shared, rejected }: Pick<BatchOutcome, 'shared' | 'rejected'>): void => {
+    for (const { entry, sequence, duplicate } of shared)
+      outcomes.set(entry.id, { kind: 'shared', id: entry.id, sequence, duplicate });
+    for (const { entry, error } of rejected) outcomes.set(entry.id, { kind: 'refused', id: entry.id, error });
+  };
+  note({ shared: [], rejected: await addToOutbox(outbox, entries) });
+  if (entries.length > 0 && outcomes.size === entries.length) return [...outcomes.values()];
+
+  const late = (): HubError =>
+    new HubError('timeout', `Sharing was not done within ${secondsText(deadlineMs)}.`, { outcome: 'unknown' });
+  const reason = await within(deadlineMs, late, signal, (wanted) =>
+    unlessAborted(wanted, sendAll({ paths, env }, outbox, deadlineMs, wanted, note)),
+  ).catch(asHubError);
+
+  if (entries.some(({ id }) => !outcomes.has(id))) {
+    // Another process may have sent them in the meantime.
+    const waiting = new Set((await outbox.waiting()).map(({ id }) => id));
+    const isLeft = ({ id }: { readonly id: string }): boolean => !waiting.has(id) && !outcomes.has(id);
+    for (const { id, sequence } of [...(await readLedger(folder)).values()].filter(isLeft))
+      outcomes.set(id, { kind: 'shared', id, sequence, duplicate: false });
+    note({ shared: [], rejected: (await outbox.rejected()).filter(({ entry }) => isLeft(entry)) });
+  }
+  const unknown = new HubError('unreachable', 'The hub has not answered for it yet.', { outcome: 'unknown' });
+  return entries.map(({ id }) => outcomes.get(id) ?? { kind: 'pending', id, reason: reason ?? unknown });
+}
+
+export async function shareEntry(projectDir: string, entry: PublishedEntry, options: ShareOptions) {
+  const [outcome] = await shareEntries(projectDir, [entry], options);
+  if (outcome === undefined) throw new Error('one entry has one outcome');
+  return outcome;
+}

@@ -1,0 +1,67 @@
+/** Finds the entries that still contain the title or text of a retracted entry, and tells users how to clean them. */
+import path from 'node:path';
+import { ENTRY_TYPES } from '../../entry/entry';
+import { visibleLine } from '../../entry/untrusted-text';
+import type { Env } from '../../machine/files/platform';
+import { keysOf, quotedKeys } from '../../review/references';
+import type { MarkedEntry } from '../../protocol/responses';
+import { projectName } from '../state/connection-file';
+import { hubFolder } from '../state/hub-folder';
+import { ownEntries } from '../query/load-entries';
+import { projectPaths } from '../project/project-directory';
+import { readVersions } from '../publish/entry-versions';
+
+export interface Copy {
+  readonly origin: string;
+  readonly id: string;
+  /** Of a version on the hub. */
+  readonly sequence?: number;
+  /** `file:line` of a local entry, relative to the project. */
+  readonly place?: string;
+  /** True for a version in the outbox. */
+  readonly queued?: boolean;
+}
+
+/**
+ * @param id of any version of the retracted entry
+ * @param onHub the copies that the hub reported. An older hub reports none, so those that this machine sent are added.
+ */
+export async function findCopies(
+  projectDir: string,
+  id: string,
+  env: Env,
+  onHub: readonly MarkedEntry[] = [],
+): Promise<readonly Copy[]> {
+  const paths = projectPaths(projectDir);
+  const origin = await projectName(paths, env, () => undefined);
+  const versions = await readVersions(hubFolder(paths, env));
+  const keys = new Set([{ id }, ...(versions.get(id) ?? [])].flatMap((version) => keysOf({ ...version, origin })));
+  const isCopy = (content: string): boolean => quotedKeys(content, origin).some((key) => keys.has(key));
+  const local = await Promise.all(ENTRY_TYPES.map((type) => ownEntries(paths, type, origin, () => undefined)));
+  const sent = [...new Set(versions.values())]
+    .flat()
+    .filter(({ entry, sequence }) => entry && isCopy(entry.content) && !onHub.some((on) => on.sequence === sequence));
+  return [
+    ...local
+      .flat()
+      .filter(({ content }) => isCopy(content))
+      .map(({ id, file, line }) => ({ origin, id, place: `${path.relative(paths.root, file)}:${line}` })),
+    ...sent.map(({ id, sequence }) =>
+      sequence === undefined ? { origin, id, queued: true } : { origin, id, sequence },
+    ),
+    ...onHub.map(({ origin, id, sequence }) => ({ origin, id, sequence })),
+  ];
+}
+
+/** Lists the copies and the steps that remove them; empty if there are none. */
+export function describeCopies(copies: readonly Copy[]): string {
+  if (copies.length === 0) return '';
+  const lines = copies.map(({ origin, id, sequence, place }) => {
+    const where = place ?? (sequence === undefined ? 'in the outbox' : `on the hub as #${sequence}`);
+    return `  ${visibleLine(`${origin}/${id}: ${where}`)}\n`;
+  });
+  const steps =
+    'To clean one, go to its project, remove the copied text from the file, then run "ctx retract ID" and "ctx publish --id ID".\n' +
+    'An operator can remove it with "ctx hub redact PROJECT/ID".\n';
+  return `These entries still contain a copy of its title or text:\n${lines.join('')}${steps}`;
+}

@@ -1,0 +1,163 @@
+/** Connects a project: gets a token for it, tries the token, and then stores the sealed connection. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Subscription } from '../../protocol/read-access';
+import { HubError, onFault } from '../../base/errors';
+import type { Env } from '../../machine/files/platform';
+import { replaceConnection } from '../cache/cache-lifecycle';
+import {
+  clientIdOf,
+  otherPeople,
+  readConnection,
+  tryWritingConnection,
+  writeConnection,
+  type Connection,
+} from '../state/connection-file';
+import { hubFolder } from '../state/hub-folder';
+import { type HubSession, inSession, openSession } from '../transport/hub-session';
+import { openJoined } from './join';
+import type { JoinedHub } from '../state/joined-hubs';
+import type { ProjectPaths } from '../project/project-directory';
+import { anotherName, repositoryId } from '../project/git-history';
+import { setLedgerAside } from '../publish/share-ledger';
+import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/token';
+
+interface Wanted {
+  readonly project: string;
+  /** Changes to the subscription; a member that is `undefined` removes that limit. */
+  readonly subscription?: Subscription;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** With the admin token, which is not stored. Addresses are in normal form. */
+export interface Registration extends Wanted {
+  readonly address: string;
+  /** With the trust, as the hub hands it out. */
+  readonly adminToken: string;
+  /** From which it was read. */
+  readonly adminTokenFile?: string | undefined;
+  readonly client: string;
+  /** The client's name if another folder is connected under the first one, whose token would end. */
+  readonly otherClient?: string | undefined;
+  /** More addresses of the same hub. */
+  readonly peers?: readonly string[];
+}
+
+export interface Registered {
+  readonly connection: Connection;
+  readonly clientId: string;
+  /** Whether this replaced a registration that is not from this project folder, and whose token no longer works. */
+  readonly replaced: boolean;
+  /** Other people who share as the same project. */
+  readonly others: readonly string[];
+  /** Set when the name is also that of another repository. */
+  readonly taken?: { readonly by: readonly string[]; readonly free: string } | undefined;
+}
+
+/** A token that the hub has issued for the project. */
+interface Issued extends Awaited<ReturnType<HubSession['register']>> {
+  readonly client: string;
+  readonly address: string;
+  readonly peers: readonly string[];
+  readonly trust: Trust;
+  readonly wasKnown: boolean;
+  readonly adminTokenFile?: string | undefined;
+}
+
+/** How often to try a token that the hub has just issued, and how long to wait after the first attempt. */
+const TRIES = 5;
+const FIRST_PAUSE_MS = 200;
+
+/** Tries the token. A node of a cluster may accept it only a moment after another one has issued it. */
+async function clusterSeenBy({ address, token, trust }: Issued, signal: AbortSignal | undefined) {
+  for (let tries = 1; ; tries++) {
+    const opening = openSession({ address, token, trust, signal });
+    const cluster = await inSession(opening, (session) => Promise.resolve(session.hello.cluster)).catch(
+      onFault((error) => {
+        if (tries === TRIES) throw error;
+      }, 'unauthenticated'),
+    );
+    if (cluster !== undefined) return cluster;
+    await delay(FIRST_PAUSE_MS * 2 ** (tries - 1), undefined, { signal });
+  }
+}
+
+/** @returns `undefined` also for a connection that cannot be read, because it will be replaced */
+export const connectionBefore = (paths: ProjectPaths, env: Env): Promise<Connection | undefined> =>
+  readConnection(paths, env).catch(onFault(() => undefined, 'config'));
+
+/** Keeps the subscription, except for the given changes. Sets the ledger aside if the hub or the name is another one. */
+async function connect(
+  paths: ProjectPaths,
+  env: Env,
+  { project, subscription, signal }: Wanted,
+  issue: (before: Connection | undefined, repository: string | undefined) => Promise<Issued>,
+): Promise<Registered> {
+  const before = await connectionBefore(paths, env);
+  // The hub revokes this folder's token when it issues the next one, and keeps a client for each token that it issued.
+  // So make sure first that a token can be stored here.
+  if (before === undefined) await tryWritingConnection(paths, env);
+  else await writeConnection(paths, env, before);
+  const issued = await issue(before, await repositoryId(paths.root));
+  const { token, hub, client, address, peers, trust, wasKnown, others, strangers: by = [] } = issued;
+  const wasOurs = before?.hub_id === hub && before.project === project && before.client === client;
+  const cluster = await clusterSeenBy(issued, signal);
+  const isOther = before !== undefined && (before.hub_id !== hub || before.project !== project);
+  if (isOther) setLedgerAside(hubFolder(paths, env), before);
+  const connection: Connection = {
+    hub_addr: address,
+    token,
+    project,
+    client,
+    hub_id: hub,
+    types: before?.types,
+    origins: before?.origins,
+    days: before?.days,
+    ...subscription,
+    peers: [...new Set([...peers, ...cluster])].filter((peer) => peer !== address),
+    trust,
+    admin_token_file: issued.adminTokenFile,
+    ...(others === undefined ? {} : { sharing: others }),
+  };
+  await replaceConnection(paths, env, before, connection);
+  const taken = by.length === 0 ? undefined : { by, free: await anotherName(paths.root, project) };
+  const replaced = wasKnown && !wasOurs;
+  const people = otherPeople(others ?? [], connection);
+  return { connection, clientId: issued.client_id, replaced, others: people, taken };
+}
+
+/** With the admin token. */
+export function register(paths: ProjectPaths, env: Env, registration: Registration): Promise<Registered> {
+  const { address, adminToken, adminTokenFile, project, client, otherClient, signal, peers = [] } = registration;
+  const { trust = CERTIFICATE_AUTHORITY } = splitTrust(adminToken);
+  return connect(paths, env, registration, (before, repository) =>
+    inSession(openSession({ address, token: adminToken, trust, signal }), async (session) => {
+      if (session.hello.identity.kind !== 'admin') {
+        const what = "That is a project's token, not the hub's admin token";
+        throw new HubError('forbidden', `${what}. Ask the hub's operator for that one.`);
+      }
+      const isTaken = (await session.clientList()).some(
+        (each) => each.project === project && each.client === client && each.revoked_at === undefined,
+      );
+      const isOurs = before?.project === project && before.client === client;
+      const other = isTaken && !isOurs ? otherClient : undefined;
+      const name = other ?? client;
+      const issued = await session.register(project, { client: name, repository });
+      const wasKnown = isTaken && other === undefined;
+      return { ...issued, client: name, address, peers, trust, wasKnown, adminTokenFile };
+    }),
+  );
+}
+
+/** From a machine that has joined the hub. */
+export function registerJoined(paths: ProjectPaths, env: Env, hub: JoinedHub, wanted: Wanted): Promise<Registered> {
+  const { project, signal } = wanted;
+  const { client, trust, addresses: peers } = hub;
+  return connect(paths, env, wanted, (before, repository) =>
+    inSession(openJoined(hub, { env, signal }), async (session) => {
+      const isSame = before?.hub_id === hub.hub_id && before.project === project;
+      const known = isSame ? { client_id: clientIdOf(before) } : {};
+      const issued = await session.register(project, { ...known, repository });
+      return { ...issued, client, address: session.address, peers, trust, wasKnown: false };
+    }),
+  );
+}

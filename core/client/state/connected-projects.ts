@@ -1,0 +1,44 @@
+/** The projects that this user has connected on this machine, found through their backup files in `~/.ctx/projects`. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { readValues } from '../../machine/files/append-file';
+import { namesIn } from '../../machine/files/regular-file';
+import { ctxHome, type Env } from '../../machine/files/platform';
+import { type Connection, connectionIn } from './connection-file';
+import { CONNECTION_FILE, folderAt, type HubFolder } from './hub-folder';
+import { readUserKey, SealedFile } from './signed-file';
+import { projectPaths } from '../project/project-directory';
+
+export interface ConnectedProject {
+  readonly connection: Connection;
+  readonly backupDir: string;
+  /** Undefined if the project was deleted or moved, or is on a disk that is not mounted. */
+  readonly folder: HubFolder | undefined;
+}
+
+export const backupDirs = (env: Env): readonly string[] =>
+  namesIn(ctxHome(env, 'projects')).map((name) => ctxHome(env, 'projects', name));
+
+async function readProject(env: Env, key: Uint8Array, backupDir: string): Promise<ConnectedProject | undefined> {
+  const file = path.join(backupDir, CONNECTION_FILE);
+  const [stored] = await readValues(file);
+  const { place } = (stored ?? {}) as { readonly place?: unknown };
+  if (typeof place !== 'string') return undefined;
+  const folder = folderAt(projectPaths(place), env, key, place);
+  // The signature covers the path, so a valid connection also proves that `place` is this user's project.
+  const connection = await connectionIn({ ...folder, connection: new SealedFile(file, folder.seal) });
+  const isPresent = folder.keptDir === backupDir && fs.existsSync(folder.project.contextDir);
+  return connection && { connection, backupDir, folder: isPresent ? folder : undefined };
+}
+
+/** Includes `~/.ctx/anywhere`. Skips backups that are corrupt or signed with another key. */
+export async function listConnectedProjects(env: Env): Promise<readonly ConnectedProject[]> {
+  const key = readUserKey(env);
+  if (key === undefined) return [];
+  const projects: ConnectedProject[] = [];
+  for (const dir of backupDirs(env)) {
+    const project = await readProject(env, key, dir).catch(() => undefined);
+    if (project !== undefined) projects.push(project);
+  }
+  return projects;
+}

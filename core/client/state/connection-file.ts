@@ -1,0 +1,198 @@
+/** The project's connection to a hub, sealed for this user and this place (PROTOCOL.md, "Connection"). */
+import fs from 'node:fs';
+import fsp from 'node:fs/promises';
+import path from 'node:path';
+import type { ClientAccess, Subscription } from '../../protocol/read-access';
+import { isClientName, projectNameFrom } from '../../entry/entry';
+import { HubError, onFault } from '../../base/errors';
+import { personIn, repositoryClient } from '../../protocol/roles';
+import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../protocol/token';
+import { readValues } from '../../machine/files/append-file';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { errnoOf, fileError } from '../../machine/files/file-errors';
+import { sha256Hex } from '../../machine/files/sha256';
+import {
+  CONNECTION_FILE,
+  findHubFolder,
+  folderAt,
+  type HubFolder,
+  hubFolder,
+  keepFiles,
+  keptName,
+  makeHubFolder,
+  otherFolders,
+} from './hub-folder';
+import { joinedHubs } from './joined-hubs';
+import { defaultClientName } from '../project/client-name';
+import { defaultProjectName, mainRootOf, type ProjectPaths, projectPaths } from '../project/project-directory';
+import { readUserKey } from './signed-file';
+
+const TRIAL_BYTES = 4096;
+
+export interface Connection extends Subscription {
+  readonly hub_addr: string;
+  readonly token: string;
+  readonly project: string;
+  readonly client: string;
+  readonly hub_id: string;
+  readonly peers?: readonly string[] | undefined;
+  readonly trust: Trust;
+  /** Where this user keeps the hub's admin token, which is not stored here. */
+  readonly admin_token_file?: string | undefined;
+  readonly sharing?: readonly string[] | undefined;
+  /** What the hub lets this client read, as it said last; absent = everything. */
+  readonly access?: ClientAccess | undefined;
+}
+
+interface Stored {
+  readonly place: string;
+  readonly connection: Connection;
+}
+
+/** Public part of the token. The hub's operator uses it to name this client. */
+export const clientIdOf = ({ token }: Pick<Connection, 'token'>): string => parseToken(token)?.id ?? '<id>';
+
+export async function connectionIn({ connection, seal }: HubFolder): Promise<Connection | undefined> {
+  const { values, foreign } = await connection.read();
+  const [stored] = values as readonly Stored[];
+  if (stored !== undefined) return { ...stored.connection, token: seal.decrypt(stored.connection.token) };
+  if (foreign.length === 0) return undefined;
+  const why = 'this user did not create it in this folder, or it is damaged';
+  const advice = 'Register again: ctx connection register.';
+  throw new HubError('config', `${connection.file} cannot be used: ${why}.`, { advice });
+}
+
+export async function readConnection(paths: ProjectPaths, env: Env): Promise<Connection | undefined> {
+  const folder = findHubFolder(paths, env);
+  if (folder === undefined) return undefined;
+  const { connection: sealed } = folder;
+  const isGone = !fs.existsSync(sealed.file) && fs.existsSync(keptName(folder, sealed));
+  if (isGone && fs.existsSync(paths.contextDir)) await makeHubFolder(folder);
+  const connection = await connectionIn(folder);
+  if (connection === undefined) return undefined;
+  // After "ctx join <address>", all projects of this machine find the hub at its new address. Only its key proves that
+  // it is the same hub, because anybody can copy the id, or get a certificate for another name.
+  const hubs = connection.trust === CERTIFICATE_AUTHORITY ? [] : await joinedHubs(env);
+  const joined = hubs.find(({ trust }) => trust === connection.trust);
+  if (joined === undefined) return connection;
+  const peers = new Set([...(connection.peers ?? []), ...joined.addresses]);
+  peers.delete(connection.hub_addr);
+  return { ...connection, peers: [...peers] };
+}
+
+/** The person's part, and the machine's: one machine may have `ada@laptop` and `ada@laptop.shop-fix`. */
+const machineOf = (client: string): string => /^[^@]*@[^.]*/.exec(client)?.[0] ?? client;
+
+/** Of those who share as a project: all but this person and the CI jobs of its repository. */
+export function otherPeople(
+  names: readonly string[],
+  { client, project }: Pick<Connection, 'client' | 'project'>,
+): readonly string[] {
+  const own = [personIn(client), repositoryClient(project)];
+  return names.filter((name) => !own.includes(name) && machineOf(name) !== machineOf(client));
+}
+
+/** The client name of one of several folders of a person on this machine that share as the same project. */
+export function clientOfFolder(client: string, { root }: ProjectPaths): string {
+  const name = `${client}.${sha256Hex(path.resolve(root)).slice(0, 6)}`;
+  return isClientName(name) ? name : client;
+}
+
+/** For the first time. A worktree has the name of its main folder, but its own client, so that both tokens hold. */
+export async function defaultNames(paths: ProjectPaths, env: Env): Promise<{ project: string; client: string }> {
+  const [main, client] = [mainRootOf(paths.root), defaultClientName(env)];
+  if (main === paths.root) return { project: defaultProjectName(paths.root), client };
+  const connection = await readConnection(projectPaths(main), env).catch(() => undefined);
+  const own = `${client}.${projectNameFrom(path.basename(paths.root))}`;
+  return { project: connection?.project ?? defaultProjectName(main), client: isClientName(own) ? own : client };
+}
+
+/** The registered name, or the folder's name if the connection cannot be read. @param note gets the reason */
+export async function projectName(paths: ProjectPaths, env: Env, note: (message: string) => void): Promise<string> {
+  const connection = await readConnection(paths, env).catch(onFault(({ message }) => note(message)));
+  return connection?.project ?? defaultProjectName(paths.root);
+}
+
+/** This user's hub folder from before the project was moved or copied. */
+export async function earlierFolder(paths: ProjectPaths, env: Env): Promise<HubFolder | undefined> {
+  const [key, here] = [readUserKey(env), findHubFolder(paths, env)];
+  if (key === undefined || here === undefined) return undefined;
+  for (const name of otherFolders(paths, here)) {
+    const [stored] = await readValues(path.join(paths.hubDir, name, CONNECTION_FILE)).catch(() => []);
+    const { place } = (stored ?? {}) as Partial<Record<keyof Stored, unknown>>;
+    if (typeof place !== 'string') continue;
+    const folder = folderAt(paths, env, key, place);
+    // The seal proves the place, because only this user can have made it.
+    if (path.basename(folder.dir) === name && (await connectionIn(folder)) !== undefined) return folder;
+  }
+  return undefined;
+}
+
+export async function notConnected(paths: ProjectPaths, env: Env): Promise<HubError> {
+  const earlier = await earlierFolder(paths, env);
+  const here = findHubFolder(paths, env);
+  if (earlier === undefined) {
+    const isNew = otherFolders(paths, here).length === 0;
+    const next = isNew
+      ? 'Connect it'
+      : 'Another user may be connected here, or your earlier key is lost. Register again';
+    const what = `The project in ${paths.root} is not connected to a hub`;
+    return new HubError('config', `${what}. ${next}: ctx connection register.`);
+  }
+  const what = `The project in ${paths.root} was connected to a hub when it was in ${earlier.place}`;
+  return new HubError('config', `${what}. If you moved or copied it, keep the connection: ctx connection move.`);
+}
+
+/** @throws HubError `config` when the project is not connected, or the file cannot be used */
+export async function requireConnection(paths: ProjectPaths, env: Env): Promise<Connection> {
+  const connection = await readConnection(paths, env);
+  if (connection === undefined) throw await notConnected(paths, env);
+  return connection;
+}
+
+export async function writeConnection(paths: ProjectPaths, env: Env, connection: Connection): Promise<void> {
+  const folder = hubFolder(paths, env);
+  const { place, seal } = folder;
+  await makeHubFolder(folder);
+  const stored: Stored = { place, connection: { ...connection, token: seal.encrypt(connection.token) } };
+  // No lock: the last writer wins.
+  await folder.connection.replace([stored], false);
+  keepFiles(folder);
+}
+
+/** Changes the connection, unless another process has replaced it. @returns the changed one */
+export async function amendConnection(
+  paths: ProjectPaths,
+  env: Env,
+  known: Connection,
+  change: Partial<Connection>,
+): Promise<Connection> {
+  // Another process may have changed the subscription in the meantime.
+  const stored = await connectionIn(hubFolder(paths, env));
+  if (stored?.token === known.token) await writeConnection(paths, env, { ...stored, ...change });
+  return { ...known, ...change };
+}
+
+/** Fails if {@link writeConnection} would fail, but leaves an existing connection unchanged. */
+export async function tryWritingConnection(paths: ProjectPaths, env: Env): Promise<void> {
+  const folder = hubFolder(paths, env);
+  await makeHubFolder(folder);
+  const trial = `${folder.connection.file}.trial`;
+  await writeFileAtomic(trial, Buffer.alloc(TRIAL_BYTES), { mode: PRIVATE_FILE_MODE });
+  await fsp.rm(trial, { force: true });
+}
+
+export async function deleteConnection(paths: ProjectPaths, env: Env): Promise<boolean> {
+  const folder = findHubFolder(paths, env);
+  if (folder === undefined) return false;
+  const { file } = folder.connection;
+  try {
+    await fsp.rm(keptName(folder, folder.connection), { force: true });
+    await fsp.unlink(file);
+    return true;
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT') return false;
+    throw fileError(error, 'delete', file);
+  }
+}

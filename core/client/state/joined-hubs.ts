@@ -1,0 +1,76 @@
+/** The hubs that this user has joined from this machine. With one of them, projects connect without another secret. */
+import * as z from 'zod';
+import { HubError } from '../../base/errors';
+import { parseHubAddress } from '../../protocol/hub-address';
+import { isTrust } from '../../protocol/token';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { withLock } from '../../machine/files/file-lock';
+import { readPlainFile } from '../../machine/files/regular-file';
+import { readOrMakeUserKey, Seal } from './signed-file';
+
+const knownHubSchema = z.object({
+  invitation: z.string(),
+  /** Absent until the hub has responded. Until then, the same request is sent again. */
+  hub_id: z.string().optional(),
+  addresses: z.array(z.string()).min(1).readonly(),
+  trust: z.string().refine(isTrust),
+  /** Such as `ada@laptop`; absent until the hub has responded. */
+  client: z.string().optional(),
+  token: z.string(),
+});
+
+/** Unknown fields are preserved, because a newer version may share the file. */
+const fileSchema = z.object({ format: z.literal(1), hubs: z.array(knownHubSchema.loose()) });
+
+export type KnownHub = Readonly<z.infer<typeof knownHubSchema>>;
+export type JoinedHub = KnownHub & { readonly hub_id: string; readonly client: string };
+
+export const joinedHubsPath = (env: Env): string => ctxHome(env, 'hubs.json');
+
+const sealOf = (env: Env): Seal => new Seal(readOrMakeUserKey(env), 'joined hubs');
+
+async function readKnownHubs(env: Env): Promise<readonly KnownHub[]> {
+  const file = joinedHubsPath(env);
+  const text = (await readPlainFile(file))?.bytes.toString('utf8');
+  if (text === undefined) return [];
+  try {
+    const { hubs } = fileSchema.parse(JSON.parse(text));
+    const seal = sealOf(env);
+    return hubs.map((hub) => ({ ...hub, token: seal.decrypt(hub.token) }));
+  } catch (error) {
+    const why = 'it is damaged, or belongs to another key';
+    const advice = 'Remove it, ask for a new invitation, and run "ctx join" again.';
+    throw new HubError('config', `${file} cannot be used: ${why}.`, { advice, cause: error });
+  }
+}
+
+/** An editor and a terminal may join at the same time, and the invitation of a lost token cannot be used again. */
+export async function changeKnownHubs(
+  env: Env,
+  change: (known: readonly KnownHub[]) => readonly KnownHub[],
+): Promise<void> {
+  const seal = sealOf(env);
+  const file = joinedHubsPath(env);
+  await withLock(`${file}.lock`, { what: file }, async () => {
+    const hubs = change(await readKnownHubs(env)).map((hub) => ({ ...hub, token: seal.encrypt(hub.token) }));
+    const text = `${JSON.stringify({ format: 1, hubs }, undefined, 2)}\n`;
+    await writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, forceMode: true });
+  });
+}
+
+const isJoined = (hub: KnownHub): hub is JoinedHub => hub.hub_id !== undefined && hub.client !== undefined;
+
+export const joinedHubs = async (env: Env): Promise<readonly JoinedHub[]> =>
+  (await readKnownHubs(env)).filter(isJoined);
+
+/** The hub at that address, the one that the project usually uses, or the only one. @throws HubError `usage` */
+export async function findJoinedHub(env: Env, address?: string, usual = ''): Promise<JoinedHub | undefined> {
+  const hubs = await joinedHubs(env);
+  const wanted = address === undefined ? undefined : parseHubAddress(address).text;
+  const found = wanted === undefined ? hubs : hubs.filter(({ addresses }) => addresses.includes(wanted));
+  const same = found.find(({ addresses }) => addresses.includes(usual));
+  if (found.length < 2 || same !== undefined) return same ?? found[0];
+  const places = found.map(({ addresses }) => addresses[0]).join(', ');
+  throw new HubError('usage', `This machine has joined several hubs. Give the address of one: ${places}.`);
+}

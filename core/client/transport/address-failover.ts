@@ -1,0 +1,100 @@
+/** Opens a session with the first of a hub's addresses that answers, with one deadline for all. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { HubError, onFault } from '../../base/errors';
+import { parseHubAddress } from '../../protocol/hub-address';
+import { asHubError } from '../../machine/files/file-errors';
+import type { Env } from '../../machine/files/platform';
+import { amendConnection, type Connection } from '../state/connection-file';
+import { type HubSession, openSession } from './hub-session';
+import type { ProjectPaths } from '../project/project-directory';
+
+export const addressesOf = ({ hub_addr, peers = [] }: Pick<Connection, 'hub_addr' | 'peers'>) => [
+  ...new Set([hub_addr, ...peers]),
+];
+
+export const usableAddresses = (named: readonly string[]): readonly string[] =>
+  named.flatMap((text) => {
+    try {
+      return [parseHubAddress(text).text];
+    } catch (error) {
+      return onFault(() => [])(error);
+    }
+  });
+
+/** Until the last address is tried, so that a node without a leader still has time to say so. */
+const ALL_TRIED_MS = 1_000;
+
+/** Tries the next address when one fails or has been silent for a while. The silent one may still answer first. */
+export async function openAny(
+  addresses: readonly string[],
+  { token, trust, hub_id: hubId }: Pick<Connection, 'token' | 'trust'> & { readonly hub_id?: string },
+  timeoutMs: number,
+  signal?: AbortSignal,
+  onFailure?: (error: HubError) => void,
+): Promise<HubSession> {
+  signal?.throwIfAborted();
+  const end = performance.now() + timeoutMs;
+  const pauseMs = Math.min(ALL_TRIED_MS, timeoutMs / 2) / addresses.length;
+  const decided = new AbortController();
+  const wanted = AbortSignal.any([decided.signal, ...(signal === undefined ? [] : [signal])]);
+  const failures: HubError[] = [];
+  const open = async (address: string): Promise<HubSession> => {
+    wanted.throwIfAborted();
+    try {
+      const openMs = Math.max(1, end - performance.now());
+      const session = await openSession({ address, token, trust, hubId, signal: wanted, timeoutMs, openMs });
+      // Two may answer at the same time.
+      if (decided.signal.aborted) session.terminate();
+      decided.abort(new HubError('going_away', 'Another address answered first.'));
+      return session;
+    } catch (error) {
+      failures.push(asHubError(error));
+      onFailure?.(asHubError(error));
+      throw error;
+    }
+  };
+  let turn: Promise<unknown> = Promise.resolve();
+  const attempts = addresses.map((address) => {
+    const attempt = turn.then(() => open(address));
+    const pause = turn.then(() => delay(pauseMs, undefined, { signal: wanted }));
+    turn = Promise.race([attempt, pause]).catch(() => undefined);
+    return attempt;
+  });
+  return Promise.any(attempts).catch(() => {
+    // Ends the last pause.
+    decided.abort();
+    // An answer from a hub explains more than an unreachable address.
+    throw failures.find(({ code }) => code !== 'unreachable') ?? failures[0] ?? asHubError(signal?.reason);
+  });
+}
+
+/** Like {@link openAny}, for a project, which keeps the other addresses that its hub names. */
+export async function openFor(
+  { paths, env }: { readonly paths: ProjectPaths; readonly env: Env },
+  connection: Connection,
+  timeoutMs: number,
+  signal?: AbortSignal,
+): Promise<HubSession> {
+  const session = await openAny(addressesOf(connection), connection, timeoutMs, signal);
+  await keepAddresses(paths, env, connection, session);
+  return session;
+}
+
+/** A list of addresses from a hub is only advice, and limited. */
+const MAX_ADDRESSES = 32;
+
+/** Keeps the addresses that the hub names, so that the project finds the hub when one of its nodes is gone. */
+export async function keepAddresses(
+  paths: ProjectPaths,
+  env: Env,
+  known: Connection,
+  { hello }: Pick<HubSession, 'hello'>,
+): Promise<Connection> {
+  const before = addressesOf(known);
+  const named = usableAddresses(hello.cluster);
+  if (named.every((address) => before.includes(address))) return known;
+  // The newest come first, because addresses of nodes that are gone must not keep out others.
+  const peers = [...new Set([...named, ...before])].filter((address) => address !== known.hub_addr);
+  // They only help later, and a full disk must not keep anybody from talking to the hub now.
+  return amendConnection(paths, env, known, { peers: peers.slice(0, MAX_ADDRESSES) }).catch(onFault(() => known));
+}

@@ -1,0 +1,206 @@
+/** Opens a WebSocket to a hub in steps, so that an error names the one that failed. The hub proves itself first. */
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import net from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { WebSocket } from 'ws';
+import * as z from 'zod';
+import { type ConnectStep, HubError } from '../../base/errors';
+import { visibleLine } from '../../entry/untrusted-text';
+import { type HubAddress, isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
+import { DEFAULT_PORT, MAX_FRAME_BYTES } from '../../base/limits';
+import { secondsText } from '../../base/program-io';
+import { parseToken, type Trust } from '../../protocol/token';
+import { SUBPROTOCOL } from '../../protocol/responses';
+import { unlessAborted } from '../../machine/deadline';
+import { errnoOf } from '../../machine/files/file-errors';
+import { NEVER_OPENED, openTls } from '../../machine/tls-pinning';
+import { proxyFor, throughProxy } from './http-proxy';
+
+interface DialOptions {
+  readonly address: HubAddress;
+  readonly trust: Trust;
+  readonly signal: AbortSignal;
+  readonly onStep?: (step: ConnectStep) => void;
+}
+
+export const STEP_ADVICE: Readonly<Record<ConnectStep, string>> = {
+  address: 'Check the address.',
+  dns: 'Check the host name, and that this machine can resolve it.',
+  tcp: 'Check that the hub is running (ctx hub status on its machine), its port and the firewall.',
+  tls: 'Check that the address and port are those of the hub, and that it is running.',
+  http: 'Check that the address is a ctx hub and not another service.',
+  auth: 'Register again: ctx connection register.',
+  protocol: 'Check the versions: the hub and this ctx must use the same protocol version.',
+};
+
+const STEP_NAMES: Partial<Record<ConnectStep, string>> = {
+  dns: 'DNS',
+  tcp: 'TCP',
+  tls: 'TLS',
+  http: 'HTTP upgrade',
+  auth: 'authentication',
+};
+
+/** Nothing is between this machine and itself, so a hub here that refuses does not run. */
+function adviceFor(address: string, step: ConnectStep, cause: unknown): string {
+  const { host, port } = parseHubAddress(address);
+  if (errnoOf(cause) !== 'ECONNREFUSED' || !isLoopbackHost(host)) return STEP_ADVICE[step];
+  return `Start the hub of this machine: ctx hub start --daemon${port === DEFAULT_PORT ? '' : ` --port ${port}`}`;
+}
+
+export function connectError(address: string, step: ConnectStep, what: string, cause?: unknown): HubError {
+  const code = step === 'auth' ? 'unauthenticated' : step === 'protocol' ? 'unsupported_version' : 'unreachable';
+  const fact = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step} failed: ${what}.`;
+  return new HubError(code, fact, { cause, step, advice: adviceFor(address, step, cause) });
+}
+
+export function connectTimeout(address: string, step: ConnectStep, timeoutMs: number): HubError {
+  const what = `no answer within ${secondsText(timeoutMs)}`;
+  const fact = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step}: ${what}.`;
+  return new HubError('unreachable', fact, { step, advice: STEP_ADVICE[step] });
+}
+
+const WORDS: Readonly<Record<string, string>> = {
+  ECONNREFUSED: 'connection refused',
+  ECONNRESET: 'the connection was reset',
+  ENOTFOUND: 'the host name is unknown',
+  EAI_AGAIN: 'the name server did not answer',
+  EHOSTUNREACH: 'no route to the host',
+  ENETUNREACH: 'no route to the host',
+  ETIMEDOUT: 'no answer',
+};
+
+export function socketTrouble(error: unknown): string {
+  if (error instanceof AggregateError && error.errors.length > 0) return socketTrouble(error.errors[0]);
+  return error instanceof Error ? (WORDS[errnoOf(error) ?? ''] ?? error.message) : String(error);
+}
+
+function isDnsError(error: unknown): boolean {
+  const { code, syscall } = error as NodeJS.ErrnoException;
+  return syscall === 'getaddrinfo' || code === 'ENOTFOUND' || code === 'EAI_AGAIN';
+}
+
+async function dialDirectly({ address, signal, onStep }: DialOptions): Promise<net.Socket> {
+  onStep?.(net.isIP(address.host) === 0 ? 'dns' : 'tcp');
+  const socket = net.connect({ host: address.host, port: address.port, noDelay: true });
+  socket.once('lookup', () => onStep?.('tcp')).on('error', () => undefined);
+  const connected = once(socket, 'connect').catch((error: unknown) => {
+    throw connectError(address.text, isDnsError(error) ? 'dns' : 'tcp', socketTrouble(error), error);
+  });
+  await unlessAborted(signal, connected, () => socket.destroy());
+  return socket;
+}
+
+/** A hub that has not answered after this time may be behind a proxy. */
+const DIRECT_MS = 300;
+
+/** Directly if that works: `$HTTPS_PROXY` is often set where a hub is near and the proxy would not find it. */
+async function dialTcp(options: DialOptions): Promise<net.Socket> {
+  const { address, signal } = options;
+  const proxy = proxyFor(address, process.env);
+  const direct = dialDirectly(options);
+  if (proxy === undefined) return direct;
+  const isLate = delay(DIRECT_MS, undefined, { signal }).catch(() => undefined);
+  const first = await Promise.race([direct.catch(() => undefined), isLate]);
+  if (first !== undefined) return first;
+  const ways = [direct, throughProxy(proxy, address, signal)];
+  try {
+    const socket = await Promise.any(ways);
+    // The other one may also have connected.
+    const close = (other: net.Socket): unknown => other === socket || other.destroy();
+    for (const way of ways) way.then(close, () => undefined);
+    return socket;
+  } catch (error) {
+    signal.throwIfAborted();
+    const [, why] = (error as AggregateError).errors as readonly Error[];
+    throw connectError(address.text, 'tcp', `neither directly nor through a proxy: ${why?.message ?? ''}`);
+  }
+}
+
+/** Connects to a hub that proves its identity. @throws HubError with the failed step, or the signal's reason */
+export async function dialHub(options: DialOptions): Promise<net.Socket> {
+  const { address, trust, signal, onStep } = options;
+  const plain = await dialTcp(options);
+  onStep?.('tls');
+  return openTls(address, trust, signal, plain).catch((error: unknown) => {
+    if (error instanceof HubError || signal.aborted) throw error;
+    throw connectError(address.text, 'tls', socketTrouble(error), error);
+  });
+}
+
+const MAX_RETRY_AFTER_S = 24 * 60 * 60;
+const MAX_REFUSAL_LENGTH = 4_096;
+const refusalSchema = z.object({ error: z.object({ message: z.string() }) });
+
+/** The message of a hub that refuses. Another server or a broken connection has none. */
+async function toldBy(response: IncomingMessage): Promise<string | undefined> {
+  let text = '';
+  try {
+    for await (const part of response.setEncoding('utf8')) {
+      text += String(part);
+      if (text.length > MAX_REFUSAL_LENGTH) return undefined;
+    }
+    return refusalSchema.parse(JSON.parse(text)).error.message;
+  } catch {
+    return undefined;
+  }
+}
+
+async function refusedUpgrade(address: string, token: string, response: IncomingMessage): Promise<HubError> {
+  const { statusCode: status = 0, headers } = response;
+  if (status === 401 && parseToken(token)?.kind === 'adm') {
+    const advice =
+      "It may have been replaced. The valid one is in admin.token on the hub's machine; ctx hub token rotate makes a new one.";
+    const fact = `The hub at ${address} does not accept this admin token.`;
+    return new HubError('unauthenticated', fact, { step: 'auth', advice });
+  }
+  if (status === 401) return connectError(address, 'auth', 'the hub does not accept the token');
+  if (status === 426) return connectError(address, 'protocol', 'the hub does not support this version (HTTP 426)');
+  if (status === 429) {
+    // A date is meant for browsers, and is ignored.
+    const seconds = Number(headers['retry-after']);
+    const retryAfterMs = (seconds > 0 ? Math.min(seconds, MAX_RETRY_AFTER_S) : 1) * 1_000;
+    const what = `The hub at ${address} refuses another session (rate limited, HTTP 429): this token has too many open sessions.`;
+    const next = `Close an editor or another command that uses it, or try again in ${secondsText(retryAfterMs)}.`;
+    return new HubError('rate_limited', `${what} ${next}`, { step: 'http', retryAfterMs });
+  }
+  if (status === 502 || status === 503 || status === 504) {
+    const told = await toldBy(response);
+    if (told !== undefined) return new HubError('unreachable', `${address}: ${visibleLine(told)}`, { step: 'http' });
+    const fact = `No hub answers at ${address}: a proxy or load balancer says that there is none now (HTTP 503).`;
+    const advice = 'Check that the hub behind this address is running.';
+    return new HubError('unreachable', fact, { step: 'http', advice });
+  }
+  return connectError(address, 'http', `the answer was HTTP ${status} instead of a WebSocket`);
+}
+
+/** @returns an open but paused WebSocket: listen for its messages, then call `resume()` */
+export async function connectToHub(options: DialOptions & { readonly token: string }): Promise<WebSocket> {
+  const { token, signal, onStep } = options;
+  const { text: address } = options.address;
+  const socket = await dialHub(options);
+  onStep?.('http');
+  const ws = new WebSocket(`ws+unix:${NEVER_OPENED}:/`, SUBPROTOCOL, {
+    createConnection: () => socket,
+    headers: { host: address, authorization: `Bearer ${token}` },
+    perMessageDeflate: false,
+    maxPayload: MAX_FRAME_BYTES,
+    followRedirects: false,
+  });
+  const opened = new Promise<WebSocket>((resolve, reject) => {
+    ws.once('open', () => {
+      // The first frame may arrive in the same packet as the upgrade, so hold it until there is a listener.
+      ws.pause();
+      resolve(ws);
+    });
+    ws.once('unexpected-response', (_request, response) => {
+      void refusedUpgrade(address, token, response).then(reject);
+    });
+    ws.on('error', (error) => reject(connectError(address, 'http', socketTrouble(error), error)));
+  });
+  return unlessAborted(signal, opened, () => {
+    ws.terminate();
+    socket.destroy();
+  });
+}

@@ -1,0 +1,76 @@
+/** The way to a hub through `$HTTPS_PROXY`, which sees only encrypted bytes, because TLS begins behind it. */
+import net from 'node:net';
+import { isLoopbackHost, type HubAddress } from '../../protocol/hub-address';
+import { unlessAborted } from '../../machine/deadline';
+import type { Env } from '../../machine/files/platform';
+
+const either = (env: Env, name: string): string => env[name] ?? env[name.toLowerCase()] ?? '';
+
+/** `*`, a host, a domain with or without its dot, an address or a range, each with or without a port. */
+function isExcepted({ host, port }: HubAddress, list: string): boolean {
+  return list.split(/[\s,]+/).some((each) => {
+    if (each === '*') return true;
+    const [, name = each, onlyPort] = /^(\[.*\]|[^:]*):(\d+)$/.exec(each) ?? [];
+    if (name === '' || (onlyPort !== undefined && Number(onlyPort) !== port)) return false;
+    if (net.isIP(host) !== 0 && name.includes('/')) return isInRange(host, name);
+    const domain = name
+      .toLowerCase()
+      .replace(/^\*?\./, '')
+      .replace(/^\[(.*)\]$/, '$1');
+    return host.toLowerCase() === domain || host.toLowerCase().endsWith(`.${domain}`);
+  });
+}
+
+function isInRange(host: string, range: string): boolean {
+  const [address = '', bits = ''] = range.split('/');
+  const family = net.isIP(address);
+  const length = Number(bits);
+  if (family === 0 || bits === '' || !(length <= (family === 4 ? 32 : 128))) return false;
+  const list = new net.BlockList();
+  list.addSubnet(address, length, family === 4 ? 'ipv4' : 'ipv6');
+  return list.check(host, net.isIPv6(host) ? 'ipv6' : 'ipv4');
+}
+
+export function proxyFor(address: HubAddress, env: Env): URL | undefined {
+  const text = either(env, 'HTTPS_PROXY') || either(env, 'ALL_PROXY');
+  if (text === '' || isLoopbackHost(address.host) || isExcepted(address, either(env, 'NO_PROXY'))) return undefined;
+  const url = text.includes('://') ? text : `http://${text}`;
+  return URL.canParse(url) ? new URL(url) : undefined;
+}
+
+const MAX_ANSWER_BYTES = 16 * 1024;
+const DEFAULT_PORT = 80;
+
+function refusal(status: string): string {
+  const hint =
+    status === '407' ? 'put your name and password into its address' : 'ask who runs it, or add the hub to NO_PROXY';
+  return `refused with HTTP ${status}: ${hint}`;
+}
+
+/** Not with `http.request`, which VS Code replaces. @throws Error that names the proxy and why it gives no way */
+export async function throughProxy(proxy: URL, { text }: HubAddress, signal: AbortSignal): Promise<net.Socket> {
+  const name = `the proxy ${proxy.host} (HTTPS_PROXY)`;
+  if (proxy.protocol !== 'http:') throw new Error(`${name} is not used: only addresses with http:// are supported`);
+  const user = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
+  const login = user === ':' ? '' : `Proxy-Authorization: Basic ${Buffer.from(user).toString('base64')}\r\n`;
+  const port = proxy.port === '' ? DEFAULT_PORT : Number(proxy.port);
+  const socket = net.connect({ host: proxy.hostname.replace(/^\[(.*)\]$/, '$1'), port, noDelay: true });
+  socket.once('connect', () => socket.write(`CONNECT ${text} HTTP/1.1\r\nHost: ${text}\r\n${login}\r\n`));
+  const answered = new Promise<void>((resolve, reject) => {
+    const fail = (why: string, cause?: Error): void => reject(new Error(`${name} ${why}`, { cause }));
+    let answer = '';
+    // A hub says nothing before TLS begins, so nothing follows the answer.
+    socket.on('data', (part: Buffer) => {
+      answer += part.toString('latin1');
+      if (!answer.includes('\r\n\r\n') && answer.length < MAX_ANSWER_BYTES) return;
+      const [, status] = /^HTTP\/1\.\d (\d{3})/.exec(answer) ?? [];
+      if (status === '200') resolve();
+      else fail(status === undefined ? 'is no HTTP proxy' : refusal(status));
+    });
+    socket.on('error', (error) => fail(`does not answer: ${error.message}`, error));
+    socket.on('close', () => fail('closed the connection'));
+  });
+  await unlessAborted(signal, answered, () => socket.destroy());
+  socket.removeAllListeners('data').pause();
+  return socket;
+}

@@ -1,0 +1,297 @@
+/** One session with a hub: requests with deadlines, one listen, a watch for silence. It never reconnects. */
+import { WebSocket } from 'ws';
+import type { PublishedEntry } from '../../entry/entry';
+import { type ConnectStep, HubError, messageOf } from '../../base/errors';
+import { visibleLine } from '../../entry/untrusted-text';
+import { parseHubAddress } from '../../protocol/hub-address';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import type { Cursor } from '../../protocol/log-line';
+import { secondsText } from '../../base/program-io';
+import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/token';
+import type { MarkOrder, Request } from '../../protocol/requests';
+import {
+  type Answer,
+  type ClientInfo,
+  type EntriesPush,
+  fromWireError,
+  type Hello,
+  type MarkReport,
+  parseServerMessage,
+  PROTOCOL_VERSION,
+  type PublishResult,
+  publishText,
+  type ServerMessage,
+  type StatusInfo,
+} from '../../protocol/responses';
+import { unlessAborted, within } from '../../machine/deadline';
+import { asHubError } from '../../machine/files/file-errors';
+import { connectError, connectTimeout, connectToHub } from './connect';
+import { closeError, watchSilence } from './session-close';
+
+interface SessionOptions {
+  readonly address: string;
+  /** May carry the trust; see `withTrust`. */
+  readonly token: string;
+  /** Default: the trust in the token, otherwise a certificate authority. */
+  readonly trust?: Trust | undefined;
+  /** Refuse any other hub, even one with the same key, because it has other entries. */
+  readonly hubId?: string | undefined;
+  readonly timeoutMs?: number | undefined;
+  readonly openMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+type WithoutNumber<R> = R extends Request ? Omit<R, 'request'> : never;
+export type RequestBody = WithoutNumber<Request>;
+type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>;
+type AnswerOf<K extends Answer['kind']> = Extract<Answer, { kind: K }>;
+export type Wanted = Omit<BodyOf<'listen'>, 'cursor'>;
+
+/** If it returns a promise, the session stops reading until the promise resolves, and ends if it rejects. */
+type EntriesHandler = (push: EntriesPush) => void | Promise<void>;
+
+const CLOSE_GRACE_MS = 1_000;
+
+/** @throws HubError, with the `step` that failed if the hub was not reached */
+export async function openSession(options: SessionOptions): Promise<HubSession> {
+  const address = parseHubAddress(options.address);
+  const { token, trust = CERTIFICATE_AUTHORITY } = splitTrust(options.token);
+  const { timeoutMs = REQUEST_TIMEOUT_MS, openMs = timeoutMs, hubId } = options;
+  let step: ConnectStep = 'dns';
+  const onStep = (now: ConnectStep): void => void (step = now);
+  const late = (): HubError => connectTimeout(address.text, step, openMs);
+  try {
+    return await within(openMs, late, options.signal, async (signal) => {
+      const ws = await connectToHub({ address, token, trust: options.trust ?? trust, signal, onStep });
+      step = 'protocol';
+      const session = new HubSession(ws, address.text, timeoutMs);
+      const { hub } = await unlessAborted(signal, session.greeted, () => session.terminate());
+      if (hubId === undefined || hubId === hub) return session;
+      session.terminate();
+      const fact = `The hub at ${address.text} is another one than this project was connected to: it has another id.`;
+      const advice = 'If it replaced the earlier one, connect this project again: ctx connection register.';
+      throw new HubError('wrong_hub', fact, { step: 'protocol', advice });
+    });
+  } catch (error) {
+    if (error instanceof HubError) throw error;
+    const what = `Connecting to the hub at ${address.text} was cancelled: ${messageOf(error)}.`;
+    throw new HubError('unreachable', what, { cause: error });
+  }
+}
+
+export async function inSession<T>(
+  opening: Promise<HubSession>,
+  work: (session: HubSession) => Promise<T>,
+): Promise<T> {
+  const session = await opening;
+  try {
+    return await work(session);
+  } finally {
+    await session.close();
+  }
+}
+
+interface Waiting {
+  readonly resolve: (answer: Answer) => void;
+  readonly reject: (error: HubError) => void;
+}
+
+export class HubSession {
+  /** Rejects with the reason when the session ends without a greeting. */
+  readonly greeted: Promise<Hello>;
+  /** Resolves with the reason why the session ended, and other addresses that the hub named; never rejects. */
+  readonly closed: Promise<{ readonly error: HubError; readonly addresses: readonly string[] }>;
+  /** How far the hub's clock was ahead of ours at `hello`; accurate to half a round trip. */
+  clockOffsetMs = 0;
+  private receivedHello: Hello | undefined;
+  private onHello: (hello: Hello) => void = () => undefined;
+  private readonly waiting = new Map<number | null, Waiting>();
+  private requests = 0;
+  private onEntries: EntriesHandler | undefined;
+  private readonly inbox: ServerMessage[] = [];
+  private isBusy = false;
+  private isHeld = false;
+  private addresses: readonly string[] = [];
+  private fault: HubError | undefined;
+  private farewell: HubError | undefined;
+
+  constructor(
+    private readonly ws: WebSocket,
+    readonly address: string,
+    private readonly timeoutMs: number,
+  ) {
+    ws.on('error', (error) => (this.fault ??= connectError(address, 'protocol', error.message, error)));
+    ws.on('message', (data, isBinary) => this.receive(data as Buffer, isBinary));
+    this.closed = new Promise((resolve) => {
+      ws.once('close', (code: number, reason: Buffer) => {
+        const error = this.fault ?? this.farewell ?? closeError(address, code, reason.toString('utf8'));
+        // The pending requests may or may not have taken effect.
+        const unknown = new HubError(error.code, error.message, { cause: error, outcome: 'unknown' });
+        for (const { reject } of this.waiting.values()) reject(unknown);
+        resolve({ error, addresses: this.addresses });
+      });
+    });
+    const hello = new Promise<Hello>((resolve) => (this.onHello = resolve));
+    this.greeted = Promise.race([hello, this.closed.then(({ error }) => Promise.reject(error))]);
+    ws.resume();
+  }
+
+  get hello(): Hello {
+    if (this.receivedHello === undefined) throw new Error('a session is handed out only after its hello');
+    return this.receivedHello;
+  }
+
+  private receive(data: Buffer, isBinary: boolean): void {
+    try {
+      if (isBinary) throw connectError(this.address, 'protocol', 'the hub sent a binary frame');
+      this.inbox.push(parseServerMessage(JSON.parse(data.toString('utf8'))));
+      if (!this.isBusy) void this.handleAll();
+    } catch (error) {
+      const foreign = connectError(this.address, 'protocol', 'the hub sent something that is not JSON', error);
+      this.fail(error instanceof HubError ? error : foreign);
+    }
+  }
+
+  /** In order. While a handler needs time, the socket is paused, so that no messages pile up in memory. */
+  private async handleAll(): Promise<void> {
+    this.isBusy = true;
+    try {
+      for (let next = this.inbox.shift(); next !== undefined; next = this.inbox.shift()) {
+        const handled = this.handle(next);
+        if (handled === undefined) continue;
+        this.isHeld = true;
+        this.ws.pause();
+        await handled;
+      }
+    } catch (error) {
+      this.inbox.length = 0;
+      this.fail(asHubError(error));
+    }
+    this.isBusy = false;
+    if (this.isHeld) this.ws.resume();
+    this.isHeld = false;
+  }
+
+  private handle(message: ServerMessage): void | Promise<void> {
+    switch (message.kind) {
+      case 'hello':
+        return this.greet(message);
+      case 'entries':
+        return this.onEntries?.(message);
+      case 'going_away':
+        this.addresses = message.addresses;
+        this.farewell ??= new HubError('going_away', visibleLine(message.message));
+        return;
+      default: {
+        const waiting = this.waiting.get(message.request);
+        waiting?.resolve(message);
+        // An error that answers none of our requests explains the close that follows.
+        if (waiting === undefined && message.kind === 'error') this.fault ??= fromWireError(message.error);
+      }
+    }
+  }
+
+  private greet(hello: Hello): void {
+    if (this.receivedHello !== undefined) return;
+    if (!hello.versions.includes(PROTOCOL_VERSION)) {
+      const what = `the hub uses protocol version ${hello.versions.join(', ')}, this ctx uses ${PROTOCOL_VERSION}`;
+      this.fail(connectError(this.address, 'protocol', what));
+      return;
+    }
+    this.receivedHello = hello;
+    this.clockOffsetMs = Date.parse(hello.time) - Date.now();
+    const onSilence = (ms: number): void =>
+      this.fail(new HubError('unreachable', `The hub at ${this.address} was silent for ${ms} ms.`));
+    void this.closed.then(watchSilence(this.ws, hello.limits.heartbeat_ms, () => this.isHeld, onSilence));
+    this.onHello(hello);
+  }
+
+  private fail(error: HubError): void {
+    this.fault ??= error;
+    this.ws.terminate();
+  }
+
+  /** @throws HubError from the hub, `timeout`, or the reason why the session ended */
+  async ask<K extends Answer['kind']>(body: RequestBody, kind: K): Promise<AnswerOf<K>> {
+    if (this.ws.readyState !== WebSocket.OPEN) {
+      throw new HubError('unreachable', `The session with the hub at ${this.address} has ended.`);
+    }
+    const request = ++this.requests;
+    const late = (): HubError => {
+      const what = `The hub at ${this.address} did not answer ${body.kind} within ${secondsText(this.timeoutMs)}.`;
+      return new HubError('timeout', what, { outcome: 'unknown' });
+    };
+    const answered = new Promise<Answer>((resolve, reject) => this.waiting.set(request, { resolve, reject }));
+    this.ws.send(body.kind === 'publish' ? publishText(request, body.entries) : JSON.stringify({ ...body, request }));
+    const answer = await within(this.timeoutMs, late, undefined, (signal) => unlessAborted(signal, answered)).finally(
+      () => this.waiting.delete(request),
+    );
+    if (answer.kind === 'error') throw fromWireError(answer.error);
+    if (answer.kind === kind) return answer as AnswerOf<K>;
+    const what = `The hub answered ${body.kind} with ${answer.kind}.`;
+    throw new HubError('unsupported_version', what, { outcome: 'unknown' });
+  }
+
+  /** @throws HubError when the whole request fails; errors of single entries are in the results */
+  async publish(entries: readonly PublishedEntry[]): Promise<readonly PublishResult[]> {
+    return (await this.ask({ kind: 'publish', entries }, 'published')).results;
+  }
+
+  syncPage(request: BodyOf<'sync'>): Promise<AnswerOf<'page'>> {
+    return this.ask({ kind: 'sync', ...request }, 'page');
+  }
+
+  /** At most once per session. @returns the hub's head when the listen began */
+  async listen(cursor: Cursor | undefined, wanted: Wanted | undefined, onEntries: EntriesHandler): Promise<Cursor> {
+    this.onEntries = onEntries;
+    return (await this.ask({ kind: 'listen', ...wanted, cursor }, 'listening')).head;
+  }
+
+  /** @throws HubError `forbidden`, or `invalid` when there are no such entries */
+  mark(order: MarkOrder): Promise<MarkReport> {
+    return this.ask({ kind: 'mark', ...order }, 'marked');
+  }
+
+  async status(): Promise<StatusInfo> {
+    return (await this.ask({ kind: 'status' }, 'status')).status;
+  }
+
+  async pageCode(): Promise<string> {
+    return (await this.ask({ kind: 'page_code' }, 'page_code')).code;
+  }
+
+  register(project: string, more: Omit<BodyOf<'register'>, 'project'> = {}): Promise<AnswerOf<'registered'>> {
+    return this.ask({ kind: 'register', project, ...more }, 'registered');
+  }
+
+  async clientList(): Promise<readonly ClientInfo[]> {
+    return (await this.ask({ kind: 'client_list' }, 'clients')).clients;
+  }
+
+  /** Resolves when the hub has answered a ping, or the session has ended. */
+  async answers(): Promise<void> {
+    const answered = new Promise<void>((resolve) => this.ws.once('pong', () => resolve()));
+    this.ws.ping(undefined, undefined, () => undefined);
+    await Promise.race([answered, this.closed]);
+  }
+
+  /** Ends the session at once, without the closing handshake that a silent hub would not answer. */
+  terminate(): void {
+    this.leave();
+    this.ws.terminate();
+  }
+
+  /** Ends the session; resolves when the socket is closed. @param graceMs time for the hub's answer */
+  async close(graceMs = CLOSE_GRACE_MS): Promise<void> {
+    this.leave();
+    this.ws.resume();
+    this.ws.close(1000);
+    const timer = setTimeout(() => this.ws.terminate(), graceMs);
+    await this.closed;
+    clearTimeout(timer);
+  }
+
+  private leave(): void {
+    this.farewell = new HubError('going_away', 'The session was closed by this side.');
+  }
+}

@@ -1,0 +1,292 @@
+/**
+ * The entry (PROTOCOL.md, section "Entry"): its types, validation, and the normal form of its content. Pure. Clients
+ * check these rules before they send an entry, and hubs before they store it.
+ */
+import { ENTRY_TYPES, type EntryType } from './entry-types';
+import { HubError, messageOf } from '../base/errors';
+import {
+  MAX_CLIENT_LENGTH,
+  MAX_CONTENT_BYTES,
+  MAX_ID_LENGTH,
+  MAX_META_VALUE_BYTES,
+  MAX_PROJECT_LENGTH,
+} from '../base/limits';
+import { jsonIn } from '../base/try-parse-json';
+
+export { ENTRY_TYPES, type EntryType };
+
+export const META_KEYS = ['display_name', 'host', 'tool', 'via'] as const;
+type MetaKey = (typeof META_KEYS)[number];
+/** Facts that the client reports; no decision depends on them. */
+export type EntryMeta = Readonly<Partial<Record<MetaKey, string>>>;
+
+/** An entry as a client sends it. */
+export interface PublishedEntry {
+  readonly id: string;
+  readonly type: EntryType;
+  /** Normal form: see {@link normalizeContent}. */
+  readonly content: string;
+  /** RFC 3339, kept as sent. */
+  readonly timestamp: string;
+  /** Optional; the hub refuses it with `origin_mismatch` unless it is the token's project. */
+  readonly origin?: string;
+  readonly meta?: EntryMeta;
+  /** Id of the entry that this one replaces. */
+  readonly supersedes?: string;
+  /** A person saw that the entry seems to contain a secret, and shared it anyway. The hub does not store this. */
+  readonly allow_secret?: true;
+}
+
+/** A published entry with the origin and client that the hub sets, before it has a place in the log. */
+export interface StampedEntry extends Omit<PublishedEntry, 'allow_secret'> {
+  readonly origin: string;
+  readonly client: string;
+}
+
+/** The kinds of marks on entries in the log. */
+export const MARK_KINDS = ['redacted', 'hidden', 'shown', 'outdated', 'wrong', 'unflagged'] as const;
+export type MarkKind = (typeof MARK_KINDS)[number];
+/** The marks that every reader of an entry may set. */
+export const FLAG_KINDS = ['outdated', 'wrong'] as const satisfies readonly MarkKind[];
+export type FlagKind = (typeof FLAG_KINDS)[number];
+export const isFlagKind = (kind: string): kind is FlagKind => (FLAG_KINDS as readonly string[]).includes(kind);
+/** A flag, or the mark that takes the last one back. */
+export type FlagChange = FlagKind | 'unflagged';
+export const changesFlag = (kind: MarkKind): kind is FlagChange => kind === 'unflagged' || isFlagKind(kind);
+
+/** A reader's mark that an entry is outdated or wrong. */
+export interface Flag {
+  readonly kind: FlagKind;
+  readonly client: string;
+  /** Untrusted text. */
+  readonly reason: string;
+}
+
+/** An entry, and the flag that somebody has set on it. */
+export type FlaggedEntry = StoredEntry & { readonly flag?: Flag };
+
+export type LineType = EntryType | 'mark';
+
+/** Marks entries of one project and type. Only clients that may read these entries get the mark. */
+export interface Mark {
+  readonly kind: MarkKind;
+  readonly origin: string;
+  readonly type: EntryType;
+  readonly ids: readonly string[];
+  /** Where the entries are in the hub's log, in the order of their ids. The hub adds this. */
+  readonly sequences?: readonly number[];
+}
+
+/** Ignores unknown members. Returns false for kinds that this version does not know. */
+export function isMark(value: unknown): value is Mark {
+  if (typeof value !== 'object' || value === null) return false;
+  const { kind, origin, type, ids } = value as Readonly<Record<string, unknown>>;
+  return (
+    (MARK_KINDS as readonly unknown[]).includes(kind) &&
+    typeof origin === 'string' &&
+    typeof type === 'string' &&
+    isEntryType(type) &&
+    Array.isArray(ids) &&
+    ids.every((id) => typeof id === 'string')
+  );
+}
+
+/** An entry in the log. The order of its keys is the order on disk. */
+export interface StoredEntry {
+  readonly id: string;
+  readonly type: EntryType;
+  readonly content: string;
+  /** Hash of the content's JSON string, as base64url. Copies of the entry outside the log have none. */
+  readonly content_sha256?: string;
+  readonly origin: string;
+  readonly client: string;
+  readonly timestamp: string;
+  readonly received_at: string;
+  readonly sequence: number;
+  readonly meta?: EntryMeta;
+  readonly supersedes?: string;
+  /** Only in lines of type `mark`, which mark entries and are not entries themselves. */
+  readonly mark?: Mark;
+  readonly digest: string;
+}
+
+/** Names an entry and its type. */
+export type EntryName = Pick<StoredEntry, 'type' | 'origin' | 'id'>;
+
+const ID = /^[A-Za-z0-9._:-]+$/;
+const PROJECT = /^[a-z0-9][a-z0-9._-]*$/;
+const CLIENT = /^[a-z0-9][a-z0-9._@-]*$/;
+const TIMESTAMP =
+  /^\d{4}-\d{2}-\d{2}[Tt](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,9})?(?:[Zz]|[+-](?:[01]\d|2[0-3]):[0-5]\d)$/;
+const WINDOWS_DEVICE = /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/;
+
+export const isEntryType = (value: string): value is EntryType => (ENTRY_TYPES as readonly string[]).includes(value);
+
+export const isEntryId = (value: string): boolean => value.length <= MAX_ID_LENGTH && ID.test(value);
+
+/** Identifies an entry: ids are unique only within a project. */
+export const entryKey = ({ origin, id }: { readonly origin: string; readonly id: string }): string => `${origin}/${id}`;
+
+export function isProjectName(value: string): boolean {
+  return (
+    value.length <= MAX_PROJECT_LENGTH && PROJECT.test(value) && !value.includes('..') && !WINDOWS_DEVICE.test(value)
+  );
+}
+
+/** Only with characters that the names of projects and clients may have. */
+export const plainName = (text: string, length: number): string =>
+  text
+    .normalize('NFKD')
+    .replaceAll(/\p{Mark}/gu, '')
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9._-]+/g, '-')
+    .replaceAll(/\.{2,}/g, '.')
+    .replace(/^[^a-z0-9]+/, '')
+    .slice(0, length)
+    .replace(/(?<![^a-z0-9])[^a-z0-9]+$/, '');
+
+/** Makes a valid project name from the name of a folder, or from the project's name in another system. */
+export function projectNameFrom(text: string): string {
+  const name = plainName(text, MAX_PROJECT_LENGTH);
+  return isProjectName(name) ? name : 'project';
+}
+
+export function isClientName(value: string): boolean {
+  return value.length <= MAX_CLIENT_LENGTH && CLIENT.test(value) && !value.includes('..');
+}
+
+const MONTH_DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+
+/** Checks that the day exists, because `Date` reads 31 September as 1 October. @param text begins like `YYYY-MM-DD` */
+export function isCalendarDay(text: string): boolean {
+  const [year, month, day] = [Number(text.slice(0, 4)), Number(text.slice(5, 7)), Number(text.slice(8, 10))];
+  const isLeapDay = month === 2 && day === 29 && year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
+  return isLeapDay || (day >= 1 && day <= (MONTH_DAYS[month - 1] ?? 0));
+}
+
+export const isTimestamp = (value: string): boolean =>
+  value.length <= 40 && TIMESTAMP.test(value) && isCalendarDay(value);
+
+const utf8 = new TextEncoder();
+
+export const utf8Length = (text: string): number => utf8.encode(text).length;
+
+/**
+ * Returns content in normal form: LF line ends, no byte order mark, no white space at the end, no blank lines at the
+ * start. Idempotent.
+ */
+export function normalizeContent(text: string): string {
+  return (text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text)
+    .replace(/^(?:[\uFEFF \t\n]*\n)?\uFEFF*/, '')
+    .trimEnd();
+}
+
+export function titleOf(content: string): string {
+  const end = content.indexOf('\n');
+  return end === -1 ? content : content.slice(0, end);
+}
+
+function fail(code: 'invalid' | 'too_large', message: string): never {
+  throw new HubError(code, message);
+}
+
+/**
+ * @throws HubError `too_large` above 1 MiB of UTF-8, `invalid` when empty, not in normal form, not valid Unicode, or
+ * with a NUL character
+ */
+export function checkContent(content: string): void {
+  // A UTF-16 code unit has at most three bytes in UTF-8, so most contents can be measured without encoding them.
+  const mayBeTooLarge = content.length * 3 > MAX_CONTENT_BYTES;
+  if (mayBeTooLarge && utf8Length(content) > MAX_CONTENT_BYTES) {
+    fail('too_large', `The content is larger than ${MAX_CONTENT_BYTES} bytes. Shorten it or share a link instead.`);
+  }
+  if (content === '') fail('invalid', 'The content is empty. Write at least a title line.');
+  if (!content.isWellFormed()) fail('invalid', 'The content is not valid Unicode (a lone surrogate).');
+  if (content.includes('\0')) fail('invalid', 'The content contains a NUL character.');
+  if (content !== normalizeContent(content)) {
+    fail('invalid', 'The content is not in normal form: LF line endings, no blank lines at its start or end.');
+  }
+}
+
+/** @throws HubError `invalid` for a value that is longer than 256 bytes, has several lines, or is not valid Unicode */
+export function checkMeta(meta: EntryMeta): void {
+  for (const [key, value] of Object.entries(meta)) {
+    if (utf8Length(value) > MAX_META_VALUE_BYTES || /[\n\r\0]/.test(value) || !value.isWellFormed()) {
+      fail('invalid', `meta.${key} must be one line of at most ${MAX_META_VALUE_BYTES} bytes of Unicode.`);
+    }
+  }
+}
+
+/** Checks what the types cannot express. @throws HubError `invalid` or `too_large`; the message names the field */
+export function checkPublishedEntry(entry: PublishedEntry): void {
+  if (!isEntryId(entry.id)) {
+    fail('invalid', `The id must be 1 to ${MAX_ID_LENGTH} characters of A-Z a-z 0-9 . _ : -`);
+  }
+  if (!isTimestamp(entry.timestamp)) {
+    fail('invalid', `Entry ${entry.id}: the timestamp must be RFC 3339, such as 2026-01-31T09:30:00Z.`);
+  }
+  if (entry.supersedes !== undefined && !isEntryId(entry.supersedes)) {
+    fail('invalid', `Entry ${entry.id}: supersedes must be an entry id.`);
+  }
+  if (entry.supersedes === entry.id) fail('invalid', `Entry ${entry.id}: an entry cannot supersede itself.`);
+  if (entry.meta !== undefined) checkMeta(entry.meta);
+  checkContent(entry.content);
+}
+
+// Reads entries from the lines of a hub's log or rejected list, an outbox or a ledger.
+
+/** The content of a line: an entry, `foreign` for one of another project, or an error that says what is wrong. */
+export type EntryLine = PublishedEntry | 'foreign' | HubError;
+
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
+
+/** The entry is either the whole line or its member `entry`. */
+function entryOf(line: Record<string, unknown>, origin: string, where: string): PublishedEntry | 'foreign' {
+  const inner = isObject(line['entry']) ? line['entry'] : line;
+  if (inner['origin'] !== undefined && inner['origin'] !== origin) return 'foreign';
+  const { id, type, content, timestamp, meta, supersedes } = inner as unknown as PublishedEntry;
+  const entry = {
+    id,
+    type,
+    content,
+    timestamp,
+    ...(meta === undefined ? {} : { meta }),
+    ...(supersedes === undefined ? {} : { supersedes }),
+  };
+  try {
+    if (!isEntryType(type)) throw new HubError('bad_data', `"${String(type)}" is not an entry type.`);
+    checkPublishedEntry(entry);
+  } catch (error) {
+    const why = messageOf(error);
+    throw new HubError('bad_data', `${where} is not an entry that can be published: ${why}`, { cause: error });
+  }
+  return entry;
+}
+
+/**
+ * @param file name of the file, for messages
+ * @param origin the project that would publish the entries
+ * @returns the entries, except those that a later line removes from the outbox
+ */
+export function entryLines(text: string, file: string, origin: string): readonly EntryLine[] {
+  const found = new Map<string, EntryLine>();
+  for (const [index, line] of text.split('\n').entries()) {
+    if (line.trim() === '') continue;
+    const where = `${file}, line ${index + 1},`;
+    try {
+      const value = jsonIn(line);
+      if (value === undefined) throw new HubError('bad_data', `${where} is not valid JSON.`);
+      if (!isObject(value)) throw new HubError('bad_data', `${where} is not an entry.`);
+      if (typeof value['settled'] === 'string') found.delete(value['settled']);
+      // A ledger's line about an entry that another machine sent has neither of these members.
+      else if ('content' in value || 'entry' in value) {
+        const entry = entryOf(value, origin, where);
+        found.set(entry === 'foreign' ? where : entry.id, entry);
+      }
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+      found.set(where, error);
+    }
+  }
+  return [...found.values()];
+}

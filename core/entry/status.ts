@@ -1,0 +1,257 @@
+/**
+ * Whether an entry holds, is only proposed, or is past, by its own words: the status of a decision, a field such as
+ * `**Superseded by**: 12`, a mark in the title, or a notice below it. Everything that lists, ranks or hands out entries
+ * asks here. Pure.
+ */
+import type { EntryType } from './entry-types';
+import { lazy } from '../base/lazy';
+import * as words from './status-words';
+import { anyOf, plain } from './status-words';
+
+export type Standing = 'holds' | 'proposed' | 'past';
+
+const word = (phrases: string): string => `${anyOf(phrases)}(?![a-z'])`;
+/** Only then is the word about the entry itself, and not an attribute of something else. */
+const ALONE = String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${word(words.FOLLOWS)}))`;
+const starting = (phrases: string): RegExp => new RegExp(`^${word(phrases)}${ALONE}`);
+
+const LATIN = lazy((): readonly (readonly [RegExp, Standing])[] => [
+  [new RegExp(`^${word(words.NOT_YET)}`), 'proposed'],
+  [new RegExp(`^${word(words.NO_LONGER)}`), 'past'],
+  [new RegExp(`^${word(words.NOT)} *${word(words.HOLDS)}${ALONE}`), 'past'],
+  [new RegExp(`^${word(words.NOT)} *${word(words.PAST)}${ALONE}`), 'holds'],
+  [starting(words.PAST), 'past'],
+  [starting(words.PROPOSED), 'proposed'],
+  [starting(words.HOLDS), 'holds'],
+  // The participle comes last: "durch 12 ersetzt".
+  [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${word(words.PAST)} *$`), 'past'],
+  [new RegExp(`^no longer (?:${word(words.HOLDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`), 'past'],
+  [
+    /^(?:we|this|it|not|do|gilt|geldt|wird|wordt).* (?:any ?more|any longer|nicht (?:mehr|langer)|niet (?:meer|langer))$/u,
+    'past',
+  ],
+  [/^(?:see|use) (?:adr|rfc)?[- #]*\d+ instead/, 'past'],
+  [/^.{1,40} (?:supersedes|replaces|obsoletes) (?:this|it)(?![a-z])/, 'past'],
+]);
+const LEADING = new RegExp(`^(?:${word(words.LEAD)}|l'|[\\d.]+(?= )) *`);
+
+function latin(clause: string): Standing | undefined {
+  for (let rest = clause; rest !== '';) {
+    const found = LATIN().find(([pattern]) => pattern.test(rest));
+    if (found !== undefined) return found[1];
+    const next = rest.replace(LEADING, '');
+    if (next === rest) return undefined;
+    rest = next;
+  }
+  return undefined;
+}
+
+/** Japanese and Chinese put the verdict last, and what it is about before it. */
+const SELF = '(?:(?:この|本|当|该|該|此|这|這)[^はが已被由 ]{1,6}(?:は|が)?)?';
+const BY = String.raw`(?:(?:[^をは]*(?:により|によって|にて|で|に|へ|から))|(?:已?(?:被|由|经|經)[^的]*?))?`;
+const TIME =
+  '(?:現在は?|既に|すでに|今は|もう|のち|後に|その後|已经|已經|现已|現已|目前|正在|后|後|已|现|現|暂时|暂|暫)?';
+const END = String.raw`(?:済み?|とする|とした|(?:さ|ら|え)?れ(?:た|ました|ています|ている)|え(?:た|ました)|しました|した|です|中|了|(?:为|為|至|成) ?\S+)?`;
+const cjk = (phrases: string): RegExp =>
+  new RegExp(`^${SELF} *${BY} *${TIME} *(?:${phrases.trim().split(/\s+/).join('|')}) *${END}$`, 'u');
+
+const CJK: readonly (readonly [RegExp, Standing])[] = [
+  [cjk(words.PROPOSED_CJK), 'proposed'],
+  [cjk(words.PAST_CJK), 'past'],
+  // Without an object, somebody else is the subject: "by 12 replaced".
+  [/^(?:已|[^被由]*[被由].*)?(?:取代|替代|替换|替換|代替|覆盖)(?:了|(?:为|為) ?\S+)?$/u, 'past'],
+  [cjk(words.HOLDS_CJK), 'holds'],
+];
+
+const IS_CJK = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}]/u;
+
+function ofClause(clause: string): Standing | undefined {
+  const [bare = ''] = /[\p{L}\p{N}](?:.*[\p{L}\p{N}])?/su.exec(clause) ?? [];
+  return IS_CJK.test(bare) ? CJK.find(([pattern]) => pattern.test(bare))?.[1] : latin(bare);
+}
+
+const ARROW = /[→⇒➡]|[-=]>/u;
+const BETWEEN_CLAUSES = /[,;:.!?()[\]{}|/–—。、,;:()【】](?=\D|$)|\s-{1,3}\s/u;
+
+/** What is said next is about the thing, and not about the decision: "Drop Node 16: End of life." */
+const REMOVES =
+  /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu;
+
+/** The last word counts, but nobody accepts an entry and calls it a draft in the same breath. */
+function ofStage(stage: string): Standing | undefined {
+  for (const part of stage.split(/[::](?=\s)/)) {
+    const found = part.split(BETWEEN_CLAUSES).flatMap((clause) => ofClause(clause) ?? []);
+    // What follows a colon is the reason.
+    if (found.length > 0) return found.findLast((standing) => standing !== 'proposed') ?? found.at(-1);
+    if (REMOVES.test(part)) return undefined;
+  }
+  return undefined;
+}
+
+const DATE =
+  /(?:(?<!\p{L})(?:on|am|vom|le|el|em|il|op|dnia|per) )?(?:(\d{4})[-‑/.年](\d{1,2})[-‑/.月](\d{1,2})日?|(\d{1,2})[./-](\d{1,2})[./-](\d{4}))/u;
+
+function stepIn(line: string) {
+  const [, year, month = '', date = '', first = '', second = '', last = ''] = DATE.exec(line) ?? [];
+  const parts = year === undefined ? [last, second, first] : [year, month, date];
+  const day = parts.map((part) => part.padStart(2, '0')).join('');
+  const stages = line.replace(new RegExp(DATE, 'gu'), ' ').split(ARROW);
+  const found = stages.map(ofStage);
+  const standing = found.findLast((each) => each !== undefined);
+  // All choices of a template that nobody has filled in.
+  const isTemplate = stages.length === 1 && /[|/].*[|/]/.test(line) && !/\d/.test(line);
+  const choices = isTemplate ? new Set(line.split(/[|/]/).map(ofClause)) : undefined;
+  return standing === undefined || (choices?.has('proposed') === true && choices.has('past'))
+    ? []
+    : [{ day, standing }];
+}
+
+const EMOJI: readonly (readonly [RegExp, Standing])[] = [
+  [/[❌🚫⛔🗑🪦☠✖🔴👎]/u, 'past'],
+  [/[🚧📝🤔💬⏳⌛🟡✏🗳❓]/u, 'proposed'],
+];
+
+const MOST_READ = 2_000;
+const MOST_KNOWN = 1_000;
+
+/** Statuses and names of fields repeat, and are read again with every search. */
+function remembered<T>(work: (text: string) => T): (text: string) => T {
+  const known = new Map<string, { readonly result: T }>();
+  return (text) => {
+    const found = known.get(text) ?? { result: work(text) };
+    if (known.size >= MOST_KNOWN) known.clear();
+    known.set(text, found);
+    return found.result;
+  };
+}
+
+const ofWords = remembered((text) => (text === '' ? undefined : ofClause(plain(text))));
+const ofStatus = remembered(readStatus);
+
+/** @param status in any form, such as a dated list @returns `undefined` when no word of it says anything */
+const standingOfStatus = (status: string): Standing | undefined => ofStatus(status.slice(0, MOST_READ));
+
+const STRUCK = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;
+const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
+
+function readStatus(status: string): Standing | undefined {
+  // What ctx writes. The patterns for all other words take long to make.
+  if (status === 'Accepted') return 'holds';
+  const drawn = status.replaceAll(BADGE, (_, words: string) => words.replaceAll('%20', ' '));
+  const written = drawn.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ');
+  const left = written.replaceAll(STRUCK, ' ');
+  if (left !== written && !/[\p{L}\p{N}]/u.test(left)) return ofClause(plain(written)) === 'past' ? 'holds' : 'past';
+  const ticked = /\[x\]/i.test(left)
+    ? [...left.matchAll(/\[x\]([^[\n]*)/gi)].map(([, text = '']) => text).join('\n')
+    : left;
+  const bare = ticked.replaceAll(/\]\([^()\s]*\)/g, ']').replaceAll(/^[ \t]*>+|[*_`]+|&\w+;/gm, ' ');
+  const steps = plain(bare)
+    .split(/[\n;;]|<br ?\/? ?/)
+    .map((line) => line.replaceAll(/(?<=\p{L})[-_]+(?=\p{L})|\s+/gu, ' ').trim())
+    .flatMap(stepIn);
+  const isDated = steps.length > 1 && steps.every(({ day }) => day !== '000000');
+  const inOrder = isDated ? steps.toSorted((a, b) => a.day.localeCompare(b.day)) : steps;
+  const found = inOrder.map(({ standing }) => standing);
+  if (isDated) return found.at(-1);
+  const [sign] = EMOJI.flatMap(([pattern, standing]) => (pattern.test(written) ? [standing] : []));
+  const isStruck = [...written.matchAll(STRUCK)].some(([, a, b]) => ofWords(a ?? b ?? '') === 'holds');
+  return (['past', 'holds', 'proposed'] as const).find((each) => found.includes(each)) ?? (isStruck ? 'past' : sign);
+}
+
+const NAMES = 'status|state|stand|statut|[ée]tat|estado|situa[cç][aã]o|stato|staat|stan|ステータス|状態|状态|狀態';
+const FIELD = /^\*\*([^*\n]{2,40}?)(?:\*\*[ \t]*[::]|[::][ \t]*\*\*)[ \t]*/gmu;
+const IS_STATUS = new RegExp(`^(?:${NAMES})$`, 'iu');
+/** "Rejected because" and "Dropped" are about alternatives. */
+const NAMES_SUCCESSOR =
+  / (?:by|durch|par|por|pel[ao]|da|door|przez)$|^(?:deprecated|obsolete|superseded|retired|withdrawn|veraltet)$/i;
+const NO_VALUE = /^(?:no|none|false|na|never|nein|non|nie|nee|notyet)?$/i;
+
+function isInFence(text: string): boolean {
+  let open = '';
+  for (const [fence] of text.matchAll(/^(?:`{3,}|~{3,})/gm)) {
+    if (open === '') open = fence;
+    else if (fence.startsWith(open)) open = '';
+  }
+  return open !== '';
+}
+
+/** What the fields say: a status, or one such as `**Superseded by**: 12`. */
+function ofFields(text: string): Standing | undefined {
+  const fields = [...text.matchAll(FIELD)];
+  let status: Standing | undefined;
+  for (const [at, { 0: start, 1: name = '', index }] of fields.entries()) {
+    const isStatus = IS_STATUS.test(name);
+    if ((!isStatus && !(NAMES_SUCCESSOR.test(name) && ofWords(name) === 'past')) || isInFence(text.slice(0, index)))
+      continue;
+    const value = text.slice(index + start.length, fields[at + 1]?.index).trim();
+    if (isStatus) status ??= standingOfStatus(value);
+    else if (!NO_VALUE.test((value.split('\n', 1)[0] ?? '').replaceAll(/\W/g, ''))) return 'past';
+  }
+  return status;
+}
+
+/** "We do not use it any more" is a rule, and not a notice about it. */
+const IS_RULE = /^\W*(?:we|wir|do|don['’]t|use|see|not|no|nicht|kein\p{L}*)(?!\p{L})|: (?:an?|the) /iu;
+const IN_BRACKETS = [/^\W{0,9}[[(【]([^\])】]{2,60})[\])】]/u, /[[(【]([^[(【\])】]{2,60})[\])】]\W{0,9}$/u];
+const BEFORE_COLON = /^\W{0,9}([^::]{3,30})[::] /u;
+const IS_FIELD = /^\*\*[^*]+(?:\*\*[::]|[::]\*\*)/u;
+const MAX_TITLE = 500;
+const MAX_NOTICE = 100;
+
+/** `[Superseded] Use moment.js`, `Deprecated: …`, `… (obsolete)`, `~~Use moment.js~~`. */
+function ofTitle(title: string): Standing | undefined {
+  if (title.length > MAX_TITLE) return undefined;
+  if (/^\W*~~[^~]+~~\W*$/u.test(title)) return 'past';
+  const marks = IS_RULE.test(title) ? IN_BRACKETS : [...IN_BRACKETS, BEFORE_COLON];
+  const said = marks.flatMap((mark) => ofWords(mark.exec(title)?.[1] ?? '') ?? []);
+  return said.find((standing) => standing !== 'holds');
+}
+
+const LABEL =
+  /^\W*(?:(?:note|notice|update|warning|hinweis|achtung|nota|remarque|attention|aviso|opmerking|uwaga|注意|備考|注)[:: *]+)?/iu;
+
+/** "End of life." below "Drop Node 16" is the reason: things end so, and not decisions. */
+const OF_THINGS = /^\W*(?:end of life|eol|un(?:used|supported|maintained)|discontinued|legacy|dead)(?!\p{L})/iu;
+const OF_DECISIONS = /^\W*(?:super|reject|replaced by|withdrawn|overruled|revoked)/iu;
+
+/** A notice stands directly below the title: `> **Superseded** by 12`. */
+function isPastNotice(line: string, title: string): boolean {
+  if (IS_FIELD.test(line) || OF_THINGS.test(line) || (REMOVES.test(title) && !OF_DECISIONS.test(line))) return false;
+  // Long plain lines are the text of the entry. This test saves most of the time.
+  if ((line.length > MAX_NOTICE && /^[\p{L}\p{N}`]/u.test(line)) || IS_RULE.test(line)) return false;
+  const [said = ''] = line
+    .slice(0, MAX_TITLE)
+    .replaceAll(/[*_`]+/g, '')
+    .replace(LABEL, '')
+    .split(BETWEEN_CLAUSES, 1);
+  return ofClause(plain(said)) === 'past';
+}
+
+/** What an entry says about itself. A newer version makes an older one past, whatever that says. */
+interface Said {
+  /** In normal form: the first line is the title. */
+  readonly content: string;
+  readonly superseded_by?: string | undefined;
+  readonly type?: EntryType | undefined;
+  /** As it was worked out when the entry came in. */
+  readonly standing?: Standing | undefined;
+}
+
+/** What its project says while the code that an entry names is gone. */
+export const doubtIn = (content: string): string | undefined => /^\*\*Not confirmed\*\*: (.+)$/m.exec(content)?.[1];
+
+/** As the state of a task is shared. A decision that is done holds. */
+const SETTLED_TASK = /^\*\*Status\*\*: (?:Done|Skipped)$/m;
+
+export function standingOf({ content, superseded_by, type, standing }: Said): Standing {
+  if (superseded_by !== undefined) return 'past';
+  if (standing !== undefined) return standing;
+  if (type === 'task' && SETTLED_TASK.test(content)) return 'past';
+  const [title = '', ...below] = content.split('\n', 4);
+  const said = ofFields(content);
+  const marked = said === 'past' ? said : ofTitle(title);
+  const notice = below.find((line) => line.trim() !== '');
+  return marked === 'past' || (notice !== undefined && isPastNotice(notice, title))
+    ? 'past'
+    : (said ?? marked ?? 'holds');
+}

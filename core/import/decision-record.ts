@@ -1,0 +1,195 @@
+/** Converts one decision (ADR, MADR, Nygard, Y-statement) to our fields. Other sections keep their names. Pure. */
+import type { HeadingBlock } from '../markdown/blocks';
+import { datedText, findDate, isOnlyDate } from '../markdown/dates';
+import { capitalized, draftField, isPlaceholder } from '../markdown/fields';
+import { isKindOfConsequence, isOwnName, isSummary, partOf, plainName } from './field-names';
+import type { FoundEntry } from './parsed-entries';
+import { labelledIn, type Part } from './labels';
+import { isLogTitle, isNumbered } from './source-locations';
+import { headingsOf } from './section-tree';
+import { isOnlyNumber, leadOf, titleOfFile, withoutNumber } from './titles';
+
+/** MADR gives decision and reason in one sentence: `Chosen option: "X", because Y`. */
+const CHOSEN =
+  /^(?:chosen option|gewählte option|option (?:retenue|choisie)|opción elegida|opção escolhida|gekozen optie):/i;
+const BECAUSE = /(?<!\p{L})(?:because|weil|parce que|porque|omdat)(?!\p{L})/iu;
+
+function splitReason(fields: Record<string, string>): void {
+  const { decision = '', rationale } = fields;
+  const [sentence = ''] = decision.split('\n', 1);
+  const because = rationale === undefined && CHOSEN.test(sentence) ? BECAUSE.exec(sentence) : null;
+  if (because === null) return;
+  const [word] = because;
+  const reason = decision.slice(because.index + word.length).trim();
+  if (reason === '') return;
+  fields['decision'] = sentence.slice(0, because.index).trimEnd().replace(/,$/, '');
+  // A reason that begins with a list stays a list.
+  fields['rationale'] = /^(?:[-*+]|\d+[.)])\s/.test(reason) ? reason : `${capitalized(word)} ${reason}`;
+}
+
+/** For sections whose name cannot become `**Name**: …`. */
+const OTHER = 'notes';
+
+/** `2. Risks & Costs:` becomes `Risks & Costs`. @returns also whether the name says everything that the heading says */
+function fieldFor(heading: string) {
+  if (isKindOfConsequence(heading)) return { field: 'consequence', isSaid: false };
+  if (isOwnName(heading)) return { field: partOf(heading) ?? OTHER, isSaid: true };
+  const words = heading
+    .replaceAll(/[*`:]/g, '')
+    .replaceAll(/[_\s]+/g, ' ')
+    .trim();
+  const name = words.replace(/^\d{1,3}[.) ]\s*/, '');
+  const canBeField = /^\p{L}[\p{L}\p{M}\p{N} &-]{0,40}$/u.test(name);
+  return { field: canBeField ? draftField(name) : OTHER, isSaid: canBeField };
+}
+
+function fieldsOf(parts: readonly Part[]): Record<string, string> {
+  const fields: Record<string, string> = {};
+  for (const { name, text } of parts) {
+    // `Issue: #12` and `Impact: high` say something else than the sections with these names.
+    const isWord = /^(?:issue|impact)$/i.test(name) && /^\s*\S+\s*$/.test(text);
+    const { field, isSaid } = isWord ? { field: name.toLowerCase(), isSaid: true } : fieldFor(name);
+    const value = isSaid ? text.trim() : `### ${name}\n\n${text.trim()}`;
+    const before = fields[field];
+    if (text.trim() !== '') fields[field] = before === undefined ? value : `${before}\n\n${value}`;
+  }
+  if (fields['status'] !== undefined) fields['status'] = capitalized(fields['status']);
+  splitReason(fields);
+  return fields;
+}
+
+const textOf = (text: string, { textStart, textEnd }: HeadingBlock): string => text.slice(textStart, textEnd).trim();
+
+/**
+ * Headings of the highest level below the title begin a section; if that level only groups the parts of the decision,
+ * then those of the next one too. In a section for which we have a field, headings of the next level also begin one,
+ * starting with the first that has its own field: MADR puts the consequences below the outcome.
+ */
+function sectionsOf(headings: readonly HeadingBlock[], text: string): readonly HeadingBlock[] {
+  const own = new Set(headings.filter((each) => isOwnName(textOf(text, each))));
+  const highest = [...(own.size === 0 ? headings : own)].reduce((least, each) => Math.min(least, each.level), Infinity);
+  const level = Math.max(2, highest);
+  let isOpen = false;
+  let isSplit = false;
+  return headings.filter((each) => {
+    if (each.level <= level) {
+      isOpen = own.has(each);
+      isSplit = false;
+      return true;
+    }
+    isSplit ||= isOpen && own.has(each) && each.level === level + 1;
+    return isSplit && each.level === level + 1;
+  });
+}
+
+/** A decision in its parts, whose texts are as written. */
+export interface RecordParts {
+  readonly title: string | undefined;
+  /** Settings, values above the first section, and sections, in this order. */
+  readonly parts: readonly Part[];
+  readonly body: string;
+}
+
+export function partsOfRecord(text: string, settings: readonly Part[] = []): RecordParts {
+  const headings = headingsOf(text);
+  const [first] = headings;
+  const name = first === undefined ? '' : textOf(text, first);
+  const title = isOwnName(name) || isSummary(name) ? undefined : first;
+  const sections = sectionsOf(title === undefined ? headings : headings.slice(1), text);
+  const { values, rest } = labelledIn(text.slice(title?.end ?? 0, sections[0]?.start));
+  const above = title === undefined ? '' : text.slice(0, title.start).trim();
+  const texts = sections.map((each, at) => ({
+    name: textOf(text, each),
+    text: text.slice(each.end, sections[at + 1]?.start),
+  }));
+  return { title: title && name, parts: [...settings, ...values, ...texts], body: `${above}\n\n${rest}`.trim() };
+}
+
+/** `_Accepted on 20 Oct 2020 by the platform team_`: a short line at the top, and no sentence about something else. */
+const shortLines = (body: string): readonly string[] =>
+  body
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+    .slice(0, 3)
+    .filter((line) => line.length <= 80 && line.split(/\s+/).length <= 10);
+
+/** @param names of the file and its folder, which may have the date @returns also the part that says nothing else */
+function dateOf({ title = '', parts, body }: RecordParts, names: readonly string[]) {
+  const named = (wanted: string): readonly Part[] => parts.filter(({ name }) => partOf(name) === wanted);
+  for (const part of ['date', 'status', 'history'].flatMap(named)) {
+    const date = findDate(part.text);
+    if (date !== undefined) return { date, part: isOnlyDate(part.text, date) ? part : undefined };
+  }
+  const texts = [title, ...names, ...shortLines(body), ...named('updated').map(({ text }) => text)];
+  const dates = texts.map(findDate).filter((date) => date !== undefined);
+  return { date: dates.find(({ isMonth }) => isMonth !== true) ?? dates[0] };
+}
+
+const Y_STATEMENT = /\bin the context of\b[\s\S]*\b(?:decided|chose|choose)\b/i;
+
+/** Front matter for the navigation of a web site. */
+export const isNavigation = ({ name }: Part): boolean =>
+  /^(?:layout|(?:grand_)?parent|nav_order|has_children|permalink|sidebar_\w+|slug)$/.test(name);
+
+export function decisionOf(record: RecordParts, names: readonly string[]): FoundEntry {
+  const { title = '', parts, body } = record;
+  const [file = ''] = names;
+  const { date, part: datePart } = dateOf(record, names);
+  const titled = parts.find(({ name }) => partOf(name) === 'title');
+  const isTitle = title !== '' && !hasNoTitle(title) && !isOnlyNumber(title);
+  const hasTitle = isTitle && (isNumbered(file) || !isLogTitle(title));
+  // Front matter often repeats the title.
+  const isSaid = titled !== undefined && (!hasTitle || plainName(title).includes(plainName(titled.text)));
+  const fields = fieldsOf(
+    parts.filter((part) => part !== datePart && !(isSaid && part === titled) && !isNavigation(part)),
+  );
+  const isStatement = fields['decision'] === undefined && Y_STATEMENT.test(body);
+  // `[2025-05-02 09:12] - Use Redis`, perhaps as a list item.
+  const dated = datedText((fields['decision'] ?? '').replace(/^[-*+][ \t]+/, ''));
+  const led = date === undefined && dated?.isApart === true ? dated : undefined;
+  if (led !== undefined) fields['decision'] = led.said;
+  const titleElsewhere = (): string => {
+    const named = titled?.text.trim();
+    // RFCs have names such as `feature_flags`.
+    if (named !== undefined) return /^[a-z\d]+(?:_[a-z\d]+)+$/i.test(named) ? titleOfFile(named) : withoutNumber(named);
+    // A log with one decision has only the title of the log.
+    const isNameless = file === '' || isLogTitle(title) || isOnlyNumber(title);
+    const lead = isNameless ? leadOf((fields['decision'] ?? '').replace(/^[-*+\s]+/, '')) : undefined;
+    return lead ?? titleOfFile(file);
+  };
+  return {
+    type: 'decision',
+    key: '',
+    title: hasTitle ? withoutNumber(title) : titleElsewhere(),
+    date: date ?? led?.date,
+    fields: isStatement ? { ...fields, decision: body } : fields,
+    body: body === '' || isStatement ? undefined : body,
+  };
+}
+
+/** How many of the standard fields a decision has in its own words. */
+export const ownParts = ({ parts }: RecordParts): number =>
+  new Set(parts.filter(({ name }) => isOwnName(name)).map(({ name }) => fieldFor(name).field)).size;
+
+const LABELS =
+  /^(?:\d+|[a-z]{2}|adrs?|madr|nygard|architect\w+|decisions?|records?|short|bare|minimal|full|long|simple|the|my)$/;
+const TEMPLATE = /^(?:template|vorlage|modele|plantilla|modelo|modello|sjabloon|szablon|テンフレート|模板)s?$/;
+const NO_TITLE =
+  /^(?:(?:short|adr|decision|number|nnnn?|xxxx?) )*(?:title|titel|titre|titulo|titolo|tytul|タイトル|标题)(?: of .*)?$/;
+
+const hasNoTitle = (title: string): boolean => NO_TITLE.test(plainName(title)) || isPlaceholder(withoutNumber(title));
+
+export function isTemplateName(fileName: string): boolean {
+  const words = plainName(fileName.replace(/\.\w+$/, '')).split(' ');
+  const [first = '', ...more] = words.filter((word) => !LABELS.test(word));
+  return more.length === 0 && TEMPLATE.test(first);
+}
+
+/** A form to fill in: it says so in its name, or has neither a number nor a title. */
+export function isTemplate(fileName: string, { title: heading, parts }: RecordParts): boolean {
+  if (isTemplateName(fileName)) return true;
+  const title = heading ?? parts.find(({ name }) => partOf(name) === 'title')?.text ?? '';
+  const own = parts.filter(({ name }) => isOwnName(name));
+  if (own.length > 1 && own.every(({ text }) => isPlaceholder(text))) return true;
+  return title !== '' && hasNoTitle(title) && (!isNumbered(fileName) || own.some(({ text }) => isPlaceholder(text)));
+}

@@ -1,0 +1,408 @@
+/**
+ * The entries that a hub has sent to this machine: one file for all projects that may read the same ones. It can always
+ * be read again from the hub, so a damaged file costs only time. Any number of processes may add what they receive.
+ */
+import fs from 'node:fs';
+import { entryKey, type Flag, type StoredEntry, titleOf } from '../../entry/entry';
+import type { Cursor } from '../../protocol/log-line';
+import { chainsOf, fairShare } from '../../entry/version-chains';
+import { standingOf } from '../../entry/status';
+import { flagOf, type Flags, replacesFlag } from '../../sync/entry-flags';
+import type { PlacedMark } from '../../sync/validate-incoming';
+import { Database } from '../database/database';
+import type { Row, Sqlite } from '../database/sqlite';
+import { indexText } from './full-text-index';
+import { EMPTY, SCHEMA } from './schema';
+
+/** How far the hub has been read, and what was asked for. */
+export interface Reading {
+  /** Changes whenever everything is read again. */
+  readonly epoch: string;
+  /** Absent = nothing yet. */
+  readonly cursor?: Cursor | undefined;
+  /** Only entries that the hub received after this time were asked for; RFC 3339. */
+  readonly since?: string | undefined;
+  /** Sequence of the last mark that made hidden entries visible again. Everything was read again after it. */
+  readonly shown?: number | undefined;
+  /** Projects whose entries are not complete, because the file was made from the folder of such a project. */
+  readonly lacks?: readonly string[] | undefined;
+  /** Folders of older versions whose entries are here. */
+  readonly adopted?: readonly string[] | undefined;
+  /** When the hub last answered, by this machine's clock; RFC 3339. */
+  readonly at?: string | undefined;
+  /** The cursor of the previous subscription, whose entries fill in until the first sync. Ignored once `cursor` is set. */
+  readonly seeded?: Cursor | undefined;
+  /** How many of the retractions in this database were also applied to the user's other files. */
+  readonly swept?: number | undefined;
+}
+
+export const isSeeded = (reading: Reading | undefined): boolean =>
+  reading?.seeded !== undefined && reading.cursor === undefined;
+
+/** Whether it is known exactly enough when the hub last answered. */
+export const isNoted = (reading: Reading | undefined): boolean => Date.now() - Date.parse(reading?.at ?? '') < 30_000;
+
+/** What a hub sends in one message. */
+export interface Received {
+  /** The sender's position before it; entries follow without a gap. 0 = from the start. */
+  readonly after: number;
+  /** Checked, and in order. */
+  readonly entries: readonly StoredEntry[];
+  readonly marks: readonly PlacedMark[];
+  readonly cursor: Cursor;
+}
+
+/** What an older version had stored for a project. */
+export interface Adopted {
+  readonly entries: readonly StoredEntry[];
+  readonly flags: Flags;
+  readonly reading: Partial<Reading> & { readonly cursor: Cursor };
+}
+
+/** Entries per transaction, so that other processes can search during a long copy. */
+const BATCH_SIZE = 500;
+
+/** Of each type, as many entries are also copied to files for people and agents: the newest of each project in turn. */
+const COPIED_PLACES = 1_000;
+/** A longer entry takes the place of several. */
+const PLACE_LENGTH = 32 * 1024;
+
+/** As it is stored here, and copied for people. */
+const lineOf = (entry: StoredEntry): string => JSON.stringify({ ...entry, content_sha256: undefined });
+export const entryIn = (line: unknown): StoredEntry => JSON.parse(String(line)) as StoredEntry;
+
+export function readingIn(sql: Sqlite): Reading | undefined {
+  const [row] = sql.all('select value from state');
+  return row === undefined ? undefined : (JSON.parse(String(row['value'])) as Reading);
+}
+
+function setReading(sql: Sqlite, reading: Reading): void {
+  sql.run('delete from state');
+  sql.run('insert into state values (?)', JSON.stringify(reading));
+}
+
+const newReading = (more: Partial<Reading>): Reading => ({ epoch: Math.random().toString(36).slice(2), ...more });
+
+/** All versions of an entry lead to the last one in the log, in whatever order they arrive. */
+function joinVersions(sql: Sqlite, entry: StoredEntry): void {
+  const { origin, id, supersedes = id } = entry;
+  const later = 'select 1 from entries where origin = ? and supersedes = ? limit 1';
+  // Nearly every entry has only one.
+  if (entry.supersedes === undefined && sql.all(later, origin, id).length === 0) return;
+  // A plus keeps SQLite from reading all entries of the project.
+  const near = 'select coalesce(newest, id) from entries where';
+  const ends = `${near} +origin = ? and id in (?, ?) union ${near} origin = ? and supersedes in (?, ?)`;
+  const found = sql.all(
+    `select id from entries where +origin = ? and id in (${ends}) order by sequence desc`,
+    ...[origin, origin, id, supersedes, origin, id, supersedes],
+  );
+  const [newest, ...older] = found.map((row) => String(row['id']));
+  for (const each of older) {
+    sql.run('update entries set newest = ? where +origin = ? and id = ?', newest ?? id, origin, each);
+    sql.run('update entries set newest = ? where origin = ? and newest = ?', newest ?? id, origin, each);
+  }
+}
+
+/** In UTC, so that the texts have the order of the times. A wrong clock keeps no entry above all later ones. */
+export function writtenAt({ timestamp, received_at }: Pick<StoredEntry, 'timestamp' | 'received_at'>): string {
+  return new Date(Math.min(Date.parse(timestamp), Date.parse(received_at))).toISOString();
+}
+
+/** Before a statement that may change several rows, SQLite would write out the full-text index. */
+const COUNT = 'update totals set entries = entries + ?, length = length + ? where rowid = 1';
+
+/**
+ * A new version has the time of the edit, but readers want to know since when something holds. With another title it is
+ * another decision.
+ */
+function withFirstTime(sql: Sqlite, entry: StoredEntry): StoredEntry {
+  const { origin, supersedes } = entry;
+  if (supersedes === undefined) return entry;
+  const [row] = sql.all('select line from entries where +origin = ? and id = ?', origin, supersedes);
+  const earlier = row && entryIn(row['line']);
+  const isEdit = earlier !== undefined && titleOf(earlier.content) === titleOf(entry.content);
+  return isEdit ? { ...entry, timestamp: earlier.timestamp } : entry;
+}
+
+function add(sql: Sqlite, received: StoredEntry): void {
+  const { sequence, id, origin, type, supersedes } = received;
+  if (sql.all('select 1 from entries where sequence = ?', sequence).length > 0) return;
+  const entry = withFirstTime(sql, received);
+  const line = lineOf(entry);
+  const values = [sequence, id, origin, type, writtenAt(entry), supersedes ?? null, null, line, standingOf(entry)];
+  sql.run('insert into entries values (?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
+  sql.run(COUNT, 1, entry.content.length);
+  sql.run('insert into copied values (?, ?, ?, ?)', type, sequence, origin, Math.ceil(line.length / PLACE_LENGTH));
+  sql.run('insert into words (rowid, telling, rest, labels) values (?, ?, ?, ?)', sequence, ...indexText(entry));
+  joinVersions(sql, entry);
+}
+
+/** Chooses again only when half as many have been added. */
+function chooseCopied(sql: Sqlite): void {
+  for (const row of sql.all('select type, sum(places) places from copied group by type')) {
+    if (Number(row['places']) <= COPIED_PLACES * 1.5) continue;
+    const type = String(row['type']);
+    const newest = sql.all('select sequence, origin, places from copied where type = ? order by sequence desc', type);
+    const lines = newest as readonly { readonly sequence: number; readonly origin: string; readonly places: number }[];
+    const kept = fairShare(lines, COPIED_PLACES, ({ places }) => places);
+    for (const each of lines) {
+      if (!kept.has(each)) sql.run('delete from copied where type = ? and sequence = ?', type, each.sequence);
+    }
+  }
+}
+
+/** The index needs the same text again to forget it. @returns whether the entry was there */
+function remove(sql: Sqlite, origin: string, id: string): boolean {
+  const rows = sql.all('select line from entries where id = ? and origin = ?', id, origin);
+  for (const { line } of rows) {
+    const entry = entryIn(line);
+    const columns = "insert into words (words, rowid, telling, rest, labels) values ('delete', ?, ?, ?, ?)";
+    sql.run(columns, entry.sequence, ...indexText(entry));
+    sql.run('delete from entries where sequence = ?', entry.sequence);
+    sql.run(COUNT, -1, -entry.content.length);
+    sql.run('delete from copied where type = ? and sequence = ?', entry.type, entry.sequence);
+  }
+  return rows.length > 0;
+}
+
+/** After the removal of entries, older versions may be the newest again. */
+function renewVersions(sql: Sqlite, origin: string): void {
+  const changes = sql.all(
+    'select id, supersedes from entries where origin = ? and supersedes > ? order by sequence',
+    ...[origin, ''],
+  );
+  const chains = chainsOf(changes as unknown as readonly { readonly id: string; readonly supersedes: string }[]);
+  for (const { id, sequence } of sql.all(
+    'select id, sequence from entries where origin = ? and newest > ?',
+    origin,
+    '',
+  )) {
+    const newest = chains.get(String(id))?.at(-1)?.id;
+    const newer = newest === id ? undefined : newest;
+    sql.run('update entries set newest = ? where sequence = ?', newer ?? null, Number(sequence));
+  }
+}
+
+function mark(sql: Sqlite, placed: PlacedMark): void {
+  const { kind, origin, ids } = placed;
+  const flag = flagOf(placed);
+  for (const id of ids) {
+    if (replacesFlag(placed)) sql.run('delete from flags where origin = ? and id = ?', origin, id);
+    if (flag !== undefined) sql.run('insert into flags values (?, ?, ?)', origin, id, JSON.stringify(flag));
+    if (kind === 'redacted' || kind === 'hidden') remove(sql, origin, id);
+  }
+  if (kind === 'redacted' || kind === 'hidden') renewVersions(sql, origin);
+  if (kind === 'redacted') sql.run('insert into taken_back values (?, ?, ?)', origin, placed.at, JSON.stringify(ids));
+}
+
+export type Retraction = Pick<PlacedMark, 'origin' | 'ids' | 'at'>;
+
+export const retractionsIn = (sql: Sqlite): readonly Retraction[] =>
+  sql.all('select origin, ids, at from taken_back').map(({ origin, ids, at }) => ({
+    origin: String(origin),
+    ids: JSON.parse(String(ids)) as readonly string[],
+    at: String(at),
+  }));
+
+/** Adds entries that don't come from the hub's stream. Their source may have missed a retraction. */
+function addUnlessRetracted(sql: Sqlite, entries: readonly StoredEntry[]): void {
+  const retracted = new Set(retractionsIn(sql).flatMap(({ origin, ids }) => ids.map((id) => entryKey({ origin, id }))));
+  for (const entry of entries) if (!retracted.has(entryKey(entry))) add(sql, entry);
+  chooseCopied(sql);
+}
+
+type EntryTest = (entry: StoredEntry) => boolean;
+
+export class ReceivedEntries {
+  private readonly database: Database;
+
+  constructor(
+    readonly file: string,
+    onNotice?: (message: string) => void,
+  ) {
+    this.database = new Database({
+      file,
+      what: 'the received entries',
+      schema: SCHEMA,
+      onDamaged: () => onNotice?.(`${file} was damaged; ctx reads the entries from the hub again.`),
+    });
+  }
+
+  /** All of `work` sees the same state. @returns `undefined` when nothing was received yet */
+  read<T>(work: (sql: Sqlite) => T): Promise<T | undefined> {
+    return this.database.read(work);
+  }
+
+  reading(): Promise<Reading | undefined> {
+    return this.read(readingIn);
+  }
+
+  /**
+   * Called when the hub has answered, before it is read.
+   * @param since used only when nothing was read yet
+   * @param isCurrent whether the hub has nothing new
+   */
+  begin(since: string | undefined, isCurrent: boolean): Promise<Reading> {
+    return this.database.write((sql) => {
+      const at = isCurrent ? { at: new Date().toISOString() } : {};
+      // Seeded entries were never checked against the hub's history, which a restore may have changed.
+      if (isSeeded(readingIn(sql))) sql.exec(EMPTY);
+      const reading = { ...(readingIn(sql) ?? newReading({ since })), ...at };
+      setReading(sql, reading);
+      return reading;
+    });
+  }
+
+  /**
+   * Adds what the file does not have yet; durable when it resolves.
+   * @returns `behind` when the file lacks something before it, because it was emptied: read again from its cursor
+   */
+  take({ after, entries, marks, cursor }: Received): Promise<'taken' | 'behind'> {
+    return this.database.write((sql) => {
+      const reading = readingIn(sql) ?? newReading({});
+      const known = reading.cursor?.sequence ?? 0;
+      if (known < after) return 'behind';
+      if (known >= cursor.sequence) return 'taken';
+      const { shown = 0 } = reading;
+      const news = marks.filter(({ sequence }) => sequence > known);
+      const again = news.findLast(({ kind, sequence }) => kind === 'shown' && sequence > shown);
+      if (again !== undefined) {
+        // Entries that were hidden are visible again at their old positions, long before the cursor.
+        sql.exec(EMPTY);
+        setReading(sql, newReading({ since: reading.since, adopted: reading.adopted, shown: again.sequence }));
+        return 'behind';
+      }
+      for (const entry of entries) if (entry.sequence > known) add(sql, entry);
+      chooseCopied(sql);
+      // The hub left out what was still hidden when everything was read again.
+      for (const each of news) if (each.kind !== 'hidden' || each.sequence > shown) mark(sql, each);
+      setReading(sql, { ...reading, cursor, at: new Date().toISOString() });
+      return 'taken';
+    });
+  }
+
+  /** Adds entries that the file lacks, from before its cursor. @param done names a project that is complete now */
+  fill(entries: readonly StoredEntry[], done?: string): Promise<void> {
+    return this.database.write((sql) => {
+      addUnlessRetracted(sql, entries);
+      const reading = readingIn(sql);
+      if (done === undefined || reading === undefined) return;
+      setReading(sql, { ...reading, lacks: reading.lacks?.filter((origin) => origin !== done) });
+    });
+  }
+
+  /**
+   * Adds what an older version had stored for one project: everything up to its cursor, except for the project's own
+   * entries. @param folder its name, so that this happens once
+   */
+  async adopt(folder: string, project: string, earlier: Adopted): Promise<void> {
+    const { entries, flags, reading } = earlier;
+    for (let done = 0; done < entries.length; done += BATCH_SIZE) {
+      await this.fill(entries.slice(done, done + BATCH_SIZE));
+    }
+    await this.database.write((sql) => {
+      const known = readingIn(sql);
+      const adopted = [...(known?.adopted ?? []), folder];
+      if (known?.cursor === undefined) {
+        setReading(sql, newReading({ ...known, ...reading, lacks: [project], adopted }));
+        for (const [key, flag] of Object.entries(flags)) {
+          const [origin = '', id = ''] = key.split('/');
+          sql.run('insert or replace into flags values (?, ?, ?)', origin, id, JSON.stringify(flag));
+        }
+        return;
+      }
+      const isAhead = reading.cursor.sequence >= known.cursor.sequence;
+      const lacks = isAhead ? known.lacks?.filter((origin) => origin === project) : known.lacks;
+      setReading(sql, { ...known, lacks, adopted });
+    });
+  }
+
+  /** Fills the database of a new subscription from that of the previous one. The first sync replaces these entries. */
+  async seedFrom(source: ReceivedEntries, isIncluded: EntryTest, since: string | undefined): Promise<void> {
+    const reading = await source.reading();
+    const seeded = reading?.cursor ?? reading?.seeded;
+    if (seeded === undefined) return;
+    await this.database.write((sql) => {
+      if (readingIn(sql) === undefined) setReading(sql, newReading({ since, at: reading?.at, seeded }));
+    });
+    await this.copyFrom(source, isIncluded);
+  }
+
+  /** Copies the entries up to a sequence. */
+  async snapshotFrom(source: ReceivedEntries, upTo: number): Promise<void> {
+    const reading = await source.reading();
+    const last = upTo === 0 ? undefined : await this.copyFrom(source, ({ sequence }) => sequence <= upTo);
+    const isComplete = reading?.cursor !== undefined && reading.cursor.sequence <= upTo;
+    const { cursor, at } = isComplete
+      ? reading
+      : { cursor: last && { sequence: last.sequence, digest: last.digest }, at: last?.received_at };
+    await this.database.write((sql) => setReading(sql, newReading({ cursor, at })));
+  }
+
+  /** Copies entries with their flags. @returns the last entry that was included */
+  private async copyFrom(source: ReceivedEntries, isIncluded: EntryTest): Promise<StoredEntry | undefined> {
+    const flags = (await source.read(flagsIn)) ?? {};
+    const nextBatch = 'select line from entries where sequence > ? order by sequence limit ?';
+    let last: StoredEntry | undefined;
+    for (let after = 0; ;) {
+      const rows = await source.read((sql) => sql.all(nextBatch, after, BATCH_SIZE));
+      const batch = (rows ?? []).map(({ line }) => entryIn(line));
+      if (batch.length === 0) return last;
+      after = batch.at(-1)?.sequence ?? after;
+      const included = batch.filter(isIncluded);
+      last = included.at(-1) ?? last;
+      await this.database.write((sql) => {
+        // An entry that is missing before the cursor was hidden or retracted.
+        const known = readingIn(sql)?.cursor?.sequence ?? 0;
+        const entries = included.filter(({ sequence }) => sequence > known);
+        addUnlessRetracted(sql, entries);
+        for (const entry of entries) {
+          const flag = flags[entryKey(entry)];
+          if (flag === undefined) continue;
+          sql.run('insert or ignore into flags values (?, ?, ?)', entry.origin, entry.id, JSON.stringify(flag));
+        }
+      });
+    }
+  }
+
+  /** Applies retractions that another database has received. The cursor doesn't move. */
+  async erase(retractions: readonly Retraction[]): Promise<void> {
+    if (!fs.existsSync(this.file)) return;
+    await this.database.write((sql) => {
+      for (const { origin, ids } of retractions) {
+        const removed = ids.filter((id) => remove(sql, origin, id));
+        for (const id of removed) sql.run('delete from flags where origin = ? and id = ?', origin, id);
+        if (removed.length > 0) renewVersions(sql, origin);
+      }
+    });
+  }
+
+  /** Sets {@link Reading.swept}, unless the database was emptied since `epoch`. */
+  markSwept(epoch: string, swept: number): Promise<void> {
+    return this.database.write((sql) => {
+      const reading = readingIn(sql);
+      if (reading?.epoch === epoch) setReading(sql, { ...reading, swept });
+    });
+  }
+
+  /** Empties the file, unless that has happened since `epoch`. */
+  startOver(epoch: string | undefined): Promise<void> {
+    return this.database.write((sql) => {
+      const reading = readingIn(sql);
+      if (reading !== undefined && reading.epoch !== epoch) return;
+      sql.exec(EMPTY);
+      setReading(sql, newReading({ since: reading?.since, adopted: reading?.adopted, shown: reading?.shown }));
+    });
+  }
+
+  /** Other processes that use the file begin again. */
+  remove(): Promise<void> {
+    return this.database.remove();
+  }
+}
+
+export function flagsIn(sql: Sqlite): Flags {
+  const rows = sql.all('select origin, id, flag from flags');
+  const keyOf = (row: Row): string => entryKey({ origin: String(row['origin']), id: String(row['id']) });
+  return Object.fromEntries(rows.map((row) => [keyOf(row), JSON.parse(String(row['flag'])) as Flag]));
+}

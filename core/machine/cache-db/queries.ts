@@ -1,0 +1,286 @@
+/** Finds received entries: by number or id, the newest, and those that a question is about. */
+import type { EntryType, StoredEntry } from '../../entry/entry';
+import type { Cursor } from '../../protocol/log-line';
+import type { Standing } from '../../entry/status';
+import type { Filter, Others, Question } from '../../search/search';
+import type { Row, Sqlite, Value } from '../database/sqlite';
+import { anyOf, matchText, quoted } from './full-text-index';
+import { entryIn } from './entry-cache';
+import { REPLACING } from './schema';
+
+export interface FoundEntry {
+  readonly entry: StoredEntry;
+  /** Id of its newest version. */
+  readonly newest: string | undefined;
+  readonly standing: Standing | undefined;
+}
+
+const FOUND = 'line, newest, standing';
+
+type Versioned = Pick<StoredEntry, 'id' | 'origin' | 'sequence' | 'supersedes'>;
+
+/** Which entries a project sees. */
+export interface View {
+  /** Sequences of its own entries, which it has in its files. */
+  readonly own: readonly number[];
+  readonly types: readonly EntryType[];
+}
+
+const list = (values: readonly unknown[]): string => values.map(() => '?').join(', ');
+
+const NOT_OWN = 'sequence not in (select value from json_each(?))';
+const seen = ({ types }: View): string => `${NOT_OWN} and type in (${list(types)})`;
+const seenValues = ({ own, types }: View): readonly Value[] => [JSON.stringify(own), ...types];
+
+const foundIn = ({ line, newest, standing }: Row): FoundEntry => ({
+  entry: entryIn(line),
+  newest: (newest as string | null) ?? undefined,
+  standing: (standing as Standing | null) ?? undefined,
+});
+
+/** The newest entries of each type, of which people and agents have copies. */
+const COPIED = 'copied cross join entries using (sequence, type, origin)';
+
+/** In the order of their sequences. @param isAll otherwise only those of {@link copiedSequences} */
+export function newestEntries(sql: Sqlite, view: View, isAll = false): FoundEntry[] {
+  const text = `select ${FOUND} from ${isAll ? 'entries' : COPIED} where ${seen(view)} order by sequence`;
+  return sql.all(text, ...seenValues(view)).map(foundIn);
+}
+
+/** Those of the newest entries that tell what replaces what. */
+export function replacingEntries(sql: Sqlite, view: View): FoundEntry[] {
+  const both = 'copied cross join entries indexed by replacing using (sequence, type, origin)';
+  const text = `select ${FOUND} from ${both} where ${REPLACING} and ${seen(view)}`;
+  return sql.all(`${text} order by sequence`, ...seenValues(view)).map(foundIn);
+}
+
+/** The entries of a type that are in the files for people and agents, in their order: only newest versions. */
+export function copiedSequences(sql: Sqlite, { own }: View, type: EntryType): readonly number[] {
+  const older = `select 1 from entries indexed by replacing where ${REPLACING} and sequence = copied.sequence and newest > ''`;
+  const copied = `select sequence from copied where type = ? and ${NOT_OWN} and not exists (${older}) order by sequence`;
+  const [row] = sql.all(`select json_group_array(sequence) all_of_type from (${copied})`, type, JSON.stringify(own));
+  return JSON.parse(String(row?.['all_of_type'])) as readonly number[];
+}
+
+/** As they are stored. */
+export const linesOf = (sql: Sqlite, sequences: readonly number[]): readonly string[] =>
+  sql
+    .all('select line from json_each(?) cross join entries on sequence = value', JSON.stringify(sequences))
+    .map(({ line }) => String(line));
+
+/** Finds the line, from 1, that an entry has in those files; 0 = none. */
+export function copiedPlaces(sql: Sqlite, view: View): (entry: StoredEntry) => number {
+  const lines = view.types.flatMap((type) =>
+    copiedSequences(sql, view, type).map((each, at) => [each, at + 1] as const),
+  );
+  const places = new Map(lines);
+  return ({ sequence }) => places.get(sequence) ?? 0;
+}
+
+/** The newest entries of each project in turn; the newest first. @param which a condition with these values */
+function newestInTurn(sql: Sqlite, which: string, values: readonly Value[], most: number): StoredEntry[] {
+  const turns = `select sequence, row_number() over (partition by origin order by sequence desc) turn
+    from entries where ${which}`;
+  const chosen = `select sequence from (${turns}) order by turn, sequence desc limit ?`;
+  const text = `select line from entries where sequence in (${chosen}) order by sequence desc`;
+  return sql.all(text, ...values, most).map(({ line }) => entryIn(line));
+}
+
+export const fairlyNewest = (sql: Sqlite, view: View, most: number): StoredEntry[] =>
+  newestInTurn(sql, seen(view), seenValues(view), most);
+
+export interface News {
+  /** Chosen like those of {@link fairlyNewest}, without superseded versions. */
+  readonly entries: readonly StoredEntry[];
+  /** Number of entries from which they were chosen. */
+  readonly count: number;
+}
+
+/** @param told everything up to there is known; if it is from another log, everything is news */
+export function newsSince(sql: Sqlite, view: View, told: Cursor | undefined, most: number): News {
+  const last = told && sql.all('select line from entries where sequence = ?', told.sequence)[0];
+  const [end] = sql.all('select max(sequence) last from entries');
+  const isOther =
+    last === undefined ? Number(end?.['last']) < (told?.sequence ?? 0) : entryIn(last['line']).digest !== told?.digest;
+  const after = isOther ? 0 : (told?.sequence ?? 0);
+  const news = `${seen(view)} and sequence > ?`;
+  const values = [...seenValues(view), after];
+  const count = Number(sql.all(`select count(*) n from entries where ${news}`, ...values)[0]?.['n']);
+  return { entries: newestInTurn(sql, `${news} and newest is null`, values, most), count };
+}
+
+/**
+ * @param named a number, an id, or the beginning of one, perhaps with the project: `shop/0198a2`. Numbers come first, so
+ * that nobody can take one as an id.
+ */
+export function entriesNamed(sql: Sqlite, view: View, named: string): readonly FoundEntry[] {
+  const [id = '', origin] = named.split('/').reverse();
+  const find = (what: string, ...values: Value[]): FoundEntry[] =>
+    sql
+      .all(`select ${FOUND} from entries where ${what} and ${seen(view)}`, ...values, ...seenValues(view))
+      .map(foundIn)
+      .filter(({ entry }) => origin === undefined || entry.origin === origin);
+  const byNumber = /^\d{1,15}$/.test(id) ? find('sequence = ?', Number(id)) : [];
+  if (byNumber.length > 0) return byNumber;
+  const exact = find('id = ?', id);
+  return exact.length > 0 ? exact : find('id >= ? and id < ?', id, `${id}\uFFFF`);
+}
+
+type Named = Pick<StoredEntry, 'id'>;
+
+/** The ids of these entries that others have, too. @param own in the project's files */
+export function commonIds(sql: Sqlite, view: View, own: readonly Named[], received: readonly Named[]) {
+  // The index alone tells which are there twice.
+  const twice = 'select value from json_each(?) where (select count(*) from entries where entries.id = value) > 1';
+  const text = `select id from entries where id in (select value from json_each(?)) and ${NOT_OWN} union
+    select id from entries where id in (${twice}) group by id having count(distinct origin) > 1`;
+  const [ownIds = '', ids = ''] = [own, received].map((all) => JSON.stringify(all.map(({ id }) => id)));
+  return new Set(sql.all(text, ownIds, JSON.stringify(view.own), ids).map(({ id }) => id));
+}
+
+/** Entries that may be a project's own, by their project's name or by their id. */
+export function maybeOwn(
+  sql: Sqlite,
+  names: readonly string[],
+  ids: readonly string[],
+  after: number,
+): { readonly named: readonly Versioned[]; readonly others: readonly StoredEntry[] } {
+  const named = `select id, origin, sequence, supersedes from entries where origin in (${list(names)}) and sequence > ? order by sequence`;
+  const others = `select line from entries where id in (select value from json_each(?)) and origin not in (${list(names)})`;
+  return {
+    named: sql.all(named, ...names, after).map(({ supersedes, ...row }) => ({
+      ...(row as unknown as Versioned),
+      ...(supersedes === null ? {} : { supersedes: String(supersedes) }),
+    })),
+    others: sql.all(others, JSON.stringify(ids), ...names).map(({ line }) => entryIn(line)),
+  };
+}
+
+/** Entries of one project, without those that have these ids. */
+export function entriesOf(sql: Sqlite, origin: string, without: ReadonlySet<string>): StoredEntry[] {
+  const found = sql.all('select sequence, id from entries where origin = ? order by sequence', origin);
+  return found
+    .filter(({ id }) => !without.has(String(id)))
+    .flatMap(({ sequence }) => sql.all('select line from entries where sequence = ?', sequence ?? null))
+    .map(({ line }) => entryIn(line));
+}
+
+/** At least this many entries are scored for a question: more change no answer. */
+const MIN_SCORED = 50;
+/** For each wanted hit. Some of them are superseded, or from a project that has had its share. */
+const SCORED_FOR_A_HIT = 3;
+/** A term in more entries than this says little, and ranking them takes long. */
+const MANY = 15_000;
+/** So many entries are ranked although they have only one of the terms. */
+const FEW = MANY / 5;
+/** So many are ranked for a question, from which those of each project are chosen. */
+const RANKED = 300;
+/** How often a project that fills the answer is left out, to find what others have. */
+const ROUNDS = 3;
+
+/** Matches for entries with any two of the terms. SQLite reads a term once for each mention, so we split in halves. */
+function twoOf(terms: readonly string[]): readonly string[] {
+  if (terms.length < 2) return [];
+  const halves = [terms.slice(0, terms.length >> 1), terms.slice(terms.length >> 1)];
+  return [`(${halves.map(anyOf).join(' AND ')})`, ...halves.flatMap(twoOf)];
+}
+
+/**
+ * What entries must match to be ranked, the strictest first. Common terms alone make no good hit, so an entry needs a
+ * telling one. Unless that is very rare, it needs a second term, which then counts for its rank. From the rarest term
+ * to the commonest: `(zebra OR look OR error) AND (zebra OR (look AND error) OR response)`.
+ */
+function matchesFor(terms: readonly string[], holding: readonly number[]): readonly string[] {
+  const known = terms.map((term, at) => ({ term, held: holding[at] ?? 0 })).filter(({ held }) => held > 0);
+  known.sort((a, b) => a.held - b.held);
+  /** The next terms that so many entries have together, but at least one. */
+  const rarest = (most: number, from = 0): string[] => {
+    let sum = 0;
+    const some = known.slice(from).filter(({ held }, at) => ((sum += held) <= most && held < MANY) || at === 0);
+    return some.map(({ term }) => quoted(term));
+  };
+  const telling = rarest(MANY);
+  const common = rarest(2 * MANY, telling.length);
+  if (common.length === 0) return telling.length === 0 ? [] : [anyOf(telling)];
+  const rare = (known[0]?.held ?? 0) > FEW ? [] : rarest(FEW);
+  return [`${anyOf(telling)} AND ${anyOf([...rare, ...twoOf(telling.slice(rare.length)), ...common])}`, anyOf(telling)];
+}
+
+/** The best sequences for this match, as JSON. To rank all entries that have it takes most of the time of a search. */
+function rank(sql: Sqlite, match: string, filter: Filter, { own }: View, without: string[], most: number) {
+  const { since, until } = filter;
+  const values: Value[] = [matchText(match, filter, without)];
+  let which = 'words match ?';
+  if (own.length > 0) {
+    which += ' and rowid not in (select value from json_each(?))';
+    values.push(JSON.stringify(own));
+  }
+  if (since !== undefined || until !== undefined) {
+    which += ' and rowid in (select sequence from entries where written between ? and ?)';
+    values.push(since ?? '', until ?? '~');
+  }
+  const best = `select rowid sequence from words where ${which} order by bm25(words, 2, 1, 1) limit ?`;
+  const [row] = sql.all(`select json_group_array(sequence) ranked, count(*) n from (${best})`, ...values, most);
+  return { sequences: String(row?.['ranked']), isAll: Number(row?.['n']) < most };
+}
+
+/** Reads no further than it takes to find enough entries of the projects that are left. */
+const FIRST_OF = `select sequence, origin from json_each(?) cross join entries on sequence = value
+  where origin not in (select value from json_each(?)) limit ?`;
+
+/** The best entries, and as many again of other projects when a few fill them. */
+function addFairlyBest(found: Set<number>, sql: Sqlite, match: string, filter: Filter, view: View, room: number): void {
+  const most = Math.max(room, RANKED);
+  const without: string[] = [];
+  let ranked = rank(sql, match, filter, view, without, most);
+  for (let round = 0; round < ROUNDS; round++) {
+    const others = (): readonly Row[] => sql.all(FIRST_OF, ranked.sequences, JSON.stringify(without), room);
+    let best = others();
+    if (best.length < room && !ranked.isAll) {
+      ranked = rank(sql, match, filter, view, without, most);
+      best = others();
+    }
+    const counts = new Map<string, number>();
+    for (const { sequence, origin } of best as readonly Versioned[]) {
+      found.add(sequence);
+      counts.set(origin, (counts.get(origin) ?? 0) + 1);
+    }
+    const busy = [...counts].filter(([, count]) => count > room / 3).map(([origin]) => origin);
+    if (best.length < room || busy.length === 0) break;
+    without.push(...busy);
+  }
+}
+
+/** Entries that contain every part of the phrases, perhaps within a word. Reads all texts, so it comes last. */
+function withPhrases(sql: Sqlite, { phrases }: Question, view: View, room: number): FoundEntry[] {
+  const parts = phrases.flatMap(({ source }) => source.split(String.raw`\s+`));
+  // Only ASCII letters match in both cases, and in JSON some characters have a backslash before them.
+  const plain = parts.map((part) => part.replaceAll(/[^ -~]|[\\"%_]./gu, '%'));
+  const text = `select ${FOUND} from entries where ${seen(view)} ${plain.map(() => 'and line like ?').join(' ')}
+    order by sequence desc limit ?`;
+  return sql.all(text, ...seenValues(view), ...plain.map((part) => `%${part}%`), room).map(foundIn);
+}
+
+/** The entries that are worth scoring for a question, and how rare its terms are among all. */
+export function candidatesFor(sql: Sqlite, question: Question, filter: Filter, view: View) {
+  const { terms, phrases } = question;
+  sql.exec('create virtual table if not exists temp.terms using fts5vocab (main, words, row)');
+  const holding = terms.map((term) => Number(sql.all('select doc from terms where term = ?', term)[0]?.['doc'] ?? 0));
+  const wanted = { ...filter, types: filter.types?.filter((type) => view.types.includes(type)) ?? view.types };
+  const { limit = Infinity } = filter;
+  const room = Math.min(Math.max(MIN_SCORED, limit * SCORED_FOR_A_HIT), Number.MAX_SAFE_INTEGER);
+  const best = new Set<number>();
+  for (const match of matchesFor(terms, holding))
+    if (best.size < room) addFairlyBest(best, sql, match, wanted, view, room);
+  const found = sql
+    .all(`select ${FOUND} from entries where sequence in (select value from json_each(?))`, JSON.stringify([...best]))
+    .map(foundIn);
+  const isWritten = ({ entry }: FoundEntry): boolean => phrases.every((phrase) => phrase.test(entry.content));
+  if (phrases.length > 0 && found.filter(isWritten).length < limit) {
+    const known = new Set(found.map(({ entry }) => entry.sequence));
+    found.push(...withPhrases(sql, question, view, room).filter(({ entry }) => !known.has(entry.sequence)));
+  }
+  const [totals] = sql.all('select entries, length from totals');
+  const others: Others = { entries: Number(totals?.['entries']), length: Number(totals?.['length']), holding };
+  return { found, others };
+}

@@ -1,0 +1,164 @@
+/** Finds the running hub of a data directory through its hub.json, and sends it requests. Never sends signals. */
+import { once } from 'node:events';
+import http from 'node:http';
+import * as z from 'zod';
+import { type ErrorCode, HubError } from '../../base/errors';
+import { hubAddress, parseHubAddress } from '../../protocol/hub-address';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { secondsText } from '../../base/program-io';
+import type { Trust } from '../../protocol/token';
+import { fromWireError, type WireError } from '../../protocol/responses';
+import { unlessAborted, within } from '../deadline';
+import { NEVER_OPENED, openTls } from '../tls-pinning';
+import { errnoOf } from '../files/file-errors';
+import { copiedFrom } from '../files/file-lock';
+import { ctxHome, type Env, isProcessAlive, processStartTime } from '../files/platform';
+import { jsonIn } from '../../base/try-parse-json';
+import { type HubFile, hubLockPath, instanceOf, readHubFile } from './hub-file';
+
+/** The data directory of this user's hub, unless a command names another. */
+export const ownDataDir = (env: Env): string => env['CTX_HUB_DATA_DIR'] ?? ctxHome(env, 'hub-data');
+
+export type LocalHub =
+  | { readonly kind: 'running'; readonly file: HubFile; readonly degraded: boolean }
+  /** A node that waits to become part of a cluster. `why` is from its file. It can be stopped. */
+  | { readonly kind: 'waiting'; readonly file: HubFile; readonly why: string }
+  /** Its process is alive, but does not answer on its port. */
+  | { readonly kind: 'silent'; readonly file: HubFile }
+  | { readonly kind: 'stopped' };
+
+const healthSchema = z.object({ ok: z.boolean(), degraded: z.boolean(), instance: z.string() });
+
+export const parseHealth = (text: string) => healthSchema.safeParse(jsonIn(text)).data;
+
+/** The hub at that address belongs to this data directory only if it knows the nonce. */
+export async function findLocalHub(dataDir: string): Promise<LocalHub> {
+  const file = readHubFile(dataDir);
+  // In a copy of the folder, the file names the hub of the original, which no command for this folder may change.
+  if (file === undefined || (await copiedFrom(hubLockPath(dataDir))) !== undefined) return { kind: 'stopped' };
+  try {
+    const health = parseHealth((await askFile(file, '/healthz', {})).body);
+    if (health?.instance !== instanceOf(file.nonce)) return { kind: 'stopped' };
+    if (!health.ok) return { kind: 'waiting', file, why: file.waiting ?? 'It is not ready yet' };
+    return { kind: 'running', file, degraded: health.degraded };
+  } catch (error) {
+    // A dead hub leaves its file behind; a live one may be stuck, or about to end.
+    const isSilent = mayBeAlive(file, error) && readHubFile(dataDir)?.nonce === file.nonce;
+    return isSilent ? { kind: 'silent', file } : { kind: 'stopped' };
+  }
+}
+
+function mayBeAlive(file: HubFile, error: unknown): boolean {
+  if (!isProcessAlive(file.pid)) return false;
+  const startTime = processStartTime(file.pid);
+  if (startTime !== undefined && file.process_start !== undefined) return startTime === file.process_start;
+  return errnoOf(error) !== 'ECONNREFUSED';
+}
+
+export async function askLocalHub(
+  dataDir: string,
+  action: string,
+  parameters: object = {},
+  timeoutMs = REQUEST_TIMEOUT_MS,
+): Promise<unknown> {
+  const hub = await findLocalHub(dataDir);
+  if (hub.kind === 'waiting') throw new HubError('unreachable', `The node on ${dataDir} is not ready yet. ${hub.why}.`);
+  if (hub.kind === 'silent') throw notAnswering(dataDir, hub.file);
+  if (hub.kind === 'stopped') {
+    const what = `No hub is running on ${dataDir}, and this command works only on the hub's own machine`;
+    throw new HubError('unreachable', `${what}. Start one there (ctx hub start), or name another --data-dir.`);
+  }
+  try {
+    const { status, body } = await controlRequest(hub.file, action, parameters, timeoutMs);
+    const value = JSON.parse(body) as { readonly error?: WireError<ErrorCode> };
+    if (status === 200) return value;
+    throw value.error === undefined
+      ? new HubError('internal', `The hub answered HTTP ${status}.`)
+      : fromWireError(value.error);
+  } catch (error) {
+    if (error instanceof HubError) throw error;
+    const what = `The hub on ${dataDir} gave no answer: ${(error as Error).message}`;
+    throw new HubError('unreachable', `${what}. It may still have done what was asked: look, then ask again.`);
+  }
+}
+
+export function notAnswering(dataDir: string, { pid, address }: HubFile): HubError {
+  const what = `Process ${pid}, the hub of ${dataDir}, does not answer on ${address}`;
+  return new HubError('unreachable', `${what}. Look at its log.`);
+}
+
+/** For commands that other machines have too. */
+export function notRunning(dataDir: string): HubError {
+  return new HubError(
+    'unreachable',
+    `No hub is running on ${dataDir}. Start one (ctx hub start), or name another --data-dir or --addr.`,
+  );
+}
+
+/** Where a process of this machine reaches the hub, which may listen on all addresses. */
+export function localAddress(file: HubFile): string {
+  const { host, port } = parseHubAddress(file.address);
+  return hubAddress(host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port);
+}
+
+const askFile = (file: HubFile, path: string, more: Partial<HttpRequest>): Promise<HttpAnswer> =>
+  httpRequest(localAddress(file), path, { trust: file.trust, timeoutMs: REQUEST_TIMEOUT_MS, ...more });
+
+export const controlRequest = (
+  file: HubFile,
+  action: string,
+  parameters: object,
+  timeoutMs = REQUEST_TIMEOUT_MS,
+): Promise<HttpAnswer> =>
+  askFile(file, `/v1/control/${action}`, { body: JSON.stringify(parameters), token: file.control_token, timeoutMs });
+
+/** Asks for the details, which requires the control secret. */
+export const statusRequest = (file: HubFile): Promise<HttpAnswer> =>
+  askFile(file, '/v1/status', { token: file.control_token });
+
+interface HttpRequest {
+  readonly body?: string;
+  readonly token?: string;
+  readonly timeoutMs: number;
+  /** Without it, the server may be another program, so send no token. */
+  readonly trust?: Trust | undefined;
+}
+
+interface HttpAnswer {
+  readonly status: number;
+  readonly body: string;
+}
+
+const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
+
+/** Sends nothing before the hub has proved its identity, and leaves no connection open. */
+async function send(address: string, path: string, wanted: HttpRequest, signal: AbortSignal): Promise<HttpAnswer> {
+  const { body, token, trust } = wanted;
+  const hub = parseHubAddress(address);
+  const socket = await openTls(hub, trust, signal);
+  const headers = { host: hub.text, connection: 'close' };
+  const request = http.request({
+    method: body === undefined ? 'GET' : 'POST',
+    path,
+    headers: token === undefined ? headers : { ...headers, authorization: `Bearer ${token}` },
+    signal,
+    createConnection: () => socket,
+    socketPath: NEVER_OPENED,
+  });
+  // The answer ends with the same error.
+  request.on('error', () => undefined).end(body);
+  const [response] = (await once(request, 'response')) as [http.IncomingMessage];
+  let text = '';
+  for await (const part of response.setEncoding('utf8')) {
+    text += String(part);
+    if (text.length > MAX_ANSWER_BYTES) throw new Error('the answer is too large');
+  }
+  return { status: response.statusCode ?? 0, body: text };
+}
+
+export function httpRequest(address: string, path: string, wanted: HttpRequest): Promise<HttpAnswer> {
+  const late = (): Error => new Error(`no answer within ${secondsText(wanted.timeoutMs)}`);
+  return within(wanted.timeoutMs, late, undefined, (signal) =>
+    unlessAborted(signal, send(address, path, wanted, signal)),
+  );
+}

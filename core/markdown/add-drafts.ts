@@ -1,0 +1,196 @@
+/** Adds drafts to the text of their file in one pass, without duplicates, and returns a result for each. Pure. */
+import { checkContent, type EntryType } from '../entry/entry';
+import { HubError } from '../base/errors';
+import { lineCounter } from './blocks';
+import { titleAsRead } from './draft';
+import { applySplices, insertEntries, lineEndOf } from './insert';
+import type { ContextDocument, ContextEntry, Draft, Splice } from './model';
+import { type Outline, outlineOf } from './outline';
+import { documentOf } from './parse';
+import { renderDraft } from './render';
+
+export interface ReadText {
+  /** Includes the byte order mark, if there is one. */
+  readonly text: string;
+  readonly outline: Outline;
+  readonly document: ContextDocument;
+}
+
+export function readingOf(type: EntryType, text: string): ReadText {
+  const outline = outlineOf(text);
+  return { text, outline, document: documentOf(type, text, outline) };
+}
+
+export interface AddedEntry {
+  readonly entry: ContextEntry;
+  readonly id: string;
+  readonly file: string;
+  /** Line of its heading or bullet, from 1. */
+  readonly line: number;
+  /** False when an equal entry was already there; then nothing was written. */
+  readonly added: boolean;
+  /** Whether it took the place of an earlier text of the same entry. */
+  readonly updated: boolean;
+}
+
+export type AddOutcome = AddedEntry | HubError;
+
+interface Target {
+  readonly type: EntryType;
+  readonly file: string;
+  /** An entry with another id also counts as already there if it has the same content. */
+  readonly matchContent: boolean;
+  /** Whether a draft may replace an entry with its id and another content. Without it, none may. */
+  readonly mayReplace?: ((id: string, content: string) => boolean) | undefined;
+}
+
+/** Reads the changed text again: a draft must not change other entries. @throws HubError `invalid` */
+function changed(
+  before: ReadText,
+  splices: readonly Splice[],
+  drafts: readonly Draft[],
+  count: number,
+  { type, file }: Target,
+): ReadText {
+  const after = readingOf(type, applySplices(before.text, splices));
+  const { entries } = after.document;
+  const titles = new Map(entries.map(({ id, title }) => [id, title]));
+  const odd = drafts.find((draft) => entries.length !== count || titles.get(draft.id) !== titleAsRead(draft));
+  if (odd === undefined) return after;
+  throw new HubError(
+    'invalid',
+    `The ${type} "${odd.title}" would not be one entry in ${file}: its text looks like Markdown structure. ` +
+      'Begin the title with a word.',
+  );
+}
+
+/** @throws HubError `bad_data` (unclosed comment), `invalid` */
+function withDrafts(before: ReadText, drafts: readonly Draft[], target: Target): ReadText {
+  if (drafts.length === 0) return before;
+  let splices: readonly Splice[];
+  try {
+    splices = insertEntries(before.text, target.type, drafts, before.outline);
+  } catch (error) {
+    if (!(error instanceof HubError) || error.code !== 'bad_data') throw error;
+    throw new HubError('bad_data', `${target.file}: ${error.message}`, { cause: error });
+  }
+  return changed(before, splices, drafts, before.document.entries.length + drafts.length, target);
+}
+
+function withReplaced(before: ReadText, drafts: readonly Draft[], target: Target): ReadText {
+  if (drafts.length === 0) return before;
+  const { text, document } = before;
+  const spans = new Map(document.entries.map(({ id, span }) => [id, span]));
+  const splices = drafts.flatMap((draft) => {
+    const span = spans.get(draft.id);
+    return span === undefined ? [] : [{ span, text: renderDraft(draft).replaceAll('\n', lineEndOf(text)) }];
+  });
+  return changed(before, splices, drafts, document.entries.length, target);
+}
+
+function attempt<T>(work: () => T): T | HubError {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof HubError) return error;
+    throw error;
+  }
+}
+
+/** The content as it will be read back. @throws HubError `invalid`, `too_large` */
+function contentOf(draft: Draft, target: Target): string {
+  const [entry] = withDrafts(readingOf(target.type, ''), [draft], target).document.entries;
+  const content = entry?.content ?? '';
+  checkContent(content);
+  return content;
+}
+
+interface CheckedDraft {
+  readonly draft: Draft;
+  /** As it will be read back, or why the draft cannot be added. */
+  readonly content: string | HubError;
+}
+
+function newDrafts({ document }: ReadText, drafts: readonly CheckedDraft[], { matchContent }: Target): Draft[] {
+  const ids = new Set(document.entries.map(({ id }) => id));
+  const contents = new Set<string | HubError>(matchContent ? document.entries.map(({ content }) => content) : []);
+  return drafts.flatMap(({ draft, content }) => {
+    if (content instanceof HubError || ids.has(draft.id) || contents.has(content)) return [];
+    ids.add(draft.id);
+    if (matchContent) contents.add(content);
+    return [draft];
+  });
+}
+
+function replacingDrafts({ document }: ReadText, drafts: readonly CheckedDraft[], { mayReplace }: Target): Draft[] {
+  const contents = new Map(document.entries.map(({ id, content }) => [id, content]));
+  return drafts.flatMap(({ draft, content }) => {
+    const earlier = contents.get(draft.id);
+    const isOther = typeof content === 'string' && earlier !== undefined && earlier !== content;
+    return isOther && mayReplace?.(draft.id, earlier) === true ? [draft] : [];
+  });
+}
+
+/**
+ * Repeated headings of a source have numbered ids, which move on when somebody adds one above. So a draft belongs to the
+ * entry that has its text, and none takes the place of an entry to which another draft belongs.
+ */
+function byText({ document: { entries } }: ReadText, drafts: readonly CheckedDraft[]): readonly CheckedDraft[] {
+  const ids = new Set(entries.map(({ id }) => id));
+  const owners = new Map<string | HubError, string | undefined>(entries.map(({ id, content }) => [content, id]));
+  const taken = new Set(drafts.map(({ content }) => owners.get(content)));
+  return drafts.map((each) => {
+    const { draft, content } = each;
+    const owner = owners.get(content);
+    if (owner !== undefined) return { draft: { ...draft, id: owner }, content };
+    if (!taken.has(draft.id)) return each;
+    let { id } = draft;
+    for (let number = 2; ids.has(id); number++) id = `${draft.id}-${number}`;
+    ids.add(id);
+    return { draft: { ...draft, id }, content };
+  });
+}
+
+function conflict(file: string, line: number, id: string): HubError {
+  return new HubError(
+    'id_conflict',
+    `${file}:${line} has an entry with the id ${id} and different content. Leave out the id to add a new entry, or change the existing one: ` +
+      `"ctx connection publish --id ${id}" then shares it as a new version.`,
+  );
+}
+
+interface Addition {
+  readonly text: string | undefined;
+  /** One for each draft; one that does not fit does not stop the others. */
+  readonly outcomes: readonly AddOutcome[];
+}
+
+/** @param drafts cleaned and checked (draft.ts) */
+export function addDrafts(before: ReadText, drafts: readonly Draft[], target: Target): Addition {
+  const { file, matchContent } = target;
+  const read = drafts.map((draft) => ({ draft, content: attempt(() => contentOf(draft, target)) }));
+  const checked = target.mayReplace === undefined ? read : byText(before, read);
+  const newer = replacingDrafts(before, checked, target);
+  const replaced = attempt(() => withReplaced(before, newer, target));
+  const current = replaced instanceof HubError ? before : replaced;
+  const fresh = newDrafts(current, checked, target);
+  const after = attempt(() => withDrafts(current, fresh, target));
+  const now = after instanceof HubError ? current : after;
+
+  const lineOf = lineCounter(now.text);
+  // The first of several equal ones wins.
+  const there = now.document.entries.map((entry) => ({ entry, file, line: lineOf(entry.span.start) })).reverse();
+  const byId = new Map(there.map((each) => [each.entry.id, each]));
+  const byContent = new Map(matchContent ? there.map((each) => [each.entry.content, each]) : []);
+  const [added, updated] = [new Set(fresh), new Set(newer)];
+  const outcomes = checked.map(({ draft, content }): AddOutcome => {
+    if (content instanceof HubError) return content;
+    const named = byId.get(draft.id);
+    const found = named?.entry.content === content ? named : (byContent.get(content) ?? named);
+    if (found === undefined) return after as HubError;
+    const id = found.entry.id ?? draft.id;
+    if (found.entry.content !== content) return conflict(file, found.line, id);
+    return { ...found, id, added: added.has(draft), updated: updated.has(draft) };
+  });
+  return { text: now === before ? undefined : now.text, outcomes };
+}

@@ -1,0 +1,136 @@
+/** Finds dates as people write them: `2024-03-04`, `26/03/2018`, `4. März 2024`, `March 4th, 2024`, `2024年3月4日`. Pure. */
+import { isCalendarDay } from '../entry/entry';
+import { lazy } from '../base/lazy';
+import { NO_BREAK_SPACES } from './blocks';
+import { withoutAccents } from './fields';
+
+export interface FoundDate {
+  /** `YYYY-MM-DD` or `YYYY-MM-DD-HHMMSS`. */
+  readonly day: string;
+  /** As written. */
+  readonly text: string;
+  /** Whether the day or the month comes first, if the numbers tell. */
+  readonly order?: 'day' | 'month' | undefined;
+  /** The other reading of `05/02/2018`. */
+  readonly other?: string | undefined;
+  /** Whether only the month is known. */
+  readonly isMonth?: boolean;
+}
+
+const LANGUAGES = ['en', 'de', 'de-AT', 'fr', 'es', 'pt', 'it', 'nl', 'pl'];
+
+/** Without accents and final dots, in lower case. */
+const plainWord = (word: string): string => withoutAccents(word).replaceAll('.', '').toLowerCase();
+
+/** The numbers of months by their names, long and short, alone and after a day. */
+function monthNames(): ReadonlyMap<string, number> {
+  const names = new Map<string, number>([['setiembre', 9]]);
+  for (const language of LANGUAGES) {
+    for (const month of ['long', 'short'] as const) {
+      for (const day of [undefined, 'numeric'] as const) {
+        const format = new Intl.DateTimeFormat(language, { month, day, timeZone: 'UTC' });
+        for (let number = 1; number <= 12; number++) {
+          const parts = format.formatToParts(Date.UTC(2024, number - 1, 1));
+          const name = parts.find(({ type }) => type === 'month')?.value ?? '';
+          if (/^\p{L}/u.test(name)) names.set(plainWord(name), number);
+        }
+      }
+    }
+  }
+  return names;
+}
+
+const months = lazy(monthNames);
+
+/** @param month a number or a name @returns nothing if there is no such day */
+function dayOf(year: string, month: string, day = '1'): string | undefined {
+  const number = /^\d/.test(month) ? month : String(months().get(plainWord(month)) ?? 0);
+  const full = year.length < 4 ? `20${year.slice(-2)}` : year;
+  const date = `${full}-${number.padStart(2, '0')}-${day.padStart(2, '0')}`;
+  return isCalendarDay(date) ? date : undefined;
+}
+
+const MONTH = String.raw`(?<month>\p{L}{3,12})\.?`;
+const DAY = String.raw`(?<day>\d{1,2})(?:st|nd|rd|th|er|[.ºª°])?`;
+
+/** Without a day, the first one stands for the month. */
+const FORMS: readonly RegExp[] = [
+  /(?<![\d.])(?<year>\d{4})(?:[-/.]|年 ?)(?<month>\d{1,2})(?:[-/.]|月 ?)(?<day>\d{1,2})(?!\d)(?: ?日)?/gu,
+  /(?<![\d./-])(?<first>\d{1,2})(?<mark>[-/.])(?<second>\d{1,2})\k<mark>(?<year>\d{4}|\d{2})(?![\d/-]|\.\d)/gu,
+  new RegExp(String.raw`(?<!\d)${DAY}[ -]?(?:(?:de|of) )?${MONTH},?[ -](?:de )?(?<year>\d{4}|['’]\d\d)(?!\d)`, 'giu'),
+  new RegExp(String.raw`(?<!\p{L})${MONTH} ${DAY},? (?<year>\d{4})(?!\d)`, 'giu'),
+  new RegExp(String.raw`(?<!\d)(?<year>\d{4})[ -]${MONTH}[ -]${DAY}(?!\d)`, 'giu'),
+  /(?<!\d)(?<year>20\d\d)(?<month>\d\d)(?<day>\d\d)(?!\d)/gu,
+  new RegExp(String.raw`(?<!\p{L})${MONTH} (?:de )?(?<year>\d{4})(?!\d)`, 'giu'),
+  /(?<![\d./-])(?<year>\d{4})[-/](?<month>\d{2})(?![\d/-])/gu,
+];
+
+type Reading = Omit<FoundDate, 'text'> | undefined;
+
+function readingOf({ year = '', month = '', day, first, mark, second = '' }: Record<string, string>): Reading {
+  if (first === undefined) {
+    const found = dayOf(year, month, day);
+    return found === undefined ? undefined : { day: found, ...(day === undefined ? { isMonth: true } : {}) };
+  }
+  // `3/4/2024`: with dots, the day comes first everywhere.
+  const dayFirst = dayOf(year, second, first);
+  const monthFirst = mark === '.' ? undefined : dayOf(year, first, second);
+  if (dayFirst === undefined) return monthFirst === undefined ? undefined : { day: monthFirst, order: 'month' };
+  if (monthFirst === undefined) return { day: dayFirst, order: 'day' };
+  return dayFirst === monthFirst ? { day: dayFirst } : { day: dayFirst, other: monthFirst };
+}
+
+/** Long texts have their date at the beginning. */
+const MAX_LENGTH = 2_000;
+
+export function findDate(text: string): FoundDate | undefined {
+  const start = text.slice(0, MAX_LENGTH).replaceAll(NO_BREAK_SPACES, ' ');
+  let first = Infinity;
+  let found: FoundDate | undefined;
+  for (const form of FORMS) {
+    for (const match of start.matchAll(form)) {
+      if (match.index >= first) break;
+      const date = readingOf(match.groups ?? {});
+      if (date === undefined) continue;
+      first = match.index;
+      found = { ...date, text: match[0] };
+      break;
+    }
+  }
+  return found;
+}
+
+/** The time of day, as clocks, YAML and Jekyll write it. */
+const TIME = String.raw`[T, ]{0,3}\d{1,2}:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?(?:[AP]M|Z|UTC|[+-]\d\d:?\d\d))?`;
+
+/** Whether nothing but a date is in the text, so that it need not be kept beside the entry's date. */
+export function isOnlyDate(text: string, { text: date }: FoundDate): boolean {
+  const rest = text.replaceAll(NO_BREAK_SPACES, ' ').replace(date, '');
+  return !/[\p{L}\p{N}]/u.test(rest.replace(new RegExp(TIME, 'i'), ''));
+}
+
+/** Bold text may follow, so its signs stay. */
+const AFTER_DATE = new RegExp(String.raw`^(?:${TIME})?((?:[\s\])|:\uFF1A–—-]|[*_]+(?![*_\p{L}\p{N}"'(\x60]))*)`, 'iu');
+
+export interface DatedText {
+  readonly date: FoundDate;
+  /** What follows the date, the time of day and the signs around them. */
+  readonly said: string;
+  /** Whether more than a space is between them: `2025-05-02 was a Friday` is a sentence. */
+  readonly isApart: boolean;
+}
+
+const WEEKDAY = /^(?:(?:mon|tue|wed|thu|fri|sat|sun|mo|di|mi|do|fr|sa|so|lu|ma|me|je|ve)\p{L}{0,8})?$/iu;
+
+/** Reads `[2025-05-02 09:12] - Use Redis` and `2025-05-02: Use Redis`. */
+export function datedText(text: string): DatedText | undefined {
+  const start = text.slice(0, 40);
+  const date = /\d/.test(start) ? findDate(start) : undefined;
+  const at = date === undefined ? -1 : text.indexOf(date.text);
+  if (date === undefined || at === -1 || !WEEKDAY.test(text.slice(0, at).replaceAll(/[\s[(*_.,]/g, '')))
+    return undefined;
+  const rest = text.slice(at + date.text.length);
+  const [between = '', signs = ''] = AFTER_DATE.exec(rest) ?? [];
+  const said = rest.slice(between.length);
+  return said.trim() === '' ? undefined : { date, said, isApart: signs.trim() !== '' };
+}

@@ -1,0 +1,65 @@
+/** Finds the `**Name**: value` paragraphs of decisions and learnings, and recognizes placeholders. */
+import { ENTRY_TYPES, typeFacts } from '../entry/entry-types';
+import { linesOf } from './blocks';
+import type { ContextField, Span } from './model';
+
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+export const toLf = (text: string): string => text.replaceAll(/\r\n?/g, '\n');
+
+/** For sorting by code units, which gives the same order on every machine. */
+export const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+
+export const withoutAccents = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '');
+
+/** Lower case and singular, because people also write `Consequences`. */
+export function fieldKey(name: string): string {
+  const key = name.trim().toLowerCase();
+  return /^(?:consequence|lesson|application|rationale|decision|context)s$/.test(key) ? key.slice(0, -1) : key;
+}
+
+/** The name of a field in a draft: `context` for ours, and as written if it has other capitals. */
+export function draftField(name: string): string {
+  const key = fieldKey(name);
+  const written = capitalized(name.trim());
+  const isOurs = ENTRY_TYPES.some((type) => typeFacts(type).fields.includes(key));
+  return isOurs || written === capitalized(written.toLowerCase()) ? key : written;
+}
+
+const FIELD = /^\*\*([^*\s](?:[^*\n]{0,60}[^*\s])?)(?:\*\*[ \t]*:|:[ \t]*\*\*)[ \t]*/;
+
+/** Each ends where the next one begins. @param opaque code and raw HTML, in order; their lines are not fields */
+export function fieldsIn(text: string, span: Span, opaque: readonly Span[]): ContextField[] {
+  const starts: { readonly name: string; readonly at: number; readonly valueAt: number }[] = [];
+  let next = 0;
+  for (const [start, end] of linesOf(text, span.start, span.end)) {
+    while ((opaque[next]?.end ?? Infinity) < start) next++;
+    if ((opaque[next]?.start ?? Infinity) <= start || !text.startsWith('**', start)) continue;
+    const [label = '', name] = FIELD.exec(text.slice(start, end)) ?? [];
+    if (name !== undefined) starts.push({ name: name.replace(/:$/, ''), at: start, valueAt: start + label.length });
+  }
+  return starts.map(({ name, at, valueAt }, index) => {
+    const end = at + text.slice(at, starts[index + 1]?.at ?? span.end).trimEnd().length;
+    return { name, value: toLf(text.slice(valueAt, end)).trim(), span: { start: at, end } };
+  });
+}
+
+const PLACEHOLDERS: ReadonlySet<string> = new Set(
+  (
+    '|tbd|tba|tbc|todo|fixme|n/a|na|none|nil|null|undefined|pending|placeholder|unknown|later|x|xx|xxx' +
+    '|to be determined|to be defined|to be done|to do|fill in|fill me in|fill this in|not applicable|lorem ipsum'
+  ).split('|'),
+);
+
+/** A phrase in brackets is an unfilled template: `[why]`, `<context>`, `{{x}}`. Links and checkboxes are not. */
+const TEMPLATE = /^(?:\[[^[\]]+\]|<[^<>]+>|\{+[^{}]+\}+)$/;
+
+/** Whether a value is a placeholder: `tbd`, `n/a`, `…`, only punctuation, or the text of a template. */
+export function isPlaceholder(value: string): boolean {
+  const bare = value.trim().toLowerCase();
+  return (
+    TEMPLATE.test(bare) ||
+    !/[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(bare) ||
+    PLACEHOLDERS.has(bare.replaceAll(/[\s"'`*_~.,;:!?…–—-]+/gu, ' ').trim())
+  );
+}

@@ -1,0 +1,254 @@
+/**
+ * Finds the places for new entries in a file that people wrote, in one pass. Each place is one splice, and every other
+ * byte stays (PROTOCOL.md). Pure.
+ */
+import { typeFacts } from '../entry/entry-types';
+import type { EntryType } from '../entry/entry';
+import { HubError } from '../base/errors';
+import { groupBy } from '../base/group-by';
+import { type Block, type HeadingBlock, type ItemBlock, lineNumberAt } from './blocks';
+import { conflictsIn } from './conflict-markers';
+import { entryHeadings } from './entry-headings';
+import { compare } from './fields';
+import type { ContextEntry, Draft, Splice, TaskState } from './model';
+import { firstFrom, headingText, isIndexSection, isInside, isOpaque, type Outline, outlineOf, within } from './outline';
+import { endWithoutSeparator, hasHeadingEntries } from './parse';
+import { renderDraft } from './render';
+
+/** For conventions and tasks without a section. */
+const DEFAULT_SECTION = 'General';
+
+export const lineEndOf = (text: string): string => /\r\n|\n|\r/.exec(text)?.[0] ?? '\n';
+
+/** @param splices in any order, without overlaps; those at the same place keep their order */
+export function applySplices(text: string, splices: readonly Splice[]): string {
+  const parts: string[] = [];
+  let at = 0;
+  for (const { span, text: inserted } of splices.toSorted((a, b) => a.span.start - b.span.start)) {
+    parts.push(text.slice(at, span.start), inserted);
+    at = span.end;
+  }
+  return parts.join('') + text.slice(at);
+}
+
+export const applySplice = (text: string, splice: Splice): string => applySplices(text, [splice]);
+
+function insertion(text: string, at: number, inserted: string): Splice {
+  return { span: { start: at, end: at }, text: inserted.replaceAll('\n', lineEndOf(text)) };
+}
+
+/** The line ends that are missing for a blank line before `at`. */
+function gapBefore(text: string, at: number): string {
+  const before = text.slice(0, at);
+  const written = before.trimEnd();
+  const ends = before.slice(written.length).match(/\r\n|\n|\r/g)?.length ?? 0;
+  return written === '' ? '' : '\n'.repeat(Math.max(0, 2 - ends));
+}
+
+/** An unclosed fence or comment would swallow an entry at the end of the file. @throws HubError `bad_data` */
+function checkEndIsOpen(text: string, blocks: readonly Block[]): void {
+  const open = blocks.find((block) => isOpaque(block) && !block.closed && block.depth === 0);
+  if (open === undefined) return;
+  const what = open.kind === 'code' ? 'code fence' : 'HTML comment or tag';
+  const line = lineNumberAt(text, open.start);
+  throw new HubError('bad_data', `Line ${line} opens a ${what} that never ends. Close it first.`);
+}
+
+/** Appends to the file, and ends it with a newline only if it had one. */
+function appendAtEnd(text: string, rendered: string, blocks: readonly Block[]): Splice {
+  checkEndIsOpen(text, blocks);
+  const ended = text === '' || /[\r\n]$/.test(text);
+  return insertion(text, text.length, gapBefore(text, text.length) + rendered + (ended ? '\n' : ''));
+}
+
+/** Excludes headings that another tool writes, and would overwrite. */
+const ownHeadings = ({ headings, managed }: Outline): HeadingBlock[] =>
+  headings.filter(({ start }) => !isInside(start, managed));
+
+const SEPARATOR = '\n\n---\n\n';
+
+/** Inserts after the oldest entry; the separator before the next heading stays. */
+function insertBelow(text: string, entry: HeadingBlock, rendered: string, { headings, blocks }: Outline): Splice {
+  const next = headings.find(({ level, start }) => level <= 2 && start > entry.start)?.start;
+  if (next === undefined) checkEndIsOpen(text, blocks);
+  const end = endWithoutSeparator(text, entry.end, next ?? text.length);
+  return insertion(text, Math.max(end, entry.end), SEPARATOR + rendered);
+}
+
+function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
+  const entries = entryHeadings(text, type, outline).filter(({ heading }) => heading.level === 2);
+  const last = entries.at(-1)?.heading;
+  // Entries are in order of their dates, newest first. Of those with the same date, the one added last comes first.
+  const newestFirst = drafts.toSorted((a, b) => compare(a.date, b.date)).reverse();
+  let at = 0;
+  const places = groupBy(newestFirst, (draft) => {
+    for (let next = entries[at]; next !== undefined; next = entries[++at]) {
+      if ((next.written ?? next.date ?? '') <= draft.date) break;
+    }
+    return entries[at]?.heading;
+  });
+  return [...places].map(([older, own]) => {
+    const rendered = own.map((draft) => renderDraft(draft)).join(SEPARATOR);
+    if (older === undefined && last !== undefined) return insertBelow(text, last, rendered, outline);
+    // The first entry of a file is inserted above its first section.
+    const before = older ?? ownHeadings(outline).find(({ level }) => level === 2);
+    if (before === undefined) return appendAtEnd(text, rendered, outline.blocks);
+    return insertion(text, before.start, gapBefore(text, before.start) + rendered + SEPARATOR);
+  });
+}
+
+const titleKey = (title: string): string => title.trim().toLowerCase();
+
+/** The heading of each section by its title: one of the usual level if there is one, otherwise the first. */
+function sectionsByTitle(text: string, type: EntryType, headings: readonly HeadingBlock[]): Map<string, HeadingBlock> {
+  const { sectionLevel } = typeFacts(type);
+  const sections = new Map<string, HeadingBlock>();
+  for (const heading of headings.filter(({ level }) => level > 1)) {
+    const key = titleKey(headingText(text, heading));
+    const known = sections.get(key);
+    if (known === undefined || (known.level !== sectionLevel && heading.level === sectionLevel)) {
+      sections.set(key, heading);
+    }
+  }
+  return sections;
+}
+
+function isLooseList(text: string, items: readonly ItemBlock[]): boolean {
+  const [before, last] = items.slice(-2);
+  if (before === undefined || last === undefined) return false;
+  return /(?:\r\n|\n|\r(?!\n))[ \t]*[\r\n]/.test(text.slice(before.end, last.start));
+}
+
+const listOf = (drafts: readonly Draft[]): string => drafts.map((draft) => renderDraft(draft)).join('\n');
+
+/** Inserts after the section's last list item, or begins a list. @param end where the next section begins */
+function insertIntoSection(
+  text: string,
+  drafts: readonly Draft[],
+  heading: HeadingBlock,
+  end: number,
+  { blocks, managed }: Outline,
+): Splice {
+  const below = within(blocks, { start: heading.start + 1, end });
+  const own = below.filter(({ start, depth }) => depth === 0 && !isInside(start, managed));
+  const items = own.filter((block): block is ItemBlock => block.kind === 'item' && !block.ordered);
+  const last = items.at(-1);
+  if (last !== undefined) {
+    const joint = isLooseList(text, items) ? '\n\n' : '\n';
+    const bullet = text.charAt(last.start);
+    return insertion(text, last.end, drafts.map((draft) => joint + renderDraft(draft, bullet)).join(''));
+  }
+  // Below the section's introduction, and above a rule at its end.
+  const introduction = own.findLast(({ kind }) => kind !== 'rule') ?? heading;
+  checkEndIsOpen(text, [introduction]);
+  return insertion(text, introduction.end, `\n\n${listOf(drafts)}`);
+}
+
+/** Inserts above the table of contents if there is one, otherwise at the end. */
+function insertSections(
+  text: string,
+  type: EntryType,
+  sections: readonly (readonly Draft[])[],
+  outline: Outline,
+): Splice {
+  const marks = '#'.repeat(typeFacts(type).sectionLevel);
+  const rendered = sections
+    .map((drafts) => `${marks} ${drafts[0]?.section ?? DEFAULT_SECTION}\n\n${listOf(drafts)}`)
+    .join('\n\n');
+  const index = ownHeadings(outline).find((each) => each.level === 2 && isIndexSection(headingText(text, each)));
+  if (index === undefined) return appendAtEnd(text, rendered, outline.blocks);
+  return insertion(text, index.start, `${gapBefore(text, index.start)}${rendered}\n\n`);
+}
+
+function insertBullets(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
+  const sections = groupBy(drafts, ({ section = DEFAULT_SECTION }) => {
+    if (!isIndexSection(section)) return titleKey(section);
+    throw new HubError('invalid', `"${section}" is the file's table of contents. Name another section.`);
+  });
+  const headings = ownHeadings(outline);
+  const known = sectionsByTitle(text, type, headings);
+  const splices: Splice[] = [];
+  const missing: (readonly Draft[])[] = [];
+  for (const [title, own] of sections) {
+    const heading = known.get(title);
+    if (heading === undefined) missing.push(own);
+    else {
+      const end = headings[firstFrom(headings, heading.start + 1)]?.start ?? text.length;
+      splices.push(insertIntoSection(text, own, heading, end, outline));
+    }
+  }
+  // These come last, because other splices may also be at the end of the file.
+  if (missing.length > 0) splices.push(insertSections(text, type, missing, outline));
+  return splices;
+}
+
+/** One splice for each place. @param drafts cleaned @throws HubError `bad_data` inside something unclosed, `invalid` */
+export function insertEntries(
+  text: string,
+  type: EntryType,
+  drafts: readonly Draft[],
+  outline: Outline = outlineOf(text),
+): Splice[] {
+  const isHeading = hasHeadingEntries(type);
+  const splices = isHeading
+    ? insertHeadingEntries(text, type, drafts, outline)
+    : insertBullets(text, type, drafts, outline);
+  const conflicts = conflictsIn(text);
+  // An entry between git's conflict markers would be lost with the side that a person drops, so it goes above them.
+  return splices.map((splice) => {
+    const conflict = conflicts.find(({ start, end }) => start < splice.span.start && splice.span.start < end);
+    if (conflict === undefined) return splice;
+    const entry = splice.text.slice(0, endWithoutSeparator(splice.text, 0, splice.text.length));
+    return insertion(text, conflict.start, entry.replace(/^\s*(?:---\s)?\s*/, '') + (isHeading ? SEPARATOR : '\n'));
+  });
+}
+
+export function insertEntry(text: string, draft: Draft): Splice {
+  const [splice] = insertEntries(text, draft.type, [draft]);
+  if (splice === undefined) throw new Error('one draft goes to one place');
+  return splice;
+}
+
+/** A task with its id, written or derived. */
+export interface NamedTask {
+  readonly id: string;
+  readonly entry: ContextEntry;
+}
+
+const MAX_NAMED = 10;
+
+/**
+ * Finds a task by its id or title, or by a part of them. Tasks that are not yet in this state take precedence.
+ * @throws HubError `bad_data` when no task matches, `usage` when several do
+ */
+export function findTask(tasks: readonly NamedTask[], wanted: string, state: TaskState): NamedTask {
+  const words = wanted.trim().toLowerCase();
+  const fits: readonly ((task: NamedTask) => boolean)[] = [
+    ({ id }) => id === wanted,
+    ({ entry }) => entry.title.toLowerCase() === words,
+    ({ id }) => id.startsWith(wanted),
+    ({ entry }) => entry.title.toLowerCase().includes(words),
+    ({ entry }) => words.split(/\s+/).every((word) => entry.title.toLowerCase().includes(word)),
+  ];
+  for (const fit of words === '' ? [] : fits) {
+    const found = tasks.filter(fit);
+    const changing = found.filter(({ entry }) => entry.state !== state);
+    const left = changing.length > 0 ? changing : found;
+    const [first] = left;
+    if (first === undefined) continue;
+    if (left.length === 1) return first;
+    const lines = left.slice(0, MAX_NAMED).map(({ id, entry }) => `\n  ${id}  ${entry.title}`);
+    if (left.length > MAX_NAMED) lines.push(`\n  and ${left.length - MAX_NAMED} more`);
+    const what = `${left.length} tasks match "${wanted}". Give the id of one of them:`;
+    throw new HubError('usage', what + lines.join(''));
+  }
+  throw new HubError('bad_data', `No task matches "${wanted}". "ctx list task --local" shows all tasks.`);
+}
+
+const MARKS: Readonly<Record<TaskState, string>> = { open: ' ', done: 'x', skipped: '-' };
+
+/** @param text of the file from which the task was read */
+export function setTaskState(text: string, { span }: ContextEntry, state: TaskState): Splice {
+  const box = text.indexOf('[', span.start) + 1;
+  return { span: { start: box, end: box + 1 }, text: MARKS[state] };
+}

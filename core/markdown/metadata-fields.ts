@@ -1,0 +1,92 @@
+/**
+ * Fields that an entry of any type may have beside its own text: the questions that it answers, the files that it is
+ * about, what it replaces, when somebody last confirmed it, and why it needs that again. They are part of the content,
+ * so every version of ctx keeps and shows them. Pure.
+ */
+import type { EntryType } from '../entry/entry';
+import { capitalized, fieldKey, toLf } from './fields';
+import { lineEndOf } from './insert';
+import type { ContextEntry, Draft, Splice } from './model';
+import { hasHeadingEntries } from './parse';
+
+const NOTES = ['questions', 'about', 'replaces', 'confirmed', 'not confirmed', 'status'] as const;
+type NoteName = (typeof NOTES)[number];
+export type Notes = Readonly<Partial<Record<NoteName, string>>>;
+
+/** The paragraph `**Name**: …`, up to the next field or blank line. */
+const paragraph = (name: string): string =>
+  String.raw`^[ \t]*\*\*${name}(?:\*\*[ \t]*:|:[ \t]*\*\*)[ \t]*([^\r\n]*(?:\r?\n(?![ \t]*(?:\*\*|\r?\n|$))[^\r\n]+)*)`;
+const PARAGRAPHS = Object.fromEntries(NOTES.map((name) => [name, new RegExp(paragraph(name), 'im')])) as Readonly<
+  Record<NoteName, RegExp>
+>;
+
+/** The value of the field in an entry's content, if there is one. */
+export const noteIn = (content: string, name: NoteName): string | undefined =>
+  PARAGRAPHS[name].exec(content)?.[1]?.trim();
+
+const QUESTIONS = new RegExp(String.raw`(?:\r?\n)*${paragraph('questions')}`, 'gim');
+
+/** The questions help a search to find the entry, and tell a reader nothing new. */
+export const withoutQuestions = (content: string): string =>
+  /\*\*questions/i.test(content) ? content.replaceAll(QUESTIONS, '') : content;
+
+export const withoutNote = (content: string, name: NoteName): string =>
+  content
+    .replace(PARAGRAPHS[name], '')
+    .replaceAll(/\n{3,}/g, '\n\n')
+    .trimEnd();
+
+/** For a text that is in no file. */
+export const withStatus = (content: string, status: string): string =>
+  `${withoutNote(content, 'status')}\n\n**Status**: ${status}`;
+
+const rendered = (name: string, value: string): string => `**${capitalized(name)}**: ${toLf(value).trim()}`;
+
+/** List items have no fields, so their notes are paragraphs of the text below the title. */
+export function withNotes(draft: Draft, notes: Notes): Draft {
+  const given = Object.entries(notes).filter(([, value]) => value.trim() !== '');
+  if (hasHeadingEntries(draft.type)) return { ...draft, fields: { ...draft.fields, ...Object.fromEntries(given) } };
+  const paragraphs = [draft.body ?? '', ...given.map(([name, value]) => rendered(name, value))];
+  const body = paragraphs.filter((text) => text !== '').join('\n\n');
+  return { ...draft, ...(body === '' ? {} : { body }) };
+}
+
+/** Of the text below an entry's first line. */
+export function indentOf(type: EntryType, text: string, { span }: ContextEntry): string {
+  if (hasHeadingEntries(type)) return '';
+  const before =
+    text
+      .slice(0, span.start)
+      .split(/[\r\n]/)
+      .at(-1) ?? '';
+  return `${before.replaceAll(/\S/g, ' ')}  `;
+}
+
+/** An empty note is removed. Everything else stays, also further lines of a status. */
+export function setNotes(text: string, entry: ContextEntry, notes: Notes): Splice[] {
+  const { type, span, fields } = entry;
+  const indent = indentOf(type, text, entry);
+  const splices: Splice[] = [];
+  let below = '';
+  for (const [name, value] of Object.entries(notes) as [NoteName, string][]) {
+    const field = fields.find((each) => fieldKey(each.name) === name);
+    const from = hasHeadingEntries(type) ? (field?.span.start ?? span.end) : span.start;
+    const found = PARAGRAPHS[name].exec(text.slice(from, span.end));
+    if (found === null) {
+      if (value !== '') below += `\n\n${indent}${rendered(name, value)}`;
+      continue;
+    }
+    const [whole, old = ''] = found;
+    const start = from + found.index;
+    const end = start + whole.length;
+    if (value === '') {
+      splices.push({ span: { start: text.slice(0, start).trimEnd().length, end }, text: '' });
+      continue;
+    }
+    const isHistory = name === 'status' && /[\r\n]/.test(old.trim());
+    const history = isHistory ? `\n\n${indent}${old}` : '';
+    splices.push({ span: { start, end }, text: indent + rendered(name, value) + history });
+  }
+  if (below !== '') splices.push({ span: { start: span.end, end: span.end }, text: below });
+  return splices.map((each) => ({ ...each, text: each.text.replaceAll(/\r?\n/g, lineEndOf(text)) }));
+}

@@ -1,0 +1,186 @@
+/** Parses a `.context` file: its entries and sections, with offsets. Never fails: anything else is text. */
+import { typeFacts } from '../entry/entry-types';
+import { type EntryType, normalizeContent } from '../entry/entry';
+import { type Block, type HeadingBlock, type ItemBlock, linesOf, type OpaqueBlock } from './blocks';
+import { idComment, type IdComment } from './comments';
+import { conflictsIn } from './conflict-markers';
+import { type EntryHeading, entryHeadings, isEntryDate } from './entry-headings';
+import { fieldsIn, toLf } from './fields';
+import type { ContextDocument, ContextEntry, Span, TaskState } from './model';
+import { headingText, isIndexSection, isInside, type Outline, outlineOf, sectionsOf, within } from './outline';
+import { separateTags, type Untagged } from './tags';
+
+export const hasHeadingEntries = (type: EntryType): boolean => typeFacts(type).form === 'heading';
+
+export const parseContext = (type: EntryType, text: string): ContextDocument => documentOf(type, text, outlineOf(text));
+
+export function documentOf(type: EntryType, text: string, outline: Outline): ContextDocument {
+  const isHeading = hasHeadingEntries(type);
+  const headings = isHeading ? entryHeadings(text, type, outline) : [];
+  const own = new Set(headings.map(({ heading }) => heading));
+  const isNoSection = (heading: HeadingBlock): boolean =>
+    own.has(heading) || (isHeading && isInside(heading.start, outline.managed));
+  return {
+    type,
+    entries: isHeading ? headings.map((each) => headingEntry(text, type, each, outline)) : items(text, type, outline),
+    sections: sectionsOf(text, outline.headings, isNoSection),
+    conflicts: conflictsIn(text),
+  };
+}
+
+/** The heading of an entry in its file, which determines the derived id. */
+export const headingOf = ({ title, date }: Pick<ContextEntry, 'title' | 'date'>): string =>
+  date === undefined ? title : `[${date}] ${title}`;
+
+/** With the state of a task that is no longer open, because a reader must see that. */
+export function sharedContent({
+  content,
+  state,
+}: Pick<ContextEntry, 'content'> & Partial<Pick<ContextEntry, 'state'>>): string {
+  if (state === undefined || state === 'open') return content;
+  return `${content}\n\n**Status**: ${state === 'done' ? 'Done' : 'Skipped'}`;
+}
+
+const SEPARATOR = /^ {0,3}-[ \t]*-[ \t]*-[-\t ]*$/;
+
+const isLineEnd = (code: number): boolean => code === 0x0a || code === 0x0d;
+
+/** End of the text between `start` and `end`, without blank lines and the `---` before the next entry. */
+export function endWithoutSeparator(text: string, start: number, end: number): number {
+  let at = end;
+  while (at > start) {
+    let line = at;
+    while (line > start && !isLineEnd(text.charCodeAt(line - 1))) line--;
+    const content = text.slice(line, at);
+    if (content.trim() !== '' && !SEPARATOR.test(content)) return line + content.trimEnd().length;
+    at = line - 1;
+  }
+  return start;
+}
+
+const contentOf = (title: string, body: string): string => (body === '' ? title : `${title}\n\n${body}`);
+
+/** The id is in a comment at the end of the heading, or on its own line. */
+function findId(text: string, heading: HeadingBlock, opaque: readonly OpaqueBlock[]): IdComment | undefined {
+  const inHeading = idComment(headingText(text, heading), heading.textStart);
+  if (inHeading !== undefined) return inHeading;
+  for (const { kind, depth, start, end } of opaque) {
+    const found = kind === 'html' && depth === 0 ? idComment(text.slice(start, end), start) : undefined;
+    if (found?.span.start === start) return found;
+  }
+  return undefined;
+}
+
+/** Without the line of the id comment, and one of the two blank lines around it. */
+function withoutIdLine(text: string, { start, end }: Span, id: IdComment | undefined): string {
+  if (id === undefined || id.span.start < start) return text.slice(start, end);
+  const after = text.slice(id.span.end, end).replace(/^(?:\r\n?|\n)(?:[ \t]*(?:\r\n?|\n))?/, '');
+  return text.slice(start, id.span.start) + after;
+}
+
+/** Decisions and learnings: a heading, then paragraphs up to the next heading of its level or above. */
+function headingEntry(text: string, type: EntryType, own: EntryHeading, outline: Outline): ContextEntry {
+  const { heading, end, date, titleStart } = own;
+  const body = { start: heading.end, end: Math.max(heading.end, endWithoutSeparator(text, heading.end, end)) };
+  const opaque = within(outline.opaque, body);
+  const id = findId(text, heading, opaque);
+  const titleEnd = id !== undefined && id.span.start < heading.end ? id.span.start : heading.textEnd;
+  const written = headingText(text, heading).slice(titleStart - heading.textStart, titleEnd - heading.textStart);
+  // A trailing `#` is escaped in the file, because a heading would lose it as its closing mark.
+  const title = written.trim().replace(/\\(#+)$/, '$1');
+  return {
+    type,
+    title,
+    date,
+    id: id?.id,
+    span: { start: heading.start, end: body.end },
+    titleSpan: { start: titleStart, end: titleEnd },
+    fields: fieldsIn(text, body, opaque),
+    section: undefined,
+    state: undefined,
+    tags: [],
+    content: contentOf(title, normalizeContent(toLf(withoutIdLine(text, body, id)))),
+  };
+}
+
+const CHECKBOX = /^\[([ \u00A0xX-])\](?:[ \t\u00A0]+|$)/;
+
+const stateOf = (mark: string): TaskState => (mark.trim() === '' ? 'open' : mark === '-' ? 'skipped' : 'done');
+
+/** The first id comment at the end of one of the item's lines, outside code. */
+function findItemId(text: string, item: ItemBlock, inner: readonly Block[]): IdComment | undefined {
+  if (!text.slice(item.contentStart, item.end).includes('ctx:id=')) return undefined;
+  const code = inner.filter((block) => block.kind === 'code');
+  for (const [start, end] of linesOf(text, item.contentStart, item.end)) {
+    const found = isInside(start, code) ? undefined : idComment(text.slice(start, end), start);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** Without the id comment if it is in there, and without the item's indentation as far as each line has it. */
+function itemText(text: string, { start, end }: Span, id: IdComment | undefined, indent: number): string {
+  const isIn = id !== undefined && id.span.start >= start && id.span.start < end;
+  const written = isIn ? text.slice(start, id.span.start) + text.slice(id.span.end, end) : text.slice(start, end);
+  return toLf(written).replaceAll(new RegExp(`^(?: {0,3}\\t| {1,${indent}})`, 'gm'), '');
+}
+
+/** @param inner the blocks in the item */
+function itemEntry(
+  text: string,
+  type: EntryType,
+  item: ItemBlock,
+  inner: readonly Block[],
+  section: string | undefined,
+): ContextEntry | undefined {
+  const { start, end, contentStart, indent } = item;
+  const isTask = type === 'task';
+  const [box = '', mark] = isTask ? (CHECKBOX.exec(text.slice(contentStart, end)) ?? []) : [];
+  if (isTask && mark === undefined) return undefined;
+  const textStart = contentStart + box.length;
+  const [first] = inner;
+  const [line = ''] = /^[^\r\n]*/.exec(text.slice(textStart, end)) ?? [];
+  const isParagraph = first?.kind === 'paragraph' && first.depth === 1;
+  const titleSpan = { start: textStart, end: Math.max(textStart, isParagraph ? first.end : textStart + line.length) };
+  const id = findItemId(text, item, inner);
+  const partIn = (span: Span): Untagged => {
+    const written = itemText(text, span, id, indent);
+    return isTask ? separateTags(written) : { text: written, tags: [] };
+  };
+  const head = partIn(titleSpan);
+  const rest = partIn({ start: titleSpan.end, end });
+  const title = head.text.replaceAll(/\s+/g, ' ').trim();
+  if (title === '') return undefined;
+  const tags = [...head.tags, ...rest.tags];
+  const date = tags.find((tag) => tag.startsWith('added:'))?.slice('added:'.length);
+  return {
+    type,
+    title,
+    date: date !== undefined && isEntryDate(date) ? date : undefined,
+    id: id?.id,
+    span: { start, end },
+    titleSpan,
+    fields: [],
+    section,
+    state: mark === undefined ? undefined : stateOf(mark),
+    tags,
+    content: contentOf(title, normalizeContent(rest.text)),
+  };
+}
+
+/** Conventions and tasks: top-level list items, each with everything that is indented below it. */
+function items(text: string, type: EntryType, { blocks, managed }: Outline): ContextEntry[] {
+  const entries: ContextEntry[] = [];
+  let section: string | undefined;
+  for (const [index, block] of blocks.entries()) {
+    if (block.depth > 0 || isInside(block.start, managed)) continue;
+    if (block.kind === 'heading' && !block.setext && block.level > 1) section = headingText(text, block);
+    // A numbered list explains something, unless it has checkboxes.
+    if (block.kind !== 'item' || (block.ordered && type !== 'task') || isIndexSection(section ?? '')) continue;
+    let last = index + 1;
+    while ((blocks[last]?.depth ?? 0) > 0) last++;
+    const entry = itemEntry(text, type, block, blocks.slice(index + 1, last), section);
+    if (entry !== undefined) entries.push(entry);
+  }
+  return entries;
+}

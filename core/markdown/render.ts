@@ -1,0 +1,88 @@
+/** Renders one entry in the form of its file (PROTOCOL.md, "Project directory"), without a final newline. Pure. */
+import { typeFacts } from '../entry/entry-types';
+import type { EntryType } from '../entry/entry';
+import { renderIdComment } from './comments';
+import { capitalized } from './fields';
+import type { Draft } from './model';
+import { hasHeadingEntries } from './parse';
+
+/** Lists, quotes, code and tables begin on a new line; other text follows the field's name. */
+const STANDS_ALONE = /^(?:[-*+>|]|#{3,6}[ \t]|\d{1,9}[.)]|`{3}|~{3}|<|[^\n|]*\|[^\n]*\n[ \t]*:?-[-:| \t]*(?:\n|$))/;
+
+function renderHeadingEntry({ type, title, date, id, body, fields: given }: Draft): string {
+  const order = typeFacts(type).fields;
+  const fields: Readonly<Record<string, string>> = type === 'decision' ? { status: 'Accepted', ...given } : given;
+  const others = Object.keys(fields).filter((name) => !order.includes(name));
+  const paragraphs = [...order, ...others].flatMap((name) => {
+    const value = fields[name];
+    // Without this field, the title is the decision. It stays on the line of the name, even if it looks like a list.
+    if (value === undefined) return name === 'decision' ? [`**Decision**: ${title}`] : [];
+    return [`**${capitalized(name)}**:${STANDS_ALONE.test(value) ? '\n' : ' '}${value}`];
+  });
+  // A heading would lose a trailing `#` as its closing mark.
+  const heading = `## [${date}] ${title.replace(/(^|\s)(#+)$/, '$1\\$2')}`;
+  return [heading, renderIdComment(id), ...(body === undefined ? [] : [body]), ...paragraphs].join('\n\n');
+}
+
+function renderBullet({ type, title, date, id, body, priority }: Draft, bullet: string): string {
+  const tags = [...(priority === undefined ? [] : [`#priority:${priority}`]), `#added:${date}`];
+  const words = type === 'task' ? [bullet, '[ ]', title, ...tags] : [bullet, title];
+  const below = body === undefined ? '' : `\n\n${body.replaceAll(/^(?=.)/gm, '  ')}`;
+  return [...words, renderIdComment(id)].join(' ') + below;
+}
+
+/** @param bullet the marker of the list that gets the entry */
+export function renderDraft(draft: Draft, bullet = '-'): string {
+  return hasHeadingEntries(draft.type) ? renderHeadingEntry(draft) : renderBullet(draft, bullet);
+}
+
+/** The text of a new `.context` file. It explains the format in a comment, where nothing counts as an entry. */
+const TEMPLATES: Readonly<Record<EntryType, string>> = {
+  decision: `# Decisions
+
+<!--
+What was decided and why, newest first. Write with "ctx add decision" or by hand in this form, with --- between entries:
+
+## [YYYY-MM-DD-HHMMSS] Title
+
+**Status**: Accepted
+
+**Context**: what made a decision necessary
+
+**Decision**: what was decided
+
+**Rationale**: why this and not something else
+
+**Consequence**: what follows from it, good and bad
+-->
+`,
+  learning: `# Learnings
+
+<!--
+What turned out differently than expected, newest first. Write with "ctx add learning" or by hand:
+
+## [YYYY-MM-DD-HHMMSS] Title
+
+**Context**: what happened
+
+**Lesson**: what you learned
+
+**Application**: what to do differently from now on
+-->
+`,
+  convention: `# Conventions
+
+<!--
+What everyone here does the same way: one list item each, below a "## Section". Write with "ctx add convention".
+-->
+`,
+  task: `# Tasks
+
+<!--
+What to do: one list item each, below a "### Section". Write with "ctx add task".
+[ ] open, [x] done, [-] skipped; #priority:high and other tags stay in this file when a task is shared.
+-->
+`,
+};
+
+export const templateOf = (type: EntryType): string => TEMPLATES[type];

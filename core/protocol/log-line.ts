@@ -1,0 +1,314 @@
+/**
+ * A line of the log (PROTOCOL.md, section "Line"): how to write it, how to find its parts without parsing it, and the
+ * digest that chains it to the previous line. Pure; works on bytes.
+ */
+import { entryKey, type Mark, type StoredEntry } from '../entry/entry';
+import { MAX_ID_LENGTH } from '../base/limits';
+import { jsonIn } from '../base/try-parse-json';
+
+export const LF = 0x0a;
+/** Replaces each byte of a text that was taken back. */
+export const SPACE = 0x20;
+export const QUOTE = 0x22;
+export const COMMA = 0x2c;
+export const BACKSLASH = 0x5c;
+
+/** SHA-256 (FIPS 180-4) as text. */
+export type Sha256 = (form: 'hex' | 'base64url', data: string | Uint8Array) => string;
+
+export const DIGEST_PATTERN = /^(0|[1-9]\d{0,15})\.([A-Za-z0-9_-]{22})$/;
+
+/** Base64url (RFC 4648, 5). */
+const BASE64URL = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
+
+/** `<first sequence of the batch>.<hash>`. The hash is cut to 16 bytes: 21 characters and two bits. */
+export function digestOf(batchFirst: number, hash: string): string {
+  const last = BASE64URL.indexOf(hash.charAt(21)) & 0b110000;
+  return `${batchFirst}.${hash.slice(0, 21)}${BASE64URL.charAt(last)}`;
+}
+
+/** Digest of this hub's empty log, to which the first line is chained. */
+export function emptyLogDigest(hubId: string, sha256: Sha256): string {
+  return digestOf(0, sha256('base64url', `ctx-hub.v2\n${hubId}`));
+}
+
+/**
+ * The digest of a line. It covers the hash of the content, at the start of the tail, but not the content itself. So a
+ * text can be taken back without breaking the chain.
+ * @param previous digest of the previous line, or {@link emptyLogDigest}
+ * @param head the line before the content member, from `{`
+ * @param tail the line after the content member and its comma, up to the comma before `"digest"`
+ */
+export function lineDigest(sha256: Sha256, previous: string, batchFirst: number, head: string, tail: string): string {
+  return digestOf(batchFirst, sha256('base64url', `${previous}\n${batchFirst}\n${head}${tail}`));
+}
+
+/** An entry or a mark before it has a digest. Absent members may also be given as undefined. */
+export type LineFields = Omit<
+  StoredEntry,
+  'type' | 'content' | 'content_sha256' | 'digest' | 'meta' | 'supersedes' | 'mark'
+> & {
+  readonly type: StoredEntry['type'] | 'mark';
+  /** See {@link jsonBytes}. */
+  readonly content: Uint8Array;
+  readonly meta?: StoredEntry['meta'] | undefined;
+  readonly supersedes?: StoredEntry['supersedes'] | undefined;
+  /** Only for a mark. */
+  readonly mark?: Mark | undefined;
+};
+
+export interface EncodedLine {
+  /** Without the line feed. */
+  readonly bytes: Uint8Array;
+  readonly digest: string;
+  readonly contentHash: string;
+}
+
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+
+/**
+ * A text as written in a line: its JSON string, without the quotes. This file uses `Buffer` because its small
+ * allocations come from a pool, while `TextEncoder` allocates an `ArrayBuffer` for every entry.
+ */
+export const jsonBytes = (text: string): Uint8Array => Buffer.from(JSON.stringify(text)).subarray(1, -1);
+
+/** @returns the text; undefined unless {@link jsonBytes} writes it exactly like this */
+export function textOfJson(bytes: Uint8Array): string | undefined {
+  const quoted = `"${decoder.decode(bytes)}"`;
+  const text = jsonIn(quoted) as string | undefined;
+  return text?.isWellFormed() === true && JSON.stringify(text) === quoted ? text : undefined;
+}
+
+export const contentHashOf = (sha256: Sha256, content: Uint8Array): string => sha256('base64url', content);
+
+function tailOf(entry: LineFields, contentHash: string): string {
+  const { origin, client, timestamp, received_at, sequence, meta, supersedes, mark } = entry;
+  return (
+    `"content_sha256":"${contentHash}","origin":"${origin}","client":"${client}","timestamp":"${timestamp}"` +
+    `,"received_at":"${received_at}","sequence":${sequence}` +
+    (meta === undefined ? '' : `,"meta":${JSON.stringify(meta)}`) +
+    (supersedes === undefined ? '' : `,"supersedes":"${supersedes}"`) +
+    (mark === undefined ? '' : `,"mark":${JSON.stringify(mark)}`)
+  );
+}
+
+/**
+ * Encodes an entry with its fields in a fixed order, and chains its digest to the previous line's. Only `content`,
+ * `meta` and `mark` may hold characters that JSON escapes.
+ */
+export function encodeLine(sha256: Sha256, entry: LineFields, previous: string, batchFirst: number): EncodedLine {
+  const { id, type, content } = entry;
+  const head = `{"id":"${id}","type":"${type}",`;
+  const contentHash = contentHashOf(sha256, content);
+  const tail = tailOf(entry, contentHash);
+  const digest = lineDigest(sha256, previous, batchFirst, head, tail);
+  const before = Buffer.from(`${head}"content":"`);
+  const after = Buffer.from(`",${tail},"digest":"${digest}"}`);
+  const bytes = Buffer.concat([before, content, after]);
+  return { bytes, digest, contentHash };
+}
+
+/** The positions of a line's parts, as offsets into the bytes that contain it. */
+export interface LineParts {
+  readonly start: number;
+  /** First byte after `{"id":"…","type":"…",`. */
+  readonly headEnd: number;
+  readonly idEnd: number;
+  readonly typeStart: number;
+  readonly typeEnd: number;
+  /** The content's JSON string without quotes. */
+  readonly contentStart: number;
+  readonly contentEnd: number;
+  /** Start of the content's hash, which has {@link CONTENT_HASH_CHARS} characters. */
+  readonly contentHashStart: number;
+  readonly originStart: number;
+  readonly originEnd: number;
+  readonly tailStart: number;
+  readonly tailEnd: number;
+  readonly sequence: number;
+  /** First sequence of the line's batch, from its digest. */
+  readonly batchFirst: number;
+  readonly digestStart: number;
+  readonly digestEnd: number;
+}
+
+/** Length of `{"id":"`, after which the id begins. */
+const ID_START = 7;
+
+const DOT = 0x2e;
+const ZERO = 0x30;
+const HASH_CHARS = 22;
+/** 32 bytes as base64url. */
+export const CONTENT_HASH_CHARS = 43;
+const MAX_DIGITS = 16;
+const MAX_TYPE = 16;
+
+/** @param text ASCII */
+const asBytes = (text: string): Uint8Array => Uint8Array.from(text, (char) => char.charCodeAt(0));
+const ID_OPEN = asBytes('{"id":"');
+const TYPE_OPEN = asBytes('","type":"');
+const HEAD_CLOSE = asBytes('",');
+const CONTENT_OPEN = asBytes('"content":"');
+const CONTENT_HASH_OPEN = asBytes('"content_sha256":"');
+const DIGEST_OPEN = asBytes(',"digest":"');
+const LINE_CLOSE = asBytes('"}');
+const ORIGIN_OPEN = asBytes('"origin":"');
+const STAMPS = ['","client":"', '","timestamp":"', '","received_at":"'].map(asBytes);
+const SEQUENCE_OPEN = asBytes('","sequence":');
+
+function charsOf(pattern: RegExp): Uint8Array {
+  return Uint8Array.from({ length: 256 }, (_, code) => (code < 128 && pattern.test(String.fromCharCode(code)) ? 1 : 0));
+}
+const ID_CHARS = charsOf(/[A-Za-z0-9._:-]/);
+const TYPE_CHARS = charsOf(/[a-z]/);
+const HASH_CHAR = charsOf(/[A-Za-z0-9_-]/);
+const DIGITS = charsOf(/\d/);
+/** Stamps contain no escapes. */
+const STAMP_CHARS = charsOf(/[^"\\\u0000-\u001f]/);
+
+export function has(bytes: Uint8Array, at: number, needle: Uint8Array): boolean {
+  for (let i = 0; i < needle.length; i++) if (bytes[at + i] !== needle[i]) return false;
+  return true;
+}
+
+/** Index of the first byte from `at` on that is not in the set, at most `at + most`. */
+function skip(bytes: Uint8Array, at: number, set: Uint8Array, most: number): number {
+  const end = Math.min(bytes.length, at + most);
+  while (at < end && set[bytes[at] ?? 0] === 1) at++;
+  return at;
+}
+
+function numberAt(bytes: Uint8Array, start: number, end: number): number {
+  let value = 0;
+  for (let at = start; at < end; at++) value = value * 10 + (bytes[at] ?? 0) - ZERO;
+  return value;
+}
+
+/** Index of the closing quote of a JSON string whose first byte after the opening quote is at `from`, or -1. */
+export function endOfString(bytes: Uint8Array, from: number): number {
+  let at = bytes.indexOf(QUOTE, from);
+  while (at !== -1) {
+    let slashes = 0;
+    while (bytes[at - 1 - slashes] === BACKSLASH && at - 1 - slashes >= from) slashes++;
+    if (slashes % 2 === 0) return at;
+    at = bytes.indexOf(QUOTE, at + 1);
+  }
+  return -1;
+}
+
+/** Index of the batch number's first digit, or -1 when the line does not end with a digest. */
+function findDigest(bytes: Uint8Array, start: number, end: number): number {
+  const hashStart = end - LINE_CLOSE.length - HASH_CHARS;
+  if (hashStart <= start || !has(bytes, end - LINE_CLOSE.length, LINE_CLOSE)) return -1;
+  if (bytes[hashStart - 1] !== DOT || skip(bytes, hashStart, HASH_CHAR, HASH_CHARS) !== hashStart + HASH_CHARS)
+    return -1;
+  let at = hashStart - 1;
+  while (at > start && hashStart - 1 - at < MAX_DIGITS && DIGITS[bytes[at - 1] ?? 0] === 1) at--;
+  const opens = at - DIGEST_OPEN.length;
+  return at < hashStart - 1 && opens > start && has(bytes, opens, DIGEST_OPEN) ? at : -1;
+}
+
+/** Index of the sequence's first digit, or -1. */
+function findSequence(bytes: Uint8Array, originEnd: number, tailEnd: number): number {
+  let at = originEnd;
+  for (const open of STAMPS) {
+    if (!has(bytes, at, open)) return -1;
+    at = skip(bytes, at + open.length, STAMP_CHARS, tailEnd - at);
+  }
+  return has(bytes, at, SEQUENCE_OPEN) ? at + SEQUENCE_OPEN.length : -1;
+}
+
+/** Origin and id of the entry in a line, which identify it. */
+export function nameAt(bytes: Uint8Array, parts: LineParts): { readonly origin: string; readonly id: string } {
+  return {
+    origin: asciiAt(bytes, parts.originStart, parts.originEnd),
+    id: asciiAt(bytes, parts.start + ID_START, parts.idEnd),
+  };
+}
+
+/** Origin and id as one text: see `entryKey`. */
+export const keyAt = (bytes: Uint8Array, parts: LineParts): string => entryKey(nameAt(bytes, parts));
+
+/** Whether the line's text was taken back. Only then does the content consist of spaces. */
+export function isBlank(bytes: Uint8Array, { contentStart, contentEnd }: LineParts): boolean {
+  if (bytes[contentEnd - 1] !== SPACE) return false;
+  for (let at = contentStart; at < contentEnd; at++) if (bytes[at] !== SPACE) return false;
+  return true;
+}
+
+/**
+ * Finds the parts of a line without parsing its JSON.
+ * @param end first byte after the line, where its line feed is
+ * @returns a reason in words when the line does not have this format
+ */
+export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): LineParts | string {
+  const digestStart = findDigest(bytes, start, end);
+  if (digestStart === -1) return 'it has no digest at its end';
+  const tailEnd = digestStart - DIGEST_OPEN.length;
+  const idEnd = skip(bytes, start + ID_START, ID_CHARS, MAX_ID_LENGTH);
+  const typeStart = idEnd + TYPE_OPEN.length;
+  const typeEnd = skip(bytes, typeStart, TYPE_CHARS, MAX_TYPE);
+  const wellHeaded =
+    has(bytes, start, ID_OPEN) &&
+    idEnd > start + ID_START &&
+    has(bytes, idEnd, TYPE_OPEN) &&
+    typeEnd > typeStart &&
+    has(bytes, typeEnd, HEAD_CLOSE);
+  if (!wellHeaded) return 'it has no id and type at its start';
+  const headEnd = typeEnd + HEAD_CLOSE.length;
+  if (!has(bytes, headEnd, CONTENT_OPEN)) return 'it has no content after its type';
+  const contentStart = headEnd + CONTENT_OPEN.length;
+  const contentEnd = endOfString(bytes, contentStart);
+  if (contentEnd === -1 || contentEnd + 2 > tailEnd || !has(bytes, contentEnd, HEAD_CLOSE))
+    return 'its content does not end';
+  const tailStart = contentEnd + HEAD_CLOSE.length;
+  const contentHashStart = tailStart + CONTENT_HASH_OPEN.length;
+  const contentHashEnd = skip(bytes, contentHashStart, HASH_CHAR, CONTENT_HASH_CHARS);
+  const hasHash =
+    has(bytes, tailStart, CONTENT_HASH_OPEN) &&
+    contentHashEnd === contentHashStart + CONTENT_HASH_CHARS &&
+    has(bytes, contentHashEnd, HEAD_CLOSE);
+  if (!hasHash) return 'it has no hash of its content after it';
+  const originOpens = contentHashEnd + HEAD_CLOSE.length;
+  if (!has(bytes, originOpens, ORIGIN_OPEN)) return 'it has no origin after that';
+  const originStart = originOpens + ORIGIN_OPEN.length;
+  const originEnd = skip(bytes, originStart, STAMP_CHARS, tailEnd - originStart);
+  const sequenceStart = findSequence(bytes, originEnd, tailEnd);
+  const sequenceEnd = skip(bytes, sequenceStart, DIGITS, MAX_DIGITS);
+  if (sequenceStart === -1 || sequenceEnd === sequenceStart) return 'it has no sequence after its stamps';
+  const digestEnd = end - LINE_CLOSE.length;
+  const hashStart = digestEnd - HASH_CHARS;
+  return {
+    start,
+    headEnd,
+    idEnd,
+    typeStart,
+    typeEnd,
+    contentStart,
+    contentEnd,
+    contentHashStart,
+    originStart,
+    originEnd,
+    tailStart,
+    tailEnd,
+    sequence: numberAt(bytes, sequenceStart, sequenceEnd),
+    batchFirst: numberAt(bytes, digestStart, hashStart - 1),
+    digestStart,
+    digestEnd,
+  };
+}
+
+export function asciiAt(bytes: Uint8Array, start: number, end: number): string {
+  let text = '';
+  for (let at = start; at < end; at++) text += String.fromCharCode(bytes[at] ?? 0);
+  return text;
+}
+
+// A position in a hub's log (PROTOCOL.md, section "Cursor"): the last entry scanned, and its digest.
+
+export interface Cursor {
+  /** 0 = before the first entry. */
+  readonly sequence: number;
+  /** Digest of the line at `sequence`; at 0, digest of the empty log. */
+  readonly digest: string;
+}

@@ -1,0 +1,50 @@
+/** Schemas that messages and files have in common, and readable errors. */
+import * as z from 'zod';
+import type { ClientAccess } from './read-access';
+import { ENTRY_TYPES, isProjectName } from '../entry/entry';
+import { type ErrorCode, HubError } from '../base/errors';
+import { DIGEST_PATTERN } from './log-line';
+
+export const cursorSchema = z.object({ sequence: z.int().min(0), digest: z.string().regex(DIGEST_PATTERN) });
+
+export const projectSchema = z.string().refine(isProjectName, 'is not a valid project name');
+
+export const accessSchema = z.object({
+  pending: z.literal(true).optional(),
+  types: z.array(z.enum(ENTRY_TYPES)).min(1).optional(),
+  origins: z.array(projectSchema).min(1).optional(),
+});
+
+/** The operator's changes to a client's access; `all` removes its previous limits. */
+export const limitsSchema = accessSchema.omit({ pending: true }).extend({ all: z.literal(true).optional() });
+
+/** Access as a hub sends it. A newer hub may grant types that this version does not know. */
+export const toldAccessSchema = z.object({
+  pending: z.literal(true).optional(),
+  types: z.array(z.string()).optional(),
+  origins: z.array(z.string()).optional(),
+}) as unknown as z.ZodType<ClientAccess>;
+
+/** A path as in JavaScript: `clients[0].project`. */
+function placeOf(path: readonly PropertyKey[]): string {
+  const steps = path.map((each) => (typeof each === 'number' ? `[${each}]` : `.${String(each)}`));
+  return steps.join('').replace(/^\./, '');
+}
+
+/** A damaged message may have thousands of faults. */
+const MAX_FAULTS = 5;
+
+/** Says in one line what is wrong with parsed JSON: `watermark.length: Invalid input: expected number`. */
+export function shapeFault(error: z.ZodError): string {
+  return error.issues
+    .slice(0, MAX_FAULTS)
+    .map(({ path, message }) => (path.length === 0 ? message : `${placeOf(path)}: ${message}`))
+    .join('; ');
+}
+
+/** @param what is wrong, as the beginning of the message @throws HubError with this code */
+export function parsedAs<T>(schema: z.ZodType<T>, value: unknown, code: ErrorCode, what: string): T {
+  const parsed = schema.safeParse(value);
+  if (parsed.success) return parsed.data;
+  throw new HubError(code, `${what}: ${shapeFault(parsed.error)}.`, { cause: parsed.error });
+}

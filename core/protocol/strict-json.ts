@@ -1,0 +1,109 @@
+/**
+ * Parses JSON from outside strictly (PROTOCOL.md, section "Wire"): limited depth and size, no duplicate or dangerous
+ * keys, no lone surrogates. `JSON.parse` builds the value, but would accept all of these, so a linear scan of the text
+ * refuses them first.
+ */
+import { BACKSLASH, COMMA, QUOTE } from './log-line';
+import { HubError } from '../base/errors';
+import { jsonIn } from '../base/try-parse-json';
+
+const MAX_JSON_DEPTH = 8;
+/** In one object. */
+const MAX_JSON_KEYS = 64;
+/** In the whole text. */
+export const MAX_JSON_VALUES = 8192;
+
+const COLON = 0x3a;
+const OPEN_BRACKET = 0x5b;
+const CLOSE_BRACKET = 0x5d;
+const OPEN_BRACE = 0x7b;
+const CLOSE_BRACE = 0x7d;
+
+/** Keys that reach an object's prototype when a value is copied carelessly. */
+const DANGEROUS = new Set(['__proto__', 'constructor', 'prototype']);
+
+function refuse(why: string): never {
+  throw new HubError('invalid', `The message is not acceptable JSON: ${why}.`);
+}
+
+/** Index of the closing quote of a string whose first character is at `from`. */
+function endOfString(text: string, from: number): number {
+  let at = text.indexOf('"', from);
+  while (at !== -1) {
+    let slashes = 0;
+    while (at - 1 - slashes >= from && text.charCodeAt(at - 1 - slashes) === BACKSLASH) slashes++;
+    if (slashes % 2 === 0) return at;
+    at = text.indexOf('"', at + 1);
+  }
+  return refuse('a string does not end');
+}
+
+function keyText(raw: string): string {
+  if (!raw.includes('\\')) return raw;
+  return (jsonIn(`"${raw}"`) as string | undefined) ?? refuse('a key is malformed');
+}
+
+function addKey(keys: Set<string> | undefined, raw: string): void {
+  const key = keyText(raw);
+  if (keys === undefined) return refuse('a key stands outside an object');
+  if (DANGEROUS.has(key)) return refuse(`the key ${key} is not allowed`);
+  if (keys.has(key)) return refuse('a key appears twice in one object');
+  keys.add(key);
+  if (keys.size > MAX_JSON_KEYS) return refuse(`an object has more than ${MAX_JSON_KEYS} keys`);
+}
+
+/** Refuses what a valid text must not contain. It may miss errors in an invalid text, which is parsed afterwards. */
+function scan(text: string): void {
+  /** One element per open bracket: the keys seen so far, or `undefined` in an array. */
+  const open: (Set<string> | undefined)[] = [];
+  let values = 0;
+  /** Position of the last string, until a colon shows that it is a key. */
+  let stringStart = -1;
+  let stringEnd = -1;
+  for (let at = 0; at < text.length; at++) {
+    switch (text.charCodeAt(at)) {
+      case QUOTE:
+        stringStart = at + 1;
+        stringEnd = endOfString(text, stringStart);
+        at = stringEnd;
+        break;
+      case COLON:
+        if (stringStart === -1) return refuse('a colon follows no key');
+        addKey(open.at(-1), text.slice(stringStart, stringEnd));
+        stringStart = -1;
+        break;
+      case OPEN_BRACE:
+      case OPEN_BRACKET:
+        if (open.length === MAX_JSON_DEPTH) refuse(`it is nested deeper than ${MAX_JSON_DEPTH} levels`);
+        open.push(text.charCodeAt(at) === OPEN_BRACE ? new Set() : undefined);
+        values++;
+        break;
+      case CLOSE_BRACE:
+      case CLOSE_BRACKET:
+        open.pop();
+        break;
+      case COMMA:
+        if (++values > MAX_JSON_VALUES) refuse(`it has more than ${MAX_JSON_VALUES} values`);
+        break;
+      default:
+    }
+  }
+}
+
+/** Sees every member, as a reviver. */
+function requireUnicode(key: string, value: unknown): void {
+  if (!key.isWellFormed() || (typeof value === 'string' && !value.isWellFormed()))
+    refuse('a string contains a lone surrogate');
+}
+
+/** In a well-formed text, only an escape can produce a lone surrogate. */
+const SURROGATE_ESCAPE = /\\u[dD][89a-fA-F]/;
+
+/** @throws HubError `invalid`, which says which rule the text breaks, but never repeats the text */
+export function parseStrictJson(text: string): unknown {
+  scan(text);
+  const value = jsonIn(text);
+  if (value === undefined) refuse('it cannot be parsed');
+  if (SURROGATE_ESCAPE.test(text) || !text.isWellFormed()) JSON.parse(text, requireUnicode);
+  return value;
+}

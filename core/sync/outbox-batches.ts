@@ -1,0 +1,74 @@
+/** Decides what to send from the outbox, and what the hub's answer means for it. Does no I/O. */
+import { utf8Length, type PublishedEntry } from '../entry/entry';
+import { HubError, type ErrorCode } from '../base/errors';
+import { fromWireError, type HubLimits, type PublishResult } from '../protocol/responses';
+
+export interface SharedResult {
+  readonly entry: PublishedEntry;
+  readonly sequence: number;
+  readonly duplicate: boolean;
+}
+
+export interface RejectedResult {
+  readonly entry: PublishedEntry;
+  readonly error: HubError;
+}
+
+export interface BatchOutcome {
+  /** The hub has these. They move from the outbox to the ledger. */
+  readonly shared: readonly SharedResult[];
+  /** The hub will never accept these as they are. They move from the outbox to the rejected list. */
+  readonly rejected: readonly RejectedResult[];
+  /** `one by one`: the hub refused the whole batch because of one entry. An error: why all others have to wait. */
+  readonly next: 'go on' | 'one by one' | HubError;
+}
+
+/** These errors are about the entry itself, so a retry cannot help. */
+const ENTRY_FAULTS: ReadonlySet<ErrorCode> = new Set([
+  'invalid',
+  'too_large',
+  'id_conflict',
+  'secret_found',
+  'origin_mismatch',
+  'bad_data',
+]);
+
+const ENVELOPE_BYTES = 1024;
+
+/** The first entries, in order: as many as fit into one message, but at least one. */
+export function nextBatch(
+  waiting: readonly PublishedEntry[],
+  limits: Pick<HubLimits, 'batch_entries' | 'frame_bytes'>,
+): readonly PublishedEntry[] {
+  let bytes = ENVELOPE_BYTES;
+  const batch = waiting.slice(0, limits.batch_entries);
+  const end = batch.findIndex((entry) => (bytes += utf8Length(JSON.stringify(entry)) + 1) > limits.frame_bytes);
+  return end === -1 ? batch : batch.slice(0, Math.max(1, end));
+}
+
+/** For an answer with a result per entry. An entry without a result stays in the outbox. */
+export function judgeResults(batch: readonly PublishedEntry[], results: readonly PublishResult[]): BatchOutcome {
+  const byId = new Map(results.map((result) => [result.id, result]));
+  const shared: SharedResult[] = [];
+  const rejected: RejectedResult[] = [];
+  let kept: HubError | undefined;
+  for (const entry of batch) {
+    const result = byId.get(entry.id);
+    if (result !== undefined && 'sequence' in result) {
+      shared.push({ entry, sequence: result.sequence, duplicate: result.duplicate });
+      continue;
+    }
+    const what = `The hub did not report what happened to entry ${entry.id}.`;
+    const error = result ? fromWireError(result.error) : new HubError('internal', what, { outcome: 'unknown' });
+    if (ENTRY_FAULTS.has(error.code)) rejected.push({ entry, error });
+    else kept ??= error;
+  }
+  return { shared, rejected, next: kept ?? 'go on' };
+}
+
+export function judgeFailure(batch: readonly PublishedEntry[], error: HubError): BatchOutcome {
+  const [entry, ...more] = batch;
+  if (!ENTRY_FAULTS.has(error.code) || entry === undefined) return { shared: [], rejected: [], next: error };
+  if (more.length > 0) return { shared: [], rejected: [], next: 'one by one' };
+  return { shared: [], rejected: [{ entry, error }], next: 'go on' };
+}

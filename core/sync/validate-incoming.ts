@@ -1,0 +1,83 @@
+/**
+ * Checks every entry that comes from a hub: none can name a file, fake a header, or claim a place that it does not
+ * have.
+ */
+import {
+  isClientName,
+  isEntryId,
+  isEntryType,
+  isMark,
+  isProjectName,
+  isTimestamp,
+  checkContent,
+  checkMeta,
+  type EntryType,
+  type Mark,
+  type StoredEntry,
+} from '../entry/entry';
+import { DIGEST_PATTERN } from '../protocol/log-line';
+import { MAX_META_VALUE_BYTES } from '../base/limits';
+
+/** Whether it follows every rule of PROTOCOL.md, "Entry". False for marks, unknown types, and texts taken back. */
+export function isShown(entry: StoredEntry): boolean {
+  const { content } = entry;
+  if (!isEntryType(entry.type)) return false;
+  const named = isEntryId(entry.id) && isProjectName(entry.origin) && isClientName(entry.client);
+  const timed = isTimestamp(entry.timestamp) && isTimestamp(entry.received_at);
+  if (!named || !timed || !DIGEST_PATTERN.test(entry.digest)) return false;
+  if (entry.supersedes !== undefined && !isEntryId(entry.supersedes)) return false;
+  try {
+    checkContent(content);
+    if (entry.meta !== undefined) checkMeta(entry.meta);
+    return Object.keys(entry.meta ?? {}).join('').length <= MAX_META_VALUE_BYTES;
+  } catch {
+    return false; // The reason does not matter: the entry is counted and skipped.
+  }
+}
+
+const isTakenBack = ({ content }: StoredEntry): boolean => content.trim() === '';
+
+/** A mark with its place in the log, and who says why. */
+export interface PlacedMark extends Mark {
+  readonly sequence: number;
+  readonly client: string;
+  readonly reason: string;
+  readonly at: string;
+}
+
+export interface Intake {
+  readonly others: readonly StoredEntry[];
+  readonly own: readonly StoredEntry[];
+  readonly marks: readonly PlacedMark[];
+  /** Number of entries that break a rule, or have a type that this version does not know. */
+  readonly skipped: number;
+}
+
+export interface IntakeRules {
+  readonly origin: string;
+  readonly types: readonly EntryType[];
+  readonly origins?: readonly string[] | undefined;
+  /** What the hub received before this time is left out; UTC with milliseconds, as in `received_at`. */
+  readonly since?: string | undefined;
+}
+
+/** The hub filters too, except for a process that also keeps a journal: that one gets everything. */
+const isSubscribed = ({ type, origin, received_at }: StoredEntry, { types, origins, since }: IntakeRules): boolean =>
+  types.includes(type) && origins?.includes(origin) !== false && (since === undefined || received_at >= since);
+
+/** Sorts a batch, which may contain entries that are here already. */
+export function sortIntake(entries: readonly StoredEntry[], rules: IntakeRules): Intake {
+  const others: StoredEntry[] = [];
+  const own: StoredEntry[] = [];
+  const marks: PlacedMark[] = [];
+  let skipped = 0;
+  for (const entry of entries) {
+    if (isMark(entry.mark)) {
+      const { sequence, client, content: reason, received_at: at } = entry;
+      marks.push({ ...entry.mark, sequence, client, reason, at });
+    } else if (!isShown(entry)) skipped += isTakenBack(entry) ? 0 : 1;
+    else if (entry.origin === rules.origin) own.push(entry);
+    else if (isSubscribed(entry, rules)) others.push(entry);
+  }
+  return { others, own, marks, skipped };
+}

@@ -1,0 +1,62 @@
+/** Compares queued versions with those on the hub, where readers get the one that arrives last. Pure. */
+import type { PublishedEntry } from '../entry/entry';
+import { chainsOf } from '../entry/version-chains';
+
+export interface KnownVersion {
+  readonly id: string;
+  readonly supersedes?: string | undefined;
+  readonly sequence: number;
+  readonly redacted?: boolean | undefined;
+}
+
+export type HubVersion = PublishedEntry & { readonly sequence: number };
+
+export interface Overtaken {
+  /** The hub has a newer version that these are not based on. `root` is the id of the first version. */
+  readonly outdated: readonly { readonly entry: PublishedEntry; readonly newer: HubVersion; readonly root: string }[];
+  /** These fill a gap below the newest version, after a restore. That version must be sent again after them. */
+  readonly gaps: readonly { readonly entries: readonly PublishedEntry[]; readonly newer: HubVersion }[];
+}
+
+/** @param ledger adds the versions that the hub withholds or that were not read */
+export function findOvertaken(
+  queued: readonly PublishedEntry[],
+  onHub: readonly HubVersion[],
+  ledger: readonly KnownVersion[],
+): Overtaken {
+  const stored = new Map(onHub.map((version) => [version.id, version]));
+  const recorded = new Map(ledger.map((version) => [version.id, version]));
+  const all = new Map([...ledger, ...onHub, ...queued].map((version) => [version.id, version]));
+  const chains = chainsOf(all.values());
+  const ancestry = (id: string): ReadonlySet<string> => {
+    const ids = new Set([id]);
+    // The set grows during this loop.
+    for (const each of ids) ids.add(all.get(each)?.supersedes ?? each);
+    return ids;
+  };
+
+  const outdated = new Map<string, Overtaken['outdated'][number]>();
+  const gaps = new Map<unknown, Overtaken['gaps'][number]>();
+  for (const entry of queued.filter(({ id }) => !stored.has(id))) {
+    const chain = chains.get(entry.id) ?? [];
+    const bases = ancestry(entry.id);
+    // A version that follows a retracted one names the first id instead.
+    const seen = chain.flatMap(({ id }) => {
+      const record = recorded.get(id);
+      const isBase = bases.has(id) || record?.redacted === true;
+      return isBase && record !== undefined ? record.sequence : [];
+    });
+    const baseSequence = Math.max(0, ...seen, stored.get(entry.supersedes ?? '')?.sequence ?? 0);
+    const [newer] = chain
+      .flatMap(({ id }) => (bases.has(id) ? [] : (stored.get(id) ?? [])))
+      .filter(({ sequence }) => sequence > baseSequence)
+      .sort((a, b) => b.sequence - a.sequence);
+    const parent = outdated.get(entry.supersedes ?? '');
+    if (parent !== undefined) outdated.set(entry.id, { ...parent, entry });
+    else if (newer === undefined || newer.content === entry.content) gaps.delete(chain);
+    else if (ancestry(newer.id).has(entry.id))
+      gaps.set(chain, { entries: [...(gaps.get(chain)?.entries ?? []), entry], newer });
+    else outdated.set(entry.id, { entry, newer, root: [...bases].at(-1) ?? entry.id });
+  }
+  return { outdated: [...outdated.values()], gaps: [...gaps.values()] };
+}

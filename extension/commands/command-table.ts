@@ -1,0 +1,80 @@
+/** Maps each command ID to its handler and preconditions. */
+import type { EntryType } from '../../core/entry/entry';
+import { SHOW_ALL } from '../feed/feed-groups';
+import type { Project } from '../project/project';
+import type { Handler } from '../common/vscode-helpers';
+import { givenValues } from '../common/field-prompts';
+import { setUpAgents } from './agents';
+import { type App, requireConnected, requireProject } from './app';
+import { connectToHub, connectToLocalHub, followInvitation } from './connect';
+import * as feed from './feed-commands';
+import * as hub from './hub-commands';
+import { importEntries } from './import-entries';
+import { showMenu } from './status-menu';
+import { search } from './search';
+import * as share from './share-commands';
+
+type InProject = (app: App, project: Project) => unknown;
+
+export function commandTable(app: App): Readonly<Record<`ctxHub.${string}`, Handler>> {
+  const withProject =
+    (find: typeof requireProject, run: InProject): Handler =>
+    async () => {
+      const project = await find(app);
+      return project && run(app, project);
+    };
+  const inProject = (run: InProject): Handler => withProject(requireProject, run);
+  const connected = (run: InProject): Handler => withProject(requireConnected, run);
+  const entryOf =
+    (type: EntryType): Handler =>
+    (args) =>
+      share.create(app, type, givenValues(type, args));
+  const onRow =
+    (run: (app: App, row: feed.Row) => unknown): Handler =>
+    async (argument) => {
+      const row = await feed.rowOf(app, argument);
+      return row && run(app, row);
+    };
+  return {
+    'ctxHub.newDecision': entryOf('decision'),
+    'ctxHub.newLearning': entryOf('learning'),
+    'ctxHub.shareConvention': entryOf('convention'),
+    'ctxHub.shareTask': entryOf('task'),
+    'ctxHub.shareSelection': () => share.shareSelection(app),
+    'ctxHub.shareEntry': (location) => share.shareExisting(app, location),
+    'ctxHub.publishChanged': connected(share.shareChanges),
+    'ctxHub.publishPending': connected(hub.publishPending),
+    'ctxHub.importEntries': inProject(importEntries),
+    'ctxHub.searchEntries': () => search(app),
+    'ctxHub.startSharing': inProject(connectToLocalHub),
+    // An invite link passes its invite code as the argument.
+    'ctxHub.connect': (invitation) =>
+      typeof invitation === 'string' ? followInvitation(app, invitation) : inProject(connectToHub)(),
+    'ctxHub.startLocalHub': () => hub.startLocalHub(app),
+    'ctxHub.stopLocalHub': () => hub.stopLocalHub(app),
+    'ctxHub.openHubPage': connected(hub.openHubPage),
+    'ctxHub.chooseSubscriptions': connected(hub.chooseSubscriptions),
+    'ctxHub.setUpAgents': (root) => {
+      const project = typeof root === 'string' ? app.projects.byId(root) : undefined;
+      return project === undefined ? inProject(setUpAgents)() : setUpAgents(app, project);
+    },
+    'ctxHub.refreshFeed': () => app.feed.refresh(),
+    'ctxHub.markAllRead': () => app.feed.markAllRead(),
+    'ctxHub.showNewEntries': () => app.view.showHeld(),
+    'ctxHub.filterFeed': () => feed.filterFeed(app),
+    'ctxHub.showAllEntries': () => app.feed.arrange(SHOW_ALL),
+    'ctxHub.groupByProject': () => app.feed.arrange({ by: 'project' }),
+    'ctxHub.groupByDay': () => app.feed.arrange({ by: 'day' }),
+    'ctxHub.feed.openEntry': onRow(feed.openEntry),
+    'ctxHub.feed.copyIntoProject': onRow(feed.copyIntoProject),
+    'ctxHub.feed.copyEntry': onRow(feed.copyEntry),
+    'ctxHub.feed.markOutdated': onRow(feed.markOutdated),
+    'ctxHub.feed.takeBack': onRow(feed.takeBack),
+    'ctxHub.feed.markRead': onRow((_, { entry }) => app.feed.markRead(entry)),
+    'ctxHub.feed.loadMore': (group) => app.view.loadMore(String(group)),
+    'ctxHub.feed.hideProject': (group) => feed.hideProject(app, group),
+    'ctxHub.openLog': () => app.log.show(),
+    'ctxHub.copyDiagnostics': () => hub.copyDiagnostics(app),
+    'ctxHub.showMenu': () => showMenu(app),
+  };
+}

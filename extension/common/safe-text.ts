@@ -1,0 +1,16 @@
+/** Sanitizes entry text for the VS Code UI by removing invisible characters, command links and Markdown formatting. */
+import { oneLine as visibleOneLine, plainTitle } from '../../core/entry/untrusted-text';
+
+/** Flattens text and breaks `[text](command:…)` links, which notifications and input boxes would make clickable. */
+export function oneLine(text: string, maxLength = 200): string {
+  return visibleOneLine(text.replaceAll('](', '] ('), maxLength);
+}
+
+/** `**Context**: …` becomes `Context: …`. */
+const plainFields = (content: string): string => content.replaceAll(/^\*\*([^*\n]{1,60})\*\*(?=:)/gm, '$1');
+
+/** Escapes text like `$(zap)`, which VS Code would render as an icon. */
+export const withoutIcons = (text: string): string => text.replaceAll(/\$\([a-z\d~-]+\)/gi, String.raw`\$&`);
+
+/** Formats a title or excerpt for a quick pick. */
+export const listed = (text: string): string => withoutIcons(plainTitle(plainFields(text)));

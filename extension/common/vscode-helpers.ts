@@ -1,0 +1,91 @@
+/** Shared wrappers around the VS Code API: notifications, settings, context keys and commands. */
+import * as vscode from 'vscode';
+import { HubError, messageOf } from '../../core/base/errors';
+import { oneLine, withoutIcons } from './safe-text';
+
+const MAX_MESSAGE_LENGTH = 500;
+
+export interface Offer {
+  readonly title: string;
+  readonly run: () => unknown;
+}
+
+/** A notification button that runs one of the extension's commands. */
+export const offer = (title: string, command: `ctxHub.${string}`, ...args: unknown[]): Offer => ({
+  title,
+  run: () => vscode.commands.executeCommand(command, ...args),
+});
+
+type Show = (message: string, ...titles: string[]) => Thenable<string | undefined>;
+
+/** Shows a notification with links disabled. Resolves once it is dismissed or the chosen action has run. */
+const messages =
+  (show: Show) =>
+  async (message: string, ...offers: Offer[]): Promise<void> => {
+    const chosen = await show(oneLine(message, MAX_MESSAGE_LENGTH), ...offers.map(({ title }) => title));
+    await offers.find(({ title }) => title === chosen)?.run();
+  };
+export const inform = messages(vscode.window.showInformationMessage);
+export const warn = messages(vscode.window.showWarningMessage);
+export const complain = messages(vscode.window.showErrorMessage);
+
+/** Reports success in the status bar for a few seconds. */
+export function tick(message: string): void {
+  vscode.window.setStatusBarMessage(`$(check) ${withoutIcons(oneLine(message))}`, 4_000);
+}
+
+export async function confirm(message: string, detail: string, yes: string): Promise<boolean> {
+  const options = { modal: true, detail: oneLine(detail, MAX_MESSAGE_LENGTH) };
+  return (await vscode.window.showWarningMessage(oneLine(message), options, yes)) === yes;
+}
+
+interface Settings {
+  readonly 'ctxHub.localHub.port': number;
+  readonly 'ctxHub.localHub.dataDirectory': string;
+  readonly 'ctxHub.localHub.startOnDemand': boolean;
+  readonly 'ctxHub.connection.defaultAddress': string;
+  readonly 'ctxHub.connection.warnWhenUnreachable': boolean;
+  readonly 'ctxHub.feed.pageSize': number;
+}
+
+/** Reads a setting, falling back to its default if the configured value has the wrong type. */
+export function setting<N extends keyof Settings>(name: N): Settings[N] {
+  const settings = vscode.workspace.getConfiguration();
+  const [value, defaultValue] = [settings.get(name), settings.inspect(name)?.defaultValue];
+  return (typeof value === typeof defaultValue ? value : defaultValue) as Settings[N];
+}
+
+/** Sets a context key used by the manifest's `when` clauses. */
+export const setContext = (key: `ctxHub.${string}`, value: unknown): void =>
+  void vscode.commands.executeCommand('setContext', key, value);
+
+/** Calls `changed` when a matching file is created, changed or deleted. */
+export function watch(dir: string, pattern: string, changed: () => unknown): vscode.Disposable {
+  const watcher = vscode.workspace.createFileSystemWatcher(new vscode.RelativePattern(vscode.Uri.file(dir), pattern));
+  const events = [watcher.onDidCreate, watcher.onDidChange, watcher.onDidDelete];
+  return vscode.Disposable.from(watcher, ...events.map((on) => on(changed)));
+}
+
+export type Handler = (...args: unknown[]) => unknown;
+
+/**
+ * Registers commands and reports their errors to the user. Anything but a HubError is a bug, so its stack is logged.
+ */
+export function registerCommands(
+  table: Readonly<Record<`ctxHub.${string}`, Handler>>,
+  log: vscode.LogOutputChannel,
+): vscode.Disposable {
+  const registered = Object.entries(table).map(([name, handler]) =>
+    vscode.commands.registerCommand(name, async (...args: unknown[]) => {
+      try {
+        return await handler(...args);
+      } catch (error) {
+        log.error(`${name}: ${messageOf(error)}`);
+        if (!(error instanceof HubError) && error instanceof Error) log.error(error.stack ?? '');
+        void complain(messageOf(error), { title: 'Show Log', run: () => log.show() });
+        return undefined;
+      }
+    }),
+  );
+  return vscode.Disposable.from(...registered);
+}

@@ -1,0 +1,213 @@
+/**
+ * Renders an entry as sanitized Markdown for read-only documents and feed hovers. Headings, lists, tables and code are
+ * preserved. Images and HTML become plain text, and links show their destination. Pure; does not import `vscode`.
+ */
+import { Lexer, type Token, type Tokens } from 'marked';
+import { type FlaggedEntry, type StoredEntry, titleOf } from '../../core/entry/entry';
+import { typeFacts } from '../../core/entry/entry-types';
+import { decoded, linkTarget, MAX_DEPTH } from '../../core/entry/untrusted-markdown';
+import { fenced, flagText, visibleLine, visibleText } from '../../core/entry/untrusted-text';
+import { personIn } from '../../core/protocol/roles';
+import { type Standing, standingOf } from '../../core/entry/status';
+
+/** Longer entries are shown verbatim, because rendering them would block the editor for seconds. */
+const MAX_LENGTH = 200_000;
+
+/** Escapes every character that has meaning in Markdown, inline or at the start of a line. */
+const asText = (text: string): string =>
+  text
+    .replaceAll(/[\\`*_[\]<>&~$|^!]/g, String.raw`\$&`)
+    .replaceAll(/^([ \t]*)([-+=#:])/gm, String.raw`$1\$2`)
+    .replaceAll(/^([ \t]*\d+)([.)])/gm, String.raw`$1\$2`)
+    .replaceAll(/^[ \t]+/gm, ' ');
+
+/** Wraps text in a code span, where URLs are not auto-linked. */
+function asCode(text: string): string {
+  const line = text.replaceAll('\n', ' ');
+  const marks = '`'.repeat(Math.max(0, ...(line.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
+  const space = /^`|`$|^ .* $/.test(line) ? ' ' : '';
+  return line.trim() === '' ? asText(text) : `${marks}${space}${line}${space}${marks}`;
+}
+
+const addressOf = ({ href, title }: Tokens.Link | Tokens.Image): string =>
+  ` (${asCode([href, ...(title ? [`"${title}"`] : [])].join(' '))})`;
+
+function linkOf(link: Tokens.Link, name: string): string {
+  const url = linkTarget(link.href);
+  const isBare = link.text === link.href;
+  if (url === undefined) return isBare ? asCode(link.href) : name + addressOf(link);
+  return `[${name}](<${url.href}>)${isBare && !link.title ? '' : addressOf(link)}`;
+}
+
+/** Delimiters for inline emphasis tokens. */
+const MARKS: Readonly<Partial<Record<string, string>>> = { strong: '**', em: '*', del: '~~' };
+
+const inline = (tokens: readonly Token[] = [], depth = 0): string =>
+  tokens.map((token) => inlineToken(token, depth)).join('');
+
+function inlineToken(token: Token, depth: number): string {
+  if (depth > MAX_DEPTH) return asText(token.raw);
+  const { type, tokens, text } = token as Tokens.Generic & { readonly text: string };
+  const inner = inline(tokens, depth + 1);
+  const marks = MARKS[type];
+  if (marks !== undefined) return marks + inner + marks;
+  switch (type) {
+    case 'checkbox':
+      return '';
+    case 'text':
+    case 'escape':
+      return tokens === undefined ? asText(decoded(text)) : inner;
+    case 'codespan':
+      return asCode(decoded(text));
+    case 'br':
+      return '\\\n';
+    case 'link':
+      return linkOf(token as Tokens.Link, inner);
+    case 'image':
+      return asText(decoded(text)) + addressOf(token as Tokens.Image);
+    default:
+      return asText(token.raw);
+  }
+}
+
+/** Prefixes the first line with `first` and the remaining lines with `others`. */
+const indented = (text: string, first: string, others: string): string =>
+  text
+    .split('\n')
+    .map((line, index) => (index === 0 ? first : line === '' ? '' : others) + line)
+    .join('\n');
+
+function codeOf(text: string, language = ''): string {
+  // VS Code renders math and Mermaid blocks instead of showing their source.
+  const known = /^[a-z][a-z\d+#-]{0,19}$/i.test(language) && !/^(?:math|mermaid)$/i.test(language);
+  const label = language === '' || known ? [] : [asText(language), ''];
+  return [...label, fenced(text, known ? language : 'text')].join('\n');
+}
+
+function tableOf({ header, rows }: Tokens.Table, depth: number): string {
+  const line = (cells: readonly Tokens.TableCell[]): string =>
+    `| ${cells.map(({ tokens }) => inline(tokens, depth).replaceAll('\n', ' ')).join(' | ')} |`;
+  return [line(header), `|${' --- |'.repeat(header.length)}`, ...rows.map(line)].join('\n');
+}
+
+function listOf({ ordered, start, items }: Tokens.List, depth: number): string {
+  return items
+    .map((item, index) => {
+      const marker = ordered ? `${(start === '' ? 1 : start) + index}. ` : '- ';
+      const box = item.task ? (item.checked === true ? '☑ ' : '☐ ') : '';
+      return indented(box + blocks(item.tokens, depth), marker, ' '.repeat(marker.length));
+    })
+    .join('\n');
+}
+
+/** Renders a paragraph, placing a field name on its own line above the value. */
+function paragraphOf(tokens: readonly Token[], depth: number): string {
+  const [name, first, ...more] = tokens;
+  if (depth > 1 || name?.type !== 'strong' || first?.raw.startsWith(':') !== true) return inline(tokens, depth);
+  const text = inline([{ ...first, text: first.raw.slice(1).trimStart() }, ...more], depth);
+  return inlineToken(name, depth) + (text === '' ? '' : `\\\n${text}`);
+}
+
+function blockOf(token: Token, depth: number): string {
+  if (depth > MAX_DEPTH) return asText(token.raw.trim());
+  const { type, tokens = [], text, lang } = token as Tokens.Generic & { readonly text: string; readonly lang?: string };
+  switch (type) {
+    case 'space':
+    case 'checkbox':
+      return '';
+    case 'heading':
+      return `### ${inline(tokens, depth + 1).replaceAll('\n', ' ')}`;
+    case 'paragraph':
+      return paragraphOf(tokens, depth + 1);
+    case 'code':
+      return codeOf(text, lang);
+    case 'hr':
+      return '***';
+    case 'blockquote':
+      return indented(blocks(tokens, depth + 1), '> ', '> ').replaceAll(/^$/gm, '>');
+    case 'list':
+      return listOf(token as Tokens.List, depth + 1);
+    case 'table':
+      return tableOf(token as Tokens.Table, depth + 1);
+    // Agents read the raw source, so show people the parts that rendering would hide.
+    case 'def':
+    case 'html':
+      return asText(token.raw.trim());
+    default:
+      return inlineToken(token, depth);
+  }
+}
+
+const blocks = (tokens: readonly Token[], depth: number): string =>
+  tokens
+    .map((token) => blockOf(token, depth))
+    .filter((block) => block !== '')
+    .join('\n\n');
+
+/** Sanitizes a title, preserving inline formatting such as code spans. */
+const inertLine = (line: string): string => inline(Lexer.lexInline(line)).replaceAll('\n', ' ');
+
+function inertMarkdown(text: string): string {
+  if (text.length > MAX_LENGTH) return codeOf(text);
+  try {
+    return blocks(Lexer.lex(text), 0);
+  } catch {
+    // The lexer throws on some input, such as a thousand nested block quotes.
+    return codeOf(text);
+  }
+}
+
+/** Clock skew between author and hub above this threshold is shown to the reader. */
+const SKEW_THRESHOLD_MS = 5 * 60_000;
+
+function skewNote(entry: StoredEntry): string {
+  const aheadMs = Date.parse(entry.timestamp) - Date.parse(entry.received_at);
+  // An entry can be shared long after it was written, so only a future timestamp indicates skew.
+  if (!(aheadMs > SKEW_THRESHOLD_MS)) return '';
+  return ` The author's clock was ${Math.round(aheadMs / 60_000)} minutes ahead of the hub's.`;
+}
+
+/** The word that users see for an entry's status. */
+export const statusLabel = (status: Standing): string => (status === 'past' ? 'obsolete' : status);
+
+function dayOf(timestamp: string): string {
+  const time = new Date(timestamp);
+  if (Number.isNaN(time.getTime())) return 'no date';
+  return time.toLocaleDateString('en-US', { dateStyle: 'medium', timeZone: 'UTC' });
+}
+
+/**
+ * Renders an entry with a header and footer.
+ * @param metadata shown above the text
+ * @param note shown below the text
+ */
+export function entryText(
+  entry: Pick<FlaggedEntry, 'type' | 'origin' | 'content'> & { readonly flag?: FlaggedEntry['flag'] | undefined },
+  metadata: readonly string[],
+  note: string,
+): string {
+  const { type, origin, content, flag } = entry;
+  const standing = standingOf(entry);
+  const title = titleOf(content);
+  const about = [
+    `${typeFacts(type).name} from **${asText(visibleLine(origin))}**`,
+    ...metadata,
+    ...(standing === 'holds' ? [] : [statusLabel(standing)]),
+  ];
+  const parts = [
+    about.join(' · '),
+    `# ${inertLine(visibleLine(title))}`,
+    ...(flag === undefined ? [] : [`> ${asText(flagText(flag))}`]),
+    inertMarkdown(visibleText(content.slice(title.length))),
+    '---',
+    note,
+  ];
+  return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
+}
+
+/** Renders a received entry, always identifying the project and client that shared it. */
+export function entryDocument(entry: FlaggedEntry): string {
+  const { client, timestamp, received_at: received, sequence } = entry;
+  const source = `From another project · #${sequence} · Shared by ${asText(visibleLine(client))} on ${dayOf(received)}.`;
+  return entryText(entry, [asText(visibleLine(personIn(client))), dayOf(timestamp)], source + skewNote(entry));
+}

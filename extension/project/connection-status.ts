@@ -1,0 +1,130 @@
+/** A project's connection status, and how the feed and status bar describe it. Pure. */
+import type { EntryType } from '../../core/entry/entry';
+import type { SyncSnapshot } from '../../core/sync/sync-state';
+
+/** Above this limit, the feed shows only each project's newest entries. The local cache keeps them all. */
+export const MAX_FEED_ENTRIES = 5_000;
+
+export interface ConnectionFacts {
+  readonly address: string;
+  readonly project: string;
+  readonly client: string;
+  readonly hubId: string;
+  /** The hub runs on this machine, so it can be started here. */
+  readonly isLocal: boolean;
+  readonly types: readonly EntryType[];
+}
+
+export type ProjectStatus =
+  | { readonly kind: 'noContext' }
+  | { readonly kind: 'notConnected' }
+  /** A connection file exists, but ctx doesn't trust it. */
+  | { readonly kind: 'foreign'; readonly reason: string }
+  | { readonly kind: 'connected'; readonly connection: ConnectionFacts; readonly sync: SyncSnapshot };
+
+/** Feed states, healthiest first, each with the reason why new entries can't arrive. */
+const FEED = {
+  filtered: undefined,
+  filling: undefined,
+  empty: undefined,
+  connecting: undefined,
+  nothingSubscribed: 'No subscriptions',
+  localUnreachable: 'The hub is unreachable',
+  unreachable: 'The hub is unreachable',
+  notStarted: "ctx Hub can't access its local files",
+  refused: 'The hub denied access',
+  foreign: 'Not connected',
+  notConnected: 'Not connected',
+  noContext: 'Not connected',
+  noFolder: 'Not connected',
+  untrusted: 'Restricted Mode',
+} as const;
+export type FeedState = keyof typeof FEED;
+export const FEED_STATES = Object.keys(FEED) as readonly FeedState[];
+
+/** The note shown above cached entries while syncing is stopped. */
+export const cachedNote = (state: FeedState): string | undefined =>
+  FEED[state] && `${FEED[state]}. Showing cached entries.`;
+
+/** The number of entries the client has yet to receive. */
+export const lagOf = ({ cursor, head }: SyncSnapshot): number =>
+  Math.max(0, (head?.sequence ?? 0) - (cursor?.sequence ?? 0));
+
+/** Whether the client failed to open its local files before contacting any hub. */
+const hasNotStarted = ({ phase, address }: SyncSnapshot): boolean => phase === 'stopped' && address === undefined;
+
+function stateOf(status: ProjectStatus): FeedState {
+  if (status.kind !== 'connected') return status.kind;
+  const { connection, sync } = status;
+  const offline = connection.isLocal ? 'localUnreachable' : 'unreachable';
+  if (sync.phase === 'live') return connection.types.length === 0 ? 'nothingSubscribed' : 'empty';
+  if (sync.phase === 'waiting') return offline;
+  if (sync.phase !== 'stopped') return 'connecting';
+  return hasNotStarted(sync) ? 'notStarted' : sync.lastError === undefined ? offline : 'refused';
+}
+
+/** The state of an empty feed. With several projects, the healthiest state wins. */
+export function feedState(statuses: readonly ProjectStatus[], trusted: boolean): FeedState {
+  const states = statuses.map(stateOf);
+  const best = FEED_STATES.find((state) => states.includes(state)) ?? 'noFolder';
+  return trusted || best === 'noContext' || best === 'noFolder' ? best : 'untrusted';
+}
+
+interface Shown {
+  /** One of VS Code's product icons. */
+  readonly icon: string;
+  readonly words: string;
+  readonly problem?: true;
+}
+
+function shownAs(status: ProjectStatus): Shown {
+  if (status.kind === 'noContext') return { icon: '', words: 'no .context folder' };
+  if (status.kind === 'notConnected') return { icon: 'debug-disconnect', words: 'not connected to a hub' };
+  if (status.kind === 'foreign')
+    return { icon: 'warning', words: `connection file ignored. ${status.reason}`, problem: true };
+  const { sync } = status;
+  switch (sync.phase) {
+    case 'idle':
+    case 'connecting':
+      return { icon: 'sync~spin', words: 'connecting' };
+    case 'replaying':
+      return { icon: 'sync~spin', words: `catching up, ${lagOf(sync)} remaining` };
+    case 'live':
+      return {
+        icon: 'broadcast',
+        words: sync.waitsForApproval === true ? 'waiting for operator approval' : 'connected',
+      };
+    case 'waiting': {
+      const seconds = Math.ceil((sync.retryInMs ?? 0) / 1000);
+      return { icon: 'cloud', words: `unreachable, retrying in ${seconds}s`, problem: true };
+    }
+    case 'stopped': {
+      const words = hasNotStarted(sync) ? "not connected, can't access local files" : 'access denied by the hub';
+      return { icon: 'error', words, problem: true };
+    }
+  }
+}
+
+export const phaseWords = (status: ProjectStatus): string => shownAs(status).words;
+
+/**
+ * Builds the status bar text from the counts of new (`fresh`) and pending (`waiting`) entries.
+ * @returns `undefined` to hide the item
+ */
+export function statusText(
+  status: ProjectStatus | undefined,
+  trusted: boolean,
+  { fresh, waiting }: { readonly fresh: number; readonly waiting: number },
+): { readonly text: string; readonly problem: boolean } | undefined {
+  if (status === undefined || status.kind === 'noContext') return undefined;
+  const { icon, problem = false } = trusted ? shownAs(status) : { icon: 'shield' };
+  const counts = [...(fresh > 0 ? [`${fresh} new`] : []), ...(waiting > 0 ? [`${waiting} pending`] : [])];
+  return { text: [`$(${icon}) ctx Hub`, ...counts].join(' · '), problem };
+}
+
+/** The reason why syncing has stopped, if it has. */
+export function reasonOf(status: ProjectStatus): string | undefined {
+  if (status.kind === 'foreign') return status.reason;
+  const isDown = status.kind === 'connected' && ['waiting', 'stopped'].includes(status.sync.phase);
+  return isDown ? status.sync.lastError?.message : undefined;
+}

@@ -1,0 +1,38 @@
+/** Reads which local entries are shared, pending or rejected. Does not import `vscode`. */
+import type { HubFolder } from '../../core/client/state/hub-folder';
+import { Outbox } from '../../core/client/publish/outbox';
+import { readVersions } from '../../core/client/publish/entry-versions';
+import type { ShareState } from '../language/share-states';
+
+export interface Shares {
+  readonly pending: number;
+  /** When the entries were shared, by entry id. */
+  readonly times: Readonly<Record<string, string>>;
+  /** Keyed by the ID of any version of the entry. */
+  readonly states: Readonly<Record<string, ShareState>>;
+}
+
+export async function readShares(folder: HubFolder): Promise<Shares> {
+  const outbox = new Outbox(folder);
+  const [versions, pending, rejected] = [await readVersions(folder), await outbox.count(), await outbox.rejected()];
+  const states: Record<string, ShareState> = {};
+  const times: Record<string, string> = {};
+  for (const [entryId, chain] of versions) {
+    const newest = chain.findLast(({ redacted }) => redacted !== true);
+    if (newest === undefined) continue;
+    const { id, sequence, sha256, entry } = newest;
+    states[entryId] = sequence === undefined ? { kind: 'pending', sha256 } : { kind: 'shared', id, sequence, sha256 };
+    if (entry !== undefined) times[entryId] = entry.timestamp;
+  }
+  for (const { entry, error } of rejected) {
+    const { id, supersedes = id, timestamp } = entry;
+    const chain = versions.get(supersedes) ?? [];
+    // Another version was shared instead.
+    if (chain.some((version) => version.supersedes === supersedes)) continue;
+    for (const entryId of [id, supersedes, ...chain.map((version) => version.id)]) {
+      states[entryId] = { kind: 'refused', reason: error.message };
+      times[entryId] = timestamp;
+    }
+  }
+  return { pending, states, times };
+}

@@ -1,0 +1,167 @@
+/**
+ * Forms a cluster from new nodes: each waits until it has reached all the others, then all compute the same cluster id
+ * and node numbers. A node that finds an existing cluster waits to be added to it. No node votes before that, and an
+ * emptied data directory gets a new uid, so no node can vote twice.
+ */
+import { once } from 'node:events';
+import http, { type RequestListener } from 'node:http';
+import type { Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { HubError, messageOf, onFault } from '../../core/base/errors';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { addTls, type HubKey } from '../network/tls-certificate';
+import { COMMAND_VERSION } from '../state/commands';
+import type { ClusterConfig } from '../config/cluster-config';
+import type { Disk } from '../data-dir/disk';
+import { type Member, type NodeInfo, parseNodeInfo } from './member-status';
+import { PeerLink } from './peers/peer-link';
+import { isPeerPath, PeerServer } from './peers/peer-server';
+import type { PeerIdentity } from './peers/handshake';
+
+/** What a node shows while it waits for the other nodes. */
+export interface FormingView {
+  readonly answer: RequestListener;
+  readonly waiting: (message: string) => void;
+  readonly done: () => Promise<void>;
+}
+
+export interface JoinOptions {
+  readonly disk: Disk;
+  readonly folder: string;
+  readonly config: ClusterConfig;
+  readonly host: string;
+  readonly port: number;
+  readonly key: () => HubKey;
+  /** Replaces this node's key with that of the cluster it joins. */
+  readonly takeKey: (pem: string) => Promise<void>;
+  readonly warn: (message: string) => void;
+  readonly onProgress?: (doneBytes: number, allBytes: number) => void;
+  readonly forming?: FormingView;
+  readonly crash: (error: unknown) => void;
+  readonly signal: AbortSignal;
+}
+
+type FormingNode = Extract<NodeInfo, { state: 'forming' }>;
+
+export interface Formation {
+  readonly cluster: string;
+  /** Id of the hub. The log begins with it. */
+  readonly hub: string;
+  /** In PEM: the key of the first node, or of the existing cluster. */
+  readonly hubKey: string;
+  readonly node: number;
+  readonly members: readonly Member[];
+  /** Whether the cluster is new. An existing cluster sends this node its data. */
+  readonly isFounder: boolean;
+}
+
+const POLL_MS = 100;
+
+/** Formatted like a UUID; the same for the same nodes. */
+function clusterIdOf(members: readonly Member[]): string {
+  const hex = sha256Hex(JSON.stringify(members.map(({ uid, address }) => [uid, address])));
+  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20, 32)].join('-');
+}
+
+function decide(info: FormingNode, answers: readonly NodeInfo[]): Formation | { readonly waitFor: string } {
+  const { uid, address, peers } = info;
+  const isMe = (member: Member): boolean => member.uid === uid;
+  const existing = answers.flatMap((answer) => (answer.state === 'member' ? answer : []));
+  for (const { cluster, hub, hub_key: hubKey, members } of existing) {
+    const me = members.find(isMe);
+    if (me !== undefined) return { cluster, hub, hubKey, node: me.id, members, isFounder: false };
+  }
+  if (existing.length > 0) return { waitFor: `this node to be added to the cluster: ctx hub peer add ${address}` };
+  const missing = peers.filter((peer) => peer !== address && !answers.some((answer) => answer.address === peer));
+  if (missing.length > 0) return { waitFor: `the other nodes: ${missing.join(', ')}` };
+  const differing = answers.find(
+    (answer) => answer.state === 'forming' && [...answer.peers].sort().join() !== [...peers].sort().join(),
+  );
+  if (differing !== undefined) return { waitFor: `${differing.address}, which was started with other --peers` };
+  const founders = [info, ...answers].sort((a, b) => (a.address < b.address ? -1 : 1));
+  const members = founders.map((each, at) => ({ id: at + 1, uid: each.uid, address: each.address }));
+  const cluster = clusterIdOf(members);
+  const { hub_key: hubKey } = founders[0] ?? info;
+  return { cluster, hub: cluster, hubKey, node: members.findIndex(isMe) + 1, members, isFounder: true };
+}
+
+const identityOf = ({ uid, address }: FormingNode): PeerIdentity => ({ cluster: '', node: 0, uid, address });
+
+export async function form({ config, signal, warn, forming }: JoinOptions, info: FormingNode) {
+  const { secret } = config;
+  const identity = identityOf(info);
+  const links = info.peers
+    .filter((peer) => peer !== info.address)
+    .map((peer) => new PeerLink({ address: peer, channel: 'bulk', secret, identity, check: () => undefined }));
+  let reported = '';
+  try {
+    for (;;) {
+      if (signal.aborted) throw new HubError('going_away', 'The start was cancelled before the cluster was complete.');
+      const decided = decide(info, await answersOf(links));
+      if ('cluster' in decided) return decided;
+      const why = links.find((link) => !link.isOpen)?.downReason;
+      const message = `Waiting for ${decided.waitFor}${why === undefined ? '' : ` (${why})`}`;
+      if (message !== reported) {
+        warn(message);
+        forming?.waiting(message);
+      }
+      reported = message;
+      await delay(POLL_MS);
+    }
+  } finally {
+    for (const link of links) link.close();
+  }
+}
+
+async function answersOf(links: readonly PeerLink[]): Promise<readonly NodeInfo[]> {
+  const asked = links
+    .filter((link) => link.isOpen)
+    .map((link) =>
+      link
+        .request('info', {}, [], 1_000)
+        .then(({ head }) => [parseNodeInfo(head)])
+        .catch(onFault(() => [])),
+    );
+  return (await Promise.all(asked)).flat();
+}
+
+export async function openFormationServer(options: JoinOptions, info: FormingNode): Promise<() => Promise<void>> {
+  const { host, port, config, forming, warn, crash } = options;
+  const key = options.key();
+  const peerServer = new PeerServer({
+    secret: config.secret,
+    identity: identityOf(info),
+    commandVersion: COMMAND_VERSION,
+    warn,
+    crash,
+    trust: () => key.trust,
+    refusal: () => undefined,
+    message: () => undefined,
+    request: (name) =>
+      name === 'info'
+        ? Promise.resolve({ body: info })
+        : Promise.reject(new HubError('no_leader', 'This node does not belong to the cluster yet.')),
+    closed: () => undefined,
+  });
+  const server = http.createServer();
+  addTls(server, key);
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket: Socket) => {
+    sockets.add(socket);
+    socket.on('close', () => sockets.delete(socket));
+  });
+  if (forming !== undefined) server.on('request', forming.answer);
+  server.on('upgrade', (request, stream, head) => {
+    if (isPeerPath(request.url)) peerServer.upgrade(request, stream, head, () => undefined);
+    else stream.destroy();
+  });
+  await once(server.listen({ host, port }), 'listening').catch((error: unknown) => {
+    throw new HubError('cannot_create', `Cannot listen on ${host}:${port}: ${messageOf(error)}.`, { cause: error });
+  });
+  return async () => {
+    peerServer.close();
+    const closed = new Promise((resolve) => server.close(resolve));
+    for (const socket of sockets) socket.destroy();
+    await closed;
+  };
+}

@@ -1,0 +1,129 @@
+/** What nodes report about themselves, and how the state of all of them is shown. */
+import * as z from 'zod';
+import { parsedAs } from '../../core/protocol/schemas';
+
+export const memberSchema = z.object({ id: z.int().min(1), uid: z.string(), address: z.string() });
+export type Member = Readonly<z.infer<typeof memberSchema>>;
+
+const forming = z.object({
+  state: z.literal('forming'),
+  uid: z.string(),
+  address: z.string(),
+  peers: z.array(z.string()),
+  hub_key: z.string(),
+});
+
+const joined = z.object({
+  state: z.literal('member'),
+  cluster: z.string(),
+  /** Id of the hub, with which the log begins. The id of the cluster changes with a recovery. */
+  hub: z.string(),
+  /** In PEM. All nodes have the same key, by which clients recognize the hub. */
+  hub_key: z.string(),
+  node: z.int().min(1),
+  uid: z.string(),
+  address: z.string(),
+  version: z.string(),
+  members: z.array(memberSchema),
+  voters: z.array(z.int()),
+  role: z.enum(['leader', 'follower']),
+  leader: z.int(),
+  term: z.int(),
+  commit: z.int(),
+  applied: z.int(),
+  sequence: z.int(),
+  free_bytes: z.number(),
+  sync_ms: z.number(),
+  write_fault: z.string().optional(),
+  /** On the leader: the last entry that each member is known to have. */
+  matches: z.array(z.object({ id: z.int(), match: z.int(), active: z.boolean() })),
+});
+
+const schema = z.discriminatedUnion('state', [forming, joined]);
+export type NodeInfo = z.infer<typeof schema>;
+export type MemberInfo = z.infer<typeof joined>;
+
+export const parseNodeInfo = (value: unknown): NodeInfo =>
+  parsedAs(schema, value, 'invalid', 'A peer of another version answers there');
+
+/** One node of a cluster in the answer of `peer list` and `status`: the state that it reports, or why there is none. */
+const peerRowSchema = z.object({
+  node: z.int(),
+  address: z.string(),
+  voter: z.boolean(),
+  reachable: z.boolean(),
+  role: z.enum(['leader', 'follower', 'learner']).optional(),
+  term: z.int().optional(),
+  sequence: z.int().optional(),
+  /** Number of entries behind the most advanced node. */
+  lag: z.int().optional(),
+  /** How long its last durable write took. High values point to a slow disk. */
+  sync_ms: z.number().optional(),
+  /** How long its answer took. High values point to a slow network. */
+  round_trip_ms: z.number().optional(),
+  free_bytes: z.number().optional(),
+  version: z.string().optional(),
+  /** Why it does not answer, or cannot write. */
+  why: z.string().optional(),
+});
+
+export type PeerRow = z.infer<typeof peerRowSchema>;
+export const peersAnswerSchema = z.object({ cluster: z.string(), peers: z.array(peerRowSchema) });
+
+export interface Answer {
+  readonly id: number;
+  readonly address: string;
+  readonly info?: MemberInfo;
+  readonly problem?: string;
+  readonly roundTripMs?: number;
+}
+
+/** `status` explains why a follower is behind if it lacks at least this many entries. */
+const LAG_NOTED = 16;
+/** A node's disk or network counts as slow if a durable write or an answer takes this long. */
+const SLOW_MS = 200;
+
+function lagReason(lag: number, syncMs: number, roundTripMs: number): string | undefined {
+  if (lag < LAG_NOTED) return undefined;
+  const causes: string[] = [];
+  if (syncMs >= SLOW_MS) causes.push(`its disk is slow: ${Math.round(syncMs)} ms for a durable write`);
+  if (roundTripMs >= SLOW_MS) causes.push(`the network is slow: ${Math.round(roundTripMs)} ms for an answer`);
+  return `${lag} entries behind; ${causes.join(', ') || 'neither its disk nor the network is slow'}`;
+}
+
+const tenths = (ms: number): number => Math.round(ms * 10) / 10;
+
+export function peerRow(answer: Answer, voter: boolean, head: number): PeerRow {
+  const { id, address, info, problem, roundTripMs = 0 } = answer;
+  if (info === undefined) return { node: id, address, voter, reachable: false, why: problem };
+  const lag = Math.max(0, head - info.sequence);
+  return {
+    node: id,
+    address,
+    voter,
+    reachable: true,
+    role: voter ? info.role : 'learner',
+    term: info.term,
+    sequence: info.sequence,
+    lag,
+    sync_ms: tenths(info.sync_ms),
+    round_trip_ms: tenths(roundTripMs),
+    free_bytes: info.free_bytes,
+    version: info.version,
+    why: info.write_fault ?? lagReason(lag, info.sync_ms, roundTripMs),
+  };
+}
+
+export function peerRows(answers: readonly Answer[], own: MemberInfo): readonly PeerRow[] {
+  const voters = votersIn(answers, own);
+  const head = Math.max(0, ...answers.map(({ info }) => info?.sequence ?? 0));
+  return answers.map((answer) => peerRow(answer, voters.includes(answer.id), head));
+}
+
+/** Without its first snapshot, a node relies on the most advanced member, or assumes that all others vote. */
+function votersIn(answers: readonly Answer[], own: MemberInfo): readonly number[] {
+  if (own.applied > 0) return own.voters;
+  const others = answers.filter(({ id }) => id !== own.node);
+  const infos = others.flatMap(({ info }) => info ?? []);
+  return infos.sort((a, b) => b.applied - a.applied)[0]?.voters ?? others.map(({ id }) => id);
+}

@@ -1,0 +1,75 @@
+/**
+ * Two peers prove to each other that they know the cluster's secret, without sending it. Each proof covers both nonces, the
+ * sender's identity and the hub's TLS key, so that nobody between the two can reuse it.
+ */
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import type { Duplex } from 'node:stream';
+import * as z from 'zod';
+import type { Trust } from '../../../core/protocol/token';
+
+export const PEER_SUBPROTOCOL = 'ctx-peer.v1';
+export const PEER_PATHS = { control: '/peer/control', bulk: '/peer/bulk' } as const;
+export type PeerChannel = keyof typeof PEER_PATHS;
+
+const identitySchema = z.object({
+  cluster: z.string(),
+  node: z.int().min(0),
+  /** Created once for a data directory, so that a wiped node is not mistaken for the previous one. */
+  uid: z.string(),
+  address: z.string(),
+});
+/** Which node this is. Before a cluster is formed, `cluster` is empty and `node` is 0. */
+export type PeerIdentity = Readonly<z.infer<typeof identitySchema>>;
+
+const hash = z.string().regex(/^[0-9a-f]{64}$/);
+const commandVersion = z.int().min(0).default(1);
+
+/** The accepting side sends the first message. */
+export const challengeSchema = z.object({ nonce: hash });
+export const dialSchema = z.object({ nonce: hash, mac: hash, identity: identitySchema, commandVersion });
+/** `refused` explains the reason to the operator, but only if the peer knows the secret. */
+export const acceptSchema = z.object({
+  mac: hash.optional(),
+  identity: identitySchema.optional(),
+  commandVersion,
+  refused: z.string().max(300).optional(),
+});
+
+export const newNonce = (): string => randomBytes(32).toString('hex');
+
+export interface ProofOf {
+  readonly side: 'dial' | 'accept';
+  readonly channel: PeerChannel;
+  readonly dialNonce: string;
+  readonly acceptNonce: string;
+  readonly identity: PeerIdentity;
+  /** The key that the accepting side has shown to the dialling side. */
+  readonly trust: Trust;
+}
+
+export function proofOf(secret: string, { side, channel, dialNonce, acceptNonce, identity, trust }: ProofOf): string {
+  const { cluster, node, uid, address } = identity;
+  const nonces = [dialNonce, acceptNonce];
+  const text = JSON.stringify([PEER_SUBPROTOCOL, side, channel, ...nonces, cluster, node, uid, address, trust]);
+  return createHmac('sha256', secret).update(text).digest('hex');
+}
+
+export function isProof(presented: string, secret: string, of: ProofOf): boolean {
+  return timingSafeEqual(Buffer.from(presented, 'hex'), Buffer.from(proofOf(secret, of), 'hex'));
+}
+
+/** Limit until a peer has proved that it knows the secret, for which it needs far less. */
+const MAX_PROOF_BYTES = 16 * 1024;
+
+/** Limits how much a peer may send before its proof. @returns a function that ends the limit */
+export function holdToProof(stream: Duplex, tooMuch: () => void): () => void {
+  let bytes = 0;
+  const count = (chunk: Buffer): void => {
+    bytes += chunk.length;
+    if (bytes <= MAX_PROOF_BYTES) return;
+    stream.off('data', count);
+    tooMuch();
+  };
+  stream.on('data', count);
+  return () => void stream.off('data', count);
+}

@@ -1,0 +1,100 @@
+/**
+ * Recovery of a cluster that has lost its majority for good. `ctx hub recover` shows how much data a stopped node has,
+ * so that the operator can compare the survivors. With `--force` it makes one of them a new cluster. That treats all
+ * entries of the node as committed, because nobody can know which ones were. The cluster gets a new id, so that nodes
+ * of the old one cannot rejoin.
+ */
+import { randomUUID } from 'node:crypto';
+import fsp from 'node:fs/promises';
+import path from 'node:path';
+import { HubError } from '../../core/base/errors';
+import { dataFiles } from '../data-dir/data-directory';
+import { type Disk, nodeDisk } from '../data-dir/disk';
+import { readMeta } from '../data-dir/meta-file';
+import { lastBehindWatermark } from '../store/integrity/watermark';
+import { type NodeFile, openData, type OpenedData, raftLogFolder, readNodeFile, writeNodeFile } from './node-data';
+import { recoverSegments } from './raft-log/recover';
+import { EMPTY_CONFIGURATION } from './raft/configuration';
+import { LOG_START } from './raft/message';
+import { type RaftWatermark, StateMachine } from './state-machine';
+
+type JoinedFile = NodeFile & { readonly joined: NonNullable<NodeFile['joined']> };
+
+export type DataExtent = Awaited<ReturnType<typeof readDataExtent>>;
+
+async function readJoinedFile(disk: Disk, folder: string): Promise<JoinedFile> {
+  const file = await readNodeFile(disk, folder);
+  if (file?.joined !== undefined) return { ...file, joined: file.joined };
+  throw new HubError('invalid', `${folder} does not belong to a node of a cluster: there is nothing to recover.`);
+}
+
+/** Changes nothing. @throws HubError `bad_data` if the Raft log is damaged */
+export async function readDataExtent(disk: Disk, folder: string) {
+  const file = await readJoinedFile(disk, folder);
+  const options = { disk, folder: raftLogFolder(folder), warn: () => undefined, readOnly: true };
+  const found = (await disk.facts(options.folder)) === undefined ? undefined : await recoverSegments(options);
+  const marked = (await readMeta(disk, dataFiles(folder)))?.meta.watermark.sequence ?? 0;
+  return {
+    file,
+    raft: found?.recovered.entries.at(-1) ?? found?.recovered.base ?? LOG_START,
+    sequence: (await lastBehindWatermark(disk, folder))?.sequence ?? marked,
+  };
+}
+
+async function copyState(folder: string, now: Date): Promise<string> {
+  const copy = path.join(folder, `before-recover-${now.toISOString().replaceAll(/[-:]/g, '')}`);
+  await fsp.mkdir(copy, { mode: 0o700 });
+  for (const name of ['raft', 'meta.json', 'clients.json', 'clients.known.json']) {
+    if ((await nodeDisk.facts(path.join(folder, name))) === undefined) continue;
+    await fsp.cp(path.join(folder, name), path.join(copy, name), { recursive: true, preserveTimestamps: true });
+  }
+  await nodeDisk.syncFolder(copy);
+  return copy;
+}
+
+/** @param folder a data directory whose lock the caller holds */
+export async function recoverCluster(folder: string, warn: (message: string) => void, now: Date) {
+  const file = await readJoinedFile(nodeDisk, folder);
+  const copy = await copyState(folder, now);
+  const data = await openData({ disk: nodeDisk, folder, warn });
+  try {
+    return { ...(await recoverFrom(data, file, folder)), copy };
+  } finally {
+    await data.store.close();
+  }
+}
+
+async function recoverFrom({ store, raft, state: cluster }: OpenedData, file: JoinedFile, folder: string) {
+  const { format, uid, address } = file;
+  const { node } = file.joined;
+  const { log, recovered } = raft;
+  const state = store.newState();
+  const before = state.head.sequence;
+  const pending = recovered.entries.filter(({ index }) => index > cluster.index);
+  const noPeers = (): Promise<never> => Promise.reject(new HubError('no_leader', 'There is nobody to read from.'));
+  const machine = new StateMachine({ store, state, cluster, fetchLines: noPeers });
+  for (const entry of pending) await machine.apply(entry);
+  const last = pending.at(-1) ?? cluster;
+  const nodes = pending.flatMap((entry) => (entry.kind === 'configuration' ? entry.change.node : []));
+  const base = { term: Math.max(recovered.hardState.term, last.term) + 1, index: last.index + 1 };
+  const contacts = [{ id: node, uid, address }];
+  const watermark: RaftWatermark = {
+    index: base.index,
+    term: base.term,
+    configuration: { ...EMPTY_CONFIGURATION, voters: [node] },
+    members: contacts,
+    nextId: Math.max(cluster.nextId, ...[node, ...nodes].map((id) => id + 1)),
+    snapshot: 'installed',
+    clients: state.clients.version,
+  };
+  await store.writeWatermark('in use', watermark);
+  const hardState = { term: base.term, vote: 0, commit: base.index };
+  await log.write({ restore: base, hardState, entries: [], sync: true });
+  await log.close();
+  // Omits `lost`: the missing entries were confirmed only to the old cluster.
+  await writeNodeFile(nodeDisk, folder, { format, uid, address, joined: { cluster: randomUUID(), node, contacts } });
+  const { sequence } = state.head;
+  // These were only in this node's Raft log. Nobody can know whether they were committed.
+  const rescued = sequence - before;
+  return { node, address, sequence, rescued };
+}

@@ -1,0 +1,207 @@
+/** `clients.json`: the registered clients. A checksum reveals edits by hand, which take effect and are reported. */
+import * as z from 'zod';
+import { accessKey } from '../../core/protocol/read-access';
+import { HubError, onFault } from '../../core/base/errors';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { shapeFault } from '../../core/protocol/schemas';
+import { type ClientTable, NO_CLIENTS } from '../state/client-table';
+import { type ClientRecord, type PersonRecord, personSchema, recordSchema } from '../state/records';
+import type { DataFiles } from './data-directory';
+import type { Disk } from './disk';
+import { DATA_FORMAT, encodeJson, parseJson, requireFormat } from './meta-file';
+import { readWhole, ReplaceError, replaceWhole } from './durable-file';
+
+const MAX_VERSION = 2 ** 52;
+
+const fileSchema = z.looseObject({
+  format: z.literal(DATA_FORMAT),
+  /** Each change adds one. The limit leaves room below the largest safe integer. */
+  version: z.int().min(0).max(MAX_VERSION),
+  clients: z.array(recordSchema),
+  people: z.array(personSchema).default([]),
+  checksum: z.string().optional(),
+  applied_index: z.int().min(0).optional(),
+});
+
+/** Covers the fields as they are in the file. Older files have no people. */
+const checksumOf = (version: number, records: readonly unknown[], people: readonly unknown[]): string =>
+  sha256Hex(JSON.stringify(people.length === 0 ? [version, records] : [version, records, people]));
+
+export function encodeClients({ version, records, people, appliedIndex }: ClientTable): Uint8Array {
+  return encodeJson({
+    format: DATA_FORMAT,
+    version,
+    // Omit an empty list, because the checksum would not cover it.
+    people: people.length === 0 ? undefined : people,
+    clients: records,
+    checksum: checksumOf(version, records, people),
+    applied_index: appliedIndex,
+  });
+}
+
+/** The same file for a directory without a Raft log. The checksum does not cover the index. */
+export const withoutAppliedIndex = (file: string, bytes: Uint8Array): Uint8Array =>
+  encodeJson({ ...(parseJson(bytes, damagedBy(file)) as object), applied_index: undefined });
+
+const damagedBy =
+  (file: string) =>
+  (why: string, cause?: unknown): HubError =>
+    new HubError('bad_data', `${file} is damaged: ${why}. Correct it, or copy it back from a backup.`, { cause });
+
+export function decodeClients(file: string, bytes: Uint8Array) {
+  const damaged = damagedBy(file);
+  const value = parseJson(bytes, damaged);
+  requireFormat(file, value);
+  const parsed = fileSchema.safeParse(value);
+  if (!parsed.success) throw damaged(shapeFault(parsed.error));
+  const { version, clients: records, people, checksum, applied_index: appliedIndex } = parsed.data;
+  for (const [what, names] of [
+    ['client', records.map(({ id }) => id)],
+    ['person', people.map(({ name }) => name)],
+  ] as const) {
+    const double = names.find((name, at) => names.indexOf(name) !== at);
+    if (double !== undefined) throw damaged(`${what} ${double} occurs twice`);
+  }
+  const raw = value as { readonly clients: readonly unknown[]; readonly people?: readonly unknown[] };
+  const table: ClientTable = { version, records, people, appliedIndex };
+  return { table, isEdited: checksum !== checksumOf(version, raw.clients, raw.people ?? []) };
+}
+
+/** @returns undefined if the file is missing or damaged */
+export const readClients = (disk: Disk, file: string) =>
+  readWhole(disk, file)
+    .then((bytes) => bytes && decodeClients(file, bytes))
+    .catch(onFault(() => undefined));
+
+/** @returns undefined if the file is missing or damaged, or was edited by hand */
+async function writtenByHub(disk: Disk, file: string): Promise<ClientTable | undefined> {
+  const found = await readClients(disk, file);
+  return found?.isEdited === false ? found.table : undefined;
+}
+
+/** An edit by hand takes effect at the next start, and must not be overwritten. @throws HubError `store_failed` */
+export async function refuseOverEdit(disk: Disk, files: DataFiles): Promise<void> {
+  if ((await disk.facts(files.clients)) === undefined) return;
+  if ((await writtenByHub(disk, files.clients)) !== undefined) return;
+  throw new HubError(
+    'store_failed',
+    `${files.clients} was edited by hand while the hub runs; the edit applies from the next start. Nothing was changed: ` +
+      'restart the hub, then try again.',
+  );
+}
+
+/** Writes both files. The second one later shows what an edit by hand changed in the first. */
+export async function writeClients(disk: Disk, files: DataFiles, table: ClientTable): Promise<void> {
+  const bytes = encodeClients(table);
+  await replaceWhole(disk, files.clients, bytes);
+  await replaceWhole(disk, files.knownClients, bytes).catch((error: unknown) => {
+    if (!(error instanceof ReplaceError)) throw error; // An older copy only makes the report of an edit less complete.
+  });
+}
+
+function changeOf(before: ClientRecord | undefined, after: ClientRecord | undefined): string | undefined {
+  if (before === undefined) return 'added';
+  if (after === undefined) return 'removed';
+  const [old, now] = [before, after].map((record) => JSON.stringify({ ...record, last_seen: undefined }));
+  if (old === now) return undefined;
+  if (before.revoked_at === undefined && after.revoked_at !== undefined) return 'revoked';
+  if (before.revoked_at !== undefined && after.revoked_at === undefined) return 'no longer revoked';
+  if (before.token_digest !== after.token_digest) return 'given another token';
+  return accessKey(before.access) === accessKey(after.access) ? 'changed' : 'given other access';
+}
+
+function changesBetween(before: ClientTable, after: ClientTable): readonly string[] {
+  const byId = ({ records }: ClientTable): Map<string, ClientRecord> =>
+    new Map(records.map((record) => [record.id, record]));
+  const [old, now] = [byId(before), byId(after)];
+  const changes = [...new Map([...old, ...now]).values()].flatMap((record) => {
+    const { id, project, client } = old.get(record.id) ?? record;
+    const change = changeOf(old.get(id), now.get(id));
+    return change === undefined ? [] : [`${project} ${client} (${id}) ${change}`];
+  });
+  return [...changes, ...changedPeople(before.people, after.people)];
+}
+
+function changedPeople(before: readonly PersonRecord[], after: readonly PersonRecord[]): readonly string[] {
+  const isHere = (people: readonly PersonRecord[], wanted: string): boolean =>
+    people.some(({ name, removed_at }) => name === wanted && removed_at === undefined);
+  const names = [...new Set([...before, ...after].map(({ name }) => name))];
+  return names.flatMap((name) => {
+    const [was, is] = [isHere(before, name), isHere(after, name)];
+    if (was !== is) return [`${name} ${is ? 'added' : 'removed'}`];
+    const [old, now] = [before, after].map((people) => people.find((person) => person.name === name)?.role);
+    return old === now ? [] : [`${name} is ${now ?? 'gone'} instead of ${old ?? 'nothing'}`];
+  });
+}
+
+export function whoCanConnect({ people, records }: ClientTable): string {
+  const here = people.filter(({ removed_at }) => removed_at === undefined);
+  const others = records.filter(({ person, revoked_at }) => person === undefined && revoked_at === undefined);
+  const names = [
+    ...here.map(({ name, role }) => `${name} (${role})`),
+    ...others.map(({ client, project }) => `${client} (project ${project})`),
+  ];
+  return names.length === 0 ? 'nobody' : names.join(', ');
+}
+
+async function readBeside(known: ClientTable | undefined, disk: Disk, files: DataFiles) {
+  const bytes = await readWhole(disk, files.clients);
+  if (bytes !== undefined) {
+    try {
+      return decodeClients(files.clients, bytes);
+    } catch (error) {
+      if (known === undefined || !(error instanceof HubError) || error.code !== 'bad_data') throw error;
+      const back = `Or replace it with ${files.knownClients}, which the hub wrote last.`;
+      throw new HubError('bad_data', `${error.message} ${back}`, { cause: error });
+    }
+  }
+  // A lost file must not revoke every client.
+  if (known !== undefined && known.records.length > 0) {
+    throw new HubError(
+      'bad_data',
+      `${files.clients} is missing, and with it ${known.records.length} registered clients. Copy ${files.knownClients}, which the hub ` +
+        'wrote last, in its place; or remove that one too, to start without any client.',
+    );
+  }
+  return { table: NO_CLIENTS, isEdited: false };
+}
+
+export async function checkClients(disk: Disk, files: DataFiles): Promise<void> {
+  await readBeside(await writtenByHub(disk, files.knownClients), disk, files);
+}
+
+/** @param least the version that `meta.json` names; `raft`: the Raft log decides, and edits by hand are refused */
+export async function openClients(
+  disk: Disk,
+  files: DataFiles,
+  least: number | 'raft',
+  warn: (message: string) => void,
+): Promise<ClientTable> {
+  const known = await writtenByHub(disk, files.knownClients);
+  const { table, isEdited } = await readBeside(known, disk, files);
+  const isOlder = least !== 'raft' && table.version < least;
+  // A crash between the two writes leaves the second file one version behind.
+  if (!isEdited && !isOlder && table.version >= (known?.version ?? 0)) return table;
+  const changes = known === undefined ? [] : changesBetween(known, table);
+  const what = isEdited ? 'was edited by hand' : 'is older than the version that the hub wrote last';
+  const details = changes.length === 0 ? '' : `: ${changes.join(', ')}`;
+  if (least === 'raft') {
+    throw new HubError(
+      'config',
+      `${files.clients} ${what}${details}. In a cluster its log decides who may connect. ` +
+        `Copy ${files.knownClients} over it, start again, and use: ctx hub client revoke <id>`,
+    );
+  }
+  if (!isEdited && isOlder) {
+    throw new HubError(
+      'bad_data',
+      `${files.clients} ${what}, and would let people in who were removed since${details}. Copy ${files.knownClients} in its place. ` +
+        'Or restore all files from a backup: ctx hub restore <dir>',
+    );
+  }
+  warn(`${files.clients} ${what}; ${isEdited ? 'the edit applies' : 'the hub uses it as it is'}${details}.`);
+  const { records, people } = table;
+  const adopted = { version: Math.max(table.version, known?.version ?? 0) + 1, records, people };
+  await writeClients(disk, files, adopted);
+  return adopted;
+}

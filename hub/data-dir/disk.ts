@@ -1,0 +1,140 @@
+/** The disk as the store sees it. The crash-point tests use a simulated one. */
+import fs from 'node:fs';
+import { promisify } from 'node:util';
+import { HubError } from '../../core/base/errors';
+import { errnoOf, ignoring } from '../../core/machine/files/file-errors';
+import {
+  NO_FOLLOW,
+  NO_WAIT,
+  PRIVATE_DIR_MODE,
+  PRIVATE_FILE_MODE,
+  replaceFile,
+  syncDirectory,
+} from '../../core/machine/files/platform';
+
+export interface DiskFile {
+  /** Reads into the buffer from a byte offset. @returns the number of bytes read; 0 at the end of the file */
+  readonly read: (into: Uint8Array, position: number) => Promise<number>;
+  /** May write fewer bytes than given, as a full disk does before it reports the error. @returns how many */
+  readonly write: (bytes: Uint8Array, position: number) => Promise<number>;
+  /** fdatasync: when it resolves, the written bytes and the file's length survive a power cut. */
+  readonly sync: () => Promise<void>;
+  readonly truncate: (length: number) => Promise<void>;
+  readonly size: () => Promise<number>;
+  /** Whether the path still leads to this open file, which other processes may have removed, moved or replaced. */
+  readonly isAt: (path: string) => Promise<boolean>;
+  readonly close: () => Promise<void>;
+}
+
+/** `read` and `update` require an existing file; `create` requires that there is none. */
+export type OpenMode = 'read' | 'update' | 'create';
+
+export interface FileFacts {
+  readonly kind: 'file' | 'folder' | 'other';
+  readonly size: number;
+  readonly mode: number;
+  /** Owner; 0 if the platform has none. */
+  readonly uid: number;
+  /** Distinguishes a file from its copies on the same disk. */
+  readonly inode?: number;
+}
+
+export interface Disk {
+  /** Opens only plain files, and never follows a symbolic link at `path` itself. */
+  readonly open: (path: string, mode: OpenMode) => Promise<DiskFile>;
+  readonly facts: (path: string) => Promise<FileFacts | undefined>;
+  readonly list: (folder: string) => Promise<readonly string[]>;
+  readonly makeFolder: (path: string) => Promise<void>;
+  readonly rename: (from: string, to: string) => Promise<void>;
+  readonly remove: (path: string) => Promise<void>;
+  /** Makes created, renamed or removed names in the folder survive a power cut. */
+  readonly syncFolder: (folder: string) => Promise<void>;
+}
+
+export const ifThere = <T>(work: Promise<T>): Promise<T | undefined> => work.catch(ignoring('ENOENT'));
+
+/** Whether there is no room for more bytes, which is the only write error that can pass by itself. */
+export function isDiskFull(error: unknown): boolean {
+  const errno = errnoOf(error);
+  return errno === 'ENOSPC' || errno === 'EDQUOT' || errno === 'EFBIG';
+}
+
+/** Converts a disk error of a command to an error for the command line. */
+export function asIoError(error: unknown, what: string): unknown {
+  const errno = errnoOf(error);
+  // Other errors, such as ERR_INVALID_ARG_TYPE, are bugs.
+  if (error instanceof HubError || !(error instanceof Error) || errno === undefined || !/^E[A-Z0-9]+$/.test(errno)) {
+    return error;
+  }
+  const [code, next] = isDiskFull(error)
+    ? (['disk_full', ' Free some space and try again.'] as const)
+    : (['io_failed', ''] as const);
+  return new HubError(code, `${what}: ${error.message}.${next}`, { cause: error });
+}
+
+const { O_RDONLY, O_RDWR, O_CREAT, O_EXCL } = fs.constants;
+const FLAGS: Readonly<Record<OpenMode, number>> = {
+  read: O_RDONLY | NO_FOLLOW | NO_WAIT,
+  update: O_RDWR | NO_FOLLOW | NO_WAIT,
+  create: O_RDWR | O_CREAT | O_EXCL | NO_FOLLOW,
+};
+/** A write up to this size is only a copy into the page cache, which is cheaper than using the thread pool. */
+const WRITE_AT_ONCE_BYTES = 64 * 1024;
+
+const [open, close] = [promisify(fs.open), promisify(fs.close)];
+const [read, write] = [promisify(fs.read), promisify(fs.write)];
+const [sync, truncate] = [promisify(fs.fdatasync), promisify(fs.ftruncate)];
+
+/** Synchronous, because it runs before every append and costs a tenth of a call through the thread pool. */
+function isAt(fd: number, path: string): boolean {
+  const there = fs.lstatSync(path, { throwIfNoEntry: false });
+  const { dev, ino } = fs.fstatSync(fd);
+  return there?.ino === ino && there.dev === dev;
+}
+
+function nodeFile(fd: number): DiskFile {
+  return {
+    read: async (into, position) => (await read(fd, into, 0, into.length, position)).bytesRead,
+    write: async (bytes, position) => {
+      const { length } = bytes;
+      if (length <= WRITE_AT_ONCE_BYTES) return fs.writeSync(fd, bytes, 0, length, position);
+      return (await write(fd, bytes, 0, length, position)).bytesWritten;
+    },
+    sync: () => sync(fd),
+    truncate: (length) => truncate(fd, length),
+    size: () => new Promise((done) => done(fs.fstatSync(fd).size)),
+    isAt: (path) => new Promise((done) => done(isAt(fd, path))),
+    close: () => close(fd),
+  };
+}
+
+async function openFile(path: string, mode: OpenMode): Promise<DiskFile> {
+  const fd = await open(path, FLAGS[mode], PRIVATE_FILE_MODE);
+  if (fs.fstatSync(fd).isFile()) return nodeFile(fd);
+  await close(fd);
+  throw Object.assign(new Error(`${path} is not a plain file`), { code: 'EINVAL' });
+}
+
+async function factsOf(path: string): Promise<FileFacts | undefined> {
+  const stats = await ifThere(fs.promises.lstat(path));
+  if (stats === undefined) return undefined;
+  const kind = stats.isFile() ? 'file' : stats.isDirectory() ? 'folder' : 'other';
+  return { kind, size: stats.size, mode: stats.mode & 0o777, uid: stats.uid, inode: stats.ino };
+}
+
+/** Nothing for a disk that does not answer; `disk_silent` tells why. */
+export async function freeBytes(folder: string): Promise<number> {
+  const { bavail, bsize } = await fs.promises.statfs(folder).catch(() => ({ bavail: 0, bsize: 0 }));
+  return bavail * bsize;
+}
+
+/** The real disk. Operations that may wait for a device do not block the event loop. */
+export const nodeDisk: Disk = {
+  open: openFile,
+  facts: factsOf,
+  list: (folder) => fs.promises.readdir(folder),
+  makeFolder: (path) => fs.promises.mkdir(path, { mode: PRIVATE_DIR_MODE }),
+  rename: replaceFile,
+  remove: (path) => fs.promises.rm(path),
+  syncFolder: syncDirectory,
+};

@@ -1,0 +1,123 @@
+/** `meta.json`: which hub it is, how much of the log is certainly on disk, and which gaps are known. */
+import path from 'node:path';
+import * as z from 'zod';
+import { HubError, messageOf } from '../../core/base/errors';
+import { cursorSchema, shapeFault } from '../../core/protocol/schemas';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { type DataFiles, readHubId, refuseOriginal, RepairableError } from './data-directory';
+import type { Disk } from './disk';
+import { readWhole, replaceWhole } from './durable-file';
+
+export const DATA_FORMAT = 2;
+
+/** @throws HubError `unsupported_version` if a hub of another version wrote the file */
+export function requireFormat(file: string, value: unknown): void {
+  const parsed = z.looseObject({ format: z.number() }).safeParse(value);
+  if (!parsed.success || parsed.data.format === DATA_FORMAT) return;
+  const { format } = parsed.data;
+  const take = `ctx hub import ${path.join(path.dirname(file), 'entries.jsonl')}`;
+  const [whose, next] =
+    format > DATA_FORMAT
+      ? ['a newer hub', 'Update ctx.']
+      : ['a preview of ctx Hub', `Start the hub with a new --data-dir, and take the entries along: ${take}`];
+  const what = `${file} was written by ${whose} (format ${format}; this version reads ${DATA_FORMAT})`;
+  throw new HubError('unsupported_version', `${what}. ${next}`);
+}
+
+const gapSchema = z.looseObject({
+  /** Sequences that the log no longer has. */
+  first: z.int().min(1),
+  last: z.int().min(1),
+  recorded_at: z.string(),
+  /** SHA-256 of the line after the gap, unless that line continues the chain from before the gap. */
+  next_sha256: z.optional(z.string().regex(/^[0-9a-f]{64}$/)),
+});
+
+const metaSchema = z.looseObject({
+  format: z.literal(DATA_FORMAT),
+  hub_id: z.string(),
+  created_at: z.string(),
+  /** Whether the hub stopped cleanly. Then the log ends exactly at the watermark. */
+  closed: z.boolean(),
+  watermark: cursorSchema.extend({ length: z.int().min(0) }),
+  gaps: z.array(gapSchema),
+  /** Inode of `entries.jsonl`. A different one shows that the log was copied here, for example from a backup. */
+  log_inode: z.int().min(0).optional(),
+  /** Version of `clients.json`. An older file would let removed people in again. */
+  clients: z.int().min(0).optional(),
+  /** Only the engine of a cluster writes and reads this. */
+  raft: z.unknown().optional(),
+});
+
+export type Gap = z.infer<typeof gapSchema>;
+export type Meta = z.infer<typeof metaSchema>;
+/** An end of the log that is certainly on disk. */
+export type Watermark = Meta['watermark'];
+
+/** `edited`: whether it was changed since the hub wrote it. */
+export type MetaFile = { readonly meta: Meta; readonly edited: boolean };
+
+/** Covers the members as they are in the file. */
+const checksumOf = (members: object): string => sha256Hex(JSON.stringify(members));
+
+/** @throws HubError `bad_data`, `unsupported_version` if a newer hub wrote it, `config` for the original hub's file */
+export async function readMeta(disk: Disk, files: DataFiles): Promise<MetaFile | undefined> {
+  await refuseOriginal(disk, files);
+  const bytes = await readWhole(disk, files.meta);
+  if (bytes === undefined) return undefined;
+  const bad = (what: string, cause?: unknown): RepairableError =>
+    new RepairableError(`${files.meta} is ${what}. Run:`, 'rebuild-meta', files, cause);
+  const value = parseJson(bytes, (why, cause) => bad(`not JSON (${why})`, cause));
+  requireFormat(files.meta, value);
+  const parsed = metaSchema.safeParse(value);
+  if (!parsed.success) throw bad(`damaged: ${shapeFault(parsed.error)}`);
+  const { checksum, ...members } = value as Record<string, unknown>;
+  // A file without a checksum counts as unedited.
+  return { meta: parsed.data, edited: checksum !== undefined && checksum !== checksumOf(members) };
+}
+
+export async function requireMeta(disk: Disk, files: DataFiles): Promise<Meta> {
+  if ((await disk.facts(files.folder))?.kind !== 'folder') {
+    throw new HubError('usage', `There is no data directory ${files.folder}. Name another one with --data-dir.`);
+  }
+  const found = await readMeta(disk, files);
+  if (found !== undefined) return found.meta;
+  if ((await disk.facts(files.entries)) === undefined) {
+    const what = `${files.folder} does not contain the data of a hub. Name another one with --data-dir.`;
+    throw new HubError('usage', what);
+  }
+  throw new RepairableError(`${files.meta} is missing. Copy it back from a backup, or run:`, 'rebuild-meta', files);
+}
+
+/** Checks that `hub.id` and `meta.json` belong to the same hub. @returns what is wrong */
+export async function identityFault(disk: Disk, files: DataFiles, meta: Meta): Promise<RepairableError | undefined> {
+  const hubId = await readHubId(disk, files);
+  if (hubId === meta.hub_id) return undefined;
+  const what =
+    hubId === undefined
+      ? `${files.hubId} is missing. Copy it back from a backup, or run:`
+      : `${files.meta} is of another hub: it says ${meta.hub_id}, hub.id says ${hubId}. Copy the right one back, or run:`;
+  return new RepairableError(what, 'rebuild-meta', files);
+}
+
+export async function writeMeta(disk: Disk, files: DataFiles, meta: Meta): Promise<void> {
+  const members: Record<string, unknown> = { ...meta };
+  delete members['checksum'];
+  await replaceWhole(disk, files.meta, encodeJson({ ...members, checksum: checksumOf(members) }));
+}
+
+export const encodeJson = (value: object): Uint8Array => Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`);
+
+const NO_JSON = ' is not valid JSON';
+
+/** @param damaged makes the error; it gets the reason without the parser's quote from the file, which may be a secret */
+export function parseJson(bytes: Uint8Array, damaged: (why: string, cause: unknown) => HubError): unknown {
+  const text = Buffer.from(bytes).toString('utf8');
+  try {
+    return JSON.parse(text.replace(/^\ufeff/, '')); // Some editors add a byte order mark.
+  } catch (error) {
+    const why = messageOf(error);
+    const quoted = why.search(/,? ?(?:\.\.\.)?"/);
+    throw damaged(why.endsWith(NO_JSON) && quoted !== -1 ? (why.slice(0, quoted) + NO_JSON).trim() : why, error);
+  }
+}

@@ -1,0 +1,236 @@
+/** The shared log in PostgreSQL: its SQL and connections. One row holds the end of the log, and every append moves it. */
+import type { Cursor } from '../../../core/protocol/log-line';
+import type { DatabaseUrl } from '../../config/database-url';
+import { COMMAND_VERSION, requiredVersion } from '../../state/commands';
+import type { ClientTable } from '../../state/client-table';
+import type { LogLine } from '../../state/hub-state';
+import { StoredLine } from '../../store/log-reader';
+import {
+  changesOf,
+  type ClientChange,
+  type LogStatements,
+  type Position,
+  type SharedLog,
+} from '../shared-log/shared-log';
+import { isKnown, Link, type LinkOptions, Links, withoutEffect } from './connection';
+import type { HubNodes } from './node-registry';
+import { ENTRY_COLUMNS, entryRows, entryValues } from './schema';
+
+const LEAST_LINE_BYTES = 200;
+const MAX_ROWS = 10_000;
+
+/** Replaces the contents with as many spaces as they had bytes. Quotes within a content are escaped. */
+const blankText = (schema: string, sequences: readonly number[]): string => `
+  update ${schema}.entries set line = overlay(line placing repeat(' ', octet_length(text)) from first for length(text))
+  from (
+    select sequence as at, first, substring(line from first for position('","content_sha256":"' in line) - first) as text
+    from (select sequence, line, position('"content":"' in line) + 11 as first from ${schema}.entries) as lines
+    where sequence in (${sequences.join()})
+  ) as found where sequence = at`;
+
+class Statements implements LogStatements {
+  /** @param turn the connection of a turn: all statements use it, because only its commit confirms what was read */
+  constructor(
+    private readonly log: PostgresLog,
+    private readonly turn?: Link,
+  ) {}
+
+  readonly position = (own: Cursor): Promise<Position> =>
+    this.read(async (link) => {
+      const { schema, hubId, nodes } = this.log;
+      const [row] = await link.query<{ sequence: string; digest: string; clients: string; own: string | null }>(
+        `select sequence, digest, clients, (select digest from ${schema}.entries where sequence = $1) as own
+         from ${schema}.hub where id = $2 and command_version <= $3`,
+        [own.sequence, hubId, COMMAND_VERSION],
+      );
+      if (row === undefined) return { head: own, clients: 0, isSameHistory: false };
+      const isSameHistory = own.sequence === 0 || row.own === own.digest;
+      // A former primary still answers reads after a failover, but it cannot commit: this write ends the connection.
+      if (!isSameHistory) await nodes.note(link);
+      const head = { sequence: Number(row.sequence), digest: row.digest };
+      return { head, clients: Number(row.clients), isSameHistory };
+    });
+
+  readonly append = (after: Cursor, lines: readonly LogLine[], redacted: readonly number[]): Promise<boolean> => {
+    const { schema } = this.log;
+    const last = lines.at(-1);
+    if (last === undefined) throw new Error('there is nothing to append');
+    return this.write(
+      `with moved as (
+         update ${schema}.hub set sequence = $1, digest = $2 where sequence = $3 and digest = $4
+         returning pg_notify('${schema}', '')),
+       put as (
+         insert into ${schema}.entries (${ENTRY_COLUMNS}) select row.* from moved, ${entryRows(5)})
+       ${redacted.length === 0 ? '' : `, blanked as (${blankText(schema, redacted)} and exists (select from moved))`}
+       select count(*)::int as moved from moved`,
+      [last.sequence, last.digest, after.sequence, after.digest, ...entryValues(lines)],
+    );
+  };
+
+  readonly changeClients = (before: ClientTable, after: ClientTable): Promise<boolean> => {
+    const { schema } = this.log;
+    return this.write(
+      `with moved as (
+         update ${schema}.hub set clients = $1, command_version = $4 where clients = $2
+         returning pg_notify('${schema}', '')),
+       put as (
+         insert into ${schema}.clients (id, version, record)
+         select change->>'id', $1, change->'record' from moved, json_array_elements($3::json) as change
+         on conflict (id) do update set version = excluded.version, record = excluded.record)
+       select count(*)::int as moved from moved`,
+      [after.version, before.version, JSON.stringify(changesOf(before, after)), requiredVersion(after)],
+    );
+  };
+
+  /** Runs one statement. Outside a turn, it is its own transaction. In a turn, it ends the turn's transaction. */
+  private async write(text: string, values: readonly unknown[]): Promise<boolean> {
+    const link = this.turn ?? (await this.log.writer.take());
+    try {
+      const [row] = await link.query<{ moved: number }>(text, values);
+      if (row?.moved !== 1) return false;
+    } catch (error) {
+      if (isKnown(error)) return false;
+      throw error;
+    }
+    if (this.turn !== undefined) await link.run('commit');
+    return true;
+  }
+
+  /** Another process's commit may be visible before the standbys have it. Our own commit waits for both. */
+  readonly confirm = async (): Promise<void> => {
+    const { turn } = this;
+    if (turn === undefined) return;
+    await withoutEffect(async () => {
+      await this.log.nodes.note(turn);
+      await turn.run('commit');
+    });
+  };
+
+  readonly withIds = (ids: readonly string[]): Promise<readonly LogLine[]> =>
+    this.lines(`${this.log.schema}.entries where id = any($1)`, [ids]);
+
+  readonly marks = (): Promise<readonly LogLine[]> =>
+    this.lines(`${this.log.schema}.entries where type = 'mark' order by sequence`, []);
+
+  readonly readAfter = async (sequence: number, last: number, maxBytes: number): Promise<readonly LogLine[]> => {
+    const most = Math.min(maxBytes, Number.MAX_SAFE_INTEGER);
+    const rows = Math.min(MAX_ROWS, Math.ceil(most / LEAST_LINE_BYTES) + 1);
+    const upTo = (end: number): Promise<readonly LogLine[]> =>
+      this.lines(
+        `(select *, sum(octet_length(line)) over (order by sequence) as bytes, min(sequence) over () as first
+          from (select * from ${this.log.schema}.entries
+                where sequence > $1 and sequence <= $2 order by sequence limit $3) as next
+         ) as sized where bytes <= $4 or sequence = first order by sequence`,
+        [sequence, end, rows, most],
+      );
+    // A short range. For a long one, a server without statistics might sort all the lines that follow.
+    const lines = await upTo(Math.min(last, sequence + rows));
+    // The range is empty only if a repair gave up that many sequences.
+    return lines.length > 0 || sequence + rows >= last ? lines : upTo(last);
+  };
+
+  private lines(from: string, values: readonly unknown[]): Promise<readonly LogLine[]> {
+    return this.read(async (link) => {
+      const rows = await link.query<{ line: string }>(`select line from ${from}`, values);
+      return rows.map(({ line }) => new StoredLine(Buffer.from(line)));
+    });
+  }
+
+  readonly clientsAfter = (version: number): Promise<readonly ClientChange[]> =>
+    this.read(async (link) => {
+      const text = `select id, record from ${this.log.schema}.clients where version > $1 order by version, id`;
+      const rows = await link.query<{ id: string; record: ClientChange['record'] | null }>(text, [version]);
+      return rows.map(({ id, record }) => ({ id, record: record ?? undefined }));
+    });
+
+  private read<T>(ask: (link: Link) => Promise<T>): Promise<T> {
+    const { turn, log } = this;
+    return turn === undefined ? log.readers.read(ask) : withoutEffect(() => ask(turn));
+  }
+}
+
+const READERS = 3;
+/** Need about 300 KiB. */
+const TRIAL_ROWS = 5_000;
+/** How often to look for new entries without a notification. Some proxies do not forward notifications. */
+const POLL_MS = 1_000;
+
+export class PostgresLog implements SharedLog {
+  readonly statements: LogStatements;
+  readonly schema: string;
+  readonly writer: Links;
+  readonly readers: Links;
+  private heard: () => void = () => undefined;
+  private readonly poll = setInterval(() => {
+    this.listen();
+    this.heard();
+  }, POLL_MS).unref();
+
+  constructor(
+    url: DatabaseUrl,
+    readonly hubId: string,
+    readonly nodes: HubNodes,
+  ) {
+    this.schema = url.schema;
+    let { servers } = url;
+    const open = async (name: string, greet: LinkOptions['greet']): Promise<Link> => {
+      const link = await Link.open(servers, { name: `ctx-hub ${nodes.id} ${name}`, greet });
+      // The next connection tries this server first.
+      servers = [link.server, ...servers.filter((server) => server !== link.server)];
+      return link;
+    };
+    this.readers = new Links(READERS, (place) => open(`reads ${place}`, (link) => nodes.note(link)));
+    this.writer = new Links(1, () =>
+      open('writes', async (link) => {
+        await nodes.note(link);
+        await link.listen(this.schema, (text) => {
+          if (!nodes.heard(text)) this.heard();
+        });
+      }),
+    );
+    this.statements = new Statements(this);
+    nodes.follow(this.readers);
+    this.listen();
+  }
+
+  /** Opens the writing connection before the first write, because notifications arrive on it. */
+  private listen(): void {
+    // A failure here affects every reader too, and is reported there.
+    this.writer.take().catch(() => undefined);
+  }
+
+  readonly inTurn = async <T>(work: (turn: LogStatements) => Promise<T>): Promise<T> => {
+    const link = await this.writer.take();
+    // A process that becomes silent during its turn must not block the others.
+    const begin = `begin; set local idle_in_transaction_session_timeout = '3s'; select from ${this.schema}.hub for update`;
+    await withoutEffect(() => link.run(begin));
+    try {
+      return await work(new Statements(this, link));
+    } finally {
+      // If the connection was lost, the turn ended with it.
+      if (!link.isLost && link.isInTransaction) await link.run('rollback').catch(() => undefined);
+    }
+  };
+
+  /** Locks out hubs that are too old for these tokens. ctx 0.1.0 issued such tokens without recording their version. */
+  async requireVersionFor(clients: ClientTable): Promise<void> {
+    const text = `update ${this.schema}.hub set command_version = $1 where command_version < $1 and clients = $2`;
+    await this.readers.read((link) => link.query(text, [requiredVersion(clients), clients.version]));
+  }
+
+  readonly tryWriting = async (): Promise<void> => {
+    const trial = `${this.schema}."trial of ${this.nodes.id}"`;
+    // One message is one transaction, so nothing is left after an error.
+    const fill = `create table ${trial} as select n, md5(n::text) from generate_series(1, ${TRIAL_ROWS}) n`;
+    await this.readers.read((link) => link.run(`${fill}; drop table ${trial}`));
+  };
+
+  readonly onWake = (listener: () => void): void => void (this.heard = listener);
+
+  readonly close = async (): Promise<void> => {
+    clearInterval(this.poll);
+    await this.nodes.leave(this.readers);
+    await this.writer.close();
+    await this.readers.close();
+  };
+}

@@ -1,0 +1,100 @@
+/** `audit.jsonl`: who did what to whom, who was admitted and who was refused. It has no tokens, codes or entries. */
+import fsp from 'node:fs/promises';
+import path from 'node:path';
+import { HubError } from '../../core/base/errors';
+import { cannot, ignoring } from '../../core/machine/files/file-errors';
+import { personIn } from '../../core/protocol/roles';
+import type { AuditLine } from '../../core/protocol/responses';
+import { jsonIn } from '../../core/base/try-parse-json';
+import { type Failed, LOG_FILES, RotatingFile } from './logger';
+
+type AuditFacts = Readonly<Record<string, string | number>>;
+
+export interface AuditQuery {
+  readonly since?: string | undefined;
+  /** Only actions by this person, or that affected this person. */
+  readonly person?: string | undefined;
+}
+
+export type Audit = Readonly<ReturnType<typeof openAudit>>;
+
+/** Recovery records, which `ctx hub restore` replays and `ctx hub audit` doesn't show. */
+export const ACCESS_STATE = 'access_state';
+export const MARK_STATE = 'mark_state';
+/** The events whose effect a recovery record describes. */
+export const ACCESS_EVENTS: ReadonlySet<string> = new Set([
+  ...['register', 'revoke', 'grant', 'approve'],
+  ...['invite', 'join', 'role', 'remove', 'mark'],
+]);
+
+export const MAX_VALUE_LENGTH = 256;
+/** This many lines fit into a frame. */
+export const MAX_AUDIT_LINES = 2_000;
+
+function line(event: string, facts: AuditFacts = {}): string {
+  const short = (_: string, value: unknown): unknown =>
+    typeof value === 'string' ? value.slice(0, MAX_VALUE_LENGTH) : value;
+  return `${JSON.stringify({ at: new Date().toISOString(), event, ...facts }, short)}\n`;
+}
+
+/** Unlike {@link line}, it keeps long values whole. */
+function recordLines(event: string, lines: readonly AuditFacts[]): string {
+  const at = new Date().toISOString();
+  return lines.map((facts) => `${JSON.stringify({ at, event, ...facts })}\n`).join('');
+}
+
+export const auditPath = (dataDir: string): string => path.join(dataDir, 'audit.jsonl');
+
+export function openAudit(dataDir: string, failed: Failed) {
+  const file = new RotatingFile(auditPath(dataDir), failed);
+  return {
+    note: (event: string, facts?: AuditFacts): void => file.write(line(event, facts)),
+    record: (event: string, lines: readonly AuditFacts[]): void => file.write(recordLines(event, lines)),
+    read: (query: AuditQuery): Promise<readonly AuditLine[]> => readAudit(dataDir, query),
+    close: (): void => file.close(),
+  };
+}
+
+/** For containers, whose logs are collected from standard output. */
+export function auditToStdout(): Audit {
+  return {
+    note: (event, facts) => void process.stdout.write(line(event, facts)),
+    record: (event, lines) => void process.stdout.write(recordLines(event, lines)),
+    read: () => {
+      const where = 'This hub writes its audit log to standard output (--audit stdout), so it cannot read it';
+      return Promise.reject(new HubError('invalid', `${where}. Look in the logs of its container.`));
+    },
+    close: () => undefined,
+  };
+}
+
+function isAbout(entry: AuditLine, person: string): boolean {
+  const { by, person: whom, client } = entry;
+  return by === person || whom === person || (typeof client === 'string' && personIn(client) === person);
+}
+
+/** Skips incomplete lines, which a crash may have left. */
+function parseAudit(text: string): readonly AuditLine[] {
+  return text.split('\n').flatMap((each) => (jsonIn(each) as AuditLine | undefined) ?? []);
+}
+
+/** Omits what only a restore needs. */
+function toEvents(lines: readonly AuditLine[]): readonly AuditLine[] {
+  return lines
+    .filter(({ event }) => event !== ACCESS_STATE && event !== MARK_STATE)
+    .map((entry) => Object.fromEntries(Object.entries(entry).filter(([field]) => field !== 'recorded')) as AuditLine);
+}
+
+/** The newest lines, oldest first. Reads only as many files as needed. */
+async function readAudit(dataDir: string, { since = '', person }: AuditQuery): Promise<readonly AuditLine[]> {
+  let found: readonly AuditLine[] = [];
+  for (let age = 0; age < LOG_FILES && found.length < MAX_AUDIT_LINES; age++) {
+    const file = age === 0 ? auditPath(dataDir) : `${auditPath(dataDir)}.${age}`;
+    const text = await fsp.readFile(file, 'utf8').catch(ignoring('ENOENT')).catch(cannot('read', file));
+    const lines = parseAudit(text ?? '');
+    const wanted = lines.filter((each) => each.at >= since && (person === undefined || isAbout(each, person)));
+    found = [...toEvents(wanted), ...found];
+    if ((lines[0]?.at ?? '') < since) break;
+  }
+  return found.slice(-MAX_AUDIT_LINES);
+}

@@ -1,0 +1,195 @@
+/** The hub's key, by which clients recognize it, its own certificate, and for everybody else the operator's. */
+import crypto, { X509Certificate } from 'node:crypto';
+import fs from 'node:fs';
+import path from 'node:path';
+import type http from 'node:http';
+import type { Socket } from 'node:net';
+import tls from 'node:tls';
+import { HubError } from '../../core/base/errors';
+import { MIN_TLS_VERSION, NO_AUTHORITIES, trustOfKey } from '../../core/machine/tls-pinning';
+import { createOnce, writeFileAtomic } from '../../core/machine/files/atomic-file';
+import { cannot, ignoring, onFile } from '../../core/machine/files/file-errors';
+import { readSmallFile } from '../../core/machine/files/regular-file';
+import { PRIVATE_FILE_MODE, syncDirectory } from '../../core/machine/files/platform';
+import type { Trust } from '../../core/protocol/token';
+import { UPGRADE_TIMEOUT_MS } from '../config/limits';
+import { DAY_MS } from '../../core/base/units';
+import type { Fault } from '../monitoring/alerts';
+
+export type CertificateFiles = Readonly<Record<'certFile' | 'keyFile', string>>;
+
+/** Both in PEM. */
+export interface Certificate {
+  readonly cert: string;
+  readonly key: string;
+}
+
+export type HubKey = Certificate & { readonly trust: Trust };
+
+export type OperatorCertificate = Readonly<ReturnType<typeof openCertificate>>;
+
+const EXPIRY_WARNING_DAYS = 14;
+
+export function newHubKey(): string {
+  const { privateKey } = crypto.generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  return privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
+}
+
+export const writeSecret = (file: string, text: string): Promise<void> =>
+  writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, forceMode: true });
+
+/** Writes a file that several hubs may share, unless another hub has already written it. */
+export async function createSecret(file: string, text: string): Promise<void> {
+  const isNew = onFile('write', file, () => createOnce(file, text, true));
+  if (isNew) await syncDirectory(path.dirname(file)).catch(cannot('write', file));
+}
+
+/** Reads such a file, or creates it at the first start. */
+export async function readSecret(file: string, make: () => string): Promise<string> {
+  const found = await fs.promises.readFile(file, 'utf8').catch(ignoring('ENOENT')).catch(cannot('read', file));
+  if (found !== undefined) return found;
+  await createSecret(file, make());
+  return fs.readFileSync(file, 'utf8');
+}
+
+export async function openHubKey(file: string): Promise<HubKey> {
+  const pem = await readSecret(file, newHubKey);
+  try {
+    return hubKeyOf(pem);
+  } catch (error) {
+    const what = `${file} does not contain the hub's key (an EC key on P-256, in PEM)`;
+    const next = 'Copy it back from a backup: with another key, every client has to join again.';
+    throw new HubError('config', `${what}. ${next}`, { cause: error });
+  }
+}
+
+export function hubKeyOf(pem: string): HubKey {
+  const key = crypto.createPrivateKey(pem);
+  return { cert: certificateOf(key), key: pem, trust: trustOfKey(crypto.createPublicKey(key)) };
+}
+
+/** Encodes an ASN.1 value in DER. */
+function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
+  const content = Buffer.concat(parts);
+  const { length } = content;
+  const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
+  return Buffer.concat([Buffer.from([tag, ...size]), content]);
+}
+
+const SEQUENCE = 0x30;
+const ECDSA_WITH_SHA256 = der(SEQUENCE, Buffer.from('06082a8648ce3d040302', 'hex'));
+const COMMON_NAME = Buffer.from('0603550403', 'hex');
+const NAME = der(SEQUENCE, der(0x31, der(SEQUENCE, COMMON_NAME, der(0x0c, Buffer.from('ctx hub')))));
+/** Clients check only the key, so the certificate never expires (RFC 5280, 4.1.2.5). */
+const ALWAYS = der(SEQUENCE, der(0x17, Buffer.from('700101000000Z')), der(0x18, Buffer.from('99991231235959Z')));
+
+/** Creates a certificate (RFC 5280) for the key, because TLS requires one. */
+function certificateOf(key: crypto.KeyObject): string {
+  const version = der(0xa0, der(0x02, Buffer.from([2])));
+  const serial = der(0x02, Buffer.from([1]), crypto.randomBytes(8));
+  const publicKey = crypto.createPublicKey(key).export({ type: 'spki', format: 'der' });
+  const body = der(SEQUENCE, version, serial, ECDSA_WITH_SHA256, NAME, ALWAYS, NAME, publicKey);
+  const signature = der(0x03, Buffer.from([0]), crypto.sign('sha256', body, key));
+  return new X509Certificate(der(SEQUENCE, body, ECDSA_WITH_SHA256, signature)).toString();
+}
+
+/** An expired one must not keep everybody else out: see {@link expiryProblem}. @throws HubError `config` */
+export function openCertificate({ certFile, keyFile }: CertificateFiles) {
+  const cert = readSmallFile(certFile);
+  const key = readSmallFile(keyFile);
+  const usable = <T>(file: string, read: () => T, why: string): T => {
+    try {
+      return read();
+    } catch (error) {
+      throw new HubError('config', `${file} cannot be used for TLS: ${why}.`, { cause: error });
+    }
+  };
+  const parsed = usable(certFile, () => new X509Certificate(cert), 'it does not contain a certificate in PEM form');
+  const why = 'it does not contain an unencrypted private key in PEM form';
+  const privateKey = usable(keyFile, () => crypto.createPrivateKey(key), why);
+  if (!parsed.checkPrivateKey(privateKey)) {
+    throw new HubError('config', `${keyFile} cannot be used for TLS: it is not the private key of ${certFile}.`);
+  }
+  // The rest of its chain may be only half written.
+  usable(certFile, () => tls.createSecureContext({ cert, key }), 'its chain is damaged, or its key is too weak');
+  return { cert, key, validFrom: new Date(parsed.validFrom), validTo: new Date(parsed.validTo) };
+}
+
+export function expiryProblem({ validFrom, validTo }: OperatorCertificate, now: Date): Fault | undefined {
+  const is = (how: string): Fault => ({ name: 'certificate', what: `The TLS certificate for browsers ${how}.` });
+  if (validFrom > now) return is(`is not valid before ${validFrom.toISOString()}`);
+  if (validTo < now) return is(`has expired (${validTo.toISOString()})`);
+  const days = Math.floor((validTo.getTime() - now.getTime()) / DAY_MS);
+  return days >= EXPIRY_WARNING_DAYS ? undefined : is(`expires in ${days} days (${validTo.toISOString()})`);
+}
+
+/** The first byte of a TLS record that begins a handshake. No HTTP request begins with it. */
+const HANDSHAKE = 0x16;
+const SERVER_NAME = 0;
+const ALPN = 16;
+
+/** A length or type in a TLS message; 0 after its end. */
+const numberAt = (data: Buffer, at: number, size: number): number =>
+  data.subarray(at, at + size).reduce((sum, byte) => sum * 256 + byte, 0);
+
+/**
+ * Whether the first message of a TLS client (RFC 8446, 4.1.2) asks for a name or offers HTTP/2, as all browsers do.
+ * Clients of ctx that know the hub's key do neither.
+ */
+function isStranger(hello: Buffer): boolean {
+  let at = 43; // The session id, the ciphers and the compressions follow, each after its length.
+  for (const size of [1, 2, 1]) at += size + numberAt(hello, at, size);
+  at += 2;
+  while (at < hello.length) {
+    const type = numberAt(hello, at, 2);
+    const end = at + 4 + numberAt(hello, at + 2, 2);
+    if (type === SERVER_NAME || (type === ALPN && hello.subarray(at, end).includes('h2'))) return true;
+    at = end;
+  }
+  return false;
+}
+
+/**
+ * Makes the HTTP server answer TLS and plain HTTP on one port. Call this before you add listeners for connections.
+ * @param own certificate for ctx clients, which recognize the hub by its key
+ * @returns a function that sets the operator's certificate, which everybody else gets
+ */
+export function addTls(server: http.Server, own: Certificate): (given: Certificate) => void {
+  const answer = server.listeners('connection') as ((this: http.Server, socket: Socket) => void)[];
+  server.removeAllListeners('connection');
+  const serve = (socket: Socket): void => answer.forEach((each) => each.call(server, socket));
+  const secured = ({ cert, key }: Certificate): tls.SecureContextOptions => ({
+    ...NO_AUTHORITIES,
+    cert,
+    key,
+    minVersion: MIN_TLS_VERSION,
+  });
+  const options = { ...secured(own), handshakeTimeout: UPGRADE_TIMEOUT_MS, ALPNProtocols: ['http/1.1'] };
+  // One server with both certificates would choose by the types of their keys.
+  const [forClients, forStrangers] = [tls.createServer(options, serve), tls.createServer(options, serve)];
+  for (const each of [forClients, forStrangers]) each.on('tlsClientError', (_error, socket) => socket.destroy());
+  server.on('connection', (socket: Socket) => {
+    const drop = (): void => void socket.destroy();
+    const late = setTimeout(drop, UPGRADE_TIMEOUT_MS).unref();
+    let first = Buffer.alloc(0);
+    const read = (): void => {
+      const more = socket.read() as Buffer | null;
+      if (more === null) return drop();
+      first = Buffer.concat([first, more]);
+      const isTls = first[0] === HANDSHAKE;
+      // The first message may come in parts.
+      if (isTls && first.length < 5 + numberAt(first, 3, 2)) return void socket.once('readable', read);
+      clearTimeout(late);
+      socket.unshift(first);
+      if (isTls) (isStranger(first) ? forStrangers : forClients).emit('connection', socket);
+      else serve(socket);
+    };
+    socket.on('error', drop).once('readable', read);
+  });
+  return (given) => {
+    forStrangers.setSecureContext(secured(given));
+    // Clients recognize the key in any certificate.
+    const isForAll = new X509Certificate(given.cert).checkPrivateKey(crypto.createPrivateKey(own.key));
+    if (isForAll) forClients.setSecureContext(secured(given));
+  };
+}

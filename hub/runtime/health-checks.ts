@@ -1,0 +1,65 @@
+/** Looks regularly for troubles that no request would show. */
+import fsp from 'node:fs/promises';
+import { HubError } from '../../core/base/errors';
+import {
+  type CertificateFiles,
+  expiryProblem,
+  openCertificate,
+  type OperatorCertificate,
+} from '../network/tls-certificate';
+import type { Fault, Troubles } from '../monitoring/alerts';
+import type { Reserve } from '../data-dir/disk-reserve';
+import type { LogEngine } from '../engine/log-engine';
+
+const CHECK_INTERVAL_MS = 2_000;
+const LOW_DISK_BYTES = 64 * 1024 * 1024;
+const LOW_DISK_SHARE = 0.02;
+
+export function watchDisk(engine: LogEngine, dataDir: string, reserve: Reserve, troubles: Troubles): () => void {
+  const check = async (): Promise<void> => {
+    try {
+      const { bavail, blocks, bsize } = await fsp.statfs(dataDir);
+      const free = bavail * bsize;
+      const isLow = free < LOW_DISK_BYTES || bavail < blocks * LOW_DISK_SHARE;
+      const what = `The disk of ${dataDir} is nearly full: ${Math.floor(free / (1024 * 1024))} MiB free.`;
+      troubles.report('disk', isLow ? { name: 'disk_low', what } : undefined);
+      reserve.keep();
+      await engine.check();
+    } catch (error) {
+      troubles.report('disk', {
+        name: 'disk_silent',
+        what: `The disk of ${dataDir} does not answer: ${String(error)}.`,
+      });
+    }
+  };
+  return repeated(() => void check(), CHECK_INTERVAL_MS);
+}
+
+function repeated(check: () => void, intervalMs: number): () => void {
+  check();
+  const timer = setInterval(check, intervalMs).unref();
+  return () => clearInterval(timer);
+}
+
+const CERTIFICATE_CHECK_MS = 60_000;
+
+export function watchCertificate(
+  files: CertificateFiles,
+  report: (fault: Fault | undefined) => void,
+  use: (certificate: OperatorCertificate) => void,
+  intervalMs = CERTIFICATE_CHECK_MS,
+): () => void {
+  let current = '';
+  return repeated(() => {
+    try {
+      const found = openCertificate(files);
+      if (found.cert !== current) use(found);
+      current = found.cert;
+      report(expiryProblem(found, new Date()));
+    } catch (error) {
+      // While key and certificate do not match, the old certificate stays in use.
+      if (!(error instanceof HubError)) throw error;
+      report({ name: 'certificate', what: error.fact });
+    }
+  }, intervalMs);
+}

@@ -1,0 +1,177 @@
+/** Starts a hub. Everything is closed in reverse order, at a stop and after a failed start. */
+import { randomBytes } from 'node:crypto';
+import fsp from 'node:fs/promises';
+import type { Logger } from 'pino';
+import { HubError } from '../../core/base/errors';
+import { processStartTime } from '../../core/machine/files/platform';
+import { removeHubFile, writeHubFile } from '../../core/machine/local-hub/hub-file';
+import { auditToStdout, openAudit } from '../monitoring/audit-log';
+import { createSecret, openCertificate, openHubKey, writeSecret } from '../network/tls-certificate';
+import type { HubConfig } from '../config/config';
+import type { Failed } from '../monitoring/logger';
+import { Troubles } from '../monitoring/alerts';
+import { dataFiles, lockDataDirectory, prepareDataDirectory } from '../data-dir/data-directory';
+import { nodeDisk } from '../data-dir/disk';
+import { Reserve } from '../data-dir/disk-reserve';
+import { readWhole } from '../data-dir/durable-file';
+import { recordAccess } from '../engine/access-recorder';
+import { mintToken } from '../server/authenticator';
+import { openAdminToken, watchAdminToken } from './admin-token';
+import { formingHub } from './bootstrap-server';
+import { watchCertificate, watchDisk } from './health-checks';
+import { type OpenedEngine, openEngine } from './open-engine';
+import type { RunningHubParts } from './running-hub';
+
+export type StartedHub = Awaited<ReturnType<typeof startHub>>;
+
+interface StartOptions {
+  readonly config: HubConfig;
+  readonly version: string;
+  readonly openLog: (failed: Failed) => Logger;
+  readonly onProgress: (doneBytes: number, allBytes: number) => void;
+  /** Which nodes the first start of a cluster waits for, in words. */
+  readonly onWaiting: (message: string) => void;
+  readonly signal: AbortSignal;
+  /** For unexpected errors: logs them and ends the process, which acknowledges nothing more. */
+  readonly crash: (error: unknown) => void;
+}
+
+type Step = () => void | Promise<void>;
+
+export async function startHub(options: StartOptions) {
+  const steps: Step[] = [];
+  const cleanUp = async (): Promise<void> => {
+    for (const step of steps.splice(0).reverse()) await step();
+  };
+  try {
+    return await open(options, (step) => void steps.push(step), cleanUp);
+  } catch (error) {
+    await cleanUp();
+    throw error;
+  }
+}
+
+/** A hub that gets an empty folder for its secrets keeps those that it has: clients refuse a hub with another key. */
+async function copySecrets(dataDir: string, secrets: string): Promise<void> {
+  const [own, shared] = [dataFiles(dataDir), dataFiles(secrets)];
+  if (secrets === dataDir || (await nodeDisk.facts(shared.hubKey)) !== undefined) return;
+  // The key comes last, because an interrupted copy is repeated only without it.
+  for (const name of ['adminToken', 'hubKey'] as const) {
+    const bytes = await readWhole(nodeDisk, own[name]);
+    if (bytes !== undefined) await createSecret(shared[name], bytes.toString());
+  }
+}
+
+/** Clients recognize the hub by its key, so a hub with another one is of no use to anybody who is connected. */
+async function refuseNewKey(file: string, { engine }: OpenedEngine): Promise<void> {
+  const connected = engine.clients.list().filter(({ revoked_at }) => revoked_at === undefined).length;
+  if (connected === 0) return;
+  await fsp.unlink(file);
+  const what = `${file} is missing, and the ${connected} clients of this hub would refuse it with another key`;
+  const advice =
+    'Copy it back from a backup, or from another hub on the same database. If it is lost for good, start the hub with ' +
+    '--new-key; then every project has to connect again.';
+  throw new HubError('config', `${what}.`, { advice });
+}
+
+async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
+  const { config, version, crash, onWaiting } = options;
+  const { dataDir, secrets } = config;
+  process.umask(0o077);
+  const reserve = new Reserve(dataDir);
+  // A hub starts on a full disk, too, because its entries can still be read.
+  reserve.release();
+  await prepareDataDirectory(nodeDisk, dataDir);
+  const lock = await lockDataDirectory(dataDir, crash);
+  atEnd(lock.release);
+  const unwritten =
+    (what: string) =>
+    (error: Error | undefined): void =>
+      troubles.report(what, error && { name: 'hub_log', what: `${what} cannot be written: ${error.message}.` });
+  // The log reports a failure only when it writes, and nothing writes before `troubles` exists.
+  const log = options.openLog(unwritten("The hub's log"));
+  const troubles = new Troubles(log);
+  atEnd(() => troubles.close());
+  const audit = config.auditToStdout ? auditToStdout() : openAudit(dataDir, unwritten('audit.jsonl'));
+  atEnd(audit.close);
+  // Done before the log is read, which may take a while, so that a wrong certificate is reported at once.
+  if (config.certificate !== undefined) openCertificate(config.certificate);
+  await copySecrets(dataDir, secrets);
+  const { hubKey } = dataFiles(secrets);
+  const hadKey = (await nodeDisk.facts(hubKey)) !== undefined;
+  let key = await openHubKey(hubKey);
+  const { trust } = key;
+
+  const [nonce, control, stopping] = [randomBytes(16).toString('hex'), mintToken('ctl'), new AbortController()];
+  const stop = (): void => stopping.abort();
+  const writeFile = (at: { address: string; port: number; waiting?: string }): Promise<void> =>
+    writeHubFile(dataDir, {
+      pid: process.pid,
+      nonce,
+      version,
+      ...at,
+      started_at: new Date().toISOString(),
+      process_start: processStartTime(process.pid),
+      control_token: control.text(),
+      trust: key.trust,
+    });
+  const shared = { config, nonce, control, audit, log, crash, stop };
+  const opened = await openEngine({
+    ...options,
+    reserve,
+    forming: formingHub({ ...shared, onWaiting, writeFile }),
+    signal: AbortSignal.any([options.signal, stopping.signal]),
+    key: () => key,
+    takeKey: async (pem) => {
+      await writeSecret(hubKey, pem);
+      key = await openHubKey(hubKey);
+    },
+    warn: (message) => log.warn(message),
+  });
+  atEnd(() => opened.engine.close());
+  if (!hadKey && key.trust === trust && !config.newKey) await refuseNewKey(hubKey, opened);
+  const { kept: admin, made: adminToken } = await openAdminToken(secrets, key.trust);
+  if (adminToken !== undefined) audit.note('admin_token_made', { token_id: admin.id });
+  troubles.follow(opened.engine.troubles);
+  const recording = await recordAccess(opened.engine, audit, key.trust);
+  const recorded = { audit: recording.audit, opened: { ...opened, engine: recording.engine } };
+  const parts: RunningHubParts = { ...shared, ...recorded, version, troubles, key, admin };
+  return { parts, reserve, adminToken, stopRequested: stopping.signal, writeFile };
+}
+
+async function open(options: StartOptions, atEnd: (step: Step) => void, cleanUp: Step) {
+  const { parts, reserve, adminToken, stopRequested, writeFile } = await prepare(options, atEnd);
+  const { config, version, log, audit, opened, troubles } = parts;
+  const { dataDir } = config;
+  // Loaded only here, because it is large and other commands do not need it.
+  const { RunningHub } = await import('./running-hub');
+  const hub = new RunningHub(parts);
+  // Closing the hub closes its server and engine, in the right order.
+  atEnd(() => hub.close());
+  if (config.certificate !== undefined) {
+    const report = troubles.report.bind(troubles, 'certificate');
+    atEnd(watchCertificate(config.certificate, report, (certificate) => hub.useCertificate(certificate)));
+  }
+  const port = await hub.listen(config.host, config.port);
+  const { address } = hub;
+  await writeFile({ address, port });
+  // Takes the reserve again, which the start may have needed until here.
+  atEnd(watchDisk(opened.engine, dataDir, reserve, troubles));
+  atEnd(() => removeHubFile(dataDir));
+  if (config.database !== undefined) atEnd(watchAdminToken(config.secrets, (admin) => hub.replaceAdmin(admin)));
+  audit.note('hub_start', { version, address });
+  log.info({ version, address, data_dir: dataDir, head: opened.engine.head().sequence }, 'hub started');
+  atEnd(() => audit.note('hub_stop'));
+  return {
+    address,
+    /** The admin token with the trust, if this start created it: it is shown once. */
+    adminToken,
+    /** Aborted when local control asks the hub to stop. */
+    stopRequested,
+    stop: async (): Promise<void> => {
+      log.info('hub stopping');
+      await cleanUp();
+      log.info('hub stopped');
+    },
+  };
+}

@@ -1,0 +1,344 @@
+/** A hub that serves: engine, clients, feed, gate and server. It closes everything that it opens. */
+import type { Logger } from 'pino';
+import { hubAddress, parseHubAddress } from '../../core/protocol/hub-address';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { HEARTBEAT_INTERVAL_MS, MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES, MAX_FRAME_BYTES } from '../../core/base/limits';
+import { instanceOf } from '../../core/machine/local-hub/hub-file';
+import type { HubOverview } from '../../core/protocol/web-api';
+import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+import { type Hello, PROTOCOL_VERSION, type StatusInfo } from '../../core/protocol/responses';
+import type { Audit } from '../monitoring/audit-log';
+import type { HubKey, OperatorCertificate } from '../network/tls-certificate';
+import type { HubConfig } from '../config/config';
+import { type Fault, type Troubles, troubleText } from '../monitoring/alerts';
+import { reachableAddresses } from '../network/advertised-addresses';
+import { dataFiles } from '../data-dir/data-directory';
+import { freeBytes } from '../data-dir/disk';
+import { LogSummary } from '../engine/log-summary';
+import { adminTokenPath, makeAdminToken } from './admin-token';
+import { auditOfNodes, nodesToken } from './remote-audit-logs';
+import { controlActions } from './control-actions';
+import type { OpenedEngine } from './open-engine';
+import { HubSamples, type NodeNow, nodesIn, peopleOf } from '../web-data/hub-stats';
+import { PageIndex } from '../web-data/index-service';
+import { Authenticator, isSecret, type Identity, type KeptToken, type SessionIdentity } from '../server/authenticator';
+import { ClientAdmin } from '../server/client-admin';
+import { DailyBytes } from '../server/daily-quota';
+import { Feed } from '../server/feed';
+import { Gate } from '../server/request-gate';
+import type { HubContext } from '../server/hub-context';
+import { HubServer } from '../server/hub-server';
+import type { Routes } from '../server/http-routes';
+import { LastSeen } from '../server/last-seen';
+import type { SessionContext } from '../server/session';
+import { SessionTable } from '../server/session-table';
+import { PeopleAdmin } from '../server/people-admin';
+import { PageRoutes } from '../server/web-ui-routes';
+import { PageSignIn } from '../server/web-ui-sign-in';
+import { Rate } from '../server/rate-limiter';
+import { Metrics } from './metrics';
+
+export interface RunningHubParts {
+  readonly config: HubConfig;
+  readonly version: string;
+  readonly nonce: string;
+  readonly opened: OpenedEngine;
+  readonly troubles: Troubles;
+  readonly key: HubKey;
+  readonly admin: KeptToken;
+  readonly control: KeptToken;
+  readonly audit: Audit;
+  readonly log: Logger;
+  readonly stop: () => void;
+  readonly crash: (error: unknown) => void;
+}
+
+/** How often open sessions are checked after this node lost contact with the leader. */
+const TRUST_CHECK_MS = 500;
+
+/** Share of the sessions from which on the hub warns. */
+const NEARLY_ALL = 0.9;
+
+const rfc3339 = (): string => new Date().toISOString();
+
+function publicPart(identity: SessionIdentity): Hello['identity'] {
+  switch (identity.kind) {
+    case 'client':
+      return { kind: 'client', project: identity.project, client: identity.client, role: identity.role };
+    case 'machine':
+      return { kind: 'machine', client: identity.client, role: identity.role };
+    case 'invitation':
+      return { kind: 'invitation', person: identity.person };
+    case 'admin':
+      return { kind: 'admin' };
+  }
+}
+
+export class RunningHub {
+  private readonly metrics = new Metrics();
+  private readonly startedAt = rfc3339();
+  private readonly instance: string;
+  private readonly auth: Authenticator;
+  private readonly feed: Feed;
+  private readonly sessions: SessionTable;
+  private readonly server: HubServer;
+  private readonly trustCheck = setInterval(() => {
+    if (this.given.opened.engine.tokensUntrustedBecause() !== undefined) this.sessions.recheck();
+  }, TRUST_CHECK_MS).unref();
+  /** In the order in which they are closed, after the server. */
+  private readonly parts: readonly ({ close: () => void | Promise<void> } | undefined)[];
+  private stopping = false;
+  private admin: KeptToken;
+  private certificate: OperatorCertificate | undefined;
+  /** `host:port`, once listening. */
+  address = '';
+
+  constructor(private readonly given: RunningHubParts) {
+    const { log, config, crash, key, troubles, opened } = given;
+    const { engine, hidden } = opened;
+    this.instance = instanceOf(given.nonce);
+    this.admin = given.admin;
+    this.auth = new Authenticator(engine.clients, () => this.admin, given.control, nodesToken(key));
+    this.feed = new Feed(engine, hidden.sequences);
+    const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
+    engine.onClients(() => sessions.recheck());
+    const samples = new HubSamples(
+      { nodes: () => this.nodes(), head: () => engine.head().sequence, listeners: () => this.feed.counts().listeners },
+      crash,
+    );
+    const context = this.openContext(samples);
+    const index = new PageIndex({
+      file: dataFiles(config.dataDir).pageIndex,
+      log: engine,
+      hidden: hidden.sequences,
+      warn: (err) => log.error({ err }, 'the thread of the page has failed; the next question starts it again'),
+      report: (fault) => troubles.report('search index', fault),
+    });
+    this.server = new HubServer({
+      sessions,
+      limits: config.limits,
+      log,
+      troubles,
+      context,
+      ownCertificate: key,
+      peers: opened.cluster?.peerServer,
+      routes: this.routes(context, new PageRoutes(context, index, () => this.overview(context, samples))),
+    });
+    const { gate, lastSeen, quota } = context;
+    this.parts = [gate, lastSeen, quota, index, samples, this.feed];
+    this.followFigures(gate);
+    troubles.follow(() => this.sessionTroubles());
+  }
+
+  /** What sessions, the page and local control all work with. */
+  private openContext(samples: HubSamples): SessionContext {
+    const { audit, log, config, crash, key, opened } = this.given;
+    const { engine, hidden } = opened;
+    const { auth, feed, metrics } = this;
+    const summary = new LogSummary(engine);
+    const needsApproval = config.approveRegistrations;
+    const context: HubContext = { engine, hidden, summary, audit, auth, needsApproval, crash };
+    const clients = new ClientAdmin(context);
+    const people = new PeopleAdmin({
+      ...context,
+      clients,
+      reach: () => ({
+        addresses: reachableAddresses(this.address, engine.addresses()),
+        // Behind a proxy, colleagues see its certificate instead of the key of this hub.
+        trust: config.behindProxy ? CERTIFICATE_AUTHORITY : key.trust,
+        certificate: this.certificate?.cert,
+      }),
+      auditElsewhere: (query) => auditOfNodes(engine.otherAddresses(), query, key),
+    });
+    const signIn = new PageSignIn(auth, engine.hubId, key.key);
+    const { publishBurst, publishPerSecond, publishBytesPerDay } = config.limits;
+    return {
+      ...context,
+      engine: { ...engine, propose: metrics.timed(engine.propose, samples.published) },
+      feed,
+      clients,
+      people,
+      signIn,
+      gate: new Gate(config.guard, auth, audit, log, signIn, engine.refreshClients),
+      rate: new Rate(publishBurst, publishPerSecond),
+      quota: publishBurst === 0 ? undefined : new DailyBytes(engine, publishBytesPerDay),
+      lastSeen: new LastSeen(engine),
+      clock: { now: () => Date.now(), monotonic: () => performance.now() },
+      hello: (identity) => this.hello(identity),
+      status: (identity) => this.status(identity),
+      isStopping: () => this.stopping,
+      count: metrics.count,
+    };
+  }
+
+  private async overview({ engine, people }: SessionContext, samples: HubSamples): Promise<HubOverview> {
+    return {
+      ...(await samples.overview()),
+      database: engine.status().database,
+      problems: this.given.troubles.list().map(troubleText),
+      people: peopleOf(people.everybody(), (name) => engine.clients.person(name) !== undefined),
+    };
+  }
+
+  private routes(context: SessionContext, page: PageRoutes): Routes {
+    const { gate, signIn, lastSeen } = context;
+    const { config, troubles, opened, crash, stop } = this.given;
+    // The operator on the hub's own machine can also read the admin token.
+    const pageCode = () => ({
+      code: signIn.newCode({ kind: 'admin', id: this.admin.id }),
+      port: parseHubAddress(this.address).port,
+    });
+    return {
+      gate,
+      page,
+      crash,
+      control: controlActions({ ...context, opened, stop, pageCode, rotateAdmin: () => this.rotateAdmin() }),
+      health: () => {
+        const names = troubles.list().map(({ name }) => name);
+        return { ok: true, degraded: names.length > 0, instance: this.instance, troubles: names };
+      },
+      isReady: () => !this.stopping && opened.engine.status().writeFault === undefined,
+      status: (identity) => this.status(identity),
+      hello: (identity) => {
+        const untrusted = opened.engine.tokensUntrustedBecause();
+        if (untrusted !== undefined) throw untrusted;
+        lastSeen.note(identity.id);
+        return this.hello(identity);
+      },
+      metrics: () => this.metrics.text(),
+      readsMetrics: ({ headers }) => isSecret(headers.authorization, config.metricsToken),
+    };
+  }
+
+  async listen(host: string, port: number): Promise<number> {
+    const bound = await this.server.listen(host, port);
+    this.address = hubAddress(host, bound);
+    return bound;
+  }
+
+  status(identity: Identity): StatusInfo {
+    const { opened, config, version } = this.given;
+    const troubles = this.given.troubles.list();
+    const { engine, database, role } = opened.engine.status();
+    return {
+      hub: opened.engine.hubId,
+      instance: this.instance,
+      version,
+      engine,
+      role,
+      head: opened.engine.head(),
+      address: this.address,
+      // Clients do not need to know paths on the hub's side.
+      ...(identity.kind === 'client' ? {} : { data_dir: config.dataDir, database }),
+      pid: process.pid,
+      started_at: this.startedAt,
+      sessions: this.sessions.size,
+      listeners: this.feed.counts().listeners,
+      clients: this.activeClients(),
+      problems: troubles.map(troubleText),
+      troubles,
+    };
+  }
+
+  useCertificate(certificate: OperatorCertificate): void {
+    this.certificate = certificate;
+    this.server.useCertificate(certificate);
+    this.given.log.info({ valid_to: certificate.validTo }, 'certificate in use');
+  }
+
+  /** Ends sessions with the old operator's token. */
+  replaceAdmin(admin: KeptToken): void {
+    this.admin = admin;
+    this.sessions.recheck();
+  }
+
+  private async rotateAdmin(): Promise<{ readonly token: string; readonly file: string }> {
+    const { config, key, audit } = this.given;
+    const { kept, made } = await makeAdminToken(config.secrets, key.trust);
+    this.replaceAdmin(kept);
+    audit.note('admin_token_made', { token_id: kept.id });
+    return { token: made, file: adminTokenPath(config.secrets) };
+  }
+
+  /** Answers the current requests, ends the sessions and closes the log. */
+  async close(): Promise<void> {
+    const { engine } = this.given.opened;
+    await engine.handOver();
+    this.stopping = true;
+    clearInterval(this.trustCheck);
+    await this.server.close('The hub is stopping. Try again in a moment, or use another of its addresses.');
+    for (const part of this.parts) await part?.close();
+    await engine.close();
+  }
+
+  /** Hubs that share a database know only themselves. */
+  private async nodes(): Promise<readonly NodeNow[]> {
+    const { opened, config } = this.given;
+    if (opened.cluster !== undefined) return nodesIn(await opened.cluster.members());
+    const free_bytes = await freeBytes(config.dataDir);
+    return [{ name: this.address, state: 'leads', behind: 0, free_bytes }];
+  }
+
+  private activeClients(): number {
+    return this.given.opened.engine.clients.list().filter((record) => record.revoked_at === undefined).length;
+  }
+
+  private hello(identity: SessionIdentity): Hello {
+    const { engine } = this.given.opened;
+    const facts: Omit<Hello, 'time'> = {
+      kind: 'hello',
+      versions: [PROTOCOL_VERSION],
+      hub: engine.hubId,
+      role: engine.status().role,
+      instance: this.instance,
+      head: engine.head(),
+      limits: {
+        frame_bytes: MAX_FRAME_BYTES,
+        content_bytes: MAX_CONTENT_BYTES,
+        batch_entries: MAX_BATCH_ENTRIES,
+        heartbeat_ms: HEARTBEAT_INTERVAL_MS,
+      },
+      cluster: engine.addresses(),
+      identity: publicPart(identity),
+      access: this.auth.access(identity),
+      ...(identity.kind === 'client' ? { sharing: engine.clients.peopleOf(identity.project) } : {}),
+    };
+    return { ...facts, etag: sha256Hex(JSON.stringify(facts)).slice(0, 32), time: rfc3339() };
+  }
+
+  private sessionTroubles(): readonly Fault[] {
+    const { maxSessions } = this.given.config.limits;
+    const { size } = this.sessions;
+    if (size < maxSessions * NEARLY_ALL) return [];
+    const rest = size < maxSessions ? 'the rest is soon gone' : 'further ones are refused';
+    return [{ name: 'sessions', what: `${size} of ${maxSessions} sessions are open: ${rest}.` }];
+  }
+
+  private followFigures(gate: Gate): void {
+    const { metrics, feed, sessions, server } = this;
+    const { opened, troubles, config } = this.given;
+    const { engine, cluster } = opened;
+    metrics.follow('sessions', 'Open sessions.', () => sessions.size);
+    metrics.follow('listeners', 'Sessions that listen.', () => feed.counts().listeners);
+    metrics.follow('lagging_listeners', 'Listeners that are behind.', () => feed.counts().lagging);
+    metrics.follow('feed_frames_total', 'Frames written to listeners.', () => feed.counts().frames);
+    metrics.follow('unauthenticated_connections', 'Connections without a valid token.', () => server.connections.count);
+    metrics.follow('auth_failures_total', 'Requests without a valid token.', () => gate.failures);
+    metrics.follow('clients', 'Registered clients.', () => this.activeClients());
+    metrics.follow('log_sequence', 'Entries in the log.', () => engine.head().sequence);
+    metrics.follow('write_fault', '1 while the hub cannot write.', () => (engine.status().writeFault ? 1 : 0));
+    metrics.follow('leader', '1 while this hub orders the entries.', () => (engine.status().role === 'leader' ? 1 : 0));
+    metrics.follow('problems', 'Troubles that ctx hub status shows.', () => troubles.list().length);
+    metrics.followTroubles(troubles);
+    metrics.follow('sessions_limit', 'Sessions that may be open.', () => config.limits.maxSessions);
+    if (config.database === undefined) {
+      metrics.follow('log_bytes', 'Size of the log.', () => engine.durableEnd().length);
+    }
+    metrics.follow('disk_free_bytes', 'Free space for the data directory.', () => freeBytes(config.dataDir));
+    if (config.certificate !== undefined) {
+      const end = (): number => (this.certificate?.validTo.getTime() ?? 0) / 1_000;
+      metrics.follow('certificate_expires_timestamp_seconds', 'When the certificate expires.', end);
+    }
+    if (cluster !== undefined) metrics.followCluster(cluster);
+  }
+}

@@ -1,0 +1,78 @@
+/**
+ * Limits how much a person may publish per UTC day. It counts the log, so the limit covers all nodes together and
+ * survives a restart.
+ */
+import { HubError, onFault } from '../../core/base/errors';
+import { personIn } from '../../core/protocol/roles';
+import { DAY_MS } from '../../core/base/units';
+import type { LogEngine } from '../engine/log-engine';
+import { type LogLine, pagesOf, tailOf } from '../store/log-reader';
+import { lastBefore } from './line-filter';
+
+const MIB = 1024 * 1024;
+
+export class DailyBytes {
+  private day: string;
+  private readonly bytes = new Map<string, number>();
+  /** Settles when the entries from before the start are counted. */
+  private readonly counted: Promise<void>;
+  readonly close: () => void;
+
+  /** @param limit bytes per person and day */
+  constructor(
+    private readonly source: Pick<LogEngine, 'head' | 'readAfter' | 'onCommit' | 'clients'>,
+    private readonly limit: number,
+    private readonly now = Date.now,
+  ) {
+    this.day = this.today();
+    const last = source.head().sequence;
+    this.close = source.onCommit((lines) => this.count(lines));
+    // Unreadable lines are not counted. The store reports the reason.
+    this.counted = this.countUpTo(last).catch(onFault(() => undefined));
+  }
+
+  /**
+   * @param owner a person, or a client that belongs to nobody
+   * @throws HubError `rate_limited` if the bytes exceed the limit
+   */
+  async require(owner: string, bytes: number): Promise<void> {
+    await this.counted;
+    this.turn();
+    if ((this.bytes.get(owner) ?? 0) + bytes <= this.limit) return;
+    const retryAfterMs = DAY_MS - (this.now() % DAY_MS);
+    const most = `${Math.round(this.limit / MIB)} MiB in a day`;
+    const what = `${owner} can publish ${most}, and has. Try again tomorrow (UTC).`;
+    throw new HubError('rate_limited', what, { retryAfterMs });
+  }
+
+  private today(): string {
+    return new Date(this.now()).toISOString().slice(0, 10);
+  }
+
+  private turn(): void {
+    const today = this.today();
+    if (today !== this.day) this.bytes.clear();
+    this.day = today;
+  }
+
+  private count(lines: readonly LogLine[]): void {
+    this.turn();
+    for (const line of lines) {
+      const { client, received_at } = tailOf(line);
+      // A new node of a cluster gets the entries of all earlier days.
+      if (!received_at.startsWith(this.day)) continue;
+      const person = personIn(client);
+      const owner = this.source.clients.person(person) === undefined ? client : person;
+      this.bytes.set(owner, (this.bytes.get(owner) ?? 0) + line.bytes.length);
+    }
+  }
+
+  private async countUpTo(last: number): Promise<void> {
+    const { day } = this;
+    const after = (await lastBefore(this.source, `${day}T00:00:00Z`))?.sequence ?? 0;
+    for await (const lines of pagesOf(this.source, { after, last })) {
+      if (day !== this.day) return;
+      this.count(lines);
+    }
+  }
+}

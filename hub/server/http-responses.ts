@@ -1,0 +1,100 @@
+/** Reads HTTP requests and answers them. A refusal has one text per status, so that it does not reveal its reason. */
+import http, { type IncomingMessage, type ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { HubError } from '../../core/base/errors';
+import { parseStrictJson } from '../../core/protocol/strict-json';
+import { toWireError } from '../../core/protocol/responses';
+
+const REFUSALS = {
+  400: { code: 'invalid', message: 'The request was not understood.' },
+  401: { code: 'unauthenticated', message: 'A valid token is needed.' },
+  403: { code: 'forbidden', message: 'This hub does not accept this host or origin, or wants https.' },
+  404: { code: 'invalid', message: 'There is nothing at this address.' },
+  405: { code: 'invalid', message: 'This method is not supported here.' },
+  413: { code: 'too_large', message: 'The request is too large.' },
+  426: { code: 'unsupported_version', message: 'Use the WebSocket subprotocol ctx-hub.v1.' },
+  429: { code: 'rate_limited', message: 'This token has too many open sessions.' },
+  503: { code: 'going_away', message: 'The hub has too many open sessions. Try again in a moment.' },
+} as const;
+
+export type RefusalStatus = keyof typeof REFUSALS;
+
+function refusal(status: RefusalStatus, message: string = REFUSALS[status].message) {
+  const body = `${JSON.stringify({ error: { ...REFUSALS[status], message } })}\n`;
+  const headers = {
+    connection: 'close',
+    'content-type': 'application/json',
+    'content-length': String(Buffer.byteLength(body)),
+    ...(status === 401 ? { 'www-authenticate': 'Bearer' } : {}),
+    ...(status === 426 ? { upgrade: 'websocket' } : {}),
+    ...(status === 429 || status === 503 ? { 'retry-after': '1' } : {}),
+  };
+  return { body, headers };
+}
+
+/** Refuses an upgrade and ends its connection. @param message instead of the usual one */
+export function refuseUpgrade(stream: Duplex, status: RefusalStatus, message?: string): void {
+  const { body, headers } = refusal(status, message);
+  const head = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+  const first = `HTTP/1.1 ${status} ${http.STATUS_CODES[status] ?? ''}\r\n`;
+  stream.end(`${first}${head.join('')}\r\n${body}`, () => stream.destroy());
+}
+
+export function refuse(response: ServerResponse, status: RefusalStatus): void {
+  const { body, headers } = refusal(status);
+  response.writeHead(status, headers).end(body);
+}
+
+export function answerText(response: ServerResponse, status: number, type: string, body: string): void {
+  response
+    .writeHead(status, {
+      'content-type': type,
+      'content-length': String(Buffer.byteLength(body)),
+      'cache-control': 'no-store',
+      'x-content-type-options': 'nosniff',
+    })
+    .end(body);
+}
+
+export const answerJson = (response: ServerResponse, status: number, value: object): void =>
+  answerText(response, status, 'application/json', `${JSON.stringify(value)}\n`);
+
+/** An answer, or the status of a refusal; nothing if it was answered already. */
+export type Reply = object | RefusalStatus | undefined;
+
+/** Answers when the work is done. @param crash for unexpected errors, but not those of the connection */
+export function reply(
+  work: Promise<Reply>,
+  request: IncomingMessage,
+  response: ServerResponse,
+  crash: (error: unknown) => void,
+): void {
+  work.then(
+    (found) => {
+      if (typeof found === 'number') refuse(response, found);
+      else if (found !== undefined) answerJson(response, 200, found);
+    },
+    (error: unknown) => {
+      if (error instanceof HubError) {
+        answerJson(response, error.facts.http, { error: toWireError(error, error.code) });
+      } else if (request.errored === null || error !== request.errored) crash(error);
+    },
+  );
+}
+
+/** Reads the body as a JSON object. @returns undefined if it is longer @throws HubError `invalid` */
+export async function parametersIn(
+  request: IncomingMessage,
+  maxBytes: number,
+): Promise<Readonly<Record<string, unknown>> | undefined> {
+  const parts: Buffer[] = [];
+  let length = 0;
+  for await (const part of request as AsyncIterable<Buffer>) {
+    length += part.length;
+    if (length > maxBytes) return undefined;
+    parts.push(part);
+  }
+  const value = length === 0 ? {} : parseStrictJson(Buffer.concat(parts).toString('utf8'));
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return { ...value };
+  throw new HubError('invalid', 'The body must be a JSON object.');
+}

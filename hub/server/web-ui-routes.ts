@@ -1,0 +1,208 @@
+/**
+ * Serves the hub's page: the same static files for everybody, and for signed-in people the entries that they may read
+ * (PROTOCOL.md, section "Web UI").
+ */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { gzipSync } from 'node:zlib';
+import { isEntryType, isProjectName } from '../../core/entry/entry';
+import {
+  type EntryQuestion,
+  type HubOverview,
+  PAGE_HOST,
+  type ProjectRow,
+  type SignedIn,
+} from '../../core/protocol/web-api';
+import { personIn } from '../../core/protocol/roles';
+import { parseRequest } from '../../core/protocol/requests';
+import { isSharedName, senderOf } from '../network/origin-guard';
+import type { PageIndex, PageReader } from '../web-data/index-service';
+import type { AgentQuestion } from '../mcp/mcp-route';
+import type { SessionIdentity } from './authenticator';
+import { parametersIn, refuse, type Reply, reply } from './http-responses';
+import { InTurn } from '../base/per-user-queue';
+import { isOrder } from './people-admin';
+import { costOf, mayDo, requireRight } from './permissions';
+import type { SessionContext } from './session';
+
+/** Built from `hub/web-ui` (esbuild.mjs): text by path, each file with a hash in its name, and the shell at `/`. */
+declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonly text: string }>>;
+
+/** These paths all return the shell, which then reads its address. */
+const SHELL = /^\/(?:e\/\d{1,16}|overview|projects|hub|join)?$/;
+const DATA = /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16})?|overview|projects|hub)$/;
+const SIGN_IN = '/v1/page/sign-in';
+/** What an operator can request from the page. */
+const ORDERS = { mark: 'page_mark', person_invite: 'page_invite', person_remove: 'page_remove' } as const;
+const MAX_QUESTION = 400;
+const MAX_BODY_BYTES = 16 * 1024;
+/** Questions of one person that may wait. A browser sends only a few at a time. */
+const MAX_WAITING = 32;
+
+const SECURITY_HEADERS = {
+  'content-security-policy':
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; " +
+    "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'",
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  'cross-origin-opener-policy': 'same-origin',
+  'cross-origin-resource-policy': 'same-origin',
+};
+
+const packed = new Map<string, Buffer>();
+
+function answerFile(path: string, request: IncomingMessage, response: ServerResponse): void {
+  if (request.method !== 'GET' && request.method !== 'HEAD') return refuse(response, 405);
+  const file = CTX_PAGE[path];
+  if (file === undefined) return refuse(response, 404);
+  const zips = /\bgzip\b/.test(String(request.headers['accept-encoding']));
+  let body = zips ? packed.get(path) : Buffer.from(file.text);
+  if (body === undefined) packed.set(path, (body = gzipSync(file.text, { level: 9 })));
+  response.writeHead(200, {
+    ...SECURITY_HEADERS,
+    ...(zips ? { 'content-encoding': 'gzip' } : {}),
+    'content-type': file.type,
+    'content-length': String(body.length),
+    // The shell refers to the other files by their hash.
+    'cache-control': path === '/' ? 'no-cache' : 'public, max-age=31536000, immutable',
+    vary: 'accept-encoding',
+  });
+  response.end(request.method === 'HEAD' ? undefined : body);
+}
+
+/** @returns undefined for a query that the hub's page never sends */
+function questionOf(given: URLSearchParams): EntryQuestion | undefined {
+  const [type, project, from, to] = ['type', 'project', 'from', 'to'].map((name) => given.get(name) ?? undefined);
+  const after = Number(given.get('after') ?? 0);
+  if (type !== undefined && !isEntryType(type)) return undefined;
+  if ((project !== undefined && !isProjectName(project)) || !Number.isSafeInteger(after) || after < 0) return undefined;
+  if (![from, to].every((day) => day === undefined || /^\d{4}-\d{2}-\d{2}$/.test(day))) return undefined;
+  return { from, to, q: (given.get('q') ?? '').slice(0, MAX_QUESTION), type, project, after };
+}
+
+export class PageRoutes {
+  private readonly turns = new InTurn(MAX_WAITING);
+
+  constructor(
+    private readonly parts: SessionContext,
+    private readonly index: PageIndex,
+    private readonly overview: () => Promise<HubOverview>,
+  ) {}
+
+  /** @returns whether the page has this address */
+  answer(request: IncomingMessage, response: ServerResponse): boolean {
+    const [path = '', query = ''] = (request.url ?? '').split('?', 2);
+    const send = (work: Promise<Reply>): void => reply(work, request, response, this.parts.crash);
+    if (path === '/mcp') send(this.answerAgent(request, response));
+    else if (DATA.test(path)) send(this.answerData(path, new URLSearchParams(query), request, response));
+    else if (SHELL.test(path)) this.answerShell(request, response);
+    else if (path.startsWith('/page/')) answerFile(path, request, response);
+    else return false;
+    return true;
+  }
+
+  private answerShell(request: IncomingMessage, response: ServerResponse): void {
+    const { host = '' } = request.headers;
+    // Cookies of other host names would be sent to every program on this machine.
+    if (!isSharedName(host)) return answerFile('/', request, response);
+    const location = `http://${PAGE_HOST}${/:\d+$/.exec(host)?.[0] ?? ''}${request.url ?? '/'}`;
+    response.writeHead(302, { ...SECURITY_HEADERS, location, 'cache-control': 'no-store' }).end();
+  }
+
+  /** Everything but signing in and out is for somebody who is signed in. */
+  private async answerData(
+    path: string,
+    query: URLSearchParams,
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<Reply> {
+    const { gate, engine, signIn, auth } = this.parts;
+    if (path === SIGN_IN && request.method !== 'GET') return this.signInOrOut(request, response);
+    const isOrder = path === '/v1/hub' && request.method === 'POST';
+    if (request.method !== 'GET' && !isOrder) return 405;
+    const identity = await gate.identify(request);
+    if (identity === 503) return 503;
+    // A token may have fewer rights than a person with a browser, for example an operator's token.
+    if (identity === undefined || !('page' in identity)) return 401;
+    if (identity.kind === 'client' && engine.tokensUntrustedBecause() !== undefined) return 503;
+    const renewed = signIn.renewed(request.headers);
+    if (renewed !== undefined) response.setHeader('set-cookie', renewed);
+    if (path === SIGN_IN) return this.signedIn(identity);
+    const isOperator = mayDo(identity, 'page_hub');
+    if (path === '/v1/hub') return !isOperator ? 404 : isOrder ? this.follow(identity, request) : this.overview();
+    if (!mayDo(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
+    // What somebody may read can change while the question waits.
+    const find = (): Promise<Reply> => this.find(path, query, { ...auth.readable(identity), isOperator });
+    return this.turns.run(identity.person ?? identity.id, find);
+  }
+
+  private async answerAgent(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
+    const { gate, auth, engine, lastSeen } = this.parts;
+    if (request.method !== 'POST') return 405;
+    const identity = await gate.identify(request);
+    if (identity === 503) return 503;
+    if (identity === undefined || identity.kind === 'control') return gate.failed(request);
+    if (!mayDo(identity, 'mcp') || auth.access(identity)?.pending === true) return 403;
+    if (engine.tokensUntrustedBecause() !== undefined) return 503;
+    const message = await parametersIn(request, MAX_BODY_BYTES);
+    if (message === undefined) return 413;
+    lastSeen.note(identity.id);
+    // Most hubs have no such agents, and need not load this.
+    const { answerAgent } = await import('../mcp/mcp-route');
+    const ask: AgentQuestion = (asked) =>
+      this.turns.run(identity.person ?? identity.id, () => this.index.agentAnswer(asked, auth.readable(identity)));
+    return answerAgent(ask, request, message, response);
+  }
+
+  /** An operator's request as in a session, with the same rules and the same answer. */
+  private async follow(identity: SessionIdentity, request: IncomingMessage): Promise<Reply> {
+    const { auth, gate, people, rate } = this.parts;
+    const parameters = await parametersIn(request, MAX_BODY_BYTES);
+    if (parameters === undefined) return 413;
+    // The operator may have been removed while the body was on its way.
+    if (!auth.isCurrent(identity) || auth.role(identity) !== 'operator') return 401;
+    const order = parseRequest({ ...parameters, request: 0 });
+    if (!isOrder(order) || !(order.kind in ORDERS)) return 400;
+    requireRight(identity, ORDERS[order.kind as keyof typeof ORDERS]);
+    rate.spend(identity, costOf(order.kind, identity), performance.now());
+    return people.answer(order, identity, senderOf(gate.guard, request));
+  }
+
+  private async find(path: string, query: URLSearchParams, reader: PageReader): Promise<Reply> {
+    if (path === '/v1/projects') return this.projects(reader);
+    if (path === '/v1/overview') return this.index.overview(reader);
+    if (path !== '/v1/entries') return (await this.index.entry(Number(path.slice(12)), reader)) ?? 404;
+    const question = questionOf(query);
+    return question === undefined ? 400 : this.index.list(question, reader);
+  }
+
+  private async projects(reader: PageReader): Promise<readonly ProjectRow[]> {
+    const rows = await this.index.projects(reader);
+    const peopleOf = (project: string): readonly string[] => this.parts.engine.clients.peopleOf(project).map(personIn);
+    return rows.map((row) => ({ ...row, people: [...new Set(peopleOf(row.project))] }));
+  }
+
+  private signedIn(identity: SessionIdentity): SignedIn {
+    return identity.kind === 'client'
+      ? { name: identity.client, project: identity.project, operator: identity.role === 'operator' }
+      : { name: 'operator', operator: true };
+  }
+
+  private async signInOrOut(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
+    const { signIn, gate, audit } = this.parts;
+    if (!signIn.isOwnPage(request.headers)) return 403;
+    if (request.method === 'DELETE') {
+      response.setHeader('set-cookie', signIn.noCookie);
+      return {};
+    }
+    if (request.method !== 'POST') return 405;
+    const parameters = await parametersIn(request, MAX_BODY_BYTES);
+    if (parameters === undefined) return 413;
+    const { code } = parameters;
+    const found = signIn.redeem(typeof code === 'string' ? code : '');
+    if (found === undefined) return gate.failed(request);
+    const { identity, cookie } = found;
+    audit.note('page_sign_in', { client_id: identity.id, by: identity.kind });
+    response.setHeader('set-cookie', cookie);
+    return this.signedIn(identity);
+  }
+}

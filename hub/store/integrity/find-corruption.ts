@@ -1,0 +1,249 @@
+/**
+ * Reads a log and finds every bad region, and where good lines resume after it. A line after a bad region counts as good
+ * only if the chain proves it: from the line before it or, if that line is gone, by the line after it. It changes nothing.
+ */
+import { type Cursor, LF, type LineParts, splitLine } from '../../../core/protocol/log-line';
+import { sha256Hex } from '../../../core/machine/files/sha256';
+import type { DataFiles } from '../../data-dir/data-directory';
+import type { Disk } from '../../data-dir/disk';
+import type { Meta } from '../../data-dir/meta-file';
+import { closeAfter } from '../../data-dir/durable-file';
+import { jsonIn } from '../../../core/base/try-parse-json';
+import { ChainChecker, digestText, emptyLog, type LogEnd, typeAt } from './hash-chain';
+import { type Stretch, stretchesOf } from './read-chunks';
+import { openFinished } from './interrupted-writes';
+
+export interface BadRegion {
+  readonly offset: number;
+  /** 0 if lines are missing and nothing is in their place. */
+  readonly length: number;
+  /** Number of the region's first line, from 1, and how many lines it has. */
+  readonly lineNumber: number;
+  readonly lines: number;
+  readonly reason: string;
+  /** Lost sequences; undefined if there is only a line too many. */
+  readonly lost: { readonly first: number; readonly last: number } | undefined;
+  /** SHA-256 of the first good line after the region. Without the region, that line has no predecessor in the chain. */
+  readonly nextSha256: string | undefined;
+  /** Whether the chain proves that line. If not, at least nothing contradicts it. */
+  readonly nextIsProven: boolean;
+  readonly atEnd: boolean;
+}
+
+export interface BadLine {
+  /** From 1. */
+  readonly lineNumber: number;
+  readonly offset: number;
+  readonly reason: string;
+  readonly expected: number;
+}
+
+/** `head`: the last good line of the whole file; `end`: that of the good lines before the first bad one */
+export type Survey = ReturnType<Surveyor['finish']>;
+
+export interface SurveyOptions {
+  /** Where to begin: an end that is already verified, or else the empty log. */
+  readonly from?: LogEnd | undefined;
+  /** Called with runs of good lines before the first bad one, in order, and the parts of each line. */
+  readonly onLines?: (bytes: Uint8Array, parts: readonly LineParts[]) => void;
+  readonly onProgress?: ((doneBytes: number, allBytes: number) => void) | undefined;
+}
+
+/** A line that may be good but cannot be proven, because the line before it is gone. */
+interface Unproven extends Cursor, Pick<BadLine, 'offset' | 'lineNumber'> {
+  readonly end: number;
+  /** Whether its batch is later than the one expected at the region's start. Then it is not the rest of a torn write. */
+  readonly isLater: boolean;
+  readonly sha256: string;
+}
+
+interface OpenRegion extends BadLine {
+  /** What the previous line says of itself, if it can be read. */
+  stated?: Cursor | undefined;
+  unproven?: Unproven | undefined;
+  /** The highest sequence of later batches in the region. */
+  lastLater: number;
+}
+
+class Surveyor {
+  private readonly regions: BadRegion[] = [];
+  private readonly gaps: Meta['gaps'];
+  private readonly mark: Meta['watermark'] | undefined;
+  private lineNumber: number;
+  private checker: ChainChecker;
+  private open: OpenRegion | undefined;
+  private firstBad: BadLine | undefined;
+  /** Whether a later batch follows the first bad line. */
+  private overtaken = false;
+  /** Whether a good line ends at the watermark, and is the one that it names. */
+  private markSeen: boolean;
+
+  constructor(
+    private end: LogEnd,
+    meta: Pick<Meta, 'gaps' | 'watermark'> | undefined,
+    private readonly onLines: SurveyOptions['onLines'],
+  ) {
+    this.gaps = meta?.gaps ?? [];
+    this.mark = meta?.watermark;
+    this.checker = new ChainChecker(end, this.gaps);
+    this.lineNumber = end.lines;
+    this.markSeen = this.isAtMark() || (this.mark?.length ?? 0) < end.length;
+  }
+
+  visit({ bytes, offset, fault }: Stretch): void {
+    if (fault !== undefined) {
+      this.line(new Uint8Array(0), offset, fault);
+      return;
+    }
+    const good: LineParts[] = [];
+    let next: number;
+    for (let start = 0; start < bytes.length; start = next) {
+      next = bytes.indexOf(LF, start) + 1;
+      const parts = this.firstBad === undefined ? this.checker.check(bytes, start, next - 1) : '';
+      if (typeof parts === 'string') this.line(bytes.subarray(start, next - 1), offset + start);
+      else {
+        good.push(parts);
+        this.end = { ...this.checker.head, length: offset + next, lines: ++this.lineNumber };
+        this.markSeen ||= this.isAtMark();
+      }
+    }
+    if (good.length > 0) this.onLines?.(bytes.subarray(0, this.end.length - offset), good);
+  }
+
+  private isAtMark(): boolean {
+    const { sequence, digest, length } = this.end;
+    return length === this.mark?.length && sequence === this.mark.sequence && digest === this.mark.digest;
+  }
+
+  /** @param fault why the bytes cannot be a line at all */
+  private line(line: Uint8Array, offset: number, fault?: string): void {
+    this.lineNumber++;
+    const { lineNumber, checker } = this;
+    const { expected } = checker;
+    const verdict = fault ?? checker.check(line, 0, line.length);
+    const parts = fault ?? (typeof verdict === 'string' ? splitLine(line) : verdict);
+    if (typeof verdict === 'string') this.firstBad ??= { lineNumber, offset, reason: verdict, expected };
+    if (typeof parts !== 'string' && parts.batchFirst > (this.firstBad?.expected ?? Infinity)) this.overtaken = true;
+    if (typeof verdict !== 'string') this.close({ offset, lineNumber });
+    else if (typeof parts === 'string') this.unreadable(offset, verdict);
+    else this.readable(line, parts, this.openAt(offset, verdict), offset);
+  }
+
+  private openAt(offset: number, reason: string): OpenRegion {
+    const { lineNumber } = this;
+    const { expected } = this.checker;
+    return (this.open ??= { offset, lineNumber, reason, expected, lastLater: 0 });
+  }
+
+  /** If nothing contradicts the line before it, that line is kept, and a new region begins. */
+  private unreadable(offset: number, reason: string): void {
+    this.keepUnproven();
+    const open = this.openAt(offset, reason);
+    open.stated = undefined;
+    open.unproven = undefined;
+  }
+
+  private readable(line: Uint8Array, parts: LineParts, open: OpenRegion, offset: number): void {
+    const { stated, unproven, expected } = open;
+    const at = { sequence: parts.sequence, digest: digestText(line, parts) };
+    if (stated !== undefined && stated.sequence >= expected && this.follows(stated, line)) {
+      this.close(
+        unproven ?? { ...at, offset, lineNumber: this.lineNumber, sha256: sha256Hex(line) },
+        unproven === undefined,
+      );
+      return;
+    }
+    open.stated = at;
+    if (parts.batchFirst > expected) open.lastLater = Math.max(open.lastLater, parts.sequence);
+    // The line stays bad if the previous line is readable and contradicts it, or if it claims to follow the last good
+    // line.
+    const mayBeGood = stated === undefined && parts.sequence > expected && this.isPlausible(line, parts, offset);
+    open.unproven = mayBeGood
+      ? {
+          ...at,
+          offset,
+          end: offset + line.length + 1,
+          lineNumber: this.lineNumber,
+          isLater: parts.batchFirst > expected,
+          sha256: sha256Hex(line),
+        }
+      : undefined;
+  }
+
+  /** Whether the line follows `before` in the chain. If so, the check continues from this line. */
+  private follows(before: Cursor, line: Uint8Array): boolean {
+    const checker = new ChainChecker(before, this.gaps);
+    if (typeof checker.check(line, 0, line.length) === 'string') return false;
+    this.checker = checker;
+    return true;
+  }
+
+  private isPlausible(line: Uint8Array, parts: LineParts, offset: number): boolean {
+    const { mark } = this;
+    if (typeAt(line, parts) === undefined) return false;
+    if (mark !== undefined && offset < mark.length && parts.sequence > mark.sequence) return false;
+    return jsonIn(Buffer.from(line).toString('utf8')) !== undefined;
+  }
+
+  /** Ends the region before its unproven line, if that is certainly not the rest of a torn write. */
+  private keepUnproven(): void {
+    const unproven = this.open?.unproven;
+    if (unproven === undefined) return;
+    const { isLater, digest, offset } = unproven;
+    if (!isLater && digest !== this.mark?.digest && offset >= (this.mark?.length ?? 0)) return;
+    this.checker = new ChainChecker(unproven, this.gaps);
+    this.close(unproven, false);
+  }
+
+  /** Ends the region, if there is one. @param next where good lines resume; the sequences before its own are lost */
+  private close(
+    next: Pick<Unproven, 'offset' | 'lineNumber'> & Partial<Unproven>,
+    nextIsProven = true,
+    atEnd = false,
+  ): void {
+    const { open } = this;
+    if (open === undefined) return;
+    this.open = undefined;
+    const { offset, lineNumber, reason, expected } = open;
+    const last = (next.sequence ?? 0) - 1;
+    this.regions.push({
+      offset,
+      length: next.offset - offset,
+      lineNumber,
+      lines: next.lineNumber - lineNumber,
+      reason,
+      lost: last < expected ? undefined : { first: expected, last },
+      nextSha256: next.sha256,
+      nextIsProven,
+      atEnd,
+    });
+  }
+
+  finish(fileBytes: number) {
+    // The last line has no successor that could prove it.
+    if (this.open?.unproven?.end === fileBytes) this.keepUnproven();
+    const last = Math.max(this.mark?.sequence ?? 0, this.open?.lastLater ?? 0);
+    this.close({ offset: fileBytes, lineNumber: this.lineNumber + 1, sequence: last + 1 }, true, true);
+    const { regions, checker, end, firstBad, overtaken, markSeen } = this;
+    return { regions, head: checker.head, fileBytes, end, firstBad, overtaken, markSeen };
+  }
+}
+
+/** @param meta from the meta.json that belongs to the log, if there is one */
+export async function surveyLog(
+  disk: Disk,
+  files: DataFiles,
+  hubId: string,
+  meta: Pick<Meta, 'gaps' | 'watermark'> | undefined,
+  { from = emptyLog(hubId), onLines, onProgress }: SurveyOptions,
+): Promise<Survey> {
+  return closeAfter(await openFinished(disk, files, meta?.watermark.length), async (log) => {
+    const fileBytes = await log.size();
+    const surveyor = new Surveyor(from, meta, onLines);
+    for await (const stretch of stretchesOf(log, from.length, fileBytes)) {
+      onProgress?.(stretch.offset, fileBytes);
+      surveyor.visit(stretch);
+    }
+    return surveyor.finish(fileBytes);
+  });
+}

@@ -1,0 +1,85 @@
+/** Checks the chain of a log: whether a line is the next one, by its shape, its sequence and its digest. */
+import { isEntryType, type LineType } from '../../../core/entry/entry';
+import {
+  asciiAt,
+  type Cursor,
+  digestOf,
+  emptyLogDigest,
+  has,
+  isBlank,
+  type LineParts,
+  splitLine,
+} from '../../../core/protocol/log-line';
+import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
+import type { Gap, Watermark } from '../../data-dir/meta-file';
+
+export interface LogEnd extends Cursor {
+  readonly length: number;
+  readonly lines: number;
+}
+
+export const watermarkOf = ({ sequence, digest, length }: LogEnd): Watermark => ({ sequence, digest, length });
+
+export function emptyLog(hubId: string): LogEnd {
+  return { sequence: 0, digest: emptyLogDigest(hubId, sha256), length: 0, lines: 0 };
+}
+
+export function typeAt(bytes: Uint8Array, { typeStart, typeEnd }: LineParts): LineType | undefined {
+  const type = asciiAt(bytes, typeStart, typeEnd);
+  return type === 'mark' || isEntryType(type) ? type : undefined;
+}
+
+/** The digest that a line states. */
+export const digestText = (bytes: Uint8Array, { digestStart, digestEnd }: LineParts): string =>
+  asciiAt(bytes, digestStart, digestEnd);
+
+export class ChainChecker {
+  private readonly gaps: ReadonlyMap<number, Gap>;
+
+  /** @param head the line before the first checked one, or the empty log. Later the last good line. */
+  constructor(
+    public head: Cursor,
+    gaps: readonly Gap[],
+  ) {
+    this.gaps = new Map(gaps.map((gap) => [gap.first, gap]));
+  }
+
+  get expected(): number {
+    const { sequence } = this.head;
+    return (this.gaps.get(sequence + 1)?.last ?? sequence) + 1;
+  }
+
+  /** @returns the parts of a good line, which is then the new head; or why it is bad, and then nothing has changed */
+  check(bytes: Uint8Array, start: number, end: number): LineParts | string {
+    const parts = splitLine(bytes, start, end);
+    if (typeof parts === 'string') return parts;
+    const { sequence, batchFirst } = parts;
+    const { expected, head } = this;
+    if (sequence !== expected) return `its sequence is ${sequence} where ${expected} belongs`;
+    const anchor = this.gaps.get(head.sequence + 1)?.next_sha256;
+    let digest: string;
+    if (anchor === undefined) {
+      const chained = Buffer.concat([
+        Buffer.from(`${head.digest}\n${batchFirst}\n`),
+        bytes.subarray(start, parts.headEnd),
+        bytes.subarray(parts.tailStart, parts.tailEnd),
+      ]);
+      digest = digestOf(batchFirst, sha256('base64url', chained));
+      if (!has(bytes, parts.digestStart, Buffer.from(digest))) {
+        return 'its digest does not match its bytes and the line before';
+      }
+    } else {
+      // The recorded hash includes the text, which may have been taken back since.
+      if (!isBlank(bytes, parts) && sha256Hex(bytes.subarray(start, end)) !== anchor) {
+        return 'it is not the line that followed the recorded gap';
+      }
+      digest = digestText(bytes, parts);
+    }
+    const contentHash = Buffer.from(sha256('base64url', bytes.subarray(parts.contentStart, parts.contentEnd)));
+    if (!has(bytes, parts.contentHashStart, contentHash) && !isBlank(bytes, parts)) {
+      return 'its text is not what its hash says';
+    }
+    this.head = { sequence, digest };
+    return parts;
+  }
+}

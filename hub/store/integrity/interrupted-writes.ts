@@ -1,0 +1,81 @@
+/**
+ * What a crash or an editor may have left unfinished in a log: texts that are being taken back, and a last line without
+ * its line feed. Whoever checks the log sees it finished, so the digests tell whether it is whole.
+ *
+ * `entries.redacting` records where the texts are (PROTOCOL.md, section "Redaction"). Until the hub has
+ * finished, each of them may be half blank.
+ */
+import * as z from 'zod';
+import { HubError } from '../../../core/base/errors';
+import { LF, SPACE } from '../../../core/protocol/log-line';
+import type { DataFiles } from '../../data-dir/data-directory';
+import type { Disk, DiskFile } from '../../data-dir/disk';
+import { readFully, readWhole, writeFully } from '../../data-dir/durable-file';
+
+export const CONTENT = Buffer.from('"content":"');
+
+const placeSchema = z.object({
+  id: z.string(),
+  origin: z.string(),
+  /** Position of the content's first byte, after the quote. */
+  offset: z.int().min(0),
+  length: z.int().min(0),
+  content_sha256: z.string(),
+});
+export type TextPlace = z.infer<typeof placeSchema>;
+
+/** @returns undefined if no text is being taken back */
+export async function readRedacting(disk: Disk, files: DataFiles): Promise<readonly TextPlace[] | undefined> {
+  const bytes = await readWhole(disk, files.redacting);
+  if (bytes === undefined) return undefined;
+  try {
+    return z.array(placeSchema).parse(JSON.parse(bytes.toString()));
+  } catch (error) {
+    const what = `${files.redacting} is damaged. Remove it, start the hub, and take the same entries back again.`;
+    throw new HubError('bad_data', what, { cause: error });
+  }
+}
+
+/** Others may have moved: a cluster node cuts its log at a start, and an operator may have restored another log. */
+export async function placesIn(log: DiskFile, places: readonly TextPlace[]): Promise<readonly TextPlace[]> {
+  const has = async (text: string, at: number): Promise<boolean> =>
+    at >= 0 && Buffer.from(text).equals(await readFully(log, at, text.length));
+  const found: TextPlace[] = [];
+  for (const place of places) {
+    const { offset, length, content_sha256 } = place;
+    const isThere =
+      (await has(CONTENT.toString(), offset - CONTENT.length)) &&
+      (await has(`","content_sha256":"${content_sha256}"`, offset + length));
+    if (isThere) found.push(place);
+  }
+  return found;
+}
+
+/** @param length that of the watermark: half a line after it was never acknowledged */
+export async function openFinished(disk: Disk, files: DataFiles, length?: number): Promise<DiskFile> {
+  const redacting = (await readRedacting(disk, files)) ?? [];
+  const log = await disk.open(files.entries, 'read');
+  const places = await placesIn(log, redacting);
+  const size = await log.size();
+  const lacksEnd = size > 0 && size + 1 === length && (await readFully(log, size - 1, 1))[0] !== LF;
+  return {
+    ...log,
+    size: async () => (lacksEnd ? size + 1 : log.size()),
+    read: async (into, position) => {
+      const count = await log.read(into, position);
+      const within = (at: number): number => Math.min(Math.max(0, at - position), count);
+      for (const { offset, length } of places) into.fill(SPACE, within(offset), within(offset + length));
+      if (!lacksEnd || position + count !== size || count === into.length) return count;
+      into[count] = LF;
+      return count + 1;
+    },
+  };
+}
+
+/** Writes the last line feed. @param length that of the finished log @returns whether it was missing */
+export async function endLastLine(log: DiskFile, length: number): Promise<boolean> {
+  if ((await log.size()) !== length - 1) return false;
+  await writeFully(log, Uint8Array.of(LF), length - 1);
+  await log.sync();
+  return true;
+}

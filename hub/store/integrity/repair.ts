@@ -1,0 +1,228 @@
+/** Repairs the data of a stopped hub. It plans first, for a dry run, deletes no byte, and records every gap. */
+import { HubError, onFault } from '../../../core/base/errors';
+import { type DataFiles, readHubId, writeHubId } from '../../data-dir/data-directory';
+import type { Disk, DiskFile } from '../../data-dir/disk';
+import { DATA_FORMAT, type Gap, type Meta, readMeta, writeMeta } from '../../data-dir/meta-file';
+import { closeAfter, copyRange, createFile, readWhole, removeIfThere, writeFully } from '../../data-dir/durable-file';
+import { emptyLog } from './hash-chain';
+import { type BadRegion, type Survey, surveyLog, type SurveyOptions } from './find-corruption';
+import { endLastLine } from './interrupted-writes';
+
+export interface RepairOptions extends Pick<SurveyOptions, 'onProgress'> {
+  readonly quarantine: boolean;
+  readonly acceptGap: boolean;
+  readonly rebuildMeta: boolean;
+  readonly disk: Disk;
+  readonly files: DataFiles;
+  readonly now: Date;
+}
+
+export type RepairPlan = Awaited<ReturnType<typeof planRepair>>;
+
+const bad = (what: string): HubError => new HubError('bad_data', what);
+
+async function oldMeta({ disk, files, rebuildMeta }: RepairOptions): Promise<Meta | undefined> {
+  // An unreadable one is rebuilt.
+  const found = await readMeta(disk, files).catch(rebuildMeta ? onFault(() => undefined, 'bad_data') : undefined);
+  if (found !== undefined || rebuildMeta) return found?.meta;
+  throw bad(`${files.meta} is missing. Run: ctx hub repair --rebuild-meta --data-dir ${files.folder}`);
+}
+
+/** Whether it is a tail that was never acknowledged: the next start cuts it off. A clean stop leaves none. */
+function isTorn({ atEnd, lost, offset }: BadRegion, meta: Meta | undefined): boolean {
+  const mayTear = meta === undefined || (!meta.closed && offset >= meta.watermark.length);
+  return atEnd && lost === undefined && mayTear;
+}
+
+function checkAllowed({ files, quarantine, acceptGap }: RepairOptions, regions: readonly BadRegion[]): void {
+  if (quarantine) return;
+  for (const { lineNumber, offset, reason, length, lost } of regions) {
+    const where = `${files.entries}: line ${lineNumber} at byte ${offset}: ${reason}.`;
+    if (length > 0) throw bad(`${where} Move it away with --quarantine.`);
+    if (lost !== undefined && !acceptGap) throw bad(`${where} Accept that entries are missing with --accept-gap.`);
+  }
+}
+
+type Found = Pick<Survey, 'regions' | 'head' | 'fileBytes'>;
+
+async function surveyOf(options: RepairOptions, hubId: string, meta: Meta | undefined): Promise<Found> {
+  const { disk, files, rebuildMeta } = options;
+  if ((await disk.facts(files.entries)) !== undefined) return surveyLog(disk, files, hubId, meta, options);
+  if (!rebuildMeta) throw bad(`${files.entries} is missing. Copy it back from a backup.`);
+  return { regions: [], head: emptyLog(hubId), fileBytes: 0 };
+}
+
+export async function planRepair(options: RepairOptions) {
+  const { disk, files, now, quarantine, acceptGap, rebuildMeta } = options;
+  const meta = await oldMeta(options);
+  const ownId = await readHubId(disk, files);
+  const hubId = ownId ?? meta?.hub_id;
+  if (hubId === undefined) {
+    throw bad(
+      `${files.hubId} is missing and nothing else says it. Copy it back from a backup, or bring the entries into a new ` +
+        `hub: ctx hub import ${files.entries} --data-dir <its folder>`,
+    );
+  }
+  // The meta.json of another hub says nothing about this log.
+  const own = meta?.hub_id === hubId ? meta : undefined;
+  if (own === undefined && !rebuildMeta) {
+    throw bad(`${files.meta} is of another hub. Copy the right one back, or add --rebuild-meta.`);
+  }
+  const { regions, head, fileBytes } = await surveyOf(options, hubId, own);
+  const { sequence, digest } = head;
+  const tail = regions.find((region) => isTorn(region, own));
+  const moved = regions.filter((region) => region !== tail);
+  checkAllowed(options, moved);
+
+  const recorded_at = now.toISOString();
+  const gaps = moved.flatMap(({ lost, nextSha256 }): readonly Gap[] =>
+    lost === undefined ? [] : [{ ...lost, recorded_at, next_sha256: nextSha256 }],
+  );
+  const known = own?.gaps ?? [];
+  const last = own?.watermark.sequence ?? 0;
+  // Acknowledged entries that are missing at the end of the log.
+  if (last > sequence && !moved.some(({ atEnd }) => atEnd) && !known.some(({ first }) => first === sequence + 1)) {
+    if (!acceptGap && !rebuildMeta && !quarantine) {
+      throw bad(`Entries are missing at the end of ${files.entries}. Accept that with --accept-gap.`);
+    }
+    gaps.push({ first: sequence + 1, last, recorded_at });
+  }
+  const gone = regions.reduce((sum, { length }) => sum + length, 0);
+  const after: Meta = {
+    format: DATA_FORMAT,
+    hub_id: hubId,
+    created_at: own?.created_at ?? recorded_at,
+    // The torn tail remains for the next start, so the log does not end at the watermark.
+    closed: tail === undefined,
+    watermark: { sequence, digest, length: fileBytes - gone },
+    gaps: joined([...known, ...gaps].sort((a, b) => a.first - b.first)),
+  };
+  const changesMeta = moved.length > 0 || gaps.length > 0 || rebuildMeta;
+  return { hubId, restoresHubId: ownId === undefined, moved, gaps, meta: after, changesMeta, fileBytes };
+}
+
+function joined(gaps: readonly Gap[]): Gap[] {
+  const all: Gap[] = [];
+  for (const gap of gaps) {
+    const before = all.at(-1);
+    if (before?.last === gap.first - 1) all[all.length - 1] = { ...gap, first: before.first };
+    else all.push(gap);
+  }
+  return all;
+}
+
+/** Carries out the plan. After a crash, running the same repair again finishes the work. */
+export async function applyRepair(options: RepairOptions, plan: RepairPlan): Promise<void> {
+  const { disk, files } = options;
+  await removeIfThere(disk, files.index);
+  if (plan.restoresHubId) await writeHubId(disk, files, plan.hubId);
+  if ((await disk.facts(files.entries)) === undefined) {
+    await createFile(disk, files.entries, () => Promise.resolve());
+    await disk.syncFolder(files.folder);
+  }
+  // The plan counts on it.
+  await closeAfter(await disk.open(files.entries, 'update'), (log) => endLastLine(log, plan.fileBytes));
+  if (plan.moved.some(({ length }) => length > 0)) await moveOut(options, plan);
+  if (!plan.changesMeta) return;
+  // The log may be a new file now. Without its inode here, the next start would take it for a copied directory.
+  await writeMeta(disk, files, { ...plan.meta, log_inode: (await disk.facts(files.entries))?.inode });
+}
+
+/** Replaces the log with a copy without the regions, which are durable in the quarantine before that. */
+async function moveOut(options: RepairOptions, { moved, fileBytes }: RepairPlan): Promise<void> {
+  const { disk, files } = options;
+  const temporary = `${files.entries}.new`;
+  await removeIfThere(disk, temporary);
+  await closeAfter(await disk.open(files.entries, 'read'), (log) =>
+    createFile(disk, temporary, async (copy) => {
+      let [from, at] = [0, 0];
+      for (const { offset, length } of [...moved, { offset: fileBytes, length: 0 }]) {
+        await copyRange(log, from, offset, copy, at);
+        at += offset - from;
+        from = offset + length;
+      }
+      await quarantine(options, log, moved);
+    }),
+  );
+  await disk.syncFolder(files.folder);
+  await disk.rename(temporary, files.entries);
+  await disk.syncFolder(files.folder);
+}
+
+/** Appends the regions to the quarantine. A header line before each one says where it was and why it was moved. */
+async function quarantine(
+  { disk, files, now }: RepairOptions,
+  log: DiskFile,
+  moved: readonly BadRegion[],
+): Promise<void> {
+  await appendTo(disk, files.quarantine, async (out, end) => {
+    let at = end;
+    for (const { offset, length, lineNumber: line, reason, lost } of moved) {
+      if (length === 0) continue;
+      const header = { quarantined_at: now.toISOString(), offset, length, line, reason, lost };
+      const start = Buffer.from(`${JSON.stringify(header)}\n`);
+      await writeFully(out, start, at);
+      await copyRange(log, offset, offset + length, out, at + start.length);
+      at += start.length + length;
+      await writeFully(out, Buffer.from('\n'), at++);
+    }
+  });
+}
+
+/** If it fails, the file is as before. */
+async function appendTo(
+  disk: Disk,
+  name: string,
+  write: (file: DiskFile, end: number) => Promise<void>,
+): Promise<void> {
+  const isThere = (await disk.facts(name)) !== undefined;
+  await closeAfter(await disk.open(name, isThere ? 'update' : 'create'), async (file) => {
+    const end = await file.size();
+    try {
+      await write(file, end);
+      await file.sync();
+    } catch (error) {
+      await file.truncate(end).catch(() => undefined); // Report the first error; half a copy does no harm.
+      throw error;
+    }
+  });
+}
+
+// An operator may also move damaged lines there by hand. The next start accepts the gap, as if a repair had moved them.
+
+const HEADER = /^\{"(quarantined|accepted)_at":"[^"]*"(?:,"offset":\d+,"length":(\d+))?/;
+
+/** Lines that no repair has moved there, and that no start has accepted yet. */
+function movedByHand(quarantined: Buffer): number {
+  let count = 0;
+  for (let at = 0; at < quarantined.length;) {
+    const found = quarantined.indexOf('\n', at);
+    const end = found === -1 ? quarantined.length : found;
+    const [, event, length] = HEADER.exec(quarantined.toString('utf8', at, end)) ?? [];
+    if (event === 'accepted') count = 0;
+    else if (event === undefined && end > at) count++;
+    at = end + 1 + (event === 'quarantined' ? Number(length) + 1 : 0);
+  }
+  return count;
+}
+
+/** @returns whether the log was refused only because of them, and can be opened now */
+export async function acceptMovedByHand(
+  options: Pick<RepairOptions, 'disk' | 'files' | 'now'> & { readonly warn: (message: string) => void },
+): Promise<boolean> {
+  const { disk, files, now, warn } = options;
+  const moved = movedByHand((await readWhole(disk, files.quarantine)) ?? Buffer.alloc(0));
+  if (moved === 0) return false;
+  const repair = { disk, files, now, quarantine: false, acceptGap: true, rebuildMeta: false };
+  const plan = await planRepair(repair).catch(onFault(() => undefined));
+  if (plan === undefined) return false; // The log is damaged elsewhere too, and the start says where.
+  const lost = plan.gaps.reduce((sum, { first, last }) => sum + last - first + 1, 0);
+  if (lost === 0 || lost > moved) return false;
+  await applyRepair(repair, plan);
+  await appendTo(disk, files.quarantine, (file, end) =>
+    writeFully(file, Buffer.from(`\n{"accepted_at":"${now.toISOString()}"}\n`), end),
+  );
+  const which = plan.gaps.map(({ first, last }) => (first === last ? String(first) : `${first} to ${last}`)).join(', ');
+  warn(`${files.entries} lacks ${which}, which somebody has moved to ${files.quarantine}. The gap is recorded.`);
+  return true;
+}

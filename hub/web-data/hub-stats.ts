@@ -1,0 +1,114 @@
+/**
+ * The page's data about the hub itself: the state of its nodes, and one sample every few seconds for the last hour. The
+ * number of samples is fixed and they are in memory, so looking at a hub costs it nothing.
+ */
+import { type HubNode, type HubOverview, type PersonRow, SAMPLE_MS, SAMPLES } from '../../core/protocol/web-api';
+import type { PersonInfo } from '../../core/protocol/responses';
+import type { PeerRow } from '../cluster/member-status';
+
+export type NodeNow = Omit<HubNode, 'lane'>;
+
+interface Measures {
+  readonly nodes: () => Promise<readonly NodeNow[]>;
+  readonly head: () => number;
+  readonly listeners: () => number;
+}
+
+/** Limits the times between two samples, because a flood may publish any number of entries. */
+const MAX_TIMES = 4_096;
+
+const LETTERS: Readonly<Record<HubNode['state'], string>> = { leads: 'l', follows: 'f', behind: 'b', away: '-' };
+
+/** Median and 99th percentile. */
+function spread(times: readonly number[]): readonly [number, number] | null {
+  const sorted = times.toSorted((a, b) => a - b);
+  const at = (part: number): number => Math.round((sorted[Math.floor(sorted.length * part)] ?? 0) * 10) / 10;
+  return sorted.length === 0 ? null : [at(0.5), at(0.99)];
+}
+
+const withNext = <T>(series: readonly T[], next: T): readonly T[] => [...series, next].slice(-SAMPLES);
+
+export class HubSamples {
+  /** By the name of the node, see {@link HubNode.lane}. */
+  private lanes = new Map<string, string>();
+  private series: Pick<HubOverview, 'publish' | 'shared' | 'listening'> = { publish: [], shared: [], listening: [] };
+  private times: number[] = [];
+  private takenAt = Date.now();
+  private head: number;
+  private readonly timer: NodeJS.Timeout;
+
+  constructor(
+    private readonly measures: Measures,
+    crash: (error: unknown) => void,
+  ) {
+    this.head = measures.head();
+    this.timer = setInterval(() => void this.take().catch(crash), SAMPLE_MS).unref();
+  }
+
+  /** Called after a publish succeeded or was refused, with the time that it took. */
+  readonly published = (ms: number): void => {
+    if (this.times.length < MAX_TIMES) this.times.push(ms);
+  };
+
+  async overview(): Promise<Omit<HubOverview, 'database' | 'problems' | 'people'>> {
+    const nodes = await this.measures.nodes();
+    return {
+      head: this.measures.head(),
+      at: new Date(this.takenAt).toISOString(),
+      nodes: nodes.map((node) => ({ ...node, lane: this.lanes.get(node.name) ?? '' })),
+      ...this.series,
+    };
+  }
+
+  close(): void {
+    clearInterval(this.timer);
+  }
+
+  private async take(): Promise<void> {
+    const nodes = await this.measures.nodes();
+    const head = this.measures.head();
+    const { publish, shared, listening } = this.series;
+    this.series = {
+      publish: withNext(publish, spread(this.times)),
+      shared: withNext(shared, head - this.head),
+      listening: withNext(listening, this.measures.listeners()),
+    };
+    const laneOf = ({ name, state }: NodeNow): string => (this.lanes.get(name) ?? '') + LETTERS[state];
+    this.lanes = new Map(nodes.map((node) => [node.name, laneOf(node).slice(-SAMPLES)]));
+    this.times = [];
+    this.head = head;
+    this.takenAt = Date.now();
+  }
+}
+
+/** A node that lacks at least this many entries counts as behind. */
+const BEHIND = 16;
+
+/** The nodes of a cluster, as `ctx hub peer list` shows them. */
+export function nodesIn(rows: readonly PeerRow[]): readonly NodeNow[] {
+  const hosts = rows.map(({ address }) => address.replace(/:\d+$/, ''));
+  const areUnique = new Set(hosts).size === hosts.length;
+  return rows.map(({ address, reachable, role, lag = 0, free_bytes, sync_ms, round_trip_ms, why }, at) => {
+    const isBehind = role === 'learner' || lag >= BEHIND;
+    return {
+      name: areUnique ? (hosts[at] ?? address) : address,
+      state: !reachable ? 'away' : role === 'leader' ? 'leads' : isBehind ? 'behind' : 'follows',
+      behind: lag,
+      free_bytes,
+      write_ms: sync_ms,
+      network_ms: round_trip_ms,
+      why,
+    };
+  });
+}
+
+/** Everybody who shares or reads: first those who have not joined yet, then those seen last. */
+export function peopleOf(people: readonly PersonInfo[], isInvited: (name: string) => boolean): readonly PersonRow[] {
+  const rows = people.flatMap(({ name, role, projects, last_seen, machines, open_invitations, removed_at }) => {
+    if (removed_at !== undefined) return [];
+    const invited = machines.length > 0 ? undefined : open_invitations.at(-1);
+    return { name, role: isInvited(name) ? role : undefined, projects, last_seen, invited };
+  });
+  const rank = ({ invited, last_seen = '' }: PersonRow): string => (invited === undefined ? last_seen : '9');
+  return rows.sort((a, b) => rank(b).localeCompare(rank(a)));
+}

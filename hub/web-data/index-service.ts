@@ -1,0 +1,249 @@
+/**
+ * Answers the hub's page from an index that follows the log. The thread of the index starts with the first question,
+ * because on most hubs nobody has the page open, and ends when nobody has asked for a while. The index is a cache: what
+ * it lacks is read from the log, the newest entries first.
+ */
+import fs from 'node:fs';
+import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { mayRead, type Readable } from '../../core/protocol/read-access';
+import type { StoredEntry } from '../../core/entry/entry';
+import { HubError, onFault } from '../../core/base/errors';
+import type { Cursor } from '../../core/protocol/log-line';
+import type { EntryList, EntryQuestion, Overview, ProjectRow, WholeEntry } from '../../core/protocol/web-api';
+import { isShown } from '../../core/sync/validate-incoming';
+import type { Fault } from '../monitoring/alerts';
+import { freeBytes } from '../data-dir/disk';
+import { joined, type LogLine, type LogReader } from '../store/log-reader';
+import type { AgentSearch } from './entry-index';
+import { IndexThread } from './worker-client';
+
+/** A question that arrives meanwhile waits for this much. */
+const PAGE_BYTES = 256 * 1024;
+const SLICE = 200;
+/** A message for each new entry would slow down those who publish. */
+const MOST_FRESH = 256;
+/** After that, the answer lacks the newest entries, and says so. */
+const MOST_WAIT_MS = 2_000;
+const FREE_BYTES = 128 * 1024 * 1024;
+const IDLE_MS = 10 * 60_000;
+/** How often a failed index is tried again, so that its alert clears even if no user has the web UI open. */
+const RETRY_MS = 30_000;
+const STILL_READING = 'The hub still reads its entries, so some are missing. Ask again in a minute.';
+
+export interface PageReader extends Readable {
+  /** Operators can open hidden entries by their number, to show them again. */
+  readonly isOperator: boolean;
+}
+
+interface IndexParts {
+  /** Where the index is. Others of the same name with an ending belong to it. */
+  readonly file: string;
+  readonly log: LogReader;
+  readonly hidden: ReadonlySet<number>;
+  /** The page shows less than it should; the hub goes on. */
+  readonly warn: (error: unknown) => void;
+  /** Raises the health alert for an unusable index, or clears it. */
+  readonly report: (fault: Fault | undefined) => void;
+}
+
+export class PageIndex {
+  private readonly thread: IndexThread;
+  /** How far the index has read the log; undefined = not known yet. */
+  private cursor: Cursor | undefined;
+  /** Entries before this sequence are not in the index yet. */
+  private first = 1;
+  /** How many older entries are read next. */
+  private slice = SLICE;
+  private reading: Promise<void> | undefined;
+  private filling: Promise<void> | undefined;
+  /** Whether somebody has the page open. */
+  private isAsked = false;
+  private isClosed = false;
+  private readonly unsubscribe: () => void;
+  private readonly idle: NodeJS.Timeout;
+  private retry: NodeJS.Timeout | undefined;
+
+  constructor(private readonly parts: IndexParts) {
+    const { file, log, warn } = parts;
+    this.thread = new IndexThread(file, (error) => {
+      this.cursor = undefined;
+      warn(error);
+    });
+    this.idle = setInterval(() => void this.rest(), IDLE_MS).unref();
+    this.unsubscribe = log.onCommit((lines) => {
+      const behind = log.head().sequence - (this.cursor?.sequence ?? 0);
+      const isDue = this.thread.isRunning && behind >= MOST_FRESH;
+      // A text that was taken back must not stay in the file.
+      if (isDue || (lines.some(({ type }) => type === 'mark') && fs.existsSync(file))) void this.read();
+    });
+    // The hub may have been killed just after it took a text back.
+    if (fs.existsSync(file)) void this.read();
+  }
+
+  async list(question: EntryQuestion, reader: Readable): Promise<EntryList> {
+    const found = await this.answer(() => this.thread.call('list', question, reader));
+    const { log, hidden } = this.parts;
+    const incomplete = this.first > 1 || (this.cursor?.sequence ?? 0) < log.head().sequence;
+    const rows = found.rows.filter(({ sequence }) => !hidden.has(sequence));
+    const first = rows[0]?.sequence === found.first?.sequence ? found.first : undefined;
+    return { ...found, rows, first, incomplete, partial: incomplete };
+  }
+
+  /** @returns `undefined` when there is none that this reader may read */
+  async entry(sequence: number, reader: PageReader): Promise<WholeEntry | undefined> {
+    const { log, hidden } = this.parts;
+    const isHidden = hidden.has(sequence);
+    if (sequence < 1 || sequence > log.head().sequence || (isHidden && !reader.isOperator)) return undefined;
+    const [stored] = await log.readAfter(sequence - 1, 1);
+    if (stored?.sequence !== sequence) return undefined;
+    const entry = JSON.parse(Buffer.from(stored.bytes).toString('utf8')) as StoredEntry;
+    if (!isShown(entry) || !mayRead(reader, entry)) return undefined;
+    return this.answer(() => this.thread.call('entry', entry, isHidden, reader));
+  }
+
+  projects(reader: Readable): Promise<readonly Omit<ProjectRow, 'people'>[]> {
+    return this.answer(() => this.thread.call('projects', Date.now(), reader));
+  }
+
+  overview(reader: Readable): Promise<Overview> {
+    return this.answer(() => this.thread.call('overview', Date.now(), reader));
+  }
+
+  /** @throws HubError see {@link EntryIndex.whole} */
+  async agentAnswer(asked: AgentSearch | readonly string[], reader: Readable): Promise<string> {
+    const { text, sequences } = await this.answer(() =>
+      'query' in asked ? this.thread.call('find', asked, reader) : this.thread.call('whole', asked, reader),
+    );
+    // Hidden a moment ago.
+    if (sequences.some((sequence) => this.parts.hidden.has(sequence))) throw new HubError('going_away', STILL_READING);
+    return this.first > 1 ? `${text}\n\n${STILL_READING}` : text;
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    clearInterval(this.idle);
+    clearTimeout(this.retry);
+    this.unsubscribe();
+    // A transaction that is interrupted would have to be undone at the next start.
+    await Promise.all([this.reading, this.filling]);
+    await this.thread.close();
+  }
+
+  /** An index that was damaged or deleted meanwhile is made again. */
+  private answer<T>(ask: () => Promise<T>): Promise<T> {
+    const again = (): Promise<T> => {
+      this.cursor = undefined;
+      return this.follow().then(ask);
+    };
+    return this.follow().then(ask).catch(onFault(again, 'io_failed'));
+  }
+
+  private async follow(): Promise<void> {
+    const isFirst = !this.isAsked;
+    this.isAsked = true;
+    this.idle.refresh();
+    const read = this.read();
+    const enough = isFirst ? read.then(() => this.filling) : read;
+    await Promise.race([enough, delay(MOST_WAIT_MS, undefined, { ref: false })]);
+    if (this.cursor === undefined) await read;
+  }
+
+  /** Ends the thread if it has nothing to do. */
+  private async rest(): Promise<void> {
+    this.isAsked = false;
+    if (this.reading !== undefined || this.filling !== undefined) return;
+    this.cursor = undefined;
+    await this.thread.rest();
+  }
+
+  /** Reads what is new. Older entries follow in the background. */
+  private read(): Promise<void> {
+    this.reading ??= this.quietly(this.takeNew().then(() => this.parts.report(undefined))).finally(() => {
+      this.reading = undefined;
+      this.filling ??= this.quietly(this.fillOlder()).finally(() => {
+        this.filling = undefined;
+        if (!this.isAsked) void this.rest();
+      });
+    });
+    return this.reading;
+  }
+
+  /** The hub itself reports an unreadable log, and a full disk. The page shows what is there. */
+  private quietly(work: Promise<void>): Promise<void> {
+    return work.catch(onFault(() => undefined)).catch(this.parts.warn);
+  }
+
+  /** Awaits a change to the index. Failure raises an alert, because searches would silently miss entries. */
+  private async monitor<T>(change: Promise<T>): Promise<T> {
+    try {
+      return await change;
+    } catch (error) {
+      // A full disk has its own alert.
+      if (error instanceof HubError && error.code !== 'going_away' && error.code !== 'disk_full') {
+        const { file, report } = this.parts;
+        report({ name: 'search_index', what: `The search index ${file} is unusable. ${error.fact}` });
+        clearTimeout(this.retry);
+        this.retry = setTimeout(() => void this.read(), RETRY_MS).unref();
+      }
+      throw error;
+    }
+  }
+
+  private async takeNew(): Promise<void> {
+    const { log } = this.parts;
+    let cursor = (this.cursor ??= await this.open());
+    while (cursor.sequence < log.head().sequence && !this.isClosed) {
+      const lines = await log.readAfter(cursor.sequence, PAGE_BYTES);
+      const last = lines.at(-1);
+      if (last === undefined) return;
+      const next = { sequence: last.sequence, digest: last.digest };
+      const taken = await this.monitor(this.thread.call('take', cursor.sequence, next, this.visible(lines)));
+      this.cursor = taken === 'taken' ? next : undefined;
+      cursor = this.cursor ??= await this.open();
+    }
+  }
+
+  private async open(): Promise<Cursor> {
+    const { log } = this.parts;
+    // Nothing else may write while the index begins again.
+    this.first = 1;
+    await this.filling;
+    const { cursor, first } = await this.monitor(this.thread.call('open'));
+    this.first = first;
+    if (cursor !== undefined && (await log.knows(cursor))) return cursor;
+    const head = log.head();
+    const marks = (await log.marks()).filter(({ sequence }) => sequence <= head.sequence);
+    await this.monitor(this.thread.call('begin', head, joined(marks)));
+    this.first = head.sequence + 1;
+    // The first answer has the newest entries.
+    await this.fillSome();
+    return head;
+  }
+
+  private async fillOlder(): Promise<void> {
+    while (this.first > 1 && !this.isClosed) {
+      // The log needs the rest.
+      if ((await freeBytes(path.dirname(this.parts.file))) < FREE_BYTES) return;
+      await this.fillSome();
+    }
+  }
+
+  private async fillSome(): Promise<void> {
+    const { first, slice } = this;
+    const after = Math.max(0, first - 1 - slice);
+    const lines = await this.parts.log.readAfter(after, PAGE_BYTES);
+    if (slice > 1 && (lines.at(-1)?.sequence ?? 0) < first - 1) {
+      // They are too long to be read at once.
+      this.slice = Math.ceil(slice / 2);
+      return this.fillSome();
+    }
+    await this.monitor(this.thread.call('fill', this.visible(lines.filter(({ sequence }) => sequence < first))));
+    if (this.first === first) this.first = after + 1;
+    this.slice = Math.min(SLICE, 2 * slice);
+  }
+
+  private visible(lines: readonly LogLine[]): Uint8Array {
+    return joined(lines.filter(({ sequence }) => !this.parts.hidden.has(sequence)));
+  }
+}

@@ -1,0 +1,96 @@
+/** Runs the entry index in a thread of its own, so that no search delays the hub. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { HubError } from '../../core/base/errors';
+import type { EntryIndex } from './entry-index';
+
+type Kind = 'open' | 'begin' | 'take' | 'fill' | 'list' | 'entry' | 'projects' | 'overview' | 'find' | 'whole';
+
+export interface ToThread {
+  readonly number: number;
+  readonly kind: Kind;
+  readonly given: readonly unknown[];
+}
+
+export interface FromThread {
+  readonly number: number;
+  readonly answer?: unknown;
+  readonly refusal?: Pick<HubError, 'code' | 'message'>;
+}
+
+interface Waiting {
+  readonly resolve: (answer: unknown) => void;
+  readonly reject: (error: HubError) => void;
+}
+
+const STOPPING = new HubError('going_away', 'The hub is stopping. Try again in a moment.');
+
+export class IndexThread {
+  private worker: Worker | undefined;
+  private hasEnded = false;
+  private asked = 0;
+  private readonly waiting = new Map<number, Waiting>();
+
+  /** @param failed called when the thread has ended; the next call starts a new one */
+  constructor(
+    private readonly file: string,
+    private readonly failed: (error: unknown) => void,
+  ) {}
+
+  get isRunning(): boolean {
+    return this.worker !== undefined;
+  }
+
+  /** Calls a method of the index. Buffers are handed over. @throws HubError */
+  call<K extends Kind>(kind: K, ...given: Parameters<EntryIndex[K]>): ReturnType<EntryIndex[K]> {
+    // A thread that starts while the process ends would keep it from ending.
+    if (this.hasEnded) return Promise.reject(STOPPING) as ReturnType<EntryIndex[K]>;
+    const worker = (this.worker ??= this.start());
+    const number = ++this.asked;
+    const buffers = given.flatMap((each: unknown) => (each instanceof Uint8Array ? [each.buffer as ArrayBuffer] : []));
+    return new Promise<unknown>((resolve, reject) => {
+      this.waiting.set(number, { resolve, reject });
+      worker.postMessage({ number, kind, given } satisfies ToThread, buffers);
+    }) as ReturnType<EntryIndex[K]>;
+  }
+
+  /** The next call starts it again. */
+  async rest(): Promise<void> {
+    const { worker } = this;
+    this.worker = undefined;
+    this.refuse(STOPPING);
+    await worker?.terminate();
+  }
+
+  close(): Promise<void> {
+    this.hasEnded = true;
+    return this.rest();
+  }
+
+  private refuse(error: HubError): void {
+    for (const { reject } of this.waiting.values()) reject(error);
+    this.waiting.clear();
+  }
+
+  private start(): Worker {
+    // Only one thread of one hub uses the file. One that failed may have left its lock, which names this process.
+    fs.rmSync(`${this.file}-lock`, { force: true });
+    const worker = new Worker(path.join(__dirname, 'page-index.js'), {
+      workerData: this.file,
+      resourceLimits: { maxYoungGenerationSizeMb: 2 },
+    });
+    worker.on('message', ({ number, answer, refusal }: FromThread) => {
+      const asked = this.waiting.get(number);
+      this.waiting.delete(number);
+      if (refusal === undefined) asked?.resolve(answer);
+      else asked?.reject(new HubError(refusal.code, refusal.message));
+    });
+    worker.on('error', (error) => {
+      this.worker = undefined;
+      this.failed(error);
+      this.refuse(new HubError('internal', 'The search has failed.'));
+    });
+    return worker;
+  }
+}

@@ -1,0 +1,118 @@
+/** Components and helpers shared by several screens: icons, internal links, compact entry lists and date formats. */
+import type { ComponentChildren, JSX, RenderableProps } from 'preact';
+import { type EntryType, typeFacts } from '../../core/entry/entry-types';
+import type { EntryLink, MarkedText } from '../../core/protocol/web-api';
+import { DAY_MS } from '../../core/base/units';
+import { entryHref, go } from './state';
+
+/** Paths in a 16 × 16 square. */
+const ICONS = {
+  decision: 'M8 2v12M4.5 14h7M3 4.5h10M3 4.5 1.2 9.3a2 2 0 0 0 3.6 0ZM13 4.5l-1.8 4.8a2 2 0 0 0 3.6 0Z',
+  learning: 'M6 11.5a4.2 4.2 0 1 1 4 0V13H6ZM6.5 15h3',
+  convention: 'M8 3.8C6.5 2.8 4 2.6 1.5 3v9.6c2.5-.4 5-.2 6.5.8 1.5-1 4-1.2 6.5-.8V3C12 2.6 9.5 2.8 8 3.8Zm0 0v9.6',
+  task: 'm1.5 3.8 1 1 2-2M1.5 8.8l1 1 2-2M7 4h7.5M7 8.5h7.5M7 13h7.5M2 13h1.5',
+  entries: 'M2 3.5h12M2 8h12M2 12.5h8',
+  overview: 'M2 13.5V9M6 13.5V5M10 13.5v-6M14 13.5v-11',
+  projects: 'M2.5 2.5h4.5v4.5H2.5ZM9 2.5h4.5v4.5H9ZM2.5 9h4.5v4.5H2.5ZM9 9h4.5v4.5H9Z',
+  hub: 'M2.5 2.5h11v4.5h-11ZM2.5 9h11v4.5h-11ZM5 4.8h.1M5 11.3h.1',
+  search: 'M7 12A5 5 0 1 0 7 2a5 5 0 0 0 0 10Zm3.6-1.4L14.5 14.5',
+  link: 'M6.5 9.5a2.8 2.8 0 0 0 4 0l2.7-2.7a2.8 2.8 0 0 0-4-4L8 4M9.5 6.5a2.8 2.8 0 0 0-4 0L2.8 9.2a2.8 2.8 0 0 0 4 4L8 12',
+  copy: 'M5.5 5.5h8v8h-8ZM10.5 5.5v-3h-8v8h3',
+  back: 'M10 3 5 8l5 5',
+  hide: 'M1.5 8S4 3.8 8 3.8 14.5 8 14.5 8 12 12.2 8 12.2 1.5 8 1.5 8ZM3 13.5l10-11',
+  redact: 'M2 4h12M2 12h7M2.5 7h11v2h-11Z',
+};
+
+export const Icon = ({ name }: { readonly name: keyof typeof ICONS }): JSX.Element => (
+  <svg class="icon" viewBox="0 0 16 16" aria-hidden="true">
+    <path d={ICONS[name]} />
+  </svg>
+);
+
+export const TypeIcon = ({ type }: { readonly type: EntryType }): JSX.Element => (
+  <span class="type" role="img" aria-label={typeFacts(type).name}>
+    <Icon name={type} />
+  </span>
+);
+
+export const Marked = ({ text }: { readonly text: MarkedText }): JSX.Element => (
+  <bdi>{text.map((part, index) => (index % 2 === 0 ? part : <mark key={index}>{part}</mark>))}</bdi>
+);
+
+interface LinkProps {
+  readonly href: string;
+  readonly class?: string;
+  readonly current?: boolean;
+  readonly label?: string;
+  readonly tabIndex?: number;
+}
+
+/** An internal link. With a modifier key, it opens a new tab like any other link. */
+export function Link({ href, current, label, ...props }: RenderableProps<LinkProps>): JSX.Element {
+  const follow = (event: MouseEvent): void => {
+    if (event.metaKey || event.ctrlKey || event.shiftKey || event.button !== 0) return;
+    event.preventDefault();
+    go(href);
+  };
+  return <a {...props} href={href} aria-label={label} onClick={follow} aria-current={current === true || undefined} />;
+}
+
+export interface BriefProps<E extends EntryLink> {
+  readonly entries: readonly E[];
+  readonly factsOf: (entry: E) => ComponentChildren;
+}
+
+export const Brief = <E extends EntryLink>({ entries, factsOf }: BriefProps<E>): JSX.Element => (
+  <ul class="brief">
+    {entries.map((entry) => (
+      <li key={entry.sequence}>
+        <Link href={entryHref(entry.sequence)}>
+          <TypeIcon type={entry.type} />
+          <bdi>{entry.title}</bdi>
+          <small>{factsOf(entry)}</small>
+        </Link>
+      </li>
+    ))}
+  </ul>
+);
+
+/** Parses a date in local time. A bare date would be parsed as UTC, which is the previous day in the Americas. */
+const dateOf = (text: string): Date => new Date(text.includes('T') ? text : `${text}T00:00`);
+
+const format = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => new Intl.DateTimeFormat('en-US', options);
+const clock = format({ hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
+const shortDay = format({ day: 'numeric', month: 'short' });
+const month = format({ month: 'short' });
+const monthAndYear = format({ month: 'short', year: 'numeric' });
+const dayAndYear = format({ day: 'numeric', month: 'short', year: 'numeric' });
+const weekday = format({ weekday: 'long', day: 'numeric', month: 'long' });
+
+/** Six months. For older dates, the year is more useful than the day. */
+const LONG_MS = 182 * DAY_MS;
+
+export const timeOf = (time: string | number): string => clock.format(new Date(time));
+
+/** Formats a date by age: `15:33` or `today`, then `Dec 16`, then `Mar 2025`. */
+export function shortDate(text: string): string {
+  const date = dateOf(text);
+  if (date.toDateString() === new Date().toDateString()) return text.includes('T') ? clock.format(date) : 'today';
+  return Date.now() - date.getTime() < LONG_MS ? shortDay.format(date) : monthAndYear.format(date);
+}
+
+export const monthOf = (text: string): string => month.format(dateOf(text));
+export const wholeDay = (text: string): string => dayAndYear.format(dateOf(text));
+export const longDate = (text: string): string => `${wholeDay(text)}, ${timeOf(text)}`;
+
+export function dayName(text: string): string {
+  const date = new Date(text);
+  const ago = (days: number): string => new Date(Date.now() - days * DAY_MS).toDateString();
+  if (date.toDateString() === ago(0)) return 'Today';
+  if (date.toDateString() === ago(1)) return 'Yesterday';
+  return Date.now() - date.getTime() < LONG_MS ? weekday.format(date) : wholeDay(text);
+}
+
+export const number = (value: number): string => value.toLocaleString('en-US');
+export const plural = (count: number, one: string, many = `${one}s`): string =>
+  `${number(count)} ${count === 1 ? one : many}`;
+export const entriesIn = (count: number): string => plural(count, 'entry', 'entries');
+export const sumOf = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + count, 0);

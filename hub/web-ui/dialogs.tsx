@@ -1,0 +1,137 @@
+/** Dialogs, and the operator actions that hide or redact an entry. The same rules apply as for `ctx hub`. */
+import { useSignal } from '@preact/signals';
+import type { ComponentChildren, JSX, RenderableProps, TargetedSubmitEvent } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+import type { WholeEntry } from '../../core/protocol/web-api';
+import { messageOf } from '../../core/base/errors';
+import { entriesIn, Icon } from './components';
+import * as state from './state';
+
+export function Dialog({ title, children }: RenderableProps<{ readonly title: string }>): JSX.Element {
+  const self = useRef<HTMLDialogElement>(null);
+  useEffect(() => self.current?.showModal(), []);
+  return (
+    <dialog ref={self} aria-labelledby="asked" onClose={() => (state.dialog.value = undefined)}>
+      <h2 id="asked">{title}</h2>
+      {children}
+    </dialog>
+  );
+}
+
+export const Close = ({ children = 'Close' }: { readonly children?: string }): JSX.Element => (
+  <button type="button" onClick={(event) => event.currentTarget.closest('dialog')?.close()}>
+    {children}
+  </button>
+);
+
+interface QuestionProps {
+  readonly title: string;
+  readonly verb: string;
+  /** Submits the form fields and returns a description of the result. */
+  readonly send: (fields: Readonly<Partial<Record<string, string>>>) => Promise<ComponentChildren>;
+}
+
+/** A form dialog that replaces the form with the result after it is submitted. */
+export function Question({ title, verb, send, children }: RenderableProps<QuestionProps>): JSX.Element {
+  const result = useSignal<ComponentChildren>(undefined);
+  const problem = useSignal('');
+  const isBusy = useSignal(false);
+  const submit = async (event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
+    event.preventDefault();
+    isBusy.value = true;
+    problem.value = '';
+    try {
+      result.value = await send(Object.fromEntries(new FormData(event.currentTarget) as Iterable<[string, string]>));
+    } catch (error) {
+      problem.value = messageOf(error);
+    }
+    isBusy.value = false;
+  };
+  return (
+    <Dialog title={title}>
+      {result.value === undefined ? (
+        <form onSubmit={(event) => void submit(event)}>
+          {children}
+          <p role="alert">{problem.value}</p>
+          <div class="buttons">
+            <Close>Cancel</Close>
+            <button type="submit" class="main" disabled={isBusy.value}>
+              {verb}
+            </button>
+          </div>
+        </form>
+      ) : (
+        <div role="status">
+          {result.value}
+          <div class="buttons">
+            <Close />
+          </div>
+        </div>
+      )}
+    </Dialog>
+  );
+}
+
+function Redact({ entry: { sequence, origin, id } }: { readonly entry: WholeEntry }): JSX.Element {
+  const send = async (): Promise<JSX.Element> => {
+    const { count, copies = [] } = await state.order('mark', { mark: 'redacted', reason: '', of: { origin, id } });
+    return (
+      <>
+        <p>Redacted {entriesIn(count)}.</p>
+        {copies.length === 0 ? null : (
+          <p>
+            These entries still contain a copy of its title or text:{' '}
+            {copies.map((copy) => `#${copy.sequence} (${copy.origin})`).join(', ')}. Redact them too.
+          </p>
+        )}
+        <p>
+          Copies may remain in <code>.context</code> files, Git history, journals, backups, AI agent notes, and on
+          clients that never reconnect.
+        </p>
+      </>
+    );
+  };
+  return (
+    <Question title={`Redact entry #${sequence}?`} verb="Redact" send={send}>
+      <p class="notice">
+        <b>If it contains a secret, rotate the secret first.</b> Someone may already have read it.
+      </p>
+      <p>All versions will be deleted from the hub and all connected projects. This cannot be undone.</p>
+      <label>
+        To confirm, type {sequence}
+        <input name="number" required pattern={String(sequence)} inputMode="numeric" autocomplete="off" />
+      </label>
+    </Question>
+  );
+}
+
+export function OperatorActions({ entry }: { readonly entry: WholeEntry }): JSX.Element {
+  const { sequence, origin, id, flags } = entry;
+  const isHidden = flags.includes('hidden');
+  const setHidden = (): void => {
+    // Keep the entry open after it leaves the list, so one click can unhide it.
+    state.go(state.entryHref(sequence), true);
+    state
+      .order('mark', { mark: isHidden ? 'shown' : 'hidden', reason: '', of: { origin, id } })
+      .catch((error: unknown) => {
+        state.dialog.value = (
+          <Dialog title="Couldn’t update the entry">
+            <p>{messageOf(error)}</p>
+            <Close />
+          </Dialog>
+        );
+      });
+  };
+  return (
+    <>
+      <button type="button" onClick={setHidden}>
+        <Icon name="hide" />
+        <span>{isHidden ? 'Unhide' : 'Hide'}</span>
+      </button>
+      <button type="button" onClick={() => (state.dialog.value = <Redact entry={entry} />)}>
+        <Icon name="redact" />
+        <span>Redact…</span>
+      </button>
+    </>
+  );
+}

@@ -1,0 +1,364 @@
+/** The Entries screen: recent entries or search results on the left, the selected entry on the right. */
+import { signal, useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+import { typeFacts } from '../../core/entry/entry-types';
+import { groupBy } from '../../core/base/group-by';
+import { BEST, type EntryLink, type EntryRow, type WholeEntry } from '../../core/protocol/web-api';
+import { personIn } from '../../core/protocol/roles';
+import { OperatorActions } from './dialogs';
+import { FacetMenu } from './facets';
+import type { Markdown } from './markdown';
+import {
+  Brief,
+  dayName,
+  entriesIn,
+  Icon,
+  Link,
+  longDate,
+  Marked,
+  shortDate,
+  timeOf,
+  TypeIcon,
+  wholeDay,
+} from './components';
+import * as state from './state';
+
+/* List. */
+
+function SearchField(): JSX.Element {
+  const { all, incomplete } = state.list.value ?? {};
+  const what = all === undefined ? 'entries' : `${incomplete === true ? 'the newest ' : ''}${entriesIn(all)}`;
+  return (
+    <div class="search" role="search">
+      <Icon name="search" />
+      <input
+        id="search"
+        type="search"
+        value={state.filters.value.q}
+        placeholder={`Search ${what}`}
+        aria-label="Search entries"
+        aria-keyshortcuts="/"
+        autocomplete="off"
+        spellcheck={false}
+        maxLength={400}
+        onInput={(event) => state.go(state.listHref({ q: event.currentTarget.value }), true)}
+      />
+      <kbd aria-hidden="true">/</kbd>
+    </div>
+  );
+}
+
+function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
+  const { sequence, type, origin, written_at, standing, title, passage } = row;
+  const kind = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
+  const time = timeOf(written_at);
+  // Omit the time for date-only entries, such as imported ones.
+  const when = isSearch ? shortDate(written_at) : time === '00:00' ? '' : time;
+  return (
+    <li>
+      <Link
+        href={state.entryHref(sequence)}
+        class={`row ${kind} ${standing}`}
+        current={sequence === state.entry.value?.sequence}
+      >
+        <TypeIcon type={type} />
+        <span class="title">
+          <Marked text={title} />
+        </span>
+        <time dateTime={written_at}>{when}</time>
+        <span class="passage">
+          <b>{origin}</b> {standing === 'holds' ? null : <i>{standing === 'past' ? 'obsolete' : standing}</i>}{' '}
+          <Marked text={passage} />
+        </span>
+      </Link>
+    </li>
+  );
+}
+
+function EmptyState({ all }: { readonly all: number }): JSX.Element {
+  const { q, ...others } = state.filters.value;
+  const isFiltered = Object.values(others).some((value) => value !== undefined);
+  return all === 0 ? (
+    <div class="nothing">
+      <h2>No shared entries yet</h2>
+      <p>To share one, run this in a project folder:</p>
+      <pre tabIndex={0}>
+        ctx init{'\n'}ctx connection register{'\n'}ctx add convention "Write dates as YYYY-MM-DD" --share
+      </pre>
+    </div>
+  ) : (
+    <div class="nothing">
+      <p>{q === '' ? 'No entries match the filter.' : 'No results. Try other keywords, such as a technology name.'}</p>
+      {isFiltered ? <Link href={`/?${new URLSearchParams({ q }).toString()}`}>Clear filters</Link> : null}
+    </div>
+  );
+}
+
+/** Search results, or the newest entries grouped by day. */
+function Results(): JSX.Element {
+  const found = state.list.value;
+  if (!found) return <></>;
+  const { total, rows, incomplete, all } = found;
+  if (total === 0 && !incomplete) return <EmptyState all={all} />;
+  const isSearch = state.filters.value.q !== '';
+  const groups = isSearch ? [['Results', rows] as const] : groupBy(rows, (row) => dayName(row.written_at));
+  const fresh = rows.filter(state.isNew).length;
+  const isMore = rows.length < total;
+  const about = isSearch ? (
+    <>
+      <span role="status">
+        {total < BEST ? `${entriesIn(total)}, most relevant first` : 'Most relevant'}
+        {incomplete ? '. The hub is still indexing…' : ''}
+      </span>
+      <Link href={state.listHref({ q: '' })}>Clear</Link>
+    </>
+  ) : fresh === 0 ? null : (
+    <span class="accent">
+      {fresh}
+      {isMore && fresh === rows.length ? '+' : ''} new since your last visit
+    </span>
+  );
+  return (
+    <>
+      {[...groups].map(([name, groupRows], index) => (
+        <section key={name} aria-label={name}>
+          <div class="above">
+            {isSearch ? null : <h2>{name}</h2>}
+            {index === 0 ? about : null}
+          </div>
+          <ul>
+            {groupRows.map((row) => (
+              <Row key={row.sequence} row={row} isSearch={isSearch} />
+            ))}
+          </ul>
+        </section>
+      ))}
+      {isMore ? (
+        <button type="button" class="more" onClick={() => void state.loadMore()}>
+          Show more
+        </button>
+      ) : null}
+    </>
+  );
+}
+
+/** The date range filter, set by clicking a week in the overview. */
+function DateRange(): JSX.Element {
+  const { from, to } = state.filters.value;
+  if (from === undefined && to === undefined) return <></>;
+  return (
+    <p class="above">
+      <span>
+        Written{from === undefined ? '' : ` from ${wholeDay(from)}`}
+        {to === undefined ? '' : ` to ${wholeDay(to)}`}
+      </span>
+      <Link href={state.listHref({ from: undefined, to: undefined })}>All dates</Link>
+    </p>
+  );
+}
+
+/** More entries are loaded at this distance from the end of the list. */
+const NEAR_PX = 600;
+
+function List(): JSX.Element {
+  const scrolled = ({ currentTarget: list }: { readonly currentTarget: HTMLElement }): void => {
+    if (list.scrollTop + list.clientHeight >= list.scrollHeight - NEAR_PX) void state.loadMore();
+  };
+  return (
+    <section class="list" aria-label="Entries" onScroll={scrolled}>
+      <h1 class="unseen">Entries</h1>
+      <SearchField />
+      <FacetMenu />
+      <DateRange />
+      <Results />
+    </section>
+  );
+}
+
+/* Entry. */
+
+const markdown = signal<typeof Markdown | undefined>(undefined);
+
+/** Longer text is truncated until the user expands it. */
+const LONG_TEXT = 16 * 1024;
+
+function Text({ text }: { readonly text: string }): JSX.Element {
+  const all = useSignal(false);
+  const View = markdown.value;
+  useEffect(() => {
+    if (markdown.peek() === undefined) void import('./markdown').then((loaded) => (markdown.value = loaded.Markdown));
+  }, []);
+  const shown = all.value ? text : text.slice(0, LONG_TEXT);
+  return (
+    <div class="text">
+      {View === undefined ? <p>{shown}</p> : <View text={shown} />}
+      {shown.length < text.length ? (
+        <button type="button" onClick={() => (all.value = true)}>
+          Show all ({Math.ceil(text.length / 1024)} KiB)
+        </button>
+      ) : null}
+    </div>
+  );
+}
+
+/** Which copy button was last used, for brief feedback. */
+const copied = signal('');
+const COPIED_MS = 2_000;
+
+async function copy(what: string, text: string): Promise<void> {
+  await navigator.clipboard.writeText(text);
+  copied.value = what;
+  setTimeout(() => (copied.value = ''), COPIED_MS);
+}
+
+const linkTo = ({ sequence }: EntryLink): string => `${location.origin}/e/${sequence}`;
+
+export function copyLink(): void {
+  const entry = state.entry.peek();
+  if (entry) void copy('link', linkTo(entry));
+}
+
+function asMarkdown(entry: WholeEntry): string {
+  const { title, origin, client, written_at, sequence, status, fields } = entry;
+  const all = [...(status === undefined ? [] : [{ name: 'Status', text: status }]), ...fields];
+  const body = all.map(({ name, text }) => (name === '' ? text : `**${name}**: ${text}`));
+  const source = `${origin} #${sequence} (${personIn(client)}, ${written_at.slice(0, 10)})`;
+  return `${[`## ${title}`, ...body, `**Source**: ${source}, ${linkTo(entry)}`].join('\n\n')}\n`;
+}
+
+/** The sender, timestamps and log position. Collapsed by default because they are rarely needed. */
+function Details({ entry }: { readonly entry: WholeEntry }): JSX.Element {
+  const { client, origin, received_at, timestamp, sequence, last, digest } = entry;
+  return (
+    <details>
+      <summary>Details</summary>
+      <dl>
+        <dt>Shared by</dt>
+        <dd>
+          {client} for {origin} <small>Verified by token</small>
+        </dd>
+        <dt>Received</dt>
+        <dd>
+          {longDate(received_at)} <small>written {longDate(timestamp)}</small>
+        </dd>
+        <dt>Position</dt>
+        <dd>
+          #{sequence} of {last} <small class="digest">{digest}</small>
+        </dd>
+      </dl>
+    </details>
+  );
+}
+
+const NOTICES = {
+  past: 'This entry is obsolete.',
+  hidden: 'Hidden: only operators can see this entry.',
+  outdated: 'Marked as outdated.',
+  wrong: 'Marked as wrong.',
+};
+
+function EntryArticle({ entry }: { readonly entry: WholeEntry }): JSX.Element {
+  const { sequence, title, origin, client, written_at, status, fields, replaces, replaced_by: newer, others } = entry;
+  const isPast = entry.standing === 'past' && newer === undefined;
+  return (
+    <article key={sequence}>
+      {newer === undefined ? null : (
+        <p class="notice">
+          There is a newer version: <Link href={state.entryHref(newer.sequence)}>{newer.title}</Link>
+        </p>
+      )}
+      {[...(isPast ? (['past'] as const) : []), ...entry.flags].map((notice) => (
+        <p key={notice} class="notice">
+          {NOTICES[notice]}
+        </p>
+      ))}
+      <h1 id="title" tabIndex={-1}>
+        <bdi>
+          {title.split(/`([^`]+)`/).map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}
+        </bdi>
+      </h1>
+      <p class="facts">
+        <Link href={state.listHref({ q: '', type: undefined, project: origin })}>{origin}</Link>
+        <span>{personIn(client)}</span>
+        <time dateTime={written_at}>{wholeDay(written_at)}</time>
+        {status === undefined ? null : <span>{status}</span>}
+      </p>
+      {replaces === undefined ? null : (
+        <p class="replaces">
+          Replaces <Link href={state.entryHref(replaces.sequence)}>{replaces.title}</Link>
+        </p>
+      )}
+      {fields.length === 0 ? null : (
+        <div class="fields">
+          {fields.map(({ name, text }, index) => (
+            <section key={index} class={name === '' ? 'unnamed' : undefined}>
+              {name === '' ? <h2 class="unseen">Text</h2> : <h2>{name}</h2>}
+              <Text text={text} />
+            </section>
+          ))}
+        </div>
+      )}
+      <Details entry={entry} />
+      {others.length === 0 ? null : (
+        <section class="others">
+          <h2>More from {origin}</h2>
+          <Brief entries={others} factsOf={(other) => shortDate(other.written_at)} />
+        </section>
+      )}
+    </article>
+  );
+}
+
+function Actions({ entry }: { readonly entry: WholeEntry }): JSX.Element {
+  return (
+    <>
+      <span class="kind">
+        <Icon name={entry.type} />
+        {typeFacts(entry.type).name} #{entry.sequence}
+      </span>
+      <button type="button" onClick={copyLink} aria-keyshortcuts="c">
+        <Icon name="link" />
+        <span>{copied.value === 'link' ? 'Copied' : 'Copy link'}</span>
+      </button>
+      <button type="button" onClick={() => void copy('markdown', asMarkdown(entry))}>
+        <Icon name="copy" />
+        <span>{copied.value === 'markdown' ? 'Copied' : 'Markdown'}</span>
+      </button>
+      {state.me.value?.operator === true ? <OperatorActions entry={entry} /> : null}
+      <span class="unseen" role="status">
+        {copied.value === '' ? '' : 'Copied'}
+      </span>
+    </>
+  );
+}
+
+function Pane(): JSX.Element {
+  const entry = state.entry.value;
+  const pane = useRef<HTMLElement>(null);
+  useEffect(() => pane.current?.scrollTo(0, 0), [entry?.sequence]);
+  if (entry === undefined) return <section class="entry" aria-label="Entry" />;
+  return (
+    <section class="entry" aria-label="Entry" ref={pane}>
+      <header>
+        <Link href={state.listHref()} class="back">
+          <Icon name="back" />
+          <span class="unseen">Back to the list</span>
+        </Link>
+        {entry === null ? null : <Actions entry={entry} />}
+      </header>
+      {entry === null ? (
+        <p class="nothing">Entry #{state.chosen.value} doesn’t exist, or you don’t have access to it.</p>
+      ) : (
+        <EntryArticle entry={entry} />
+      )}
+    </section>
+  );
+}
+
+export const Entries = (): JSX.Element => (
+  <main class="reading">
+    <List />
+    <Pane />
+  </main>
+);

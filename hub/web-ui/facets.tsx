@@ -1,0 +1,57 @@
+/** Type and project filters, shown next to the entry list, or above it on small screens. */
+import { useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { type EntryType, typeFacts } from '../../core/entry/entry-types';
+import { Icon, Link, number } from './components';
+import * as state from './state';
+
+type Facet = 'type' | 'project';
+
+/** The number of projects shown before the "Show all" button. */
+const FEW = 11;
+
+export function Facets(): JSX.Element {
+  const all = useSignal(false);
+  const found = state.list.value;
+  const chosen = state.filters.value;
+  if (!found || state.screen.value !== 'entries') return <></>;
+  const few = found.projects.slice(0, all.value ? undefined : FEW);
+  const choice = (key: Facet, value: string, count: number, name: string, icon?: EntryType): JSX.Element => (
+    <li key={value}>
+      <Link href={state.listHref({ [key]: value === chosen[key] ? undefined : value })} current={value === chosen[key]}>
+        {icon && <Icon name={icon} />}
+        <span>{name}</span>
+        <small>{number(count)}</small>
+      </Link>
+    </li>
+  );
+  return (
+    <div class="facets">
+      <h2>Type</h2>
+      <ul>{found.types.map(([type, count]) => choice('type', type, count, typeFacts(type).plural, type))}</ul>
+      <h2>Project</h2>
+      <ul>
+        {few.map(([project, count]) => choice('project', project, count, project))}
+        {found.projects.length > few.length ? (
+          <li>
+            <button type="button" onClick={() => (all.value = true)}>
+              Show all {found.projects.length}
+            </button>
+          </li>
+        ) : null}
+      </ul>
+    </div>
+  );
+}
+
+/** The filter menu for small screens. It closes after a selection. */
+export function FacetMenu(): JSX.Element {
+  const { type, project } = state.filters.value;
+  const chosen = `${type === undefined ? 'All types' : typeFacts(type).plural}, ${project ?? 'all projects'}`;
+  return (
+    <details class="menu" key={chosen}>
+      <summary>{chosen}</summary>
+      <Facets />
+    </details>
+  );
+}

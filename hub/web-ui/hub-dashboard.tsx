@@ -1,0 +1,257 @@
+/** The Hub screen for operators: a health summary and charts on a shared time axis. */
+import { signal } from '@preact/signals';
+import type { JSX, RenderableProps } from 'preact';
+import { useEffect } from 'preact/hooks';
+import { type HubNode, type HubOverview, SAMPLE_MS, SAMPLES } from '../../core/protocol/web-api';
+import { entriesIn, number, plural, sumOf, timeOf } from './components';
+import { People } from './people';
+import * as state from './state';
+
+const REFRESH_MS = 15_000;
+/** Further alerts are usually redundant. */
+const MAX_NOTICES = 6;
+
+/* Health summary. */
+
+function summarizeHealth({ nodes, head, problems, database }: HubOverview): readonly [heading: string, more: string] {
+  if (nodes.length === 1) {
+    const storage = database === undefined ? '' : ` Entries are stored in ${database}.`;
+    return [
+      problems.length === 0 ? 'The hub is healthy' : 'The hub needs attention',
+      `The latest entry is #${head}.${storage}`,
+    ];
+  }
+  const namesOf = (nodeState: HubNode['state']): readonly string[] =>
+    nodes.filter((node) => node.state === nodeState).map(({ name }) => name);
+  const [[leader], offline, lagging] = [namesOf('leads'), namesOf('away'), namesOf('behind')];
+  if (leader === undefined) {
+    const missing = offline.length === 0 ? '' : ` Unreachable: ${offline.join(', ')}.`;
+    return [
+      'No leader: sharing is paused',
+      `Reads still work. Projects queue new entries until a leader is elected.${missing}`,
+    ];
+  }
+  const spare = Math.floor((nodes.length - 1) / 2) - offline.length;
+  if (offline.length > 0) {
+    const next = spare > 0 ? 'Sharing still works.' : 'If another node fails, sharing will stop.';
+    return [
+      `${nodes.length - offline.length} of ${nodes.length} nodes online, ${leader} is the leader`,
+      `${offline.join(' and ')} ${offline.length === 1 ? 'is' : 'are'} offline. ${next}`,
+    ];
+  }
+  return lagging.length === 0
+    ? [
+        `${nodes.length} nodes in sync at #${head}, ${leader} is the leader`,
+        `The cluster can tolerate ${plural(spare, 'node failure')}.`,
+      ]
+    : [
+        `${nodes.length} nodes at #${head}, ${leader} is the leader`,
+        `${lagging.join(' and ')} ${lagging.length === 1 ? 'is' : 'are'} catching up.`,
+      ];
+}
+
+const GIB = 1024 ** 3;
+const bytes = (count: number): string =>
+  `${count < 10 * GIB ? (count / GIB).toFixed(1) : number(Math.round(count / GIB))} GiB`;
+
+/** Alerts for this node and its peers, each with a suggested fix. */
+function noticesOf({ nodes, problems }: HubOverview): readonly (readonly [subject: string, text: string])[] {
+  const notices = problems.map((text): readonly [string, string] => ['', text]);
+  for (const { name, state, why = '', free_bytes: free = Infinity } of nodes) {
+    const advice = 'Start it, or check the network between the nodes.';
+    if (state === 'away') notices.push([`${name} isn’t responding.`, `${why} ${advice}`]);
+    else if (why !== '') notices.push([`${name}:`, why]);
+    if (nodes.length === 1 || free >= GIB) continue;
+    const next = 'Free up space: this node stops accepting entries when its disk is full.';
+    notices.push([`${name} is low on disk space.`, `${bytes(free)} free. ${next}`]);
+  }
+  return notices.slice(0, MAX_NOTICES);
+}
+
+/* Charts. All rows have the same time axis. */
+
+/** The index of the sample under the pointer, counting back from the newest. */
+const pointed = signal<number | undefined>(undefined);
+
+function point(event: PointerEvent): void {
+  const chart = (event.target as Element).closest('td')?.querySelector('svg')?.getBoundingClientRect();
+  const index = chart && Math.round(((chart.right - event.clientX) / chart.width) * SAMPLES);
+  pointed.value = index && Math.min(SAMPLES - 1, Math.max(0, index));
+}
+
+/** A column segment: its color and vertical extent, from 0 (bottom) to 1 (top). */
+type Part = readonly [color: string, from: number, to: number];
+
+interface ChartProps {
+  readonly label: string;
+  readonly height: number;
+  /** One column per sample, oldest first. */
+  readonly columns: readonly (readonly Part[])[];
+}
+
+const Chart = ({ label, height, columns }: ChartProps): JSX.Element => (
+  <svg
+    class="chart"
+    viewBox={`0 0 ${SAMPLES} 1`}
+    preserveAspectRatio="none"
+    role="img"
+    aria-label={label}
+    height={height}
+  >
+    {columns.map((parts, index) =>
+      parts.map(([color, from, to]) => (
+        <rect key={color} class={color} x={SAMPLES - columns.length + index} y={1 - to} width={1} height={to - from} />
+      )),
+    )}
+    {pointed.value === undefined ? null : <path d={`M${SAMPLES - pointed.value} 0V1`} />}
+  </svg>
+);
+
+const NODE_STATES = { leads: 'leader', follows: 'in sync', behind: 'catching up', away: 'offline' };
+const percent = (samples: number): string => `${(100 * samples) / SAMPLES}%`;
+
+function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.Element {
+  // Find the most recent outage that the node recovered from.
+  const gap = [...lane.matchAll(/[^-](-+)(?=[^-])/g)].at(-1);
+  const gapEnd = gap === undefined ? 0 : SAMPLES - lane.length + gap.index + gap[0].length;
+  // The leader has the thicker line.
+  const columns = Array.from(lane, (letter): readonly Part[] =>
+    letter === '-' ? [] : letter === 'l' ? [['l', 0.32, 0.68]] : [[letter, 0.44, 0.56]],
+  );
+  return (
+    <div class="lane">
+      <Chart height={22} label={`${name}: ${NODE_STATES[state]}`} columns={columns} />
+      {gap?.[1] === undefined ? null : (
+        <span style={gapEnd < SAMPLES / 2 ? { left: percent(gapEnd) } : { right: percent(SAMPLES - gapEnd) }}>
+          offline for {plural(Math.ceil((gap[1].length * SAMPLE_MS) / 60_000), 'minute')}
+        </span>
+      )}
+    </div>
+  );
+}
+
+/** Gridline labels for the logarithmic latency scale. */
+const SCALE = ['1 s', '100', '10', '1 ms'];
+const partOf = (ms: number): number => Math.min(1, Math.max(0.04, Math.log10(ms) / 3));
+const timesOf = (times: readonly [number, number] | null): readonly Part[] =>
+  times === null
+    ? []
+    : [
+        ['f', 0, partOf(times[1])],
+        ['l', 0, partOf(times[0])],
+      ];
+
+function Counts({ counts, label }: { readonly counts: readonly number[]; readonly label: string }): JSX.Element {
+  const max = Math.max(4, ...counts);
+  return <Chart height={20} label={label} columns={counts.map((count) => [['l', 0, count / max]])} />;
+}
+
+/* Text descriptions of the metrics. */
+
+const ms = (time: number): string => `${time < 10 ? time.toFixed(1) : Math.round(time)} ms`;
+
+function describeNode({ state, behind, free_bytes, write_ms, network_ms }: HubNode, isAlone: boolean): string {
+  if (state === 'away') return 'Not responding';
+  const status = { leads: isAlone ? '' : 'Leader', follows: 'in sync', behind: `${entriesIn(behind)} behind` };
+  const details = [
+    status[state],
+    free_bytes === undefined ? '' : `${bytes(free_bytes)} free`,
+    write_ms === undefined ? '' : `disk write ${ms(write_ms)}`,
+    network_ms === undefined ? '' : `network ${ms(network_ms)}`,
+  ];
+  const text = details.filter((detail) => detail !== '').join(', ');
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+}
+
+const describeLatency = (times: readonly [number, number] | null | undefined): string =>
+  times ? `Median ${ms(times[0])}, p99 ${ms(times[1])}` : 'No writes';
+
+const TICKS = 6;
+
+const Row = ({
+  name,
+  words,
+  children,
+}: RenderableProps<{ readonly name: string; readonly words: string }>): JSX.Element => (
+  <tr>
+    <th scope="row">
+      {name}
+      <small>{words}</small>
+    </th>
+    <td>{children}</td>
+  </tr>
+);
+
+function Charts({ overview }: { readonly overview: HubOverview }): JSX.Element {
+  const { nodes, at, publish, shared, listening } = overview;
+  const end = Date.parse(at);
+  const moment = pointed.value;
+  const then = <T,>(values: readonly T[]): T | undefined => (moment === undefined ? undefined : values.at(-1 - moment));
+  const times = moment === undefined ? publish.findLast((sample) => sample !== null) : then(publish);
+  const during = moment === undefined ? 'in the last hour' : `in ${SAMPLE_MS / 1_000} seconds`;
+  const connected = then(listening) ?? listening.at(-1) ?? 0;
+  return (
+    <table class="charts" onPointerMove={point} onPointerLeave={() => (pointed.value = undefined)}>
+      <thead>
+        <tr>
+          <th scope="col">{moment === undefined ? 'Last hour' : timeOf(end - moment * SAMPLE_MS)}</th>
+          <th scope="col">
+            <span class="unseen">Over time</span>
+            <div class="axis">
+              {Array.from({ length: TICKS }, (_, tick) => (
+                <span key={tick}>{timeOf(end - SAMPLES * SAMPLE_MS * (1 - tick / TICKS))}</span>
+              ))}
+              <span>now</span>
+            </div>
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {nodes.map((node) => (
+          <Row key={node.name} name={node.name} words={describeNode(node, nodes.length === 1)}>
+            <Lane node={node} />
+          </Row>
+        ))}
+        <Row name="Write latency" words={describeLatency(times)}>
+          <div class="scale" aria-hidden="true">
+            {SCALE.map((label) => (
+              <span key={label}>{label}</span>
+            ))}
+          </div>
+          <Chart height={62} label="Write latency" columns={publish.map(timesOf)} />
+        </Row>
+        <Row name="Shared" words={`${entriesIn(then(shared) ?? sumOf(shared))} ${during}`}>
+          <Counts counts={shared} label="Entries shared" />
+        </Row>
+        <Row name="Connections" words={plural(connected, 'live connection')}>
+          <Counts counts={listening} label="Live connections" />
+        </Row>
+      </tbody>
+    </table>
+  );
+}
+
+export function Hub(): JSX.Element {
+  const overview = state.hub.value;
+  useEffect(() => {
+    const timer = setInterval(() => document.hidden || void state.load('/v1/hub'), REFRESH_MS);
+    return () => clearInterval(timer);
+  }, []);
+  if (!overview) return <main class="wide-screen" />;
+  const [heading, more] = summarizeHealth(overview);
+  return (
+    <main class="wide-screen hub-screen">
+      <div class="verdict" role="status">
+        <h1>{heading}</h1>
+        <p>{more}</p>
+      </div>
+      {noticesOf(overview).map(([subject, text]) => (
+        <p key={subject + text} class="notice">
+          <b>{subject}</b> {text}
+        </p>
+      ))}
+      <Charts overview={overview} />
+      <People people={overview.people} />
+    </main>
+  );
+}

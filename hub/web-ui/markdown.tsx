@@ -1,0 +1,127 @@
+/**
+ * Renders untrusted Markdown by mapping tokens to elements. Raw HTML is never inserted, so an entry can create only the
+ * elements listed here. Loaded lazily with the first entry.
+ */
+import { Lexer, type Token, type Tokens } from 'marked';
+import type { ComponentChildren, JSX } from 'preact';
+import { decoded, linkTarget, MAX_DEPTH } from '../../core/entry/untrusted-markdown';
+
+/** Shows a link's or image's URL and title, which would otherwise be visible only in the source. */
+const addressOf = ({ href, title }: Tokens.Link | Tokens.Image): JSX.Element => (
+  <span class="host"> ({[href, ...(title ? [`"${title}"`] : [])].join(' ')})</span>
+);
+
+function linkOf(link: Tokens.Link, children: ComponentChildren): JSX.Element {
+  const url = linkTarget(link.href);
+  const isBare = link.text === link.href && !link.title;
+  return (
+    <>
+      {url === undefined ? (
+        children
+      ) : (
+        <a href={url.href} target="_blank" rel="noopener noreferrer">
+          {children}
+        </a>
+      )}
+      {!isBare ? addressOf(link) : url === undefined ? null : <span class="host"> ({url.host})</span>}
+    </>
+  );
+}
+
+function listOf({ ordered, start, items }: Tokens.List, depth: number): JSX.Element {
+  const children = items.map((item, index) => (
+    <li key={index} class={item.task ? 'task' : undefined}>
+      {item.task ? <span class="box">{item.checked === true ? '☑ ' : '☐ '}</span> : null}
+      {contentOf(item.tokens, depth)}
+    </li>
+  ));
+  return ordered ? <ol start={start === '' ? 1 : start}>{children}</ol> : <ul>{children}</ul>;
+}
+
+function tableOf({ header, rows }: Tokens.Table, depth: number): JSX.Element {
+  const line = (cells: readonly Tokens.TableCell[], Cell: 'th' | 'td', key?: number): JSX.Element => (
+    <tr key={key}>
+      {cells.map((cell, index) => (
+        <Cell key={index}>{contentOf(cell.tokens, depth)}</Cell>
+      ))}
+    </tr>
+  );
+  return (
+    <div class="wide" tabIndex={0} role="group" aria-label="Table">
+      <table>
+        <thead>{line(header, 'th')}</thead>
+        <tbody>{rows.map((row, index) => line(row, 'td', index))}</tbody>
+      </table>
+    </div>
+  );
+}
+
+/** Tokens that map directly to a container element. */
+const PLAIN: Readonly<Partial<Record<string, 'p' | 'h3' | 'strong' | 'em' | 'del' | 'blockquote'>>> = {
+  paragraph: 'p',
+  heading: 'h3',
+  strong: 'strong',
+  em: 'em',
+  del: 'del',
+  blockquote: 'blockquote',
+};
+
+function elementOf(token: Token, depth: number): ComponentChildren {
+  if (depth > MAX_DEPTH) return token.raw;
+  const { type, tokens, text, lang } = token as Tokens.Generic & { readonly text: string; readonly lang?: string };
+  const inner = contentOf(tokens ?? [], depth + 1);
+  const Plain = PLAIN[type];
+  if (Plain !== undefined) return <Plain>{inner}</Plain>;
+  switch (type) {
+    case 'space':
+    case 'checkbox':
+      return null;
+    // Agents read the raw source, so show people the parts that rendering would hide.
+    case 'def':
+      return <p class="host">{token.raw.trim()}</p>;
+    case 'text':
+    case 'escape':
+      return tokens === undefined ? decoded(text) : inner;
+    case 'codespan':
+      return <code>{decoded(text)}</code>;
+    case 'code':
+      return (
+        <pre tabIndex={0}>
+          {lang ? <span class="host">{`${lang}\n`}</span> : null}
+          <code>{text}</code>
+        </pre>
+      );
+    case 'br':
+      return <br />;
+    case 'hr':
+      return <hr />;
+    case 'list':
+      return listOf(token as Tokens.List, depth + 1);
+    case 'table':
+      return tableOf(token as Tokens.Table, depth + 1);
+    case 'link':
+      return linkOf(token as Tokens.Link, inner);
+    case 'image':
+      return (
+        <>
+          <span class="picture">{decoded(text)}</span>
+          {addressOf(token as Tokens.Image)}
+        </>
+      );
+    default:
+      return token.raw;
+  }
+}
+
+const contentOf = (tokens: readonly Token[], depth: number): JSX.Element => (
+  <>{tokens.map((token) => elementOf(token, depth))}</>
+);
+
+export function Markdown({ text }: { readonly text: string }): JSX.Element {
+  try {
+    return contentOf(Lexer.lex(text), 0);
+  } catch {
+    // The lexer throws on some input, such as a thousand nested block quotes.
+    return <pre tabIndex={0}>{text}</pre>;
+  }
+}

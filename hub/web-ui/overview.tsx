@@ -1,0 +1,170 @@
+/** The Overview screen: a year of activity across all projects, recent decisions and entries that need review. */
+import { useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { ENTRY_TYPES, typeFacts } from '../../core/entry/entry-types';
+import type { Overview as Found, OverviewRow } from '../../core/protocol/web-api';
+import { DAY_MS } from '../../core/base/units';
+import { Close, Dialog } from './dialogs';
+import {
+  Brief,
+  type BriefProps,
+  entriesIn,
+  Link,
+  monthOf,
+  number,
+  plural,
+  shortDate,
+  sumOf,
+  wholeDay,
+} from './components';
+import * as state from './state';
+
+const LINES = 3;
+
+/** Picks a round gridline interval that fits the tallest bar. */
+function stepFor(max: number): number {
+  const unit = 10 ** Math.floor(Math.log10(Math.max(1, max / LINES)));
+  return [1, 2, 5, 10].map((factor) => factor * unit).find((step) => step * LINES >= max) ?? unit;
+}
+
+const lastDayOf = (monday: string): string => new Date(Date.parse(monday) + 6 * DAY_MS).toISOString().slice(0, 10);
+
+/** Moves between weeks with the arrow keys. The chart is a single tab stop. */
+function move(event: KeyboardEvent): void {
+  const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+  const all = [...document.querySelectorAll<HTMLElement>('.year a')].filter((link) => link.offsetParent !== null);
+  if (by !== undefined) all[all.indexOf(event.target as HTMLElement) + by]?.focus();
+}
+
+function Year({ weeks }: Pick<Found, 'weeks'>): JSX.Element {
+  const step = stepFor(Math.max(...weeks.map(({ counts }) => sumOf(counts))));
+  const partOf = (count: number): string => `${(100 * count) / (step * LINES)}%`;
+  const last = weeks.findLast(({ counts }) => sumOf(counts) > 0);
+  return (
+    <div class="year">
+      {Array.from({ length: LINES }, (_, index) => (
+        <span key={index} class="level" style={{ bottom: partOf(step * (index + 1)) }}>
+          {number(step * (index + 1))}
+        </span>
+      ))}
+      <ol aria-label="Entries per week" onKeyDown={move}>
+        {weeks.map((week, index) => {
+          const { day, counts } = week;
+          const month = monthOf(day);
+          return (
+            <li key={day}>
+              {sumOf(counts) === 0 ? null : (
+                <Link
+                  href={`/?from=${day}&to=${lastDayOf(day)}`}
+                  label={`Week of ${wholeDay(day)}: ${entriesIn(sumOf(counts))}`}
+                  tabIndex={week === last ? 0 : -1}
+                >
+                  {counts.map((count, type) => (
+                    <i key={type} class={`swatch ${ENTRY_TYPES[type] ?? ''}`} style={{ height: partOf(count) }} />
+                  ))}
+                </Link>
+              )}
+              {month === monthOf(weeks[index - 1]?.day ?? day) ? null : <small>{month}</small>}
+            </li>
+          );
+        })}
+      </ol>
+    </div>
+  );
+}
+
+const FEW = 5;
+
+function Rows({ entries: rows, factsOf }: BriefProps<OverviewRow>): JSX.Element {
+  const all = useSignal(rows.length <= FEW);
+  return (
+    <>
+      <Brief entries={all.value ? rows : rows.slice(0, FEW)} factsOf={factsOf} />
+      {all.value ? null : (
+        <button type="button" class="more" onClick={() => (all.value = true)}>
+          Show all {number(rows.length)}
+        </button>
+      )}
+    </>
+  );
+}
+
+const ReviewHelp = (): JSX.Element => (
+  <Dialog title="Which entries need review?">
+    <p>Entries marked as outdated or wrong, and tasks that have been open for six months.</p>
+    <p>The list shows up to 200 of each kind.</p>
+    <p>
+      Run <code>ctx review</code> in a project to also find entries that refer to deleted code, and to confirm, edit or
+      retire them.
+    </p>
+    <Close />
+  </Dialog>
+);
+
+export function Overview(): JSX.Element {
+  const found = state.overview.value;
+  if (!found) return <main class="wide-screen" />;
+  const { projects, weeks, decided, look } = found;
+  const counts = ENTRY_TYPES.map((_, index) => sumOf(weeks.map((week) => week.counts[index] ?? 0)));
+  return (
+    <main class="wide-screen">
+      <h1>Overview</h1>
+      <p class="summary">
+        {plural(projects, 'project')} wrote {entriesIn(sumOf(counts))} in the past year,{' '}
+        {number(sumOf(weeks.at(-1)?.counts ?? []))} of them this week.{' '}
+        {look.length === 0 ? null : (
+          <button type="button" class="accent" onClick={() => document.getElementById('look')?.focus()}>
+            {number(look.length)} {look.length === 1 ? 'needs' : 'need'} review.
+          </button>
+        )}
+      </p>
+      <ul class="legend">
+        {ENTRY_TYPES.map((type, index) => {
+          const [count = 0, { name, plural: many }] = [counts[index], typeFacts(type)];
+          return count === 0 ? null : (
+            <li key={type}>
+              <Link href={`/?type=${type}&from=${weeks[0]?.day ?? ''}`}>
+                <i class={`swatch ${type}`} />
+                <b>{number(count)}</b> {(count === 1 ? name : many).toLowerCase()}
+              </Link>
+            </li>
+          );
+        })}
+      </ul>
+      <Year weeks={weeks} />
+      <div class="halves">
+        <section>
+          <div class="above">
+            <h2>Recent decisions</h2>
+            <Link href="/?type=decision">All decisions</Link>
+          </div>
+          <Rows
+            entries={decided}
+            factsOf={({ origin, written_at, note = '' }) => (
+              <bdi>{[origin, shortDate(written_at), note].filter((part) => part !== '').join(' · ')}</bdi>
+            )}
+          />
+        </section>
+        <section class="look">
+          <div class="above">
+            <h2 id="look" tabIndex={-1}>
+              Needs review
+            </h2>
+            <button type="button" class="accent" onClick={() => (state.dialog.value = <ReviewHelp />)}>
+              How this works
+            </button>
+          </div>
+          {look.length === 0 ? <p class="summary">No flagged entries or stale tasks.</p> : null}
+          <Rows
+            entries={look}
+            factsOf={({ origin, note }) => (
+              <>
+                {origin} · <bdi>{note}</bdi>
+              </>
+            )}
+          />
+        </section>
+      </div>
+    </main>
+  );
+}

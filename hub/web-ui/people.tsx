@@ -1,0 +1,191 @@
+/** User management for operators: the People table, and the invite and remove dialogs. */
+import { signal, useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { invitationLink } from '../../core/protocol/invitation-link';
+import type { HubOverview, PersonRow } from '../../core/protocol/web-api';
+import { DAY_MS, HOUR_MS } from '../../core/base/units';
+import { messageOf } from '../../core/base/errors';
+import { Question } from './dialogs';
+import { entriesIn, Icon, longDate, number, plural, shortDate } from './components';
+import * as state from './state';
+
+function CopyField({ name, text }: { readonly name: string; readonly text: string }): JSX.Element {
+  const isCopied = useSignal(false);
+  const copy = (): void => void navigator.clipboard.writeText(text).then(() => (isCopied.value = true));
+  return (
+    <div class="line">
+      <span>{name}</span>
+      <code>{text}</code>
+      <button type="button" onClick={copy} aria-label={`Copy invitation: ${name}`}>
+        <Icon name="copy" /> {isCopied.value ? 'Copied' : 'Copy'}
+      </button>
+    </div>
+  );
+}
+
+/** Creates an invitation. The code is shown only once, because the hub stores only its digest. */
+async function invite({ name: typed = '', role }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> {
+  const name = typed.trim();
+  const isKnown = state.hub.peek()?.people.some((person) => person.name === name && person.role !== undefined) === true;
+  const options = isKnown ? {} : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
+  const { line, expires_at, only_here, adopted } = await state.order('person_invite', { name, ...options });
+  return (
+    <>
+      <p>
+        Send {name} one of the following. The invitation works once, on one machine, and expires {longDate(expires_at)}.
+        It won’t be shown again.
+      </p>
+      <CopyField name="For VS Code" text={invitationLink(line)} />
+      <CopyField name="For a terminal" text={`ctx join ${line}`} />
+      {location.protocol === 'https:' ? (
+        <CopyField name="For a browser (with setup steps)" text={`${location.origin}/join#${line}`} />
+      ) : null}
+      {only_here ? (
+        <p class="notice">
+          This hub listens on localhost only, so the invitation won’t work from other machines. Restart the hub with{' '}
+          <code>--host 0.0.0.0</code> and create a new invitation.
+        </p>
+      ) : null}
+      {adopted.length === 0 ? null : (
+        <p>
+          Existing clients with this name now belong to {name}: {adopted.join(', ')}
+        </p>
+      )}
+    </>
+  );
+}
+
+const Invite = (): JSX.Element => (
+  <Question title="Invite a user" verb="Invite" send={invite}>
+    <label>
+      Name
+      <input name="name" required maxLength={64} placeholder="ada" autocomplete="off" spellcheck={false} />
+    </label>
+    <fieldset>
+      <legend>Access</legend>
+      <label>
+        <input type="radio" name="role" value="writer" checked /> Read and share
+      </label>
+      <label>
+        <input type="radio" name="role" value="reader" /> Read only
+      </label>
+    </fieldset>
+  </Question>
+);
+
+/** Hides a removed user's entries. Reports a failure as text, because the removal has already succeeded. */
+const hideAll = (person: string): Promise<string> =>
+  state.order('mark', { mark: 'hidden', reason: `${person} was removed`, of: { person } }).then(
+    ({ count }) => `Hid ${entriesIn(count)}. To unhide them, run: ctx hub show --person ${person}`,
+    (error: unknown) => `Couldn’t hide the entries: ${messageOf(error)}`,
+  );
+
+function Remove({ name }: { readonly name: string }): JSX.Element {
+  const send = async ({ hide }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> => {
+    const { invited } = await state.order('person_remove', { name });
+    const hidden = hide === undefined ? undefined : await hideAll(name);
+    return (
+      <>
+        <p>{name}’s tokens have been revoked and their connections closed.</p>
+        {hidden === undefined ? null : <p>{hidden}</p>}
+        {invited.length === 0 ? null : (
+          <p class="notice">
+            {name} invited {invited.join(', ')}, who can still connect.
+          </p>
+        )}
+      </>
+    );
+  };
+  return (
+    <Question title={`Remove ${name}?`} verb="Remove" send={send}>
+      <p>
+        This revokes access for all of {name}’s machines and cancels their pending invitations. The name stays reserved.
+      </p>
+      <label>
+        <input type="checkbox" name="hide" /> Also hide the entries {name} shared
+      </label>
+    </Question>
+  );
+}
+
+/* The table. */
+
+const UNUSED_DAYS = 90;
+const onlyUnused = signal(false);
+
+const isUnused = ({ invited, last_seen = '' }: PersonRow): boolean =>
+  invited === undefined && last_seen < new Date(Date.now() - UNUSED_DAYS * DAY_MS).toISOString().slice(0, 10);
+
+function formatTimeLeft(until: string): string {
+  const hours = Math.max(1, Math.round((Date.parse(until) - Date.now()) / HOUR_MS));
+  return hours < 48 ? plural(hours, 'hour') : plural(Math.round(hours / 24), 'day');
+}
+
+function Row({ person: { name, projects, role, last_seen, invited } }: { readonly person: PersonRow }): JSX.Element {
+  const by = invited?.by === undefined ? '' : ` by ${invited.by}`;
+  return (
+    <tr class={invited === undefined ? '' : 'accent'}>
+      <th scope="row">{name}</th>
+      <td class="people">{projects.join(', ')}</td>
+      <td class="role">
+        {role ?? 'writer'}
+        {invited === undefined ? '' : `, invited${by}, expires in ${formatTimeLeft(invited.expires_at)}`}
+      </td>
+      <td class="last">{last_seen === undefined ? '' : shortDate(last_seen)}</td>
+      <td class="action">
+        {role === undefined ? null : (
+          <button type="button" onClick={() => (state.dialog.value = <Remove name={name} />)}>
+            Remove…<span class="unseen"> {name}</span>
+          </button>
+        )}
+      </td>
+    </tr>
+  );
+}
+
+const COLUMNS = { Person: '', Projects: 'people', Role: '', 'Last seen': 'last' };
+
+export function People({ people }: Pick<HubOverview, 'people'>): JSX.Element {
+  const projects = new Set(people.flatMap((person) => person.projects));
+  const open = people.filter(({ invited }) => invited !== undefined).length;
+  const unused = people.filter(isUnused);
+  return (
+    <section aria-labelledby="people">
+      <div class="people-head">
+        <h2 id="people">People</h2>
+        <p>
+          {plural(people.length, 'person', 'people')}, {plural(projects.size, 'project')}
+          {open === 0 ? '' : `, ${plural(open, 'pending invitation')}`}
+        </p>
+        {unused.length === 0 && !onlyUnused.value ? null : (
+          <label>
+            <input type="checkbox" checked={onlyUnused} onChange={() => (onlyUnused.value = !onlyUnused.value)} />{' '}
+            {number(unused.length)} inactive for {UNUSED_DAYS} days
+          </label>
+        )}
+        <button type="button" class="main" onClick={() => (state.dialog.value = <Invite />)}>
+          Invite…
+        </button>
+      </div>
+      <table class="blocks persons">
+        <thead>
+          <tr>
+            {Object.entries(COLUMNS).map(([name, kind]) => (
+              <th key={name} scope="col" class={kind}>
+                {name}
+              </th>
+            ))}
+            <th scope="col">
+              <span class="unseen">Remove</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {(onlyUnused.value ? unused : people).map((person) => (
+            <Row key={person.name} person={person} />
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}

@@ -1,0 +1,95 @@
+/** The Projects screen: how much each project shares, and which are inactive. */
+import { signal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { typeFacts } from '../../core/entry/entry-types';
+import type { ProjectRow } from '../../core/protocol/web-api';
+import { entriesIn, Link, number, plural, shortDate, sumOf } from './components';
+import { projects } from './state';
+
+/** A project with no new entries for this many weeks counts as inactive. */
+const QUIET_WEEKS = 9;
+
+function Weeks({ weeks }: Pick<ProjectRow, 'weeks'>): JSX.Element {
+  const max = Math.max(4, ...weeks);
+  const label = `${entriesIn(sumOf(weeks))} in the past six months, ${weeks.at(-1) ?? 0} this week`;
+  return (
+    <div class="weeks" role="img" aria-label={label}>
+      {weeks.map((count, index) => (
+        <i key={index} style={{ height: `${(100 * count) / max}%` }} />
+      ))}
+    </div>
+  );
+}
+
+const COLUMNS: readonly (readonly [name: string, kind: string, order?: (a: ProjectRow, b: ProjectRow) => number])[] = [
+  ['Project', 'name', (a, b) => (a.project < b.project ? -1 : 1)],
+  ['Entries per week', 'bars'],
+  ['Entries', 'count', (a, b) => b.total - a.total],
+  ['By type', 'kinds'],
+  ['People', 'people', (a, b) => b.people.length - a.people.length],
+  ['Last entry', 'last', (a, b) => (a.last_at < b.last_at ? 1 : -1)],
+];
+const sortedBy = signal('Last entry');
+
+function summary(rows: readonly ProjectRow[]): string {
+  const active = rows.filter(({ weeks }) => (weeks.at(-1) ?? 0) > 0).length;
+  const quiet = rows.filter(({ weeks }) => sumOf(weeks.slice(-QUIET_WEEKS)) === 0).length;
+  const shared = `${plural(rows.length, 'project has shared', 'projects have shared')} ${entriesIn(sumOf(rows.map(({ total }) => total)))}`;
+  const silent = quiet === 0 ? '' : `, ${quiet} inactive for two months`;
+  return `${shared}. ${active} active this week${silent}.`;
+}
+
+const Row = ({ row: { project, weeks, total, types, people, last_at } }: { readonly row: ProjectRow }): JSX.Element => (
+  <tr>
+    <th scope="row">
+      <Link href={`/?project=${project}`}>{project}</Link>
+    </th>
+    <td class="bars">
+      <Weeks weeks={weeks} />
+    </td>
+    <td class="count">{number(total)}</td>
+    <td class="kinds">
+      {types
+        .map(([type, count]) => plural(count, typeFacts(type).name, typeFacts(type).plural).toLowerCase())
+        .join(', ')}
+    </td>
+    <td class="people">{people.join(', ')}</td>
+    <td class="last">
+      <time dateTime={last_at}>{shortDate(last_at)}</time>
+    </td>
+  </tr>
+);
+
+export function Projects(): JSX.Element {
+  const rows = projects.value;
+  if (!rows) return <main class="wide-screen" />;
+  const [, , order] = COLUMNS.find(([name]) => name === sortedBy.value) ?? [];
+  return (
+    <main class="wide-screen">
+      <h1>Projects</h1>
+      <p class="summary">{summary(rows)}</p>
+      <table class="blocks">
+        <thead>
+          <tr>
+            {COLUMNS.map(([name, kind, isSortable]) => (
+              <th key={name} class={kind} scope="col" aria-sort={name === sortedBy.value ? 'descending' : undefined}>
+                {isSortable === undefined ? (
+                  name
+                ) : (
+                  <button type="button" onClick={() => (sortedBy.value = name)}>
+                    {name}
+                  </button>
+                )}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.toSorted(order).map((row) => (
+            <Row key={row.project} row={row} />
+          ))}
+        </tbody>
+      </table>
+    </main>
+  );
+}

@@ -1,0 +1,273 @@
+/** Web UI state: the current URL, cached API responses and connection status. */
+import { computed, type ReadonlySignal, signal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { ENTRY_TYPES } from '../../core/entry/entry-types';
+import type * as page from '../../core/protocol/web-api';
+import type { Request } from '../../core/protocol/requests';
+import type { Answer } from '../../core/protocol/responses';
+
+/* Routing. Every UI state has its own URL. */
+
+const address = signal(new URL(location.href));
+
+/** @param replace skips the history entry, for example on each keystroke of a search */
+export function go(href: string, replace = false): void {
+  if (replace) history.replaceState(null, '', href);
+  else history.pushState(null, '', href);
+  address.value = new URL(location.href);
+}
+addEventListener('popstate', () => (address.value = new URL(location.href)));
+
+const SCREENS = ['entries', 'overview', 'projects', 'hub', 'join'] as const;
+export const screen = computed(
+  () => SCREENS.find((name) => name === address.value.pathname.split('/')[1]) ?? 'entries',
+);
+/** The sequence number of the entry in the URL, or 0 if there is none. */
+export const chosen = computed(() => Number(/^\/e\/(\d+)$/.exec(address.value.pathname)?.[1] ?? 0));
+
+type Filters = Omit<page.EntryQuestion, 'after'>;
+
+export const filters = computed<Filters>(() => {
+  const params = address.value.searchParams;
+  const [project, from, to] = ['project', 'from', 'to'].map((name) => params.get(name) ?? undefined);
+  return { q: params.get('q') ?? '', type: ENTRY_TYPES.find((type) => type === params.get('type')), project, from, to };
+});
+
+function queryOf(filter: Filters): string {
+  const params = Object.entries(filter).filter(([, value]) => value !== undefined && value !== '');
+  return params.length === 0 ? '' : `?${new URLSearchParams(params as [string, string][]).toString()}`;
+}
+
+export const listHref = (changes: Partial<Filters> = {}): string => `/${queryOf({ ...filters.value, ...changes })}`;
+export const entryHref = (sequence: number): string => `/e/${sequence}${queryOf(filters.value)}`;
+
+/* API responses. */
+
+/** Cached responses by path. Null means not found or not accessible. */
+const responses = signal<ReadonlyMap<string, unknown>>(new Map());
+const responseFor = <T>(path: string): ReadonlySignal<T | null | undefined> =>
+  computed(() => responses.value.get(path) as T | null | undefined);
+const cache = (path: string, response: unknown): void =>
+  void (responses.value = new Map(responses.value).set(path, response));
+
+const SIGN_IN = '/v1/page/sign-in';
+const ENTRIES = '/v1/entries';
+const pathOf = (sequence: number | ''): string => `${ENTRIES}/${sequence}`;
+
+/** Null = not signed in. */
+export const me = responseFor<page.SignedIn>(SIGN_IN);
+export const list = responseFor<page.EntryList>(ENTRIES);
+export const projects = responseFor<readonly page.ProjectRow[]>('/v1/projects');
+export const overview = responseFor<page.Overview>('/v1/overview');
+export const hub = responseFor<page.HubOverview>('/v1/hub');
+/** The open entry: the one in the URL, or the top search result. */
+export const entry = computed(() => {
+  const sequence = chosen.value || (list.value?.first?.sequence ?? 0);
+  return responses.value.get(pathOf(sequence)) as page.WholeEntry | null | undefined;
+});
+/** Whether the hub needs an operator's attention. */
+export const hasProblems = computed(
+  () => (hub.value?.problems.length ?? 0) > 0 || hub.value?.nodes.some(({ state }) => state === 'away') === true,
+);
+/** Whether access is denied because an operator hasn't approved this client yet. */
+export const forbidden = signal(false);
+export const offlineSince = signal<Date | undefined>(undefined);
+/** The open dialog. It may show an invitation. */
+export const dialog = signal<JSX.Element | undefined>(undefined);
+
+/** Storage key for the latest entry seen on the previous visit. */
+const SEEN = 'ctx-seen';
+const seenBefore = Number(localStorage.getItem(SEEN) ?? Infinity);
+export const isNew = ({ sequence }: page.EntryRow): boolean => sequence > seenBefore;
+
+/** Clears all hub data from the tab after sign-out. */
+export function forgetAll(): void {
+  dialog.value = undefined;
+  responses.value = new Map([[SIGN_IN, null]]);
+}
+
+const UNAUTHENTICATED = 401;
+const FORBIDDEN = 403;
+const NOT_FOUND = 404;
+
+/** @returns null if not found, or undefined if the request failed, in which case the UI shows why */
+async function getJson<T>(path: string, signal?: AbortSignal): Promise<T | null | undefined> {
+  try {
+    const response = await fetch(path, { signal: signal ?? null });
+    const body = response.ok ? ((await response.json()) as T) : undefined;
+    offlineSince.value = undefined;
+    forbidden.value = response.status === FORBIDDEN;
+    if (response.status === UNAUTHENTICATED) forgetAll();
+    return response.status === NOT_FOUND ? null : body;
+  } catch {
+    if (signal?.aborted !== true) offlineSince.value ??= new Date();
+    return undefined;
+  }
+}
+
+export async function load(path: string): Promise<void> {
+  const body = await getJson(path);
+  if (body !== undefined) cache(path, body);
+}
+
+/** Cancels a query when the next one starts. */
+let listRequest = new AbortController();
+const RETRY_MS = 400;
+/** The query behind the current list. Cleared when its rows may be stale. */
+let listed: string | undefined;
+
+async function loadList(): Promise<void> {
+  listRequest.abort();
+  const { signal } = (listRequest = new AbortController());
+  const query = queryOf(filters.peek());
+  const found = await getJson<page.EntryList>(ENTRIES + query, signal);
+  if (!found || signal.aborted) return;
+  const { first, incomplete } = found;
+  if (first !== undefined) cache(pathOf(first.sequence), first);
+  if (first !== undefined && query === '') localStorage.setItem(SEEN, String(first.last));
+  // Keep rows loaded by scrolling, so the user doesn't lose their place when an entry arrives.
+  const before = listed === query ? (list.peek()?.rows ?? []) : [];
+  const end = before.findIndex(({ sequence }) => sequence === found.rows.at(-1)?.sequence);
+  cache(ENTRIES, { ...found, rows: [...found.rows, ...(end === -1 ? [] : before.slice(end + 1))] });
+  listed = query;
+  if (incomplete) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
+}
+
+let isLoadingMore = false;
+
+export async function loadMore(): Promise<void> {
+  const before = list.peek();
+  if (isLoadingMore || !before || before.rows.length >= before.total) return;
+  isLoadingMore = true;
+  const query = queryOf(filters.peek());
+  const more = await getJson<page.EntryList>(
+    `${ENTRIES}${query}${query === '' ? '?' : '&'}after=${before.rows.length}`,
+  );
+  isLoadingMore = false;
+  // Discard the response if the list changed, because new entries may have shifted the offsets.
+  if (!more || list.peek() !== before) return;
+  const known = new Set(before.rows.map(({ sequence }) => sequence));
+  const rows = [...before.rows, ...more.rows.filter(({ sequence }) => !known.has(sequence))];
+  cache(ENTRIES, { ...before, total: more.total, rows });
+}
+
+export function refresh(): void {
+  if (screen.peek() !== 'join') void (screen.peek() === 'entries' ? loadList() : load(`/v1/${screen.peek()}`));
+}
+
+export async function start(): Promise<void> {
+  computed(() => (screen.value === 'entries' ? queryOf(filters.value) : screen.value)).subscribe(refresh);
+  chosen.subscribe((sequence) => {
+    if (sequence > 0 && !responses.peek().has(pathOf(sequence))) void load(pathOf(sequence));
+  });
+  if (me.peek() !== undefined) return;
+  const known = await getJson<page.SignedIn>(SIGN_IN);
+  if (!known) return;
+  if (screen.peek() === 'join') go('/', true);
+  signedIn(known);
+}
+
+const post = (path: string, body: unknown): Promise<Response> =>
+  fetch(path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) });
+
+type Order = Extract<Request, { kind: 'person_invite' | 'person_remove' | 'mark' }>;
+type Answers = { readonly person_invite: 'invited'; readonly person_remove: 'removed'; readonly mark: 'marked' };
+
+/**
+ * Sends an operator request, as `ctx hub` does.
+ * @throws Error with the hub's error message
+ */
+export async function order<K extends Order['kind']>(
+  kind: K,
+  body: Omit<Extract<Order, { kind: K }>, 'kind' | 'request'>,
+): Promise<Extract<Answer, { kind: Answers[K] }>> {
+  const response = await post('/v1/hub', { kind, ...body }).catch(() => {
+    throw new Error('The hub isn’t responding. Try again in a moment.');
+  });
+  if (response.status === UNAUTHENTICATED) forgetAll();
+  if (response.status === NOT_FOUND) throw new Error('You no longer have operator permissions. Sign in again.');
+  const answer: unknown = await response.json();
+  if (!response.ok) throw new Error((answer as { error: { message: string } }).error.message);
+  refresh();
+  return answer as Extract<Answer, { kind: Answers[K] }>;
+}
+
+/* Sign-in. */
+
+/** @returns whether the code worked */
+export async function signIn(code: string): Promise<boolean> {
+  const response = await post(SIGN_IN, { code });
+  if (!response.ok) return false;
+  go(screen.peek() === 'join' ? '/' : address.peek().href, true);
+  signedIn((await response.json()) as page.SignedIn);
+  return true;
+}
+
+export async function signOut(): Promise<void> {
+  await fetch(SIGN_IN, { method: 'DELETE' });
+  forgetAll();
+  socket?.close();
+}
+
+function signedIn(known: page.SignedIn): void {
+  cache(SIGN_IN, known);
+  if (known.operator) void load('/v1/hub');
+  connect();
+}
+
+/* Live updates use the same WebSocket as other clients. Hidden tabs disconnect. */
+
+let socket: WebSocket | undefined;
+let waitMs = 1_000;
+const MAX_WAIT_MS = 15_000;
+/** Batches a burst of entries into one request. */
+const REFRESH_DELAY_MS = 250;
+let refreshing: ReturnType<typeof setTimeout> | undefined;
+
+interface ServerMessage {
+  readonly kind: string;
+  readonly head?: unknown;
+  readonly entries?: readonly { readonly mark?: unknown }[];
+}
+
+function receive({ kind, head, entries = [] }: ServerMessage): void {
+  if (kind === 'hello') {
+    socket?.send(JSON.stringify({ kind: 'listen', request: 1, cursor: head }));
+    waitMs = 1_000;
+    offlineSince.value = undefined;
+  } else if (kind !== 'entries' || entries.length === 0) return;
+  // Drop redacted or hidden entries immediately, including any that changed while the tab was disconnected.
+  if (kind === 'hello' || entries.some(({ mark }) => mark !== undefined)) {
+    const open = kind === 'hello' ? pathOf(entry.peek()?.sequence ?? 0) : undefined;
+    responses.value = new Map([...responses.value].filter(([path]) => path === open || !path.startsWith(pathOf(''))));
+    if (chosen.peek() > 0) void load(pathOf(chosen.peek()));
+    listed = undefined;
+  }
+  refreshing ??= setTimeout(() => {
+    refreshing = undefined;
+    refresh();
+  }, REFRESH_DELAY_MS);
+}
+
+function connect(): void {
+  if (socket !== undefined || document.hidden || me.peek() === null) return;
+  const current = new WebSocket(location.origin.replace(/^http/, 'ws'), 'ctx-hub.v1');
+  socket = current;
+  current.onmessage = ({ data }: MessageEvent<string>) => receive(JSON.parse(data) as ServerMessage);
+  current.onclose = () => {
+    socket = undefined;
+    if (document.hidden || me.peek() === null) return;
+    offlineSince.value ??= new Date();
+    // Finds out whether the hub is unreachable or the user was signed out.
+    setTimeout(() => void getJson(SIGN_IN).then(connect), waitMs);
+    waitMs = Math.min(waitMs * 2, MAX_WAIT_MS);
+  };
+}
+
+document.addEventListener('visibilitychange', () => {
+  if (document.hidden) socket?.close();
+  else if (me.peek()) {
+    connect();
+    refresh();
+  }
+});
