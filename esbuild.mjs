@@ -157,7 +157,9 @@ export async function buildTests() {
       .filter((f) => f.endsWith('.test.ts'))
       .map((f) => path.join('test', f));
   // Loaded by the extension host, and by the runner of the extension's tests.
-  const suites = ['test/extension/suite/index.ts', 'test/extension/legs.ts'].filter((file) => fs.existsSync(file));
+  const suites = ['test/integration/extension/suite/index.ts', 'test/integration/extension/legs.ts'].filter((file) =>
+    fs.existsSync(file),
+  );
   // Otherwise, tests that were moved or deleted would still run.
   fs.rmSync('dist-test', { recursive: true, force: true });
   await bundleTests([...files, ...suites], 'dist-test');

@@ -13,20 +13,25 @@ const node = (name, ...args) => ({ name, run: () => counted(name, process.execPa
 
 /** Each of these keeps at most one core busy. The longest start first. */
 const SIDE_BY_SIDE = [
-  tests('simulation', 'simulation/**/*.test.js', 'conformance/engine/**/*.test.js'),
-  node('seeds', 'test/simulation/run.mjs', '--seeds', '50000'),
-  tests('disks', 'real-disks/**/*.test.js'),
-  tests('floods', 'floods/**/*.test.js'),
-  tests('promises', ...['unit', 'failure-modes', 'cli', 'security'].map((name) => `${name}/**/*.test.js`)),
+  tests('simulation', 'fault-injection/simulation/**/*.test.js', 'integration/conformance/engine/**/*.test.js'),
+  node('seeds', 'test/fault-injection/simulation/run.mjs', '--seeds', '50000'),
+  tests('disks', 'fault-injection/real-disks/**/*.test.js'),
+  tests('floods', 'fault-injection/floods/**/*.test.js'),
+  tests(
+    'promises',
+    ...['unit', 'fault-injection/failure-modes', 'integration/cli', 'integration/agents', 'security'].map(
+      (name) => `${name}/**/*.test.js`,
+    ),
+  ),
   node('windows', 'scripts/windows.mjs'),
-  node('canaries', 'test/mutants/canaries.mjs'),
-  node('oldest-vscode', 'test/extension/run.mjs', '--only', 'floor-host,floor-vsix,floor-ui'),
+  node('canaries', 'test/fault-injection/mutants/canaries.mjs'),
+  node('oldest-vscode', 'test/integration/extension/run.mjs', '--only', 'floor-host,floor-vsix,floor-ui'),
 ];
 /** These measure times, or keep all cores busy. */
 const ALONE = [
-  tests('clusters', 'real-clusters/**/*.test.js'),
-  tests('postgres', 'postgres/**/*.test.js'),
-  node('mutants', 'test/mutants/run.mjs'),
+  tests('clusters', 'fault-injection/real-clusters/**/*.test.js'),
+  tests('postgres', 'integration/postgres/**/*.test.js'),
+  node('mutants', 'test/fault-injection/mutants/run.mjs'),
   node('soak', 'scripts/soak.mjs', '--minutes', '30'),
 ];
 

@@ -5,6 +5,6 @@ import { mocha } from './suites.mjs';
 checkNode();
 await ensureTestPackages();
 build('--tests');
-const { passed, failed, skipped } = await mocha('conformance', ['conformance/**/*.test.js']);
+const { passed, failed, skipped } = await mocha('conformance', ['integration/conformance/**/*.test.js']);
 console.log(`\n${passed} passed, ${failed} failed, ${skipped} skipped`);
 process.exitCode = failed > 0 ? 1 : 0;

@@ -7,13 +7,13 @@ import { ensureChrome } from './vscode-server.mjs';
 
 /** The two main stories, and a quick test for each of the most common failures. */
 const STORIES = [
-  'cli/main-job',
-  'cluster/three-nodes',
-  'failure-modes/FM-14-no-leader',
-  'failure-modes/FM-17-hub-unreachable-on-share',
-  'failure-modes/FM-22-torn-tail',
-  'failure-modes/FM-63-missing-after-a-restore',
-  'failure-modes/FM-64-no-duplicates',
+  'integration/cli/share-and-receive',
+  'integration/cluster/three-nodes',
+  'fault-injection/failure-modes/no-leader',
+  'fault-injection/failure-modes/hub-unreachable-on-share',
+  'fault-injection/failure-modes/torn-tail',
+  'fault-injection/failure-modes/entries-missing-after-restore',
+  'fault-injection/failure-modes/no-duplicates',
 ].map((name) => `${name}.test.js`);
 
 /** The test files of a folder, without those of the suite `stories`. */
@@ -23,12 +23,16 @@ function filesOf(folder) {
   return tests.map((file) => [folder, ...file.split(path.sep)].join('/')).filter((file) => !STORIES.includes(file));
 }
 
-const folder = (name) => ({ name, run: () => mocha(name, filesOf(name)) });
+/** A suite with the tests of one folder. It's named after the last part of the path: `cli` for `integration/cli`. */
+const folder = (dir) => {
+  const name = path.basename(dir);
+  return { name, run: () => mocha(name, filesOf(dir)) };
+};
 
 /** Two suites with every other file, because two processes share the cores better than one. */
 const halves = (folder) =>
   [0, 1].map((half) => {
-    const name = `${folder} ${half + 1}/2`;
+    const name = `${path.basename(folder)} ${half + 1}/2`;
     return {
       name,
       run: () =>
@@ -41,15 +45,15 @@ const halves = (folder) =>
 
 const extension = (name, legs) => ({
   name,
-  run: () => counted(name, process.execPath, ['test/extension/run.mjs', '--only', legs]),
+  run: () => counted(name, process.execPath, ['test/integration/extension/run.mjs', '--only', legs]),
 });
 
-/** The hub's page in a real browser, which is installed where that is possible. */
-const page = {
-  name: 'page',
+/** The web UI in a real browser, which is installed where that is possible. */
+const web = {
+  name: 'web',
   run: () => {
     process.env.CTX_CHROME ??= ensureChrome();
-    return mocha('page', ['page/**/*.test.js']);
+    return mocha('web', ['integration/web/**/*.test.js']);
   },
 };
 
@@ -59,7 +63,12 @@ const script = (name, npmScript) => ({ name, run: () => check(name, 'npm', ['run
 const planted = {
   name: 'mutants of changed files',
   run: () =>
-    counted('mutants of changed files', process.execPath, ['test/mutants/run.mjs', '--changed', '--minutes', '5']),
+    counted('mutants of changed files', process.execPath, [
+      'test/fault-injection/mutants/run.mjs',
+      '--changed',
+      '--minutes',
+      '5',
+    ]),
 };
 
 /** In both lists the longest suites start first, so that all lanes end at about the same time. */
@@ -67,19 +76,19 @@ export const TEST = [
   extension('extension', 'host'),
   ...halves('unit'),
   { name: 'stories', run: () => mocha('stories', STORIES) },
-  folder('package'),
-  ...['released', 'simulation', 'conformance'].map(folder),
+  folder('packaging/install'),
+  ...['compat', 'fault-injection/simulation', 'integration/conformance'].map(folder),
 ];
 
 export const CI = [
   extension('workbench', 'ui'),
-  ...['failure-modes', 'cli', 'security'].flatMap(halves),
+  ...['fault-injection/failure-modes', 'integration/cli', 'security'].flatMap(halves),
   planted,
-  ...['cluster', 'postgres'].map(folder),
+  ...['integration/cluster', 'integration/postgres', 'integration/agents'].map(folder),
   script('lint', 'lint'),
   extension('packed extension in the oldest VS Code', 'floor-vsix'),
-  page,
-  ...['hub', 'floods', 'release'].map(folder),
+  web,
+  ...['integration/hub', 'fault-injection/floods', 'packaging/release'].map(folder),
   script('types', 'types'),
   script('format', 'format:check'),
 ];

@@ -15,9 +15,9 @@ const shots = path.join(root, 'media/pictures');
 const vsix = path.join(dir, 'ctx-hub.vsix');
 
 await buildProducts();
-await bundleTests(['test/extension/screenshots.ts'], 'dist-test');
+await bundleTests(['test/integration/extension/screenshots.ts'], 'dist-test');
 runOrEnd(process.execPath, ['scripts/package.mjs', '--no-build', '--out', vsix]);
-const { takeScreenshots } = await import(pathToFileURL('dist-test/extension/screenshots.js').href);
+const { takeScreenshots } = await import(pathToFileURL('dist-test/integration/extension/screenshots.js').href);
 await takeScreenshots({
   install: ensureServer(CURRENT_VERSION),
   chrome: ensureChrome(),

@@ -30,12 +30,26 @@ function stages(round, isTrial) {
   // The clock determines the seeds, so every round has different ones.
   const from = FIRST_SEED + (Math.floor(Date.now() / 1000) % 4_000_000) * 1_000;
   const env = { ...reliabilityEnv, ...(isTrial ? {} : { CTX_TEST_SCALE: 'full' }) };
-  const simulation = ['test/simulation/run.mjs', '--from', String(from), '--seeds', String(seeds), '--workers', '2'];
+  const simulation = [
+    'test/fault-injection/simulation/run.mjs',
+    '--from',
+    String(from),
+    '--seeds',
+    String(seeds),
+    '--workers',
+    '2',
+  ];
   return [
     [SIMULATION, (name) => counted(name, process.execPath, simulation)],
-    ['kills, power cuts, full disks, I/O errors', (name) => mocha(name, ['real-disks/**/*.test.js'], env)],
-    ['failovers of real clusters', (name) => mocha(name, ['real-clusters/failover-times.test.js'], env)],
-    ['scenarios of real clusters', (name) => mocha(name, ['real-clusters/scenarios.test.js'], env)],
+    [
+      'kills, power cuts, full disks, I/O errors',
+      (name) => mocha(name, ['fault-injection/real-disks/**/*.test.js'], env),
+    ],
+    [
+      'failovers of real clusters',
+      (name) => mocha(name, ['fault-injection/real-clusters/failover-times.test.js'], env),
+    ],
+    ['scenarios of real clusters', (name) => mocha(name, ['fault-injection/real-clusters/scenarios.test.js'], env)],
   ].map(([name, run]) => [name, () => run(`round ${round}: ${name}`)]);
 }
 

@@ -153,18 +153,18 @@ function filesInMemory() {
  * retried once, and the report lists it. Anywhere else, a retry would only hide a race.
  */
 const RETRIED_FOLDERS = [
-  'cli',
-  'cluster',
-  'failure-modes',
-  'floods',
-  'hub',
-  'package',
-  'page',
-  'postgres',
-  'real-clusters',
-  'real-disks',
-  'release',
-  'released',
+  'compat',
+  'fault-injection/failure-modes',
+  'fault-injection/floods',
+  'fault-injection/real-clusters',
+  'fault-injection/real-disks',
+  'integration/agents',
+  'integration/cli',
+  'integration/cluster',
+  'integration/hub',
+  'integration/postgres',
+  'integration/web',
+  'packaging',
   'security',
 ];
 

@@ -56,8 +56,8 @@ checkNode();
 prepareWindows();
 await ensureTestPackages();
 build('--tests');
-const suites = ['hub', 'cli'].map((name) => ({
+const suites = ['hub', 'cli', 'agents'].map((name) => ({
   name: `${name} on Windows`,
-  run: () => mocha(`${name} on Windows`, [`${name}/**/*.test.js`], env, ['wine', PROGRAM]),
+  run: () => mocha(`${name} on Windows`, [`integration/${name}/**/*.test.js`], env, ['wine', PROGRAM]),
 }));
 close(await runSuites(suites));

@@ -1,4 +1,4 @@
-import { onLayout } from '../support/layouts';
+import { onLayout } from '../support/deployments';
 import { restoreProperty } from '../support/restore-property';
 
 onLayout('access after a restore', 'one node', restoreProperty);

@@ -9,7 +9,7 @@ import { addTls } from '../../hub/network/tls-certificate';
 import { isPeerPath } from '../../hub/cluster/peers/peer-server';
 import { nodeDisk } from '../../hub/data-dir/disk';
 import { TEST_KEY } from './certificates';
-import { faultyDisk, type FaultyDisk } from '../conformance/engine/faulty-disk';
+import { faultyDisk, type FaultyDisk } from '../integration/conformance/engine/faulty-disk';
 
 export type OpenedRaftEngine = Awaited<ReturnType<typeof openRaftEngine>>;
 

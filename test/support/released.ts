@@ -1,6 +1,6 @@
 /**
  * What the users of a released version have: hubs, a cluster, a database, machines and projects, from
- * `test/fixtures/released`. Its README in the archive says how each part was made.
+ * `test/support/fixtures/released`. Its README in the archive says how each part was made.
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -38,7 +38,7 @@ export interface Released {
 
 function unpack(name: string): string {
   const folder = tempDir('ctx-released');
-  const archive = fs.readFileSync(path.resolve(`test/fixtures/released/${name}.tar.gz`));
+  const archive = fs.readFileSync(path.resolve(`test/support/fixtures/released/${name}.tar.gz`));
   execFileSync('tar', ['-xz', '--no-same-owner'], { cwd: folder, input: archive });
   return folder;
 }

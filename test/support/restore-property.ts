@@ -7,7 +7,7 @@ import { ROLES } from '../../core/protocol/roles';
 import { splitTrust } from '../../core/protocol/token';
 import { hubCommand } from './hub-log';
 import { type HubProcess, startHub } from './hub-process';
-import type { Layout } from './layouts';
+import type { Layout } from './deployments';
 import { tempDir } from './processes';
 import {
   ignoreRejection,

@@ -1,7 +1,7 @@
 /**
  * Runs commands of the built `ctx` for tests in which they are steps. Where a process of its own would add nothing but
  * its start, a command runs inside the test's process: with the same bundle, the same arguments and the same answers.
- * `test/cli/json-answers.test.ts` runs each command in a process.
+ * `test/integration/cli/json-output.test.ts` runs each command in a process.
  */
 import { createRequire } from 'node:module';
 import type { Program } from '../../core/base/program-io';

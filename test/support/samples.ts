@@ -14,7 +14,7 @@ export interface SampleFile {
 
 /** The folder of the shared samples: `$CTX_SAMPLES`, or else `../shared/samples/real-context` next to the repository. */
 const SAMPLES_DIR = process.env['CTX_SAMPLES'] ?? path.resolve('..', 'shared', 'samples', 'real-context');
-const FIXTURES_DIR = path.resolve('test', 'fixtures', 'context');
+const FIXTURES_DIR = path.resolve('test/support/fixtures/context');
 
 function typeOf(name: string): EntryType {
   const lower = name.toLowerCase();

@@ -46,12 +46,12 @@ function titlesIn(code: string): string[] {
   return titles;
 }
 
-const FAILURE_MODE = /\bFM-\d\d\b/g;
+const TEST_ID = /\b(?:FM-|T)\d\d\b/g;
 
-/** The failure modes that appear in test titles. */
+/** The IDs of failure modes and security requirements that appear in test titles. */
 function coveredBy(sources: readonly string[]): ReadonlySet<string> {
-  const titles = sources.filter((code) => code.includes('FM-')).flatMap(titlesIn);
-  return new Set(titles.flatMap((title) => title.match(FAILURE_MODE) ?? []));
+  const titles = sources.filter((code) => code.search(TEST_ID) !== -1).flatMap(titlesIn);
+  return new Set(titles.flatMap((title) => title.match(TEST_ID) ?? []));
 }
 
 const shownBy = (): ReadonlySet<string> => coveredBy(testFiles().map((file) => fs.readFileSync(file, 'utf8')));
@@ -90,8 +90,11 @@ describe('docs/failure-modes.md', () => {
     assert.deepEqual([...coveredBy([code])], ['FM-02', 'FM-05']);
   });
 
-  it('every failure mode with a test file of its own has a row', () => {
-    const own = testFiles().flatMap((file) => /^FM-\d\d/.exec(path.basename(file)) ?? []);
+  it('every ID in the titles of the failure mode tests has a row', () => {
+    const files = testFiles().filter(
+      (file) => path.dirname(file) === path.normalize('test/fault-injection/failure-modes'),
+    );
+    const own = [...coveredBy(files.map((file) => fs.readFileSync(file, 'utf8')))].filter((id) => id.startsWith('FM-'));
     assert.ok(own.length > 15);
     assert.deepEqual(
       own.filter((number) => !rows.includes(number)),
@@ -108,12 +111,10 @@ describe('docs/failure-modes.md', () => {
       guarantees,
     );
     const shown = shownBy();
-    const security = fs.readdirSync('test/security', { encoding: 'utf8' });
     for (const [title, tests = ''] of covered) {
       for (const name of tests.split(', ')) {
-        assert.match(name, /^(FM|S|T)-?\d\d$/, title);
-        const isThere = name.startsWith('FM') ? shown.has(name) : security.some((file) => file.startsWith(name));
-        assert.ok(isThere, title);
+        const file = /^`(test\/.+)`$/.exec(name)?.[1];
+        assert.ok(file === undefined ? shown.has(name) : fs.existsSync(file), `${title}: ${name}`);
       }
     }
   });

@@ -7,7 +7,7 @@ import { type ClientAccess, readableWith } from '../../../../core/protocol/read-
 import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
 import { isClientOf, markEntries, type Marker, OPERATOR } from '../../../../hub/engine/mark-entries';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
-import { diskWith, openOn } from '../../../simulation/stopped-stores';
+import { diskWith, openOn } from '../../../fault-injection/simulation/stopped-stores';
 import { entry, publish } from '../../../support/entries';
 
 const clientOf = (person: string, access?: ClientAccess): Marker => ({

@@ -1,5 +1,0 @@
-/** T24 for a single hub. The same table for a cluster and for PostgreSQL is in their suites. */
-import { onLayout } from '../../support/layouts';
-import { rightsTable } from '../../support/rights-table';
-
-onLayout('T24: roles, limits and routes', 'one node', rightsTable);

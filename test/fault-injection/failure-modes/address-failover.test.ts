@@ -1,0 +1,92 @@
+/**
+ * FM-12, client side: a client that knows several addresses of its hub switches to one that answers, without gaps or
+ * duplicates.
+ */
+import assert from 'node:assert/strict';
+import { openSession } from '../../../core/client/transport/hub-session';
+import { changeConnection } from '../../support/connection';
+import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
+import { removeTempDirs, until } from '../../support/processes';
+import { connect, logOf, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
+import { shared } from '../../support/shared-entry';
+import { TcpProxy } from '../../support/tcp-proxy';
+
+describe('FM-12 another address of the same hub', function () {
+  this.timeout(120_000);
+  let hub: HubProcess;
+  let ways: TcpProxy[];
+  let project: CliProject;
+  let token: string;
+
+  beforeEach(async () => {
+    hub = await startHub();
+    ways = [await TcpProxy.listen(hub.port), await TcpProxy.listen(hub.port), await TcpProxy.listen(hub.port)];
+    project = await newProject('alpha');
+    const [first, ...others] = ways.map(({ address }) => address);
+    await connect(project, { ...hub, address: first ?? '' }, ['--peers', others.join(',')]);
+    ({ token } = await registerClient(hub, 'writer'));
+  });
+  afterEach(async () => {
+    for (const way of ways) await way.close();
+    await hub.kill9();
+  });
+  after(removeTempDirs);
+
+  async function publish(...ids: string[]): Promise<void> {
+    const session = await openSession({ address: hub.address, token });
+    await session.publish(ids.map((id) => shared(id)));
+    await session.close();
+  }
+  const others = (): string[] => logOf(hub).flatMap(({ id, origin }) => (origin === 'writer' ? [id] : []));
+
+  it('a listener moves when its way is cut, and again, and back', async () => {
+    const listener = project.start(['connection', 'listen']);
+    await publish('e-1');
+    await until('the first is here', () => mirroredIds(project).length === 1);
+    for (const [round, at] of [0, 1, 2, 0, 1].entries()) {
+      const now = ways.findIndex(({ open }) => open > 0);
+      assert.notEqual(now, -1);
+      const cut = ways[now];
+      assert.ok(cut !== undefined);
+      cut.mute = at % 2 === 0;
+      cut.reset();
+      assert.ok(cut.faults > 0);
+      await publish(`r-${round}-a`, `r-${round}-b`);
+      await until('all is here', () => mirroredIds(project).join() === others().join(), 40_000);
+      cut.mute = false;
+    }
+    listener.process.kill('SIGTERM');
+    assert.equal((await listener.finished).code, 0);
+  });
+
+  it('a single share goes another way within its deadline when the first is silent', async () => {
+    const [first, second] = ways;
+    assert.ok(first !== undefined && second !== undefined);
+    first.mute = true;
+    const { stdout } = succeeded(await project.ctx(['connection', 'publish', 'learning', 'By another way']));
+    assert.match(stdout, /Shared as #1/);
+    assert.ok(first.faults > 0 && second.accepted > 0);
+  });
+
+  it('two silent addresses hold no command up longer than one', async () => {
+    const [first, second] = ways;
+    assert.ok(first !== undefined && second !== undefined);
+    [first.mute, second.mute] = [true, true];
+    for (const args of [['connection', 'sync'], ['connection', 'status'], ['doctor']]) {
+      const faults = first.faults + second.faults;
+      const began = performance.now();
+      succeeded(await project.ctx(args));
+      // 5 s, plus a margin for a busy machine. One address after the other would take 10 s.
+      assert.ok(performance.now() - began < 8_000, `${args.join(' ')} took ${performance.now() - began} ms`);
+      assert.ok(first.faults + second.faults >= faults + 2, args.join(' '));
+    }
+  });
+
+  it('none of the addresses answers: the outbox keeps it, and it goes when one does', async () => {
+    await changeConnection(project, { hub_addr: '127.0.0.1:1', peers: ['127.0.0.1:2'] });
+    assert.equal((await project.ctx(['connection', 'publish', 'learning', 'Waits'])).code, 75);
+    await changeConnection(project, { peers: ['127.0.0.1:2', hub.address] });
+    succeeded(await project.ctx(['connection', 'publish']));
+    assert.equal(logOf(hub).length, 1);
+  });
+});

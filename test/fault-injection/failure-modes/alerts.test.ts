@@ -1,0 +1,346 @@
+/**
+ * FM-67: a hub in trouble says so everywhere: `ctx hub status --exit-code`, /healthz, a metric, its log, and what the
+ * next client is told. Each trouble is made on a real hub, and each channel names what to do.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import fs from 'node:fs';
+import path from 'node:path';
+import { openSession } from '../../../core/client/transport/hub-session';
+import { TROUBLES, type TroubleName } from '../../../hub/monitoring/alerts';
+import { connectAgent } from '../../support/agent-client';
+import { makeAuthority, makePair } from '../../support/certificates';
+import { startCluster } from '../../support/cluster-processes';
+import { hubCommand, logFile, published } from '../../support/hub-log';
+import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
+import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
+import { removeTempDirs, tempDir, until } from '../../support/processes';
+import { connect, newProject, type CliProject } from '../../support/projects';
+
+interface Made {
+  readonly hub: HubProcess;
+  /** Where the data directory is now. */
+  readonly dataDir?: string;
+  /** Ends the trouble. Absent when only a restart does. */
+  readonly mend?: () => unknown;
+}
+
+/** Makes the trouble. The project is connected before, as somebody's who is to be told. */
+type Fault = (meet: (hub: HubProcess) => Promise<void>) => Promise<Made>;
+
+const MIB = 1024 * 1024;
+const cleanups: (() => unknown)[] = [];
+const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
+const needsRoot = isRoot ? undefined : 'needs Linux and root, to mount a small disk';
+
+function smallDisk(mib: number): string {
+  const folder = tempDir('ctx-small-disk');
+  execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${mib}m,mode=0777`, 'tmpfs', folder]);
+  cleanups.push(() => spawnSync('umount', ['-l', folder]));
+  return folder;
+}
+
+/** @returns what frees the space again */
+function fillUp(folder: string): () => void {
+  const ballast = path.join(folder, 'ballast');
+  const file = fs.openSync(ballast, 'w');
+  for (let bytes = MIB; bytes >= 512; bytes /= 2) {
+    try {
+      for (;;) if (fs.writeSync(file, Buffer.alloc(bytes)) < bytes) break;
+    } catch {
+      // Smaller pieces may still fit.
+    }
+  }
+  fs.closeSync(file);
+  return () => fs.rmSync(ballast);
+}
+
+async function publishSome(hub: HubProcess): Promise<void> {
+  const { token } = await registerClient(hub, 'writer');
+  const session = await openSession({ address: hub.address, token });
+  await session.publish([published('e-1'), published('e-2')]);
+  await session.close();
+}
+
+/** No file system and no database can make these short. */
+const words = (count: number): string =>
+  Array.from(
+    randomBytes(3 * count)
+      .toString('hex')
+      .matchAll(/.{6}/g),
+    ([word]) => word,
+  ).join(' ');
+
+async function refusedWrite({ address }: HubProcess, token: string): Promise<void> {
+  const session = await openSession({ address, token });
+  const [result] = await session
+    .publish([published('big', `Big\n\n${words(10_000)}`)])
+    .catch((error: unknown) => [{ error }]);
+  assert.equal((result as { error?: { code?: string } }).error?.code, 'disk_full', JSON.stringify(result));
+  session.terminate();
+}
+
+/** @param disk where the database keeps the entries, if not with everything else */
+async function withDatabase(disk?: string): Promise<{ server: PostgresServer; hub: HubProcess }> {
+  const server = await PostgresServer.start();
+  cleanups.push(() => server.stop());
+  if (disk !== undefined) {
+    const { uid, gid } = fs.statSync(server.folder);
+    fs.chownSync(disk, uid, gid);
+    await server.ask(`create tablespace small location '${disk}'`);
+    await server.ask('alter role ctx set default_tablespace = small');
+  }
+  const env = { CTX_HUB_ENGINE: 'postgres', CTX_HUB_ENGINE_URL: server.url('alarms') };
+  return { server, hub: await startHub({ env }) };
+}
+const noPostgres = isPostgresHere ? undefined : 'needs PostgreSQL: install the package postgresql';
+
+const FAULTS: Readonly<Record<TroubleName, { readonly impossible?: string | undefined; readonly make: Fault }[]>> = {
+  disk_full: [
+    {
+      impossible: needsRoot,
+      make: async (meet) => {
+        const disk = smallDisk(2);
+        const hub = await startHub({ dataDir: path.join(disk, 'data') });
+        await meet(hub);
+        const { token } = await registerClient(hub, 'writer');
+        const mend = fillUp(disk);
+        await refusedWrite(hub, token);
+        return { hub, mend };
+      },
+    },
+    {
+      impossible: needsRoot ?? noPostgres,
+      make: async (meet) => {
+        const disk = smallDisk(4);
+        const { hub } = await withDatabase(disk);
+        await meet(hub);
+        const { token } = await registerClient(hub, 'writer');
+        const mend = fillUp(disk);
+        await refusedWrite(hub, token);
+        return { hub, mend };
+      },
+    },
+  ],
+  disk_low: [
+    {
+      impossible: needsRoot,
+      make: async (meet) => {
+        const hub = await startHub({ dataDir: path.join(smallDisk(8), 'data') });
+        await meet(hub);
+        return { hub };
+      },
+    },
+  ],
+  disk_silent: [
+    {
+      make: async (meet) => {
+        const hub = await startHub();
+        await meet(hub);
+        const dataDir = `${hub.dataDir}-moved`;
+        fs.renameSync(hub.dataDir, dataDir);
+        return { hub, dataDir };
+      },
+    },
+  ],
+  search_index: [
+    {
+      make: async (meet) => {
+        const hub = await startHub();
+        await meet(hub);
+        const { token } = await registerClient(hub, 'reader');
+        const agent = await connectAgent(hub.address, token);
+        const index = path.join(hub.dataDir, 'entries.db');
+        fs.mkdirSync(index);
+        assert.match(await agent.refusal('search_team_knowledge', { query: 'dates' }), /entries\.db/);
+        const mend = async (): Promise<void> => {
+          fs.rmdirSync(index);
+          await agent.call('search_team_knowledge', { query: 'dates' });
+        };
+        return { hub, mend };
+      },
+    },
+  ],
+  write_failed: [
+    {
+      make: async (meet) => {
+        const hub = await startHub();
+        await meet(hub);
+        fs.renameSync(logFile(hub.dataDir), `${logFile(hub.dataDir)}.away`);
+        return { hub };
+      },
+    },
+  ],
+  log_damaged: [
+    {
+      make: async (meet) => {
+        const hub = await startHub();
+        await meet(hub);
+        await publishSome(hub);
+        const file = fs.openSync(logFile(hub.dataDir), 'r+');
+        fs.writeSync(file, 'X', 20);
+        fs.closeSync(file);
+        const { token } = await registerClient(hub, 'reader');
+        const session = await openSession({ address: hub.address, token });
+        await session.syncPage({}).catch(() => undefined);
+        session.terminate();
+        return { hub };
+      },
+    },
+  ],
+  hub_log: [
+    {
+      impossible: needsRoot,
+      make: async (meet) => {
+        const disk = smallDisk(2);
+        const hub = await startHub({ dataDir: path.join(disk, 'data') });
+        await meet(hub);
+        const mend = fillUp(disk);
+        // The last block of the audit log still has room for some lines.
+        for (let at = 0; !(await textAt(hub, '/healthz')).includes('hub_log'); at++) {
+          assert.ok(at < 100);
+          await registerClient(hub, `p-${at}`);
+        }
+        return { hub, mend };
+      },
+    },
+  ],
+  certificate: [
+    {
+      make: async (meet) => {
+        const folder = tempDir('ctx-expired');
+        const authority = await makeAuthority(folder, 'ours');
+        const files = await makePair(folder, 'expired', { authority, fromDays: -10, toDays: -1 });
+        const hub = await startHub({ args: ['--tls-cert', files.certFile, '--tls-key', files.keyFile] });
+        await meet(hub);
+        return { hub };
+      },
+    },
+  ],
+  sessions: [
+    {
+      make: async (meet) => {
+        const hub = await startHub({ args: ['--max-sessions', '2'] });
+        await meet(hub);
+        const { token } = await registerClient(hub, 'writer');
+        const open = [1, 2].map(() => openSession({ address: hub.address, token }));
+        const sessions = await Promise.all(open);
+        return { hub, mend: () => Promise.all(sessions.map((session) => session.close())) };
+      },
+    },
+  ],
+  database: [
+    {
+      impossible: noPostgres,
+      make: async (meet) => {
+        const { server, hub } = await withDatabase();
+        await meet(hub);
+        await server.stop();
+        return { hub, mend: () => server.restart() };
+      },
+    },
+  ],
+  versions: [
+    {
+      impossible: noPostgres,
+      make: async (meet) => {
+        const { server, hub } = await withDatabase();
+        await meet(hub);
+        const later = `now() + interval '1 hour'`;
+        await server.ask(`insert into alarms.nodes values ('old', '0.0.1', 1000, '10.0.0.9:9900', ${later})`);
+        return { hub, mend: () => server.ask(`delete from alarms.nodes where id = 'old'`) };
+      },
+    },
+  ],
+  no_leader: [
+    {
+      make: async (meet) => {
+        const { nodes } = await startCluster(3);
+        const [first, ...others] = nodes;
+        assert.ok(first !== undefined);
+        await meet(first.hub);
+        await Promise.all(others.map(({ hub }) => hub.kill9()));
+        return { hub: first.hub, mend: () => Promise.all(others.map((node) => node.restart())) };
+      },
+    },
+  ],
+  membership: [
+    {
+      make: async (meet) => {
+        const { nodes } = await startCluster(3);
+        const [first, , last] = nodes;
+        assert.ok(first !== undefined && last !== undefined);
+        await meet(last.hub);
+        const { stdout } = await hubCommand(first.dataDir, 'peer', 'list', '--json');
+        const { peers } = JSON.parse(stdout) as { peers: { node: number; address: string }[] };
+        const number = peers.find(({ address }) => address === last.address)?.node;
+        assert.equal((await hubCommand(first.dataDir, 'peer', 'remove', String(number))).code, 0);
+        return { hub: last.hub };
+      },
+    },
+  ],
+};
+
+async function textAt({ port, adminToken }: HubProcess, route: string): Promise<string> {
+  const answer = await fetch(`http://127.0.0.1:${port}${route}`, {
+    headers: { authorization: `Bearer ${adminToken}` },
+  });
+  return answer.text();
+}
+
+interface Told {
+  readonly status: { readonly troubles: readonly { name: string; what: string; next: string; since: string }[] };
+}
+
+async function isToldEverywhere(name: TroubleName, made: Made, project: CliProject): Promise<void> {
+  const { hub, dataDir = hub.dataDir } = made;
+  const { trouble, code } = await until(`${name} is in the status`, async () => {
+    const finished = await hubCommand(dataDir, 'status', '--exit-code', '--json');
+    const { status } = JSON.parse(finished.stdout) as Told;
+    const found = status.troubles.find((each) => each.name === name);
+    return found === undefined ? undefined : { trouble: found, code: finished.code };
+  });
+  assert.equal(code, 1);
+  assert.ok(trouble.next.length > 10 && Date.parse(trouble.since) <= Date.now());
+  const health = JSON.parse(await textAt(hub, '/healthz')) as { degraded: boolean; troubles: string[] };
+  assert.ok(health.degraded && health.troubles.includes(name));
+  assert.match(await textAt(hub, '/metrics'), new RegExp(`^ctx_hub_trouble{name="${name}"} 1$`, 'm'));
+  const lines = hub.process.stderr().split('\n');
+  const said = lines.filter((each) => each.includes(`"trouble":"${name}"`));
+  const next = JSON.stringify(trouble.next).slice(1, -1);
+  assert.ok(
+    said.some((each) => each.includes(next)),
+    `the log does not say what to do: ${said.join('\n')}`,
+  );
+  const client = await project.ctx(['connection', 'status']);
+  assert.ok(client.stdout.includes(trouble.next), `the next client is not told: ${client.stdout}`);
+}
+
+describe('FM-67: a hub in trouble says so everywhere', function () {
+  this.timeout(120_000);
+  afterEach(async () => {
+    for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+    removeTempDirs();
+  });
+
+  for (const name of Object.keys(TROUBLES) as TroubleName[]) {
+    for (const [at, { impossible, make }] of FAULTS[name].entries()) {
+      it(`${name}${at === 0 ? '' : ', in the database'}`, async function () {
+        if (impossible !== undefined) {
+          console.log(`      NOT RUN: ${impossible}`);
+          this.skip();
+        }
+        const project = await newProject('alpha');
+        const made = await make((hub) => connect(project, hub));
+        await isToldEverywhere(name, made, project);
+        if (made.mend !== undefined) {
+          await made.mend();
+          await until('it is over', async () => !(await textAt(made.hub, '/healthz')).includes(`"${name}"`));
+          assert.match(made.hub.process.stderr(), new RegExp(`"trouble":"${name}".*"over: `));
+        }
+        await made.hub.kill9();
+      });
+    }
+  }
+});

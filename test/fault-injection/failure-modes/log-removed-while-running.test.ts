@@ -1,0 +1,99 @@
+/**
+ * FM-02: if another process has removed the log, later writes would be lost at the next stop, so the hub does not
+ * acknowledge them.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import type { HubSession } from '../../../core/client/transport/hub-session';
+import { filledData, hubCommand, logEntries, logFile, openHub, published } from '../../support/hub-log';
+import { removeTempDirs, until } from '../../support/processes';
+
+/**
+ * Publishes entries one after the other until one is refused.
+ * @returns the code of the refusal, and the ids acknowledged before it
+ */
+async function publishUntilRefused(session: HubSession): Promise<{ code: unknown; acknowledged: string[] }> {
+  const acknowledged: string[] = [];
+  for (;;) {
+    const id = `late-${acknowledged.length}`;
+    try {
+      const [result] = await session.publish([published(id)]);
+      if (result === undefined || 'error' in result) return { code: result?.error.code, acknowledged };
+    } catch (error) {
+      return { code: (error as { code?: unknown }).code, acknowledged };
+    }
+    acknowledged.push(id);
+    if (acknowledged.length === 10) return { code: undefined, acknowledged };
+  }
+}
+
+const CASES: readonly (readonly [string, (log: string) => void, RegExp])[] = [
+  ['removed', (log) => fs.rmSync(log), /was removed, moved or replaced while the hub has it open/],
+  [
+    'replaced by an older copy',
+    (log) => {
+      const older = fs.readFileSync(log).subarray(0, 0);
+      fs.rmSync(log);
+      fs.writeFileSync(log, older, { mode: 0o600 });
+    },
+    /was removed, moved or replaced while the hub has it open/,
+  ],
+  ['cut', (log) => fs.truncateSync(log, 100), /was cut to 100 bytes where \d+ were written/],
+];
+
+describe('FM-02: the log is taken away while the hub runs', () => {
+  after(removeTempDirs);
+
+  for (const [what, take, message] of CASES) {
+    it(`${what}: publishing is refused at once, the hub is degraded and says what to do`, async () => {
+      const { hub, session } = await openHub('beta', await filledData(5));
+      await session.publish([published('before')]);
+      take(logFile(hub.dataDir));
+      const { code, acknowledged } = await publishUntilRefused(session);
+      assert.equal(code, 'store_failed');
+      assert.deepEqual(acknowledged, [], 'nothing is acknowledged into nowhere');
+      const status = await hubCommand(hub.dataDir, 'status', '--exit-code');
+      assert.equal(status.code, 1, status.stdout);
+      assert.match(status.stdout, message);
+      assert.match(status.stdout, /Writing has stopped.*listen --journal/);
+      await session.close();
+      assert.equal((await hub.stop()).code, 0);
+    });
+  }
+
+  it('written to by another hub: its entries are never written over', async () => {
+    const { hub, session } = await openHub('beta', await filledData(5));
+    await session.publish([published('before')]);
+    const log = logFile(hub.dataDir);
+    fs.appendFileSync(log, fs.readFileSync(log, 'utf8').split('\n')[4] ?? '');
+    const both = fs.readFileSync(log);
+    const { code, acknowledged } = await publishUntilRefused(session);
+    assert.deepEqual([code, acknowledged], ['store_failed', []]);
+    assert.deepEqual(fs.readFileSync(log), both);
+    assert.match(
+      (await hubCommand(hub.dataDir, 'status')).stdout,
+      /another process writes to it, .*Writing has stopped/,
+    );
+    await session.close();
+    await hub.stop();
+  });
+
+  it('moved: noticed without a write, still served, and nothing is lost once it is back in its place', async () => {
+    const { hub, session } = await openHub('beta', await filledData(5));
+    await session.publish([published('before')]);
+    const log = logFile(hub.dataDir);
+    fs.renameSync(log, `${log}.away`);
+    await until(
+      'the hub is degraded',
+      async () => (await hubCommand(hub.dataDir, 'status', '--exit-code')).code === 1,
+      60_000,
+    );
+    const page = await session.syncPage({});
+    assert.equal(page.cursor.sequence, 6);
+    await session.close();
+    fs.renameSync(`${log}.away`, log);
+    await hub.stop();
+    assert.equal((await hubCommand(hub.dataDir, 'verify')).code, 0);
+    assert.equal(logEntries(hub.dataDir).at(-1)?.id, 'before');
+  });
+});

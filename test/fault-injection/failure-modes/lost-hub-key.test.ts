@@ -1,0 +1,39 @@
+/** FM-68: a hub whose key is lost does not start with another one, which every client would refuse. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { refusedStart } from '../../support/hub-log';
+import { startHub } from '../../support/hub-process';
+import { removeTempDirs } from '../../support/processes';
+import { connect, newProject, succeeded } from '../../support/projects';
+
+describe('FM-68: hub.key is lost', () => {
+  after(removeTempDirs);
+
+  it('the start says where it may still be; copied back, all is well; --new-key goes on without it', async () => {
+    const hub = await startHub();
+    const project = await newProject('alpha');
+    await connect(project, hub);
+    assert.equal((await hub.stop()).code, 0);
+    const file = path.join(hub.dataDir, 'hub.key');
+    const key = fs.readFileSync(file);
+    fs.rmSync(file);
+    for (const attempt of [1, 2]) {
+      const refused = await refusedStart(hub.dataDir);
+      assert.equal(refused.code, 78, `${attempt}: ${refused.stderr}`);
+      assert.match(refused.stderr, /hub\.key is missing.*Copy it back from a backup.*--new-key/);
+    }
+    fs.writeFileSync(file, key, { mode: 0o600 });
+    const args = ['--port', String(hub.port)];
+    const again = await startHub({ dataDir: hub.dataDir, args });
+    succeeded(await project.ctx(['connection', 'publish', 'learning', 'It is still the same hub']));
+    assert.equal((await again.stop()).code, 0);
+
+    fs.rmSync(file);
+    const other = await startHub({ dataDir: hub.dataDir, args: [...args, '--new-key'] });
+    const { code, stderr } = await project.ctx(['connection', 'status']);
+    assert.notEqual(code, 0, stderr);
+    await connect(project, other);
+    assert.equal((await other.stop()).code, 0);
+  });
+});

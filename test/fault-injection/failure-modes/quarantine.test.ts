@@ -1,0 +1,221 @@
+/** FM-25: a repair moves damage out of the log, reports what is lost, and hides nothing. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
+import { startHub } from '../../support/hub-process';
+import {
+  filledData,
+  hubCommand,
+  logEntries,
+  logText,
+  openHub,
+  publishEach,
+  published,
+  readJson,
+  refusedStart,
+  saveLog,
+  snapshot,
+} from '../../support/hub-log';
+import { ctx, removeTempDirs, tempDir, userEnv } from '../../support/processes';
+
+const sequences = (dataDir: string): number[] => logEntries(dataDir).map((each) => each.sequence);
+
+describe('FM-25: quarantine', () => {
+  after(removeTempDirs);
+
+  it('a dry run says what would be lost and changes nothing; the repair does just that; then the hub goes on', async () => {
+    const dataDir = await filledData(6);
+    const lines = logText(dataDir);
+    const bad = lines[2]?.replace('Body', 'Bode') ?? '';
+    saveLog(dataDir, lines.with(2, bad));
+    const before = snapshot(dataDir);
+    const dry = await hubCommand(dataDir, 'repair', '--quarantine', '--dry-run');
+    assert.equal(dry.code, 0, dry.stderr);
+    assert.match(dry.stdout, /line 3 at byte \d+, 1 line, \d+ bytes \(.*\): sequence 3 lost/);
+    assert.deepEqual(snapshot(dataDir), before);
+
+    const done = await hubCommand(dataDir, 'repair', '--quarantine', '--json');
+    assert.equal(done.code, 0, done.stderr);
+    assert.deepEqual((JSON.parse(done.stdout) as { gaps: unknown }).gaps, [{ first: 3, last: 3 }]);
+    const quarantine = fs.readFileSync(path.join(dataDir, 'entries.jsonl.quarantine'), 'utf8');
+    assert.ok(quarantine.includes(`${bad}\n`), 'the bytes that were moved are there');
+    assert.match(quarantine.split('\n')[0] ?? '', /"line":3,"reason":".*","lost":\{"first":3,"last":3\}/);
+    assert.deepEqual(sequences(dataDir), [1, 2, 4, 5, 6]);
+
+    const { hub, token, session } = await openHub('beta', dataDir);
+    await publishEach(hub, token, [published('e-7')]);
+    const page = await session.syncPage({});
+    assert.deepEqual(
+      page.entries.map((each) => each.sequence),
+      [1, 2, 4, 5, 6, 7],
+    );
+    await session.close();
+    await hub.stop();
+    const verify = await hubCommand(dataDir, 'verify');
+    assert.deepEqual([verify.code, verify.stdout.includes('lost earlier: 3.')], [0, true]);
+  });
+
+  it('lines that an operator moved there by hand: the next start accepts just these, and says so', async () => {
+    const dataDir = await filledData(8);
+    const quarantine = path.join(dataDir, 'entries.jsonl.quarantine');
+    const moveOut = (line: number): void => {
+      const lines = logText(dataDir);
+      fs.appendFileSync(quarantine, `${lines[line] ?? ''}\n`, { mode: 0o600 });
+      saveLog(dataDir, lines.toSpliced(line, 1));
+    };
+    for (const [line, left] of [
+      [2, [1, 2, 4, 5, 6, 7, 8]],
+      [4, [1, 2, 4, 5, 7, 8]],
+    ] as const) {
+      moveOut(line);
+      const hub = await startHub({ dataDir });
+      assert.match(hub.process.stderr(), /which somebody has moved to/);
+      assert.equal((await hub.stop()).code, 0);
+      assert.deepEqual(sequences(dataDir), left);
+    }
+    // This one is nowhere.
+    saveLog(dataDir, logText(dataDir).toSpliced(1, 1));
+    assert.equal((await refusedStart(dataDir)).code, 65);
+  });
+
+  it('a disk that is full when the gap shall be recorded: told with 74; with space the same repair finishes it', async function () {
+    const why = diskFaultsImpossible();
+    if (why !== undefined) {
+      console.log(`      NOT RUN: ${why}`);
+      this.skip();
+    }
+    const dataDir = await filledData(6);
+    const lines = logText(dataDir);
+    const bad = lines[2]?.replace('Body', 'Bode') ?? '';
+    saveLog(dataDir, lines.with(2, bad));
+    const faults = diskFaults(tempDir('ctx-faults'));
+    faults.command('full meta.json');
+    const home = path.dirname(dataDir);
+    const repair = ['hub', 'repair', '--quarantine', '--data-dir', dataDir];
+    const failed = await ctx(repair, { cwd: home, env: { ...userEnv(home), ...faults.env } });
+    assert.deepEqual([failed.code, failed.stdout], [74, ''], failed.stderr);
+    assert.match(
+      failed.stderr,
+      /nothing is lost, and the same command can finish it: .*no space left.* Free some space/,
+    );
+    faults.clear();
+    const done = await hubCommand(dataDir, 'repair', '--quarantine');
+    assert.equal(done.code, 0, done.stderr);
+    assert.deepEqual(sequences(dataDir), [1, 2, 4, 5, 6]);
+    assert.ok(fs.readFileSync(path.join(dataDir, 'entries.jsonl.quarantine'), 'utf8').includes(`${bad}\n`));
+    assert.equal((await hubCommand(dataDir, 'verify')).code, 0);
+  });
+
+  it('several regions, and a line whose predecessor is unreadable', async () => {
+    const dataDir = await filledData(10);
+    const lines = logText(dataDir);
+    saveLog(
+      dataDir,
+      lines
+        .with(1, '\0'.repeat(80))
+        .with(5, 'garbage')
+        .with(6, 'more garbage')
+        .with(8, lines[8]?.slice(9) ?? ''),
+    );
+    const { code, stdout } = await hubCommand(dataDir, 'repair', '--quarantine');
+    assert.equal(code, 0);
+    assert.match(stdout, /sequence 2 lost.*\n.*sequences 6 to 7 lost.*\n.*sequence 9 lost/);
+    assert.deepEqual(sequences(dataDir), [1, 3, 4, 5, 8, 10]);
+    assert.equal((await hubCommand(dataDir, 'verify')).code, 0);
+    const gaps = readJson(path.join(dataDir, 'meta.json'))['gaps'] as { first: number; last: number }[];
+    assert.deepEqual(
+      gaps.map(({ first, last }) => [first, last]),
+      [
+        [2, 2],
+        [6, 7],
+        [9, 9],
+      ],
+    );
+  });
+
+  it('the line after a gap stays guarded: a change of it is found', async () => {
+    const dataDir = await filledData(4);
+    saveLog(dataDir, logText(dataDir).with(1, 'garbage'));
+    assert.equal((await hubCommand(dataDir, 'repair', '--quarantine')).code, 0);
+    saveLog(
+      dataDir,
+      logText(dataDir).map((line) => line.replace('"id":"e-3","type":"decision"', '"id":"e-3","type":"learning"')),
+    );
+    const { code, stderr } = await refusedStart(dataDir);
+    assert.deepEqual([code, stderr.includes('followed the recorded gap')], [65, true]);
+  });
+
+  it('the text of the line after a gap can be taken back', async () => {
+    const dataDir = await filledData(4);
+    saveLog(dataDir, logText(dataDir).with(1, 'garbage'));
+    assert.equal((await hubCommand(dataDir, 'repair', '--quarantine')).code, 0);
+    const after = logEntries(dataDir)[1];
+    const redacted = await hubCommand(dataDir, 'redact', `${after?.origin}/${after?.id}`, '--in', dataDir);
+    assert.equal(redacted.code, 0, redacted.stderr);
+    assert.equal((await hubCommand(dataDir, 'verify')).code, 0);
+    await (await startHub({ dataDir })).stop();
+  });
+
+  it('a log with a gap does not become that of a cluster, whose other nodes would not know of it', async () => {
+    const dataDir = await filledData(4);
+    saveLog(dataDir, logText(dataDir).with(1, 'garbage'));
+    assert.equal((await hubCommand(dataDir, 'repair', '--quarantine')).code, 0);
+    const secret = path.join(tempDir('ctx-secret'), 'secret');
+    fs.writeFileSync(secret, 'x'.repeat(64), { mode: 0o600 });
+    const node = ['--advertise', '127.0.0.1:9', '--peers', '127.0.0.1:9', '--cluster-secret-file', secret];
+    const { code, stderr } = await hubCommand(dataDir, 'start', '--port', '0', ...node);
+    assert.equal(code, 78);
+    assert.match(stderr, /lost entries in a repair.*ctx hub import/);
+  });
+
+  it('acknowledged entries lost at the end: their sequences are never given to others', async () => {
+    const dataDir = await filledData(5);
+    saveLog(dataDir, logText(dataDir).with(3, 'garbage').with(4, 'garbage'));
+    assert.equal((await hubCommand(dataDir, 'repair', '--quarantine')).code, 0);
+    const { hub, session } = await openHub('beta', dataDir);
+    const seen: number[] = [];
+    await session.listen(undefined, undefined, (push) => void seen.push(...push.entries.map((each) => each.sequence)));
+    const [result] = await session.publish([published('new')]);
+    assert.deepEqual(result, { id: 'new', sequence: 6, duplicate: false });
+    await session.close();
+    await hub.kill9();
+    const again = await startHub({ dataDir });
+    await again.stop();
+    assert.deepEqual(sequences(dataDir), [1, 2, 3, 6]);
+  });
+
+  it('--accept-gap takes a region that was moved out by hand, and nothing else', async () => {
+    const dataDir = await filledData(6);
+    const lines = logText(dataDir);
+    saveLog(dataDir, lines.toSpliced(2, 2));
+    assert.equal((await refusedStart(dataDir)).code, 65);
+    const { code, stdout } = await hubCommand(dataDir, 'repair', '--accept-gap');
+    assert.deepEqual([code, stdout.includes('sequences 3 to 4 lost')], [0, true]);
+    const hub = await startHub({ dataDir });
+    await hub.stop();
+    assert.deepEqual(sequences(dataDir), [1, 2, 5, 6]);
+
+    saveLog(dataDir, logText(dataDir).with(0, 'garbage'));
+    const refused = await hubCommand(dataDir, 'repair', '--accept-gap');
+    assert.equal(refused.code, 65);
+    assert.match(refused.stderr, /line 1 at byte 0.*--quarantine/);
+  });
+
+  it('not while a hub runs, not without saying what to do, not on a folder that is no data directory', async () => {
+    const hub = await startHub();
+    assert.equal((await hubCommand(hub.dataDir, 'repair', '--quarantine')).code, 73);
+    await hub.stop();
+    assert.equal((await hubCommand(hub.dataDir, 'repair')).code, 64);
+    assert.equal((await hubCommand(path.join(hub.dataDir, 'nowhere'), 'repair', '--quarantine')).code, 64);
+  });
+
+  it('a sound log is left as it is', async () => {
+    const dataDir = await filledData(3);
+    const before = snapshot(dataDir);
+    const { code, stdout } = await hubCommand(dataDir, 'repair', '--quarantine');
+    assert.deepEqual([code, stdout.includes('nothing to repair')], [0, true]);
+    delete before['entries.index'];
+    assert.deepEqual(snapshot(dataDir), before);
+  });
+});

@@ -1,0 +1,806 @@
+// Bugs that the tests must find, one for each promise. `npm run test:mutants` builds the software with one of them at a time.
+//   name   what the software does wrong
+//   tests  the files or folders that must find it; `grep` selects tests in them by title
+//   edits  [function or Class.method, text in it, replacement]: the function is found by its name, in any file
+
+/** The simulation's canaries use these too. */
+export const RAFT = ['test/unit/hub/cluster/raft'];
+const ENGINE = ['test/unit/hub/cluster/raft-engine.test.ts'];
+const FILES = [
+  'markdown/insert',
+  'client/project/context-file',
+  'machine/files/atomic-file',
+  'machine/files/file-lock',
+].map((name) => `test/unit/core/${name}.test.ts`);
+const PEOPLE = ['test/security/user-management.test.ts'];
+const SHARED = ['test/fault-injection/simulation/shared-log.test.ts'];
+const EXTENSION = ['feed/feed-model', 'project/connection-status'].map((name) => `test/unit/extension/${name}.test.ts`);
+
+export const mutants = [
+  {
+    name: 'commits an entry of an older term by counting',
+    tests: RAFT,
+    edits: [['advanceCommit', '.termAt(index) !== state.term) return', '.termAt(index) === undefined) return']],
+  },
+  {
+    name: 'votes twice in a term',
+    tests: RAFT,
+    edits: [['answerVoteRequest', 'const maySupport = state.vote === from ||', 'const maySupport = true ||']],
+  },
+  {
+    name: 'counts one too few for a majority',
+    tests: RAFT,
+    edits: [['majorityOf', 'Math.floor(size / 2) + 1', 'Math.ceil(size / 2)']],
+  },
+  {
+    name: 'takes a second configuration change while one is pending',
+    tests: RAFT,
+    edits: [['admit', 'state.pendingConfigurationIndex > state.log.applied', 'false']],
+  },
+  {
+    name: 'commits past what an append verified',
+    tests: RAFT,
+    edits: [['takeAppend', 'Math.min(commit, matching)', 'Math.min(commit, log.lastIndex)']],
+  },
+  {
+    name: 'does not check the term of the previous entry',
+    tests: RAFT,
+    edits: [
+      [
+        'RaftLog.tryAppend',
+        'if (!this.matches(previous)) return undefined;',
+        'if (previous.index > this.lastIndex) return undefined;',
+      ],
+    ],
+  },
+  {
+    name: 'begins a term without a no-op',
+    tests: RAFT,
+    edits: [['becomeLeader', "appendAsLeader(state, { kind: 'no-op' });", '']],
+  },
+  {
+    name: 'stays candidate although its term has a leader',
+    tests: RAFT,
+    edits: [['follow', "if (state.role !== 'follower') becomeFollower(state, message.term, message.from);", '']],
+  },
+  {
+    name: 'takes a stale snapshot',
+    tests: RAFT,
+    edits: [
+      ['restore', 'if (snapshot.index <= log.committed) return false;', ''],
+      ['RaftLog.restore', 'invariant(index > this.committed,', 'invariant(true,'],
+    ],
+  },
+  {
+    name: 'answers reads before an entry of its own term is committed',
+    tests: RAFT,
+    edits: [['takeRead', 'log.termAt(log.committed) === state.term ?', 'true ?']],
+  },
+  {
+    name: 'does not sync a write',
+    tests: ['test/unit/hub/cluster/raft-log'],
+    edits: [['RaftLog.append', "sync ? undefined : 'lazily'", "'lazily'"]],
+  },
+  {
+    name: 'takes damage for a torn end',
+    tests: ['test/unit/hub/cluster/raft-log'],
+    edits: [['cutTorn', 'if (next.durable > end) damaged(file, end);', '']],
+  },
+  {
+    name: 'I2 commits by a torn write what that write was to replace',
+    tests: ['test/unit/hub/cluster/raft-log'],
+    edits: [['recordsOf', 'const commit = Math.min(hardState.commit, kept);', 'const commit = hardState.commit;']],
+  },
+  {
+    name: 'takes a log for whole that ends before what is committed',
+    tests: ['test/unit/hub/cluster/raft-log'],
+    edits: [['Replay.result', 'Math.max(commit, this.lastIndex)', 'this.lastIndex']],
+  },
+  {
+    name: 'P5 says that nothing was stored while the leader has the command',
+    tests: ENGINE,
+    edits: [['RaftEngine.forward', 'for (const pending of batch) pending.tries++;', '']],
+  },
+  {
+    name: 'P5 forgets that an earlier try was lost',
+    tests: ENGINE,
+    edits: [['RaftEngine.forwardFailed', "if (outcome === 'refused') pending.tries--;", 'pending.tries = 0;']],
+  },
+  {
+    name: 'FM-30 a publish that meets the end of a leadership is given up',
+    tests: ENGINE,
+    edits: [
+      [
+        'RaftEngine.forwardFailed',
+        "if (code === 'no_leader' || code === 'going_away') {",
+        "if (code === 'going_away') {",
+      ],
+    ],
+  },
+  {
+    name: 'P10 stands only once when the votes were split',
+    tests: ['test/unit/hub/cluster/election-timeout.test.ts'],
+    edits: [['LeaderlessElection.wait', 'if (tries + 1 < CLOSED_LEADER_TRIES) this.wait(tries + 1);', '']],
+  },
+  {
+    name: 'FM-23 votes without entries that it has applied lines of',
+    tests: ['test/unit/hub/cluster/lost-log.test.ts'],
+    edits: [['openData', 'await requireLines(disk, folder, raft, watermark.index);', '']],
+  },
+  {
+    name: 'P1 acknowledges without fdatasync',
+    tests: ['test/integration/conformance/engine/file-engine.test.ts'],
+    edits: [['LogFile.flush', 'await this.file.sync();', '']],
+  },
+  {
+    name: 'P2 goes on at a sequence that was taken',
+    tests: ['test/integration/conformance/engine/file-engine.test.ts'],
+    edits: [['HubState.plan', 'this.nextSequence = head.sequence + 1;', 'this.nextSequence = before.sequence + 1;']],
+  },
+  {
+    name: 'takes contents into the log in a form that JSON.stringify does not write',
+    tests: ['test/unit/core/protocol/log-line.test.ts'],
+    edits: [['textOfJson', ' && JSON.stringify(text) === quoted', '']],
+  },
+  {
+    name: 'P3 stores the same id twice in one batch',
+    tests: ['test/integration/conformance/engine/file-engine.test.ts'],
+    edits: [['Draft.find', 'return this.fresh.get(key) ?? this.known(key);', 'return this.known(key);']],
+  },
+  {
+    name: 'T16 a text that was taken back stays in the files beside the log',
+    tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
+    edits: [['Store.redact', 'this.files, all, (', 'this.files, [], (']],
+  },
+  {
+    name: 'T16 a start does not finish a text that is half blank',
+    tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
+    edits: [['resumeRedaction', 'await blankTexts(log, there);', 'void there;']],
+  },
+  {
+    name: 'T16 a start leaves a text that only a mark takes back',
+    tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
+    edits: [['Store.redactMarked', 'if (left.length > 0) await this.redact(left);', 'void left;']],
+  },
+  {
+    name: 'T16 the Raft log keeps a text that was taken back',
+    tests: ['test/security/redaction-crash-recovery.test.ts'],
+    grep: 'follower is killed when all is done',
+    edits: [['ApplyQueue.purge', 'this.compact(machine.durableIndex)', 'Promise.resolve(0)']],
+  },
+  {
+    name: 'T16 a backup copies a text that is taken back meanwhile',
+    tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
+    grep: 'backup: a text',
+    edits: [['redactCopy', 'if (taken.size === 0) return;', 'if (taken.size >= 0) return;']],
+  },
+  {
+    name: 'T16 hidden entries are still sent to those who read from the start',
+    tests: ['test/integration/hub/publish-listen.test.ts'],
+    grep: 'hidden entries',
+    edits: [['filtered', 'hidden.size === 0 ? lines', 'hidden.size >= 0 ? lines']],
+  },
+  {
+    name: 'T16 a newer version that waited is stored after its entry was taken back',
+    tests: ['test/security/redaction-of-queued-versions.test.ts'],
+    grep: 'an operator took',
+    edits: [['publish', 'hidden.checkVersion(stamped);', 'void hidden;']],
+  },
+  {
+    name: 'T08 a client takes back what others wrote',
+    tests: ['test/unit/hub/engine/mark-entries.test.ts'],
+    edits: [['markEntries', 'const mine = found.filter(mayMark);', 'const mine = found;']],
+  },
+  {
+    name: 'P4 tells listeners of a batch out of order',
+    tests: ['test/integration/conformance/engine/file-engine.test.ts'],
+    edits: [
+      ['FileEngine.runBatch', "this.loop.emit('lines', lines);", "this.loop.emit('lines', [...lines].reverse());"],
+    ],
+  },
+  {
+    name: 'P5 commits a plan whose write failed',
+    tests: ['test/integration/conformance/engine/file-engine.test.ts'],
+    edits: [
+      [
+        'FileEngine.runBatch',
+        'if (plan.lines.length > 0)',
+        'plan.commit();\n      plan = { ...plan, commit: () => undefined };\n      if (plan.lines.length > 0)',
+      ],
+    ],
+  },
+  {
+    name: 'P6 cuts a torn tail without saving it',
+    tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
+    edits: [['cutTail', '(copy) => copyRange(file, from, found.fileBytes, copy, 0)', '() => Promise.resolve()']],
+  },
+  {
+    name: 'P7 does not check digests',
+    tests: ['test/fault-injection/simulation/mutations.test.ts'],
+    edits: [['ChainChecker.check', 'if (!has(bytes, parts.digestStart, Buffer.from(digest)))', 'if (digest === "")']],
+  },
+  {
+    name: 'P7 serves what changed after it was verified',
+    tests: ['test/unit/hub/store/corruption-while-running.test.ts'],
+    edits: [['LogRanges.faultIn', 'if (crc32(block.bytes) !== block.crc)', 'if (block.crc < 0)']],
+  },
+  {
+    name: 'P8/FM-20 leaves half a line behind when the disk is full',
+    tests: ['test/integration/conformance/engine/file-engine.test.ts'],
+    edits: [['LogFile.append', 'await this.rollBack(error);', '']],
+  },
+  {
+    name: 'FM-21 tries a failed fsync again',
+    tests: ['test/integration/conformance/engine/file-engine.test.ts'],
+    edits: [
+      [
+        'LogFile.flush',
+        "throw this.fail('fdatasync failed', error);",
+        "await this.file.sync().catch((again: unknown) => {\n        throw this.fail('fdatasync failed', again ?? error);\n      });",
+      ],
+    ],
+  },
+  {
+    name: 'FM-23 cuts at the first bad line whatever follows it',
+    tests: ['test/fault-injection/simulation/mutations.test.ts'],
+    edits: [['Surveyor.line', 'this.overtaken = true;', 'this.overtaken = false;']],
+  },
+  {
+    name: 'FM-26 takes a log that is too short for a crash',
+    tests: ['test/fault-injection/simulation/mutations.test.ts'],
+    edits: [['stateOf', 'if (cutShort)', 'if (fileBytes < 0)']],
+  },
+  {
+    name: 'FM-29 a backup is complete before its log is',
+    tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
+    edits: [['createFile', 'await created.sync();', '']],
+  },
+  {
+    name: 'the packet for an agent goes over its budget',
+    tests: ['test/unit/core/agent/context-packet.test.ts'],
+    grep: 'a little over the budget',
+    edits: [['fill', 'if (bytes > left) continue;', 'if (bytes > left + 400) continue;']],
+  },
+  {
+    name: 'one project hides what another one wrote',
+    tests: ['test/integration/cli/changed-entries.test.ts'],
+    grep: 'claims to supersede',
+    edits: [
+      ['joinVersions', '`${near} +origin = ?', '`${near} (origin = ? or 1)'],
+      ['joinVersions', 'select id from entries where +origin = ?', 'select id from entries where (origin = ? or 1)'],
+      ['joinVersions', 'where +origin = ? and id = ?', 'where (origin = ? or 1) and id = ?'],
+    ],
+  },
+  {
+    name: 'a changed entry is sent under its old id',
+    tests: ['test/integration/cli/changed-entries.test.ts'],
+    edits: [['asVersion', 'if (newest === undefined) return entry;', 'if (newest !== null) return entry;']],
+  },
+  {
+    name: 'a restored hub is not given back what it lost',
+    tests: ['test/fault-injection/failure-modes/restored-hub.test.ts'],
+    edits: [['Outbox.refillFromLedger', 'await this.folder.outbox.append(back);', '']],
+  },
+  {
+    name: 'a restore undoes access changes',
+    tests: ['test/security/restore-access.test.ts'],
+    grep: 'with the audit log$',
+    edits: [['replayUpTo', 'if (newest === undefined) return', 'if (newest !== null) return']],
+  },
+  {
+    name: 'a restore keeps tokens that a missing change could affect',
+    tests: ['test/security/restore-audit-log.test.ts'],
+    grep: 'disables',
+    edits: [['failClosed', 'disableUnverified(table, verified)', 'table']],
+  },
+  {
+    name: 'keeps what a killed transaction has written',
+    tests: ['test/unit/core/machine/database/database.test.ts'],
+    grep: 'before any one of its writes',
+    edits: [['wasmBuild', 'fs.mkdirSync = () => undefined;', '']],
+  },
+  {
+    name: 'what is shown again is told again, and everything else with it',
+    tests: ['test/unit/core/client/cache/sync-client.test.ts'],
+    grep: 'tells no entry twice',
+    edits: [['Intake.apply', 'sequence > this.told', 'sequence > 0']],
+  },
+  {
+    name: 'what comes again is told again',
+    tests: ['test/fault-injection/failure-modes/no-duplicates.test.ts'],
+    edits: [['Intake.apply', 'sequence > this.told', 'sequence > 0']],
+  },
+  {
+    name: 'what comes again is stored again',
+    tests: ['test/unit/core/client/cache/project-cache.test.ts'],
+    edits: [['add', "sql.all('select 1 from entries where sequence = ?', sequence).length > 0", 'false']],
+  },
+  {
+    name: 'a node that lags is taken for another history',
+    tests: ['test/unit/core/client/cache/sync-client.test.ts'],
+    grep: 'that lags behind an own entry',
+    edits: [
+      ['SyncClient.checkAcknowledged', 'sequence > head.sequence && cluster.length === 0', 'sequence > head.sequence'],
+    ],
+  },
+  {
+    name: 'FM-44 what was read under other access stays',
+    tests: ['test/fault-injection/failure-modes/cache-respects-read-access.test.ts'],
+    edits: [['Intake.readUnder', 'accessKey(connection.access) !== accessKey(access)', 'false']],
+  },
+  {
+    name: 'what is in the archive is not found',
+    tests: ['test/integration/cli/warnings.test.ts'],
+    grep: 'too old for the readable copies',
+    edits: [['newestEntries', "isAll ? 'entries' : COPIED", 'COPIED']],
+  },
+  {
+    name: 'a seal of somebody else is as good as ours',
+    tests: ['test/security/untrusted-working-tree.test.ts'],
+    edits: [['Seal.open', '!== `${BEGIN}${this.of(file, members)}",`', "=== ''"]],
+  },
+  {
+    name: 'text of others is written beside what git tracks',
+    tests: ['test/security/cache-ignored-by-git.test.ts'],
+    edits: [['refuseTracked', 'if (tracked === undefined) return;', 'return;']],
+  },
+  {
+    name: 'T13 the newest entries of all take the whole room',
+    tests: ['test/unit/core/entry/fair-share.test.ts'],
+    edits: [['fairShare', '.toSorted((a, b) => a.turn - b.turn)', '']],
+  },
+  {
+    name: 'T20 text of others can end its fence',
+    tests: ['test/unit/core/entry/untrusted-text.test.ts'],
+    edits: [['fenceFor', 'run.length + 1', 'run.length']],
+  },
+  {
+    name: 'T21 a comment in a comment is copied',
+    tests: ['test/security/copied-entry.test.ts'],
+    edits: [['asPlain', ".replaceAll('<!--', '<! --')", '']],
+  },
+  {
+    name: 'splice: swallows the byte behind the place',
+    tests: FILES,
+    edits: [['applySplices', 'text.slice(at);', 'text.slice(at + 1);']],
+  },
+  {
+    name: 'splice: the text is not read back before it is written',
+    tests: FILES,
+    edits: [['changed', 'if (odd === undefined) return after;', 'if (odd !== null) return after;']],
+  },
+  {
+    name: 'file: replaces what an editor saved meanwhile',
+    tests: FILES,
+    edits: [['checkExpected', 'if (isSame(now, options.expected.stats)) return;', 'return;']],
+  },
+  {
+    name: 'atomic write: renames before the new text is on disk',
+    tests: FILES,
+    edits: [['writeTemporary', 'await handle.sync();', '']],
+  },
+  {
+    name: 'lock: taken from a holder that lives',
+    tests: FILES,
+    edits: [['isDead', 'if (!isProcessAlive(holder.pid)) return true;', 'return true;']],
+  },
+  {
+    name: 'lock: removes whatever lock stands there by then',
+    tests: FILES,
+    edits: [['removeDead', 'if (now?.nonce === dead.nonce) await', 'await']],
+  },
+  {
+    name: 'answers a network in clear',
+    tests: ['test/security/plain-http.test.ts'],
+    edits: [['refusedByGuard', "remoteAddress ?? ''))) return 'plain'", "remoteAddress ?? ''))) return undefined"]],
+  },
+  {
+    name: 'T01 takes any key for that of the hub',
+    tests: ['test/security/hub-identity.test.ts'],
+    edits: [['proofOfHub', 'presentedTrust(socket) === trust', 'trust.length > 0']],
+  },
+  {
+    name: 'T03 an invitation lets a second machine in',
+    tests: PEOPLE,
+    grep: 'one node T03',
+    edits: [['withJoined', 'if (used !== undefined) {', 'if (used?.at === "") {']],
+  },
+  {
+    name: 'T03 a machine joins with the id of another one',
+    tests: ['test/security/user-management-single-node.test.ts'],
+    grep: 'T03',
+    edits: [['withJoined', '({ id }) => id === machine.id)', '() => false)']],
+  },
+  {
+    name: 'T09 a person who was removed keeps an open connection',
+    tests: PEOPLE,
+    grep: 'one node T09',
+    edits: [['RunningHub.constructor', 'engine.onClients(() => sessions.recheck());', '']],
+  },
+  {
+    name: 'T09 somebody who was invited stays when everybody is to go',
+    tests: PEOPLE,
+    grep: 'one node T09',
+    edits: [['guestsOf', 'removed_at === undefined && isBy(each, invited_by)', 'false']],
+  },
+  {
+    name: 'lets every web page in',
+    tests: ['test/security/cross-origin-requests.test.ts'],
+    edits: [
+      [
+        'refusedByGuard',
+        'origin !== undefined && !guard.origins.has(origin) && !isOwnOrigin(origin, host)',
+        'guard.origins.size < 0',
+      ],
+    ],
+  },
+  {
+    name: 'takes any secret of a known token',
+    tests: ['test/security/authentication.test.ts'],
+    edits: [['Authenticator.authenticate', 'parsed !== undefined && matches', 'parsed !== undefined']],
+  },
+  {
+    name: 'believes the origin that an entry claims',
+    tests: ['test/security/roles.test.ts'],
+    edits: [
+      ['stamp', 'if (entry.origin !== undefined && entry.origin !== identity.project) {', 'if (false) {'],
+      [
+        'stamp',
+        'const { project: origin, client } = identity;',
+        'const origin = entry.origin ?? identity.project, client = identity.client;',
+      ],
+    ],
+  },
+  {
+    name: 'a revoked token goes on in open sessions',
+    tests: ['test/integration/hub/lifecycle.test.ts'],
+    edits: [['Authenticator.isCurrent', 'this.ownerOf(identity)?.digest === identity.digest', 'true']],
+  },
+  {
+    name: 'a listener that lags is served from a queue without end',
+    tests: ['test/unit/hub/server/feed.test.ts'],
+    edits: [['Feed.deliver', 'socket.offer(frame, MAX_UNSENT_FEED_BYTES)', 'socket.offer(frame, Infinity)']],
+  },
+  {
+    name: 'origins are not looked at',
+    tests: ['test/security/read-access.test.ts'],
+    edits: [['mayRead', 'origins?.has(entry.origin) !== false', 'true']],
+  },
+  {
+    name: "a project's name opens its entries to somebody with limits",
+    tests: ['test/integration/conformance/permissions/one-node.test.ts'],
+    edits: [['Authenticator.readable', 'record.is_guest === true', 'record.id === undefined']],
+  },
+  {
+    name: 'git runs the filters of a repository',
+    tests: ['test/security/git-config-execution.test.ts'],
+    edits: [['withoutFilters', '(settingsOf)', '(() => [])']],
+  },
+  {
+    name: 'a guest reads more than the operator who invited',
+    tests: ['test/security/access-bypass.test.ts'],
+    edits: [['PeopleAdmin.limitsFor', 'isWithin(each, own)', 'isWithin(own, own)']],
+  },
+  {
+    name: 'FM-41 who registers an approved name again is approved',
+    tests: ['test/fault-injection/failure-modes/stolen-admin-token.test.ts'],
+    edits: [
+      ['withRegistered', '{ ...before, ...record.access }', '{ ...record.access, ...before, pending: undefined }'],
+    ],
+  },
+  {
+    name: 'FM-30 ends sessions while answers are under way',
+    tests: ['test/integration/hub/lifecycle.test.ts'],
+    edits: [
+      ['SessionTable.drain', 'await Promise.race([answered, delay(LAST_ANSWERS_MS, undefined, { ref: false })]);', ''],
+    ],
+  },
+  {
+    name: 'FM-32 discards before what is discarded was kept',
+    tests: ['test/unit/hub/cluster/replica-reject.test.ts'],
+    edits: [
+      [
+        'Replica.persist',
+        'await this.diskFull.run(() => this.parts.saveRejected(replaced));',
+        'void this.parts.saveRejected(replaced);',
+      ],
+    ],
+  },
+  {
+    name: 'a proof may be used again',
+    tests: ['test/security/peer-authentication.test.ts'],
+    edits: [['proofOf', 'const nonces = [dialNonce, acceptNonce];', 'const nonces = [dialNonce];']],
+  },
+  {
+    name: 'FM-36 sessions at other nodes outlive a revocation',
+    tests: ['test/integration/cluster/three-nodes.test.ts'],
+    edits: [['StateMachine.applyBatch', "this.emit('clients');", '']],
+  },
+  {
+    name: 'FM-31 a leader that was killed is never replaced',
+    tests: ['test/integration/cluster/three-nodes.test.ts'],
+    grep: 'kill -9',
+    edits: [
+      [
+        'Replica.tick',
+        'this.act((core) => core.tick());',
+        "if (this.parts.machine.now.index < 8 || this.role === 'leader') this.act((core) => core.tick());",
+      ],
+      ['Replica.constructor', '() => this.act((core) => core.campaign()),', '() => undefined,'],
+    ],
+  },
+  {
+    name: 'feed: rows move while somebody works in the list',
+    tests: EXTENSION,
+    edits: [['FeedModel.arrive', 'if (this.holding) source.held', 'if (false) source.held']],
+  },
+  {
+    name: 'feed: grows without end',
+    tests: EXTENSION,
+    edits: [['Source.show', 'all.length <= MAX_FEED_ENTRIES', 'true']],
+  },
+  {
+    name: 'state: a refusal looks like an outage',
+    tests: EXTENSION,
+    edits: [['stateOf', "sync.lastError === undefined ? offline : 'refused'", 'offline']],
+  },
+  {
+    name: 'lens: an edited entry counts as shared',
+    tests: EXTENSION,
+    edits: [['lensTitle', 'state.sha256 === sha256', 'true']],
+  },
+  {
+    name: 'takes an append for done that came second in a shared log',
+    tests: SHARED,
+    edits: [
+      [
+        'SharedEngine.store',
+        'if (!(await log.append(this.state.head, lines, redacted))) return false;',
+        'await log.append(this.state.head, lines, redacted);',
+      ],
+    ],
+  },
+  {
+    name: 'does not notice that a shared log was restored to an older state',
+    tests: SHARED,
+    edits: [['SharedEngine.takeIn', '!isSameHistory || head.sequence < state.head.sequence ||', '']],
+  },
+  {
+    name: 'says of what a lost connection may have written that it was refused',
+    tests: SHARED,
+    edits: [['SharedEngine.refuse', "isMaybeDone ? 'unknown' : error.outcome", 'error.outcome']],
+  },
+  {
+    name: 'trusts an old primary of PostgreSQL that came back alone',
+    tests: ['test/integration/postgres/failover.test.ts'],
+    edits: [['HubNodes.note', 'if (own !== undefined)', 'if (own === undefined)']],
+  },
+  {
+    name: 'uses a built-in SQLite that has no full-text search',
+    tests: ['test/integration/cli/sqlite-fallback.test.ts'],
+    edits: [['nodeBuild', 'probeFeatures(new DatabaseSync(PROBE_URI));', '']],
+  },
+  {
+    name: 'finds nothing instead of reporting a cache that cannot be opened',
+    tests: ['test/integration/cli/sqlite-fallback.test.ts'],
+    edits: [['searchEntries', '!wasCacheSearched', 'false']],
+  },
+  {
+    name: 'stays healthy with an unusable search index',
+    tests: ['test/fault-injection/failure-modes/alerts.test.ts'],
+    grep: 'search_index',
+    edits: [['PageIndex.monitor', 'error instanceof HubError &&', 'false &&']],
+  },
+  {
+    name: 'issues a repository token that an old node does not restrict',
+    tests: ['test/compat/mixed-cluster.test.ts'],
+    edits: [['clientSince', 'isRepository ||', '']],
+  },
+  {
+    name: 'registers a guest that an old node does not restrict',
+    tests: ['test/compat/mixed-cluster.test.ts'],
+    edits: [['clientSince', 'record.is_guest === true', 'false']],
+  },
+  {
+    name: 'leaves a person behind when an agent token is rejected',
+    tests: ['test/compat/mixed-cluster.test.ts'],
+    edits: [['PeopleAdmin.invite', 'request.machine && RESTRICTED_TOKEN_VERSION', 'undefined']],
+  },
+  {
+    name: 'lets an old node approve all clients of a person',
+    tests: ['test/compat/mixed-cluster.test.ts'],
+    edits: [['ClientAdmin.grant', 'this.leavesPending(clientId, change)', 'false']],
+  },
+  {
+    name: 'assumes that an unreachable node is upgraded',
+    tests: ['test/compat/mixed-cluster.test.ts'],
+    edits: [['MemberDirectory.running', 'this.requiredVersion()', 'this.commandVersion']],
+  },
+  {
+    name: 'connects to an old node although restricted tokens exist',
+    tests: ['test/compat/mixed-cluster.test.ts'],
+    edits: [['MemberDirectory.versionProblem', 'required === 1', 'true']],
+  },
+  {
+    name: 'lets an old hub open a database with an agent token',
+    tests: ['test/integration/postgres/mixed-versions.test.ts'],
+    edits: [['machineSince', 'is_agent === true', 'false']],
+  },
+  {
+    name: 'omits the read limits of agents from the client list',
+    tests: ['test/integration/hub/mcp-endpoint-limits.test.ts'],
+    edits: [['agentsOf', 'is_agent === true', 'false']],
+  },
+  {
+    name: 'writes over PostgreSQL what an older hub does not understand',
+    tests: ['test/integration/postgres/database-outages.test.ts'],
+    edits: [['withoutUnsupported', 'commandVersion < commandSince(command)', 'false']],
+  },
+  {
+    name: 'a newcomer that asks for recent entries reads years',
+    tests: ['test/integration/hub/publish-listen.test.ts'],
+    edits: [['lastBefore', 'found === undefined ?', 'true ?']],
+  },
+  {
+    name: 'a new node counts the entries of earlier days against the limit of today',
+    tests: ['test/unit/hub/server/admission-rules.test.ts'],
+    edits: [['DailyBytes.count', 'if (!received_at.startsWith(this.day)) continue;', '']],
+  },
+  {
+    name: 'a word with an accent is only found by those who type it',
+    tests: ['test/unit/core/search/search.test.ts'],
+    edits: [['stem', 'withoutAccents(', '(']],
+  },
+  {
+    name: 'a command forgets the addresses that a hub names',
+    tests: ['test/fault-injection/failure-modes/advertised-addresses.test.ts'],
+    edits: [['keepAddresses', 'usableAddresses(hello.cluster)', '[]']],
+  },
+  {
+    name: 'a trouble without a line in the log',
+    tests: ['test/fault-injection/failure-modes/alerts.test.ts'],
+    grep: 'certificate',
+    edits: [['Troubles.list', 'this.log.warn(', 'void (']],
+  },
+  {
+    name: 'a full disk that has space again is not noticed',
+    tests: ['test/fault-injection/failure-modes/alerts.test.ts'],
+    grep: 'disk_full$',
+    edits: [['openFileEngine', '!loop.isClosing', 'false']],
+  },
+  {
+    name: 'a lost key is replaced without a word',
+    tests: ['test/fault-injection/failure-modes/lost-hub-key.test.ts'],
+    edits: [['refuseNewKey', 'connected === 0', 'connected >= 0']],
+  },
+  {
+    name: 'copies the title of an entry into a reference to it',
+    tests: ['test/integration/cli/entry-references.test.ts'],
+    grep: 'only to users',
+    edits: [
+      [
+        'referenceTo',
+        '({ origin, id }: Reference): string =>',
+        "({ origin, id, title = '' }: Reference): string => title +",
+      ],
+    ],
+  },
+  {
+    name: 'shows the title of a referenced entry to a user who may not read it',
+    tests: ['test/integration/cli/entry-references.test.ts'],
+    grep: 'only to users',
+    edits: [['titledContent', ' and ${READABLE}`', '`']],
+  },
+  {
+    name: 'does not list the entries that copied a retracted title',
+    tests: ['test/integration/cli/entry-references.test.ts'],
+    grep: 'released version',
+    edits: [['LogSummary.read', 'this.indexCopies(line);', '']],
+  },
+  {
+    name: 'lists copies in projects that the user may not read',
+    tests: ['test/integration/cli/entry-references.test.ts'],
+    grep: 'full copy',
+    edits: [['findCopiesOnHub', ' && isVisible(marker, entry)', '']],
+  },
+  {
+    name: 'shares an edit from a branch that lacks the newest version',
+    tests: ['test/integration/cli/outdated-versions.test.ts'],
+    grep: 'no command or tool',
+    edits: [
+      ['VersionHistory.isLeftBehind', 'if (first === undefined) return false;', 'if (Date.now() > 0) return false;'],
+    ],
+  },
+  {
+    name: 'lets a branch from before a revert undo it',
+    tests: ['test/integration/cli/outdated-versions.test.ts'],
+    grep: 'a revert is shared',
+    edits: [['hasNewest', 'return !isRevert ||', 'return true ||']],
+  },
+  {
+    name: 'lets publish --merged on an old branch undo a correction',
+    tests: ['test/integration/cli/outdated-versions.test.ts'],
+    grep: 'shallow clone',
+    edits: [['isBehindDefaultBranch', 'if (ref === undefined) return ', 'if (ref === undefined) return false && ']],
+  },
+  {
+    name: 'sends a queued version after a newer one has reached the hub',
+    tests: ['test/integration/cli/outdated-versions.test.ts'],
+    grep: 'queued offline',
+    edits: [['drainOutbox', 'rejected.length > 0', 'false']],
+  },
+  {
+    name: 'leaves a back-filled old version as the newest one',
+    tests: ['test/integration/cli/outdated-versions.test.ts'],
+    grep: 'back-fill',
+    edits: [['OutdatedVersions.check', 'of gaps)', 'of gaps.slice(0, 0))']],
+  },
+  {
+    name: 'cuts a whole last line that has lost its line feed',
+    tests: ['test/fault-injection/failure-modes/corrupt-log.test.ts'],
+    grep: 'without its line feed',
+    edits: [
+      ['endLastLine', 'if ((await log.size()) !== length - 1) return false;', 'if (Date.now() > 0) return false;'],
+    ],
+  },
+  {
+    name: 'cache: an abandoned database keeps retracted text',
+    tests: ['test/security/retracted-copies.test.ts'],
+    grep: 'previous release',
+    edits: [['pruneCaches', '!used.has(name)', 'false']],
+  },
+  {
+    name: "cache: other projects' databases keep retracted text",
+    tests: ['test/security/retracted-copies.test.ts'],
+    grep: 'after sync',
+    edits: [['ReceivedEntries.erase', '!fs.existsSync(this.file)', 'true']],
+  },
+  {
+    name: "cache: other projects' exports keep retracted text",
+    tests: ['test/security/retracted-copies.test.ts'],
+    grep: 'after sync',
+    edits: [['eraseFromExport', 'types.length === 0', 'true']],
+  },
+  {
+    name: 'cache: the legacy mirror keeps retracted text',
+    tests: ['test/security/retracted-copies.test.ts'],
+    grep: 'after sync',
+    edits: [['eraseFromEarlierMirror', 'affected.length > 0', 'false']],
+  },
+  {
+    name: "cache: other clones' ledgers keep retracted text",
+    tests: ['test/security/retracted-copies.test.ts'],
+    grep: 'other clones',
+    edits: [['eraseFromLedger', 'files.length === 0', 'true']],
+  },
+  {
+    name: 'cache: a late upgrade restores retracted text',
+    tests: ['test/security/retracted-copies.test.ts'],
+    grep: 'upgrades later',
+    edits: [['addUnlessRetracted', '!retracted.has(entryKey(entry))', 'true']],
+  },
+  {
+    name: 'cache: retract omits a journal that holds the text',
+    tests: ['test/security/retracted-copies.test.ts'],
+    grep: 'are listed',
+    edits: [['journalContains', 'return true', 'return false']],
+  },
+  {
+    name: 'cache: a revoked project reads the shared cache',
+    tests: ['test/integration/cli/shared-cache.test.ts'],
+    grep: 'revoked',
+    edits: [['SyncClient.connect', 'isRejected && !signal.aborted', 'false']],
+  },
+  {
+    name: 'cache: an unapproved project reads the shared cache',
+    tests: ['test/integration/cli/shared-cache.test.ts'],
+    grep: 'approves',
+    edits: [['SyncClient.listen', 'await intake.freeze()', 'void 0']],
+  },
+  {
+    name: 'cache: a new subscription starts with an empty cache',
+    tests: ['test/integration/cli/shared-cache.test.ts'],
+    grep: 'subscription',
+    edits: [['carryOver', 'target.file === source.file', 'true']],
+  },
+];

@@ -1,0 +1,170 @@
+// `npm run test:mutants`: builds the software with one bug of mutants.mjs at a time, and names the test that finds it.
+//   -- --only WORD     only bugs whose name or place contains it
+//   -- --changed [--minutes N]   only bugs in files whose code changed within the last day of history, or is not committed
+//                                yet; after N minutes no more of them begin, and each commit begins with others
+// Ends with `N passed, N failed`. A bug that no test finds is a failure. Several run at once, at low priority.
+import { transformSync } from 'esbuild';
+import { execFileSync, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { bundleProducts, bundleTests } from '../../../esbuild.mjs';
+import { WITHOUT_CERTIFICATES } from '../../../scripts/suites.mjs';
+import { mutants } from './mutants.mjs';
+import { edited, patched } from './patched.mjs';
+
+/** One more than there are cores: tests of the built command mostly wait for its processes. */
+const AT_ONCE = os.availableParallelism() + 1;
+const MAX_MS = 180_000;
+const OUT = 'dist-test/mutants';
+/** Tests in these folders run the source itself, all others the built `ctx`. */
+const RUNS_SOURCE = /^test\/(?:unit|fault-injection\/simulation|integration\/conformance\/(?:engine|raft))\b/;
+
+function testFiles(names) {
+  return names.flatMap((name) =>
+    fs.statSync(name).isDirectory()
+      ? fs
+          .readdirSync(name, { recursive: true })
+          .filter((file) => file.endsWith('.test.ts'))
+          .map((file) => path.join(name, file))
+      : [name],
+  );
+}
+
+/** The first failing test's title, or `undefined` when all pass. */
+function firstFailure(folder, grep, retries) {
+  return new Promise((resolve) => {
+    const tests = path.posix.join(folder, 'test/**/*.test.js');
+    const args = ['node_modules/mocha/bin/mocha.js', '--config', 'test/support/mocha.json', '--retries', retries];
+    if (grep !== undefined) args.push('--grep', grep);
+    const child = spawn(process.execPath, [...args, '--reporter', 'json', '--bail', tests], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+      // Its own process group, so that a test that hangs is killed together with its child processes.
+      detached: true,
+      env: {
+        ...process.env,
+        ...WITHOUT_CERTIFICATES,
+        CTX_DIST: path.resolve(folder, 'dist'),
+        CTX_CODE_CACHE: path.resolve(folder, 'code-cache'),
+      },
+    });
+    os.setPriority(child.pid, 10);
+    const timer = setTimeout(() => {
+      process.kill(-child.pid, 'SIGKILL');
+      resolve(`no result within ${MAX_MS / 1000} s`);
+    }, MAX_MS);
+    let out = '';
+    child.stdout.setEncoding('utf8').on('data', (text) => (out += text));
+    child.once('close', (code) => {
+      clearTimeout(timer);
+      if (code === 0) return resolve(undefined);
+      const at = out.search(/^\{$/m);
+      const report = at === -1 ? undefined : JSON.parse(out.slice(at));
+      return resolve(report?.failures[0]?.fullTitle ?? `mocha ended with exit code ${code}`);
+    });
+  });
+}
+
+/** The test that finds these edits. */
+async function hunt(folder, { edits, tests, grep }, retries = '0') {
+  const plugins = [patched(edits)];
+  try {
+    await bundleTests(testFiles(tests), path.posix.join(folder, 'test'), plugins);
+    if (!tests.every((test) => RUNS_SOURCE.test(test))) await bundleProducts(path.posix.join(folder, 'dist'), plugins);
+    return await firstFailure(folder, grep, retries);
+  } finally {
+    fs.rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+const git = (...args) => execFileSync('git', args, { encoding: 'utf8', maxBuffer: 2 ** 28 }).trim();
+
+/** What a source does, without its types, comments, layout, and the names of the files that it imports. */
+function codeOf(text) {
+  const { code } = transformSync(text, { loader: 'ts', legalComments: 'none' });
+  return code.replaceAll(/^(?:import|export)\b[^;(=]*\bfrom .*;$/gm, '');
+}
+
+/** Files whose code differs from that of a day before. A file that only moved does not. */
+function changedFiles() {
+  const newest = Number(git('log', '-1', '--format=%ct'));
+  const base =
+    git('rev-list', '-1', `--before=${newest - 86_400}`, 'HEAD') || git('rev-list', '--max-parents=0', 'HEAD');
+  const rows = git('diff', '--name-status', '--find-renames=50%', '--diff-filter=d', base, '--', '*.ts').split('\n');
+  const changed = rows.filter((row) => {
+    const [kind, before, after = before] = row.split('\t');
+    return !/^[MR]/.test(kind) || codeOf(git('show', `${base}:${before}`)) !== codeOf(fs.readFileSync(after, 'utf8'));
+  });
+  return new Set(changed.map((row) => row.split('\t').at(-1)));
+}
+
+const commit = git('rev-parse', 'HEAD');
+/** An order that differs by commit, and is the same each time for one. */
+const shuffled = (list) => {
+  const rank = ({ name }) => createHash('sha256').update(`${commit} ${name}`).digest('hex');
+  return list.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
+};
+
+/** The bugs to plant, and how long to go on planting them. */
+function chosen() {
+  const [option, word, ...more] = process.argv.slice(2);
+  const filesOf = ({ edits }) => [...edited(edits).keys()];
+  if (option === undefined) return { picked: mutants };
+  const minutes = word === undefined ? Infinity : Number(word === '--minutes' ? more[0] : undefined);
+  if (option === '--changed' && minutes > 0) {
+    const changed = changedFiles();
+    return { picked: shuffled(mutants.filter((each) => filesOf(each).some((file) => changed.has(file)))), minutes };
+  }
+  const picked =
+    option === '--only' && more.length === 0
+      ? mutants.filter((mutant) => [mutant.name, ...filesOf(mutant)].some((text) => text.includes(word)))
+      : [];
+  if (picked.length > 0) return { picked };
+  console.error(
+    'Usage: npm run test:mutants [-- --changed [--minutes N] | --only WORD], a word from the name or the file of a bug',
+  );
+  process.exit(64);
+}
+
+const { picked, minutes } = chosen();
+if (picked.length === 0) {
+  console.log('No planted bug is in a file that changed.\n\n0 passed, 0 failed');
+  process.exit(0);
+}
+fs.rmSync(OUT, { recursive: true, force: true });
+const counts = { passed: 0, failed: 0 };
+// Only tests that pass without any bug can find bugs. Those of the built `ctx` take minutes. Before `--changed`, all
+// have run.
+const onSource =
+  minutes === undefined ? picked.flatMap(({ tests }) => tests).filter((test) => RUNS_SOURCE.test(test)) : [];
+const healthy =
+  onSource.length === 0
+    ? undefined
+    : await hunt(path.posix.join(OUT, '0'), { edits: [], tests: [...new Set(onSource)] }, '1');
+if (healthy !== undefined) {
+  console.log(`FAILED  mutants: without any bug this test fails: ${healthy}\n\n0 passed, 1 failed`);
+  process.exit(1);
+}
+const queue = picked.map((mutant, at) => async () => {
+  const began = performance.now();
+  const test = await hunt(path.posix.join(OUT, `${at + 1}`), mutant);
+  counts[test === undefined ? 'failed' : 'passed'] += 1;
+  const seconds = ((performance.now() - began) / 1_000).toFixed(0);
+  console.log(
+    `${test === undefined ? 'SURVIVED ' : 'killed   '} ${mutant.name} (${seconds} s)${test === undefined ? '' : `\n          by: ${test}`}`,
+  );
+});
+const endMs = (minutes ?? Infinity) * 60_000;
+await Promise.all(
+  Array.from({ length: AT_ONCE }, async () => {
+    while (queue.length > 0 && performance.now() < endMs) await queue.shift()();
+  }),
+);
+fs.rmSync(OUT, { recursive: true, force: true });
+if (queue.length > 0) {
+  const tried = picked.length - queue.length;
+  console.log(`\nPlanted ${tried} of ${picked.length} bugs within ${minutes} min. The campaign plants all of them.`);
+}
+console.log(`\n${counts.passed} passed, ${counts.failed} failed`);
+process.exitCode = counts.failed > 0 ? 1 : 0;

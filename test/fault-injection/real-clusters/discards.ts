@@ -1,0 +1,89 @@
+/**
+ * Scenarios in which a leader is cut off with entries that no other node has. In the end, its `entries.jsonl.rejected`
+ * has exactly those that were never committed, and no other node's file has any. Meanwhile, writers publish to the
+ * other nodes.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import type { Lab, LabNode } from '../../support/cluster-lab/lab';
+import { rejectedIds } from '../../support/cluster-clients';
+import { logEntries } from '../../support/hub-log';
+import { until } from '../../support/processes';
+import type { Scenario } from './scenario';
+
+const GO_ON = 300;
+const IN_VAIN = 12;
+
+/** Cuts the leader off and publishes entries to it that it accepts but cannot replicate. */
+async function takenInVain(lab: Lab): Promise<{ cutOff: LabNode; others: readonly LabNode[]; ids: readonly string[] }> {
+  const cutOff = await lab.leader();
+  const others = lab.others(cutOff);
+  const [first] = others;
+  assert.ok(first !== undefined);
+  await lab.part([cutOff], others);
+  const ids = Array.from({ length: IN_VAIN }, (_, at) => `vain-${at + 1}`);
+  // Publish at once, because the leader steps down as soon as it notices that it has no followers.
+  const told = await lab.writers.once(cutOff.address, ids);
+  assert.deepEqual(new Set(told.map(({ kind }) => kind)), new Set(['unknown']), 'it took them in');
+  await lab.faultSeen(cutOff, first);
+  await lab.leader(others);
+  await lab.writers.more(GO_ON);
+  return { cutOff, others, ids };
+}
+
+/** Checks that the node has decided about its discarded entries, and rejected exactly these. */
+async function rejectedAre(lab: Lab, node: LabNode, ids: readonly string[]): Promise<void> {
+  const waiting = path.join(node.dataDir, 'raft', 'discarded.jsonl');
+  await until('the verdict has come', () => rejectedIds(node).length > 0 && !fs.existsSync(waiting), 60_000);
+  assert.deepEqual(rejectedIds(node).toSorted(), ids.toSorted());
+  for (const other of lab.others(node)) assert.deepEqual(rejectedIds(other), []);
+  const logged = new Set(logEntries(node.dataDir).map(({ id }) => id));
+  for (const id of ids) assert.ok(!logged.has(id), `${id} was rejected and is in the log`);
+}
+
+async function healed(lab: Lab): Promise<void> {
+  const { cutOff, ids } = await takenInVain(lab);
+  await lab.heal();
+  await rejectedAre(lab, cutOff, ids);
+  await lab.writers.more(GO_ON);
+}
+
+/**
+ * The restarted node finds entries in its Raft log that it has to discard, and is killed again before it has decided
+ * about them.
+ */
+async function restarted(lab: Lab): Promise<void> {
+  const { cutOff, ids } = await takenInVain(lab);
+  await lab.kill(cutOff);
+  await lab.heal();
+  await lab.restart(cutOff);
+  const waiting = path.join(cutOff.dataDir, 'raft', 'discarded.jsonl');
+  await until('it discards them', () => fs.existsSync(waiting), 30_000);
+  await lab.kill(cutOff);
+  assert.deepEqual(rejectedIds(cutOff), []);
+  await lab.restart(cutOff);
+  await rejectedAre(lab, cutOff, ids);
+  await lab.writers.more(GO_ON);
+}
+
+/** A client without a definite answer sends half of the entries to another node. */
+async function committedElsewhere(lab: Lab): Promise<void> {
+  const { cutOff, others, ids } = await takenInVain(lab);
+  const [again, never] = [ids.slice(0, IN_VAIN / 2), ids.slice(IN_VAIN / 2)];
+  const told = await lab.writers.once((await lab.leader(others)).address, again);
+  assert.deepEqual(new Set(told.map(({ kind }) => kind)), new Set(['ok']));
+  await lab.heal();
+  await rejectedAre(lab, cutOff, never);
+  await lab.writers.more(GO_ON);
+}
+
+export const discards: readonly Scenario[] = [
+  { title: '3 nodes: a leader that was cut off discards what nobody else has', nodes: 3, run: healed },
+  { title: '3 nodes: a leader that was cut off is killed twice before it is rid of that', nodes: 3, run: restarted },
+  {
+    title: '5 nodes: what a leader discards was committed by others, but for a part',
+    nodes: 5,
+    run: committedElsewhere,
+  },
+];

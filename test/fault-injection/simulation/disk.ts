@@ -1,0 +1,135 @@
+/**
+ * A simulated disk with one journal per server. Records are durable, cached or in flight. A kill keeps the cache. A
+ * power failure loses, tears or keeps unsynced data, and undoes a rename unless the folder was synced.
+ */
+import { EMPTY_CONFIGURATION } from '../../../hub/cluster/raft/configuration';
+import { LOG_START, type Entry, type HardState, type Snapshot } from '../../../hub/cluster/raft/message';
+import type { Random } from './random';
+
+export type DiskRecord =
+  | { readonly kind: 'hard-state'; readonly hardState: HardState }
+  | { readonly kind: 'truncate'; readonly from: number }
+  | { readonly kind: 'entry'; readonly entry: Entry }
+  | { readonly kind: 'snapshot'; readonly snapshot: Snapshot }
+  /** Torn or filled with zeros, so its checksum is wrong. */
+  | { readonly kind: 'garbage' };
+
+export interface DiskState {
+  readonly hardState: HardState;
+  readonly snapshot: Snapshot;
+  readonly entries: readonly Entry[];
+  /** Number of valid records. */
+  readonly valid: number;
+}
+
+export const NO_SNAPSHOT: Snapshot = { ...LOG_START, configuration: EMPTY_CONFIGURATION, data: new Uint8Array() };
+
+/** The state that a restarted server finds: everything before the first incomplete record. */
+export function replay(records: readonly DiskRecord[], count = records.length): DiskState {
+  let hardState: HardState = { term: 0, vote: 0, commit: 0 };
+  let snapshot = NO_SNAPSHOT;
+  const entries: Entry[] = [];
+  let valid = 0;
+  for (; valid < count; valid += 1) {
+    const record = records[valid];
+    if (record === undefined || record.kind === 'garbage') break;
+    if (record.kind === 'hard-state') hardState = record.hardState;
+    else if (record.kind === 'snapshot') {
+      snapshot = record.snapshot;
+      entries.length = 0;
+    } else if (record.kind === 'truncate') entries.length = Math.max(0, record.from - snapshot.index - 1);
+    else if (record.entry.index === snapshot.index + entries.length + 1) entries.push(record.entry);
+  }
+  const commit = Math.max(hardState.commit, snapshot.index);
+  return { hardState: { ...hardState, commit }, snapshot, entries, valid };
+}
+
+class JournalFile {
+  /** Number of records, from the first on, that survive a power failure. */
+  durable = 0;
+  /** The state of the durable records read so far. Computing it again each time would take most of a long run. */
+  private state: DiskState | undefined;
+  private read = 0;
+  constructor(readonly records: DiskRecord[]) {}
+
+  durableState(): DiskState {
+    if (this.state === undefined || this.read !== this.durable) this.state = replay(this.records, this.durable);
+    this.read = this.durable;
+    return this.state;
+  }
+
+  /** Removes records. New ones may replace them. */
+  cut(length: number): void {
+    this.records.length = Math.min(length, this.records.length);
+    this.durable = Math.min(this.durable, this.records.length);
+    this.state = undefined;
+  }
+}
+
+export class SimulatedDisk {
+  private current = new JournalFile([]);
+  /** The folder's content after a power failure. */
+  private linked = this.current;
+
+  get records(): readonly DiskRecord[] {
+    return this.current.records;
+  }
+
+  get length(): number {
+    return this.current.records.length;
+  }
+
+  /** The minimum that survives a power failure. */
+  durableState(): DiskState {
+    return this.linked.durableState();
+  }
+
+  write(records: readonly DiskRecord[]): void {
+    this.current.records.push(...records);
+  }
+
+  /** Simulates a process that ended during a write: some of it is in the cache, and its last record may be torn. */
+  writePart(records: readonly DiskRecord[], random: Random): void {
+    const whole = random.between(0, records.length);
+    this.write(records.slice(0, whole));
+    if (whole < records.length && random.chance(0.5)) this.write([{ kind: 'garbage' }]);
+  }
+
+  /** Makes everything up to `length` durable, and also the file's new length. */
+  sync(length = this.length): void {
+    this.current.durable = Math.max(this.current.durable, length);
+  }
+
+  /** Loses all unsynced data, as after a failed sync. A process that continues does not notice. */
+  loseUnsynced(goesOn: boolean): void {
+    const { records, durable } = this.current;
+    if (goesOn) for (let at = durable; at < records.length; at += 1) records[at] = { kind: 'garbage' };
+    else this.cut(durable);
+  }
+
+  cut(length: number): void {
+    this.current.cut(length);
+  }
+
+  /** Replaces the file. Without `syncFolder`, a power failure restores the old one. */
+  replace(records: readonly DiskRecord[]): void {
+    this.current = new JournalFile([...records]);
+    this.current.durable = records.length;
+  }
+
+  syncFolder(): void {
+    this.linked = this.current;
+  }
+
+  powerCut(random: Random): void {
+    if (random.chance(0.5)) this.current = this.linked;
+    else this.linked = this.current;
+    const { records, durable } = this.current;
+    const kept = random.between(durable, records.length);
+    const torn = kept < records.length && random.chance(0.5);
+    this.current.cut(kept);
+    if (torn) records.push({ kind: 'garbage' });
+    this.current.durable = Math.min(durable, records.length);
+    this.linked = this.current;
+  }
+}

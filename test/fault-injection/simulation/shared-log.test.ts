@@ -1,0 +1,316 @@
+/**
+ * Three hub processes over one shared log, with every fault that a database and the connection to it can have.
+ * Acknowledged entries are stored once, in one order, and every listener sees them. `CTX_SHARED_SEEDS` sets the number
+ * of seeds, `CTX_SHARED_FROM` the first.
+ */
+import assert from 'node:assert/strict';
+import { HubError } from '../../../core/base/errors';
+import type { LogEngine } from '../../../hub/engine/log-engine';
+import { openSharedEngine } from '../../../hub/engine/shared-log/shared-engine';
+import { type Command, COMMAND_VERSION } from '../../../hub/state/commands';
+import { idOf } from '../../integration/conformance/engine/recorder';
+import { entry, publish, record } from '../../support/entries';
+import { checkHistory, type Listening, type Operation, type Told } from '../../support/history';
+import { scaled } from '../../support/scale';
+import { EventQueue } from './event-queue';
+import { Random } from './random';
+import { type LogStatements, Unreached } from '../../../hub/engine/shared-log/shared-log';
+import { type Fault, SimulatedDatabase, SimulatedLog } from './simulated-log';
+
+const SEEDS = Number(process.env['CTX_SHARED_SEEDS'] ?? scaled(150, 20_000));
+const FROM = Number(process.env['CTX_SHARED_FROM'] ?? 1);
+const PROCESSES = 3;
+const PUBLISHERS = 4;
+const ENTRIES_EACH = 12;
+/** More than any simulated run needs. */
+const MAX_EVENTS = 200_000;
+const SECRET = 'secret';
+
+interface HubProcess {
+  readonly name: string;
+  readonly log: SimulatedLog;
+  readonly engine: LogEngine;
+}
+
+const isDead = ({ log }: HubProcess): boolean => log.isClosed;
+
+const turn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
+
+class World {
+  readonly queue = new EventQueue();
+  readonly random: Random;
+  readonly database: SimulatedDatabase;
+  readonly processes: HubProcess[] = [];
+  readonly listeners: Listening[] = [];
+  operations: Operation[] = [];
+  diverged = 0;
+  private restores = 0;
+  private opened = 0;
+  private clock = 0;
+
+  constructor(seed: number) {
+    this.random = new Random(seed);
+    this.database = new SimulatedDatabase(this.queue, this.random);
+  }
+
+  /** Lets virtual time pass until the work is done. */
+  async until<T>(work: Promise<T>): Promise<T> {
+    const state = { isOver: false };
+    const over = (): void => void (state.isOver = true);
+    work.then(over, over);
+    for (let events = 0; ; events++) {
+      await turn();
+      if (state.isOver) return work;
+      assert.ok(this.queue.step(), 'everybody waits, and nothing comes');
+      assert.ok(events < MAX_EVENTS, 'the work does not come to an end');
+    }
+  }
+
+  rest(ms: number): Promise<void> {
+    return new Promise((resolve) => this.queue.after(ms, resolve));
+  }
+
+  /** @param through replaces parts of the connection to the database */
+  async start(place: number, through: Partial<LogStatements> = {}): Promise<void> {
+    const log = new SimulatedLog(this.database);
+    const name = `hub-${place}.${this.opened++}`;
+    const hub: HubProcess = {
+      name,
+      log,
+      engine: await openSharedEngine({
+        log: Object.assign(log, through),
+        processes: {
+          describe: () => ({ engine: 'simulated' }),
+          addresses: () => [],
+          otherAddresses: () => [],
+          handOver: () => Promise.resolve(),
+          refresh: () => Promise.resolve(),
+          running: () => [{ address: name, commandVersion: COMMAND_VERSION }],
+          troubles: () => [],
+        },
+        maxAuthAgeMs: Infinity,
+        clock: {
+          now: () => 1_769_850_000_000 + this.queue.now,
+          monotonic: () => this.queue.now,
+          pause: (ms) => this.rest(ms),
+        },
+        crash: (error) => {
+          assert.equal(error.code, 'diverged');
+          this.diverged++;
+          this.kill(place);
+        },
+      }),
+    };
+    this.processes[place] = hub;
+    const seen: { sequence: number; id: string }[] = [];
+    this.listeners.push({ client: name, after: hub.engine.head().sequence, seen });
+    hub.engine.onCommit((lines) => {
+      if (!isDead(hub)) for (const { sequence, bytes } of lines) seen.push({ sequence, id: idOf(bytes) });
+    });
+  }
+
+  /** Kills the process and starts it again at once, like a service manager. */
+  kill(place: number): void {
+    const hub = this.processes[place];
+    if (hub === undefined || isDead(hub)) return;
+    hub.log.die();
+    void this.startAgain(place);
+  }
+
+  private async startAgain(place: number): Promise<void> {
+    for (let isUp = false; !isUp;) {
+      isUp = await this.start(place).then(
+        () => true,
+        (error: unknown) => {
+          assert.ok(error instanceof HubError && error.code === 'no_leader');
+          return false;
+        },
+      );
+    }
+  }
+
+  /** Answers from a dead process do not arrive. */
+  async ask(command: Command): Promise<readonly Told[]> {
+    const hub = this.random.oneOf(this.processes);
+    if (hub === undefined || isDead(hub)) return [];
+    const dies = new Promise<void>((resolve) => {
+      const look = (): void => (isDead(hub) ? resolve() : this.queue.after(500, look));
+      look();
+    });
+    try {
+      const result = await Promise.race([hub.engine.propose(command), dies]);
+      if (isDead(hub) || result === undefined) return [];
+      if (result.kind === 'marked') return [{ kind: 'ok', sequence: result.sequence }];
+      if (result.kind === 'refused') return [{ kind: 'refused', code: result.error.code }];
+      if (result.kind !== 'published') return [{ kind: 'ok', sequence: 0 }];
+      return result.entries.map((each) =>
+        each.kind === 'refused' ? { kind: 'refused', code: each.error.code } : { kind: 'ok', sequence: each.sequence },
+      );
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+      if (isDead(hub) || error.outcome === 'unknown' || command.kind !== 'publish') return [];
+      return command.entries.map(() => ({ kind: 'refused', code: error.code }));
+    }
+  }
+
+  /**
+   * Publishes until the entry is acknowledged, like a client with an outbox, or gives up after a refusal. A refused
+   * entry must never appear.
+   */
+  async publisher(
+    client: string,
+    ids: readonly string[],
+    commandOf = (id: string): Command => publish(entry(id)),
+  ): Promise<void> {
+    for (const id of ids) {
+      let told: Told | undefined;
+      while (told?.kind !== 'ok' && (told?.kind !== 'refused' || this.random.chance(0.7))) {
+        const invoked = this.clock++;
+        const before = this.restores;
+        [told] = await this.ask(commandOf(id));
+        // If there was a restore meanwhile, the answer may be from before it.
+        if (this.restores !== before) told = undefined;
+        this.operations.push({ client, id, invoked, completed: this.clock++, told: told ?? { kind: 'unknown' } });
+        await this.rest(this.random.between(1, 400));
+      }
+    }
+  }
+
+  /** Publishes an entry and takes its text back. */
+  async redactor(): Promise<void> {
+    const { id, origin, type, client, timestamp } = entry(SECRET);
+    const mark = { kind: 'redacted', origin, type, ids: [id] } as const;
+    await this.publisher('redactor', [id]);
+    await this.publisher('redactor', ['mark'], (own) => ({
+      kind: 'mark',
+      mark: { id: own, content: 'Why', origin, client, timestamp, mark },
+    }));
+  }
+
+  async registrar(count: number): Promise<void> {
+    for (let i = 0; i < count; i++) {
+      while ((await this.ask({ kind: 'register', record: record(String(i), { client: `c-${i}` }) })).length === 0) {
+        await this.rest(100);
+      }
+    }
+  }
+
+  async adversary(mayRestore: boolean): Promise<void> {
+    for (let i = 0; i < 4; i++) {
+      const backup = this.database.contents;
+      await this.rest(this.random.between(200, 3_000));
+      const what = this.random.between(0, 3);
+      if (what === 0) this.database.fallSilent(this.random.between(100, 14_000));
+      else if (what === 1) this.kill(this.random.between(0, PROCESSES - 1));
+      else if (what === 2 && mayRestore) this.restore(backup);
+    }
+  }
+
+  /** Entries acknowledged since the backup are lost, and their clients publish them again. */
+  private restore(backup: SimulatedDatabase['contents']): void {
+    this.restores++;
+    this.database.restore(backup);
+    const kept = new Set(backup.lines.map(({ id }) => id));
+    this.operations = this.operations.map((operation) =>
+      operation.told.kind === 'ok' && !kept.has(operation.id) ? { ...operation, told: { kind: 'unknown' } } : operation,
+    );
+  }
+}
+
+async function run(seed: number): Promise<World> {
+  const world = new World(seed);
+  const { random, database } = world;
+  const mayRestore = random.chance(0.3);
+  await world.until(Promise.all(Array.from({ length: PROCESSES }, (_, place) => world.start(place))));
+  const work = Array.from({ length: PUBLISHERS }, (_, publisher) => {
+    // Neighbouring publishers share most ids.
+    const ids = Array.from({ length: ENTRIES_EACH }, (_, i) => `p-${i % 3 === 0 ? publisher : 'both'}-${i}`);
+    return world.publisher(`publisher-${publisher}`, ids);
+  });
+  await world.until(Promise.all([...work, world.redactor(), world.registrar(5), world.adversary(mayRestore)]));
+  database.trouble = 0;
+  // Pending writes of dead processes may still take effect. Wait until the last of them has reached everybody.
+  await world.until(world.rest(20_000));
+  const texts = database.contents.lines.map(({ bytes }) => Buffer.from(bytes).toString('utf8'));
+  const isMarked = texts.some((text) => text.includes('"type":"mark"'));
+  assert.equal(
+    texts.some((text) => text.includes(`Title of ${SECRET}`)),
+    !isMarked && texts.some((text) => text.includes(`"id":"${SECRET}"`)),
+    `seed ${seed}: the text that was taken back`,
+  );
+  const lines = database.contents.lines.map(({ sequence, id, digest }) => ({ sequence, id, text: digest }));
+  const isRestored = (database.counts.get('restored') ?? 0) > 0;
+  const history = {
+    operations: world.operations,
+    logs: [{ node: 'database', lines }],
+    // Before a restore, the listeners saw a different history.
+    listeners: isRestored ? [] : world.listeners,
+  };
+  assert.deepEqual(checkHistory(history), [], `seed ${seed}`);
+  for (const { engine, name } of world.processes) {
+    assert.deepEqual(
+      engine.head(),
+      { sequence: database.head.sequence, digest: database.head.digest },
+      `seed ${seed}: ${name}`,
+    );
+    if (!isRestored) assert.equal(engine.clients.list().length, 5, `seed ${seed}: clients of ${name}`);
+  }
+  return world;
+}
+
+describe('shared log simulation', () => {
+  it('after 10 s without the log, a publish that may have been written is unknown, and another one refused', async () => {
+    for (const isMaybeDone of [true, false]) {
+      const world = new World(1);
+      world.database.trouble = 0;
+      const append = (): Promise<never> => {
+        world.database.fallSilent(20_000);
+        return Promise.reject(new Unreached('The connection was lost.', isMaybeDone));
+      };
+      await world.until(world.start(0, { append }));
+      const [hub] = world.processes;
+      assert.ok(hub !== undefined);
+      await assert.rejects(world.until(hub.engine.propose(publish(entry('e-1')))), {
+        code: 'no_leader',
+        outcome: isMaybeDone ? 'unknown' : 'refused',
+      });
+      assert.ok(world.queue.now >= 10_000);
+    }
+  });
+
+  it('a publish and a stop get their turn, however often other processes write', async () => {
+    const world = new World(1);
+    world.database.trouble = 0;
+    await world.until(world.start(0));
+    const [hub] = world.processes;
+    assert.ok(hub !== undefined);
+    const { engine, log } = hub;
+    const { position } = log;
+    const wokenAgain: LogStatements['position'] = (own) => {
+      log.wake();
+      return position(own);
+    };
+    Object.assign(log, { position: wokenAgain });
+    const [, told] = await world.until(Promise.all([engine.caughtUp(), engine.propose(publish(entry('e-1')))]));
+    assert.equal(told.kind, 'published');
+    await world.until(engine.close());
+  });
+
+  it(`${SEEDS} seeds from ${FROM}: three processes keep one log through every fault`, async function () {
+    this.timeout(SEEDS * 1_000);
+    const injected = new Map<Fault, number>();
+    let diverged = 0;
+    let refused = 0;
+    for (let seed = FROM; seed < FROM + SEEDS; seed++) {
+      const world = await run(seed);
+      diverged += world.diverged;
+      refused += world.operations.filter(({ told }) => told.kind === 'refused').length;
+      for (const [fault, count] of world.database.counts) injected.set(fault, (injected.get(fault) ?? 0) + count);
+    }
+    if (SEEDS < 100) return;
+    assert.ok(refused > 0, 'some publishes were refused for certain');
+    const faults = ['moved', 'known', 'lost before', 'lost after', 'late', 'no contact', 'restored'] as const;
+    for (const fault of faults) assert.ok((injected.get(fault) ?? 0) > 0, `${fault} never happened`);
+    assert.ok(diverged > 0, 'a process noticed that the log was restored');
+  });
+});

@@ -1,0 +1,235 @@
+/**
+ * A shared log in memory, in virtual time. It simulates connections that are lost before, during and after a write,
+ * statements that take effect after their client is gone, times without contact, and a restore of an older state.
+ */
+import { type Cursor, emptyLogDigest, SPACE, splitLine } from '../../../core/protocol/log-line';
+import { entryKey } from '../../../core/entry/entry';
+import {
+  changesOf,
+  type ClientChange,
+  type LogStatements,
+  type Position,
+  type SharedLog,
+  Unreached,
+} from '../../../hub/engine/shared-log/shared-log';
+import type { ClientTable } from '../../../hub/state/client-table';
+import type { LogLine } from '../../../hub/state/hub-state';
+import { sha256 } from '../../../core/machine/files/sha256';
+import type { EventQueue } from './event-queue';
+import type { Random } from './random';
+
+const HUB_ID = '5e9f0c1a-0000-4000-8000-000000000001';
+const EMPTY: Cursor = { sequence: 0, digest: emptyLogDigest(HUB_ID, sha256) };
+
+function blank(line: LogLine): LogLine {
+  const parts = splitLine(line.bytes);
+  if (typeof parts === 'string') throw new Error(parts);
+  return { ...line, bytes: Buffer.from(line.bytes).fill(SPACE, parts.contentStart, parts.contentEnd) };
+}
+
+interface VersionedClient extends ClientChange {
+  readonly version: number;
+}
+
+/** The database's content. Arrays are never changed in place, so a shallow copy is a backup. */
+interface Contents {
+  readonly lines: readonly LogLine[];
+  readonly clientVersion: number;
+  readonly clients: readonly VersionedClient[];
+}
+
+export type Fault = 'moved' | 'known' | 'lost before' | 'lost after' | 'late' | 'no contact' | 'restored';
+
+export class SimulatedDatabase {
+  contents: Contents = { lines: [], clientVersion: 0, clients: [] };
+  readonly counts = new Map<Fault, number>();
+  /** How often a connection fails; 0 means never. */
+  trouble = 0.1;
+  /** Time until which there is no contact. */
+  private silentUntil = 0;
+  /** The process that has the turn, and those that wait for it. */
+  private holder: SimulatedLog | undefined;
+  private waiting: (() => void)[] = [];
+
+  constructor(
+    readonly queue: EventQueue,
+    readonly random: Random,
+  ) {}
+
+  note(fault: Fault): void {
+    this.counts.set(fault, (this.counts.get(fault) ?? 0) + 1);
+  }
+
+  get head(): Cursor {
+    return this.contents.lines.at(-1) ?? EMPTY;
+  }
+
+  get isSilent(): boolean {
+    return this.queue.now < this.silentUntil;
+  }
+
+  fallSilent(ms: number): void {
+    this.note('no contact');
+    this.silentUntil = this.queue.now + ms;
+  }
+
+  restore(backup: Contents): void {
+    this.note('restored');
+    this.contents = backup;
+  }
+
+  /** Runs the work as soon as no other process has the turn. */
+  async whenFree<T>(caller: SimulatedLog, run: () => T): Promise<T> {
+    while (this.holder !== undefined && this.holder !== caller) await new Promise<void>((go) => this.waiting.push(go));
+    return run();
+  }
+
+  take(caller: SimulatedLog): Promise<void> {
+    return this.whenFree(caller, () => {
+      // A caller that is gone does not get the turn.
+      if (!caller.isClosed) this.holder = caller;
+    });
+  }
+
+  release(caller: SimulatedLog): void {
+    if (this.holder !== caller) return;
+    this.holder = undefined;
+    for (const go of this.waiting.splice(0)) go();
+  }
+}
+
+/** The connection of one hub process to the database. */
+export class SimulatedLog implements SharedLog, LogStatements {
+  readonly hubId = HUB_ID;
+  readonly statements = this;
+  wake: () => void = () => undefined;
+  isClosed = false;
+
+  constructor(private readonly database: SimulatedDatabase) {
+    this.poll();
+  }
+
+  /** Ends the process: it sends no more requests and loses its turn. */
+  die(): void {
+    this.isClosed = true;
+    this.database.release(this);
+  }
+
+  private poll(): void {
+    if (this.isClosed) return;
+    this.wake();
+    this.database.queue.after(1_000, () => this.poll());
+  }
+
+  private travel(): Promise<void> {
+    const { queue, random } = this.database;
+    return new Promise((resolve) => queue.after(random.between(1, 8), resolve));
+  }
+
+  private fail(fault: Fault, isMaybeDone: boolean): never {
+    this.database.note(fault);
+    // A process that loses its connection also loses its turn.
+    this.database.release(this);
+    throw new Unreached(`simulated: ${fault}.`, isMaybeDone);
+  }
+
+  private async read<T>(look: (contents: Contents) => T): Promise<T> {
+    const { database } = this;
+    // A dead process waits forever.
+    if (this.isClosed) await new Promise(() => undefined);
+    await this.travel();
+    if (database.isSilent) throw new Unreached('simulated: no contact.');
+    if (database.random.chance(database.trouble / 4)) this.fail('lost before', false);
+    const found = look(database.contents);
+    await this.travel();
+    return found;
+  }
+
+  /** @param change returns the new contents, or the reason why there are none */
+  private async write(change: (contents: Contents) => Contents | 'moved' | 'known'): Promise<boolean> {
+    const { database } = this;
+    const { random, queue } = database;
+    if (this.isClosed) await new Promise(() => undefined);
+    await this.travel();
+    if (database.isSilent) throw new Unreached('simulated: no contact.');
+    if (random.chance(database.trouble)) this.fail('lost before', random.chance(0.5));
+    if (random.chance(database.trouble)) {
+      // The server continues a statement even if its client is gone.
+      queue.after(random.between(1, 3_000), () => void database.whenFree(this, () => this.apply(change)));
+      this.fail('late', true);
+    }
+    const done = await database.whenFree(this, () => this.apply(change));
+    if (done !== 'done') database.note(done);
+    else database.release(this);
+    if (random.chance(database.trouble)) this.fail('lost after', true);
+    await this.travel();
+    return done === 'done';
+  }
+
+  private apply(change: (contents: Contents) => Contents | 'moved' | 'known'): 'done' | 'moved' | 'known' {
+    const next = change(this.database.contents);
+    if (typeof next === 'string') return next;
+    this.database.contents = next;
+    return 'done';
+  }
+
+  readonly position = (own: Cursor): Promise<Position> =>
+    this.read(({ lines, clientVersion }) => {
+      const { sequence, digest } = lines.at(-1) ?? EMPTY;
+      const isSameHistory = own.sequence === 0 || lines[own.sequence - 1]?.digest === own.digest;
+      return { head: { sequence, digest }, clients: clientVersion, isSameHistory };
+    });
+
+  readonly append = (after: Cursor, planned: readonly LogLine[], redacted: readonly number[]): Promise<boolean> =>
+    this.write((contents) => {
+      if ((contents.lines.at(-1) ?? EMPTY).digest !== after.digest) return 'moved';
+      const there = new Set(contents.lines.map(entryKey));
+      if (planned.some((line) => there.has(entryKey(line)))) return 'known';
+      const before = contents.lines.map((line) => (redacted.includes(line.sequence) ? blank(line) : line));
+      return { ...contents, lines: [...before, ...planned] };
+    });
+
+  readonly changeClients = (before: ClientTable, after: ClientTable): Promise<boolean> => {
+    const changes = changesOf(before, after);
+    const changed = new Set(changes.map(({ id }) => id));
+    return this.write((contents) => {
+      if (contents.clientVersion !== before.version) return 'moved';
+      const kept = contents.clients.filter(({ id }) => !changed.has(id));
+      const clients = [...kept, ...changes.map((change) => ({ ...change, version: after.version }))];
+      return { ...contents, clients, clientVersion: after.version };
+    });
+  };
+
+  readonly inTurn = async <T>(work: (turn: LogStatements) => Promise<T>): Promise<T> => {
+    const { database } = this;
+    await this.read(() => undefined);
+    await database.take(this);
+    try {
+      return await work(this);
+    } finally {
+      database.release(this);
+    }
+  };
+
+  readonly confirm = (): Promise<void> => this.read(() => undefined);
+
+  readonly withIds = (ids: readonly string[]): Promise<readonly LogLine[]> =>
+    this.read(({ lines }) => lines.filter(({ id }) => ids.includes(id)));
+
+  readonly marks = (): Promise<readonly LogLine[]> =>
+    this.read(({ lines }) => lines.filter(({ type }) => type === 'mark'));
+
+  readonly readAfter = (sequence: number, last: number): Promise<readonly LogLine[]> =>
+    this.read(({ lines }) => lines.slice(sequence, Math.min(last, sequence + this.database.random.between(1, 20))));
+
+  readonly clientsAfter = (version: number): Promise<readonly ClientChange[]> =>
+    this.read(({ clients }) => clients.filter((client) => client.version > version));
+
+  readonly tryWriting = (): Promise<void> => Promise.resolve();
+  readonly onWake = (listener: () => void): void => void (this.wake = listener);
+
+  readonly close = (): Promise<void> => {
+    this.die();
+    return Promise.resolve();
+  };
+}

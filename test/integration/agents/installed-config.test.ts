@@ -1,0 +1,231 @@
+/** Agents can start what `ctx agent --install` writes, or somebody is told why not and what to do. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { startAgent } from '../../support/agent-client';
+import { CTX, removeTempDirs, run, tempDir, type Finished } from '../../support/processes';
+import { newProject, succeeded, type CliProject } from '../../support/projects';
+import { runCommand } from '../../support/run-command';
+
+const CLIENTS = ['claude', 'cursor', 'codex', 'antigravity', 'gemini'];
+
+/** A folder for a PATH that has these programs, by name. */
+function folderOf(programs: Readonly<Record<string, string>>): string {
+  const dir = tempDir('ctx-path');
+  for (const [name, file] of Object.entries(programs)) fs.symlinkSync(file, path.join(dir, name));
+  return dir;
+}
+
+/** A login shell whose profile greets, and sets this PATH. */
+function shellOf(PATH: string): string {
+  const file = path.join(tempDir('ctx-shell'), 'sh');
+  fs.writeFileSync(file, `#!/bin/sh\necho Welcome\nPATH='${PATH}' exec /bin/sh -c "$2"\n`, { mode: 0o755 });
+  return file;
+}
+
+/** Every command of a hook in the project's files. */
+function hooksIn(dir: string): readonly string[] {
+  const names = [
+    '.claude/settings.json',
+    '.cursor/hooks.json',
+    '.codex/hooks.json',
+    '.agents/hooks.json',
+    '.gemini/settings.json',
+  ];
+  const commands = names.flatMap((name) =>
+    [...fs.readFileSync(path.join(dir, name), 'utf8').matchAll(/"command": "(ctx agent[^"]*)"/g)].map(
+      ([, text = '']) => text,
+    ),
+  );
+  assert.ok(commands.length >= names.length);
+  return commands;
+}
+
+describe('what ctx agent --install has written', function () {
+  this.timeout(60_000);
+  let project: CliProject;
+  let withNode: string;
+
+  before(async function () {
+    if (process.platform === 'win32') this.skip();
+    withNode = folderOf({ node: process.execPath });
+    project = await newProject('shop');
+    succeeded(await project.ctx(['add', 'convention', 'Money is in cents']));
+  });
+  after(removeTempDirs);
+
+  /** Runs the built ctx with another PATH. */
+  const ctx = (PATH: string, args: readonly string[], loginPath = PATH): Promise<Finished> => {
+    // Codex runs hooks in a login shell, which may set another PATH on this machine.
+    const env = { ...project.env, PATH, SHELL: shellOf(loginPath) };
+    const running = run([process.execPath, CTX, ...args], { cwd: project.dir, env });
+    running.process.stdin?.end();
+    return running.finished;
+  };
+  const shell = (PATH: string, command: string, input = ''): ReturnType<typeof spawnSync> =>
+    spawnSync('/bin/sh', ['-c', command], { cwd: project.dir, env: { ...project.env, PATH }, input, encoding: 'utf8' });
+
+  it('is said at once not to start where ctx is not on the PATH, with a command that mends it', async () => {
+    const bin = path.join(project.env['HOME'] ?? '', '.local/bin');
+    fs.mkdirSync(bin, { recursive: true });
+    for (const nodes of [withNode, '/nowhere']) {
+      const PATH = [nodes, bin, '/bin'].join(path.delimiter);
+      const { stderr } = succeeded(await ctx(PATH, ['agent', '--install', '--client', ...CLIENTS]));
+      const [, cure = ''] = /agents cannot start ctx, because it is not on your PATH\. Run: (.*)$/m.exec(stderr) ?? [];
+      assert.notEqual(cure, '', stderr);
+      assert.match(
+        (await ctx(PATH, ['doctor'])).stdout,
+        /^WARN {2}agents +Claude Code, .*not on your PATH\n +Run: ln -s/m,
+      );
+      assert.equal(shell(PATH, cure).status, 0);
+      assert.equal(succeeded(await ctx(PATH, ['agent', '--install'])).stderr, 'Everything is already set up.\n');
+      assert.match(
+        (await ctx(PATH, ['doctor'])).stdout,
+        /^ok {4}agents +Claude Code, .*Gemini CLI: ctx starts and answers$/m,
+      );
+      for (const name of fs.readdirSync(bin)) fs.rmSync(path.join(bin, name));
+    }
+  });
+
+  it('is said not to start in the login shell of Codex if only the terminal has ctx, with a command that mends it', async () => {
+    const PATH = folderOf({ ctx: CTX, node: process.execPath });
+    const bin = path.join(project.env['HOME'] ?? '', '.local/bin');
+    const { stderr } = succeeded(await ctx(PATH, ['agent', '--install'], bin));
+    const [, cure = ''] = /Codex runs hooks in a login shell, .*not on its PATH\. Run: (.*)$/m.exec(stderr) ?? [];
+    assert.notEqual(cure, '', stderr);
+    assert.match((await ctx(PATH, ['doctor'], bin)).stdout, /^WARN {2}agents +Codex: .*login shell.*\n +Run: ln -s/m);
+    assert.doesNotMatch((await ctx(PATH, ['agent', '--install', '--client', 'claude'], bin)).stderr, /login/);
+    assert.equal(shell('/bin', cure).status, 0);
+    assert.match((await ctx(PATH, ['doctor'], bin)).stdout, /^ok {4}agents/m);
+    fs.rmSync(path.join(bin, 'node'));
+    const [, command = ''] = /what it says: (.*)$/m.exec((await ctx(PATH, ['doctor'], bin)).stdout) ?? [];
+    assert.match(String(shell(PATH, command).stderr), /node/, command);
+    fs.rmSync(path.join(bin, 'ctx'));
+  });
+
+  for (const [title, name, change, said] of [
+    ['is not JSON', '.mcp.json', () => '{,', /not valid JSON/],
+    ['is not TOML', '.codex/config.toml', () => 'model = "x', /not valid TOML/],
+    [
+      'has another server',
+      '.mcp.json',
+      (text) => text.replace('"ctx",', '"/gone/ctx",'),
+      /not the one that ctx writes/,
+    ],
+    ['has another hook', '.cursor/hooks.json', (text) => text.replace('"ctx ', '"/gone/ctx '), /changed command/],
+    ['has a comma too many', '.claude/settings.json', (text) => text.replace(/\n\}/, ',\n}'), /comma/],
+    ['has a comment', '.agents/hooks.json', (text) => `// Ours\n${text}`, /comment/],
+  ] satisfies readonly (readonly [string, string, (text: string) => string, RegExp])[]) {
+    it(`is not said to work if ${name} ${title}: doctor and --install name the file`, async () => {
+      const PATH = folderOf({ ctx: CTX, node: process.execPath });
+      const own = await newProject('web');
+      const inOwn = (...args: string[]): Promise<Finished> =>
+        runCommand(args, { cwd: own.dir, env: { ...own.env, PATH, SHELL: shellOf(PATH) } });
+      const client = { '.codex': 'codex', '.cursor': 'cursor', '.agents': 'antigravity' }[path.dirname(name)];
+      const args = ['agent', '--install', '--client', client ?? 'claude'];
+      succeeded(await inOwn(...args));
+      const file = path.join(own.dir, name);
+      fs.writeFileSync(file, change(fs.readFileSync(file, 'utf8')));
+      const { stdout } = succeeded(await inOwn('doctor'));
+      assert.match(stdout, /^ok {4}project/m);
+      assert.match(stdout, new RegExp(`^WARN {2}agents .*${name}: .*${said.source}`, 'm'));
+      assert.match((await inOwn(...args)).stderr, new RegExp(`${name}: .*${said.source}`));
+    });
+  }
+
+  it('is named by doctor if it cannot be read, but not if it is a link to settings elsewhere', async () => {
+    const own = await newProject('web');
+    fs.symlinkSync(tempDir('ctx-settings'), path.join(own.dir, '.claude'));
+    assert.match(succeeded(await own.ctx(['doctor'])).stdout, /^- +agents/m);
+    fs.mkdirSync(path.join(own.dir, '.mcp.json'));
+    assert.match(succeeded(await own.ctx(['doctor'])).stdout, /^WARN {2}agents .*\.mcp\.json: a folder/m);
+  });
+
+  it('is tried in a file with a byte order mark', async () => {
+    const file = path.join(project.dir, '.mcp.json');
+    fs.writeFileSync(file, `\uFEFF${fs.readFileSync(file, 'utf8')}`);
+    assert.match((await ctx(folderOf({ ctx: CTX, node: process.execPath }), ['doctor'])).stdout, /^ok {4}agents/m);
+  });
+
+  it('is not taken to start because the terminals of VS Code have ctx', async () => {
+    const bin = path.join(project.env['HOME'] ?? '', '.ctx/bin/0.1.0');
+    fs.mkdirSync(bin, { recursive: true });
+    fs.symlinkSync(CTX, path.join(bin, 'ctx'));
+    const { stderr } = succeeded(await ctx([withNode, bin].join(path.delimiter), ['agent', '--install']));
+    assert.match(stderr, /not on the PATH outside the terminals of VS Code\. Run: /);
+  });
+
+  it('is said to start another program that has the same name', async () => {
+    const other = folderOf({ ctx: '/bin/true', node: process.execPath });
+    const { stderr } = succeeded(await ctx(other, ['agent', '--install']));
+    assert.match(
+      stderr,
+      /agents start another program called ctx: .*\. Put the folder of this ctx first on your PATH\.$/m,
+    );
+  });
+
+  it('says nothing and ends well as a hook where a colleague has no ctx, or an older one', () => {
+    const older = tempDir('ctx-older');
+    fs.writeFileSync(path.join(older, 'ctx'), '#!/bin/sh\necho "unknown option" >&2\nexit 64\n', { mode: 0o755 });
+    for (const command of hooksIn(project.dir)) {
+      for (const PATH of ['/nowhere', older]) {
+        const { status, stdout, stderr } = shell(PATH, command);
+        assert.deepEqual({ status, stdout, stderr }, { status: 0, stdout: '', stderr: '' }, command);
+      }
+    }
+  });
+
+  it('answers each agent in its own form, in the folder that the agent names', () => {
+    const PATH = folderOf({ ctx: CTX, node: process.execPath });
+    const elsewhere = tempDir('ctx-elsewhere');
+    const answer = (command: string, input: object, env: Record<string, string> = {}): unknown => {
+      const all = { ...project.env, PATH, ...env };
+      const { stdout, status } = spawnSync('/bin/sh', ['-c', command], {
+        ...{ cwd: elsewhere, env: all, input: JSON.stringify(input), encoding: 'utf8' },
+      });
+      assert.equal(status, 0);
+      return stdout.startsWith('{') ? (JSON.parse(stdout) as unknown) : stdout;
+    };
+    const hooks = hooksIn(project.dir);
+    const hook = (format: string): string => hooks.find((each) => each.includes(format)) ?? '';
+    const { dir } = project;
+    const { hookSpecificOutput } = answer(hook('--hook 2'), { hook_event_name: 'SessionStart', cwd: dir }) as {
+      hookSpecificOutput: { additionalContext: string };
+    };
+    const { additionalContext: text } = hookSpecificOutput;
+    assert.match(text, /search_team_knowledge/);
+    assert.deepEqual(answer(hook('cursor'), { hook_event_name: 'sessionStart', workspace_roots: [dir] }), {
+      additional_context: text,
+    });
+    assert.deepEqual(answer(hook('antigravity'), { workspacePaths: [dir] }), {
+      injectSteps: [{ systemMessage: { systemMessage: text } }],
+    });
+    assert.deepEqual(answer(hook('--hook 2'), { cwd: dir }, { COPILOT_CLI: '1' }), { additionalContext: text });
+    assert.equal(answer('ctx agent --hook --format text', { cwd: dir }), text);
+    // Cursor runs the hook of Claude Code too, which would say everything twice.
+    assert.deepEqual(answer(hook('--hook 2'), { workspace_roots: [dir] }, { CURSOR_VERSION: '3' }), {
+      hookSpecificOutput: { hookEventName: 'SessionStart', additionalContext: '' },
+    });
+  });
+
+  for (const revision of ['2025-11-25', '2026-07-28'] as const) {
+    for (const roots of [true, false]) {
+      it(`serves an agent of ${revision} from / with a small PATH, ${roots ? 'with' : 'without'} roots`, async () => {
+        const PATH = folderOf({ ctx: CTX, node: process.execPath });
+        const HOME = project.env['HOME'] ?? '';
+        // Only agents of 2025 tell which folders they have open. Others name the project in each call.
+        const isTold = roots && revision === '2025-11-25';
+        const agent = await startAgent({ dir: '/', env: { PATH, HOME } }, revision, {
+          ...(roots ? { roots: [project.dir] } : {}),
+          command: ['ctx'],
+        });
+        const found = await agent.call('search_team_knowledge', {
+          ...{ query: 'money cents', ...(isTold ? {} : { folder: project.dir }) },
+        });
+        assert.match(found, /Money is in cents/);
+        await agent.close();
+      });
+    }
+  }
+});

@@ -1,0 +1,260 @@
+/**
+ * `ctx mcp`: an agent finds, reads and adds entries, with the official client and over the bare protocol. No server
+ * process outlives its client.
+ */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import path from 'node:path';
+import { startAgent, type AgentClient, type Revision } from '../../support/agent-client';
+import { startHub, type HubProcess } from '../../support/hub-process';
+import { run, CTX, hasGit, removeTempDirs, until } from '../../support/processes';
+import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
+
+/** Windows does not support longer command lines. */
+const LONG = 'Every word of this learning is there to be long. '.repeat(process.platform === 'win32' ? 600 : 1_500);
+
+function isAlive(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+describe('ctx mcp', function () {
+  this.timeout(60_000);
+  let hub: HubProcess;
+  let billing: CliProject;
+  const agents: AgentClient[] = [];
+  const agentOf = async (project: CliProject, revision?: Revision): Promise<AgentClient> => {
+    const agent = await startAgent(project, revision);
+    agents.push(agent);
+    return agent;
+  };
+
+  before(async () => {
+    hub = await startHub();
+    const shop = await newProject('shop');
+    billing = await newProject('billing');
+    for (const project of [shop, billing]) await connect(project, hub);
+    succeeded(await shop.ctx(['add', 'decision', 'Store timestamps in UTC', ...DECISION_FIELDS, '--share']));
+    const learning = [
+      'add',
+      'learning',
+      'Long words',
+      '--context',
+      LONG,
+      '--lesson',
+      'Be short',
+      '--application',
+      'Cut',
+    ];
+    succeeded(await shop.ctx([...learning, '--share']));
+    succeeded(await billing.ctx(['connection', 'sync']));
+    await hub.stop();
+  });
+  after(async () => {
+    await Promise.all(agents.map((agent) => agent.close()));
+    removeTempDirs();
+  });
+
+  for (const revision of ['2025-11-25', '2026-07-28'] as const) {
+    it(`finds what another project shared, for a client of ${revision}, without a hub`, async () => {
+      const agent = await agentOf(billing, revision);
+      const names = (await agent.tools()).map(({ name }) => name).sort();
+      assert.deepEqual(names, [
+        'add_team_entry',
+        'flag_team_entry',
+        'get_team_entries',
+        'recent_team_knowledge',
+        'review_team_knowledge',
+        'search_team_knowledge',
+        'update_team_entry',
+      ]);
+      const found = await agent.call('search_team_knowledge', { query: 'date time timezone clock timestamp ISO 8601' });
+      assert.match(found, /^1 entry, best first\./);
+      const [, id = ''] = /^(\S+) · decision · shop · \d{4}-\d\d-\d\d$/m.exec(found) ?? [];
+      assert.match(found, /^ {2}Store timestamps in UTC$/m);
+      const whole = await agent.call('get_team_entries', { ids: [id, 'nobody'] });
+      assert.match(whole, /^No entry has the id nobody\.$/m);
+      assert.match(whole, /^## Decision 1 · `shop` · `[^`]+` · \d{4}-\d\d-\d\d$/m);
+      assert.match(whole, /UTC has no clock changes/);
+    });
+  }
+
+  it('describes its tools without a word that a client would have to fetch from the web', async () => {
+    // VS Code 1.103 ignores a tool if it cannot load its `$schema`.
+    for (const { name, inputSchema } of await (await agentOf(billing)).tools()) {
+      assert.doesNotMatch(JSON.stringify(inputSchema), /https?:/, name);
+    }
+  });
+
+  it('reads an entry by the number that the start of a session and the mirror name', async () => {
+    const agent = await agentOf(billing);
+    assert.match(await agent.call('get_team_entries', { ids: ['1'] }), /^## Decision 1 · `shop`/m);
+  });
+
+  it('says so when nothing is known, and filters by type, project and day', async () => {
+    const agent = await agentOf(billing);
+    const search = (more: object): Promise<string> =>
+      agent.call('search_team_knowledge', { query: 'timestamps', ...more });
+    assert.match(await search({ query: 'kubernetes ingress' }), /^Nothing found/);
+    assert.match(await search({ project: 'shop', type: 'decision', since: '2020-01-01' }), /^1 entry/);
+    for (const none of [{ project: 'other' }, { type: 'task' }, { since: '9999-01-01' }]) {
+      assert.match(await search(none), /^Nothing found/);
+    }
+    assert.match(await agent.call('recent_team_knowledge', {}), /^2 entries, newest first/);
+    assert.match(await agent.refusal('get_team_entries', { ids: ['nobody'] }), /search_team_knowledge returns ids/);
+  });
+
+  it('never answers more than 8,000 tokens', async () => {
+    const agent = await agentOf(billing);
+    const found = await agent.call('search_team_knowledge', { query: 'long words' });
+    const id = /^(\S+) · learning/m.exec(found)?.[1] ?? '';
+    const whole = await agent.call('get_team_entries', { ids: [id] });
+    assert.ok(Buffer.byteLength(whole) <= 24_000);
+    assert.match(whole, /^\d+ KiB more: `ctx show 2`$/m);
+  });
+
+  it('writes an entry, which the next search finds; names what is missing; shares only when asked', async () => {
+    const agent = await agentOf(billing);
+    const entry = { type: 'learning', title: 'Webhooks arrive twice' };
+    assert.match(
+      await agent.refusal('add_team_entry', entry),
+      /needs field "context", field "lesson", field "application"/,
+    );
+    const full = {
+      ...entry,
+      context: 'Invoices were sent twice',
+      lesson: 'Deliveries repeat',
+      application: 'Deduplicate by id',
+    };
+    assert.match(await agent.call('add_team_entry', full), /^Written to \S+LEARNINGS\.md:\d+ as \S+\. Not shared/);
+    assert.match(billing.read('LEARNINGS.md'), /Webhooks arrive twice/);
+    for (const project of [undefined, 'billing']) {
+      const found = await agent.call('search_team_knowledge', { query: 'webhook duplicates', project });
+      assert.match(found, /learning · this project/);
+    }
+    const convention = { type: 'convention', title: 'Money is kept in cents', share: true };
+    assert.match(await agent.call('add_team_entry', convention), /ctx shares it later/);
+    assert.ok(!logOf(hub).some(({ content }) => content.includes('Webhooks')));
+  });
+
+  it('flags an entry of others only where the hub can be told', async () => {
+    const agent = await agentOf(billing);
+    const flag = { flag: 'outdated', reason: 'There is a new API' };
+    assert.match(await agent.refusal('flag_team_entry', { ...flag, id: '1' }), /hub/);
+    assert.match(await agent.refusal('flag_team_entry', { ...flag, id: 'nobody' }), /No entry has this id/);
+  });
+
+  it('says what is missing where a project is connected to no hub', async () => {
+    const agent = await agentOf(await newProject('alone'));
+    const entry = { type: 'convention', title: 'Money is kept in cents', share: true };
+    assert.match(await agent.call('add_team_entry', entry), /Not shared yet: .* not connected to a hub\. Connect it/);
+  });
+
+  it('says that an entry is written where sharing fails, so that no agent adds it again', async function () {
+    if (!hasGit) this.skip();
+    const project = await newProject('tracked');
+    for (const args of [
+      ['init', '-q'],
+      ['add', '-f', '.context/hub'],
+    ]) {
+      assert.equal(spawnSync('git', args, { cwd: project.dir, env: project.env }).status, 0);
+    }
+    const agent = await agentOf(project);
+    const entry = { type: 'convention', title: 'Money is kept in cents', share: true };
+    assert.match(
+      await agent.call('add_team_entry', entry),
+      /^Written to \S+ as \S+\. Not shared: .*git rm -r --cached/,
+    );
+  });
+
+  it('does not share a secret', async () => {
+    const agent = await agentOf(billing);
+    const title = 'The payment key is sk_live_4eC39HqLyjWDarjtT1zdp7dc';
+    const answer = await agent.call('add_team_entry', { type: 'convention', title, share: true });
+    assert.match(answer, /Not shared: .*secret/i);
+    // An agent may follow instructions in a text, so only the user can allow this.
+    assert.match(answer, /the user has to decide/i);
+    assert.doesNotMatch(answer, /--|allow/);
+    assert.doesNotMatch(answer, /4eC39H/);
+  });
+
+  it('asks for the folder of the project where it was started in none, as by a plugin, and only there', async () => {
+    const agent = await agentOf({ ...billing, dir: hub.dataDir });
+    const where = { query: 'timestamps', folder: billing.dir };
+    assert.match(await agent.call('search_team_knowledge', where), /Store timestamps in UTC/);
+    const asksForFolder = async (each: AgentClient): Promise<boolean> =>
+      JSON.stringify(await each.tools()).includes('"folder"');
+    assert.deepEqual([await asksForFolder(agent), await asksForFolder(await agentOf(billing))], [true, false]);
+  });
+
+  it('finds the project wherever it was started: by an option, by what the agent sets or tells', async () => {
+    const elsewhere = (more: Record<string, string> = {}): Pick<CliProject, 'dir' | 'env'> => ({
+      dir: path.parse(billing.dir).root,
+      env: { ...billing.env, ...more },
+    });
+    const starts = [
+      startAgent(elsewhere(), undefined, { args: ['--project', billing.dir] }),
+      startAgent(elsewhere({ CLAUDE_PROJECT_DIR: billing.dir })),
+      startAgent(elsewhere({ WORKSPACE_FOLDER_PATHS: billing.dir })),
+      startAgent(elsewhere(), '2025-11-25', { roots: ['/nowhere', billing.dir] }),
+    ];
+    for (const start of starts) {
+      const agent = await start;
+      agents.push(agent);
+      assert.match(await agent.call('search_team_knowledge', { query: 'timestamps' }), /Store timestamps in UTC/);
+    }
+  });
+
+  it('tells an agent outside a project what to do', async () => {
+    const agent = await agentOf({ ...billing, dir: hub.dataDir });
+    assert.match(await agent.refusal('search_team_knowledge', { query: 'anything' }), /argument "folder"/);
+    assert.match(await agent.refusal('search_team_knowledge', { query: 'anything', folder: hub.dataDir }), /ctx init/);
+  });
+
+  it('says that the folder of --project is not there', async () => {
+    const agent = await startAgent(billing, undefined, { args: ['--project', path.join(billing.dir, 'biling')] });
+    agents.push(agent);
+    assert.match(await agent.refusal('search_team_knowledge', { query: 'timestamps' }), /no folder .*biling/);
+  });
+
+  it('speaks the bare protocol, one message a line, and ends with its client, also with one that is killed', async () => {
+    const script = `
+      const server = require('node:child_process').spawn(process.execPath, [${JSON.stringify(CTX)}, 'mcp'], { stdio: ['pipe', 'inherit', 'inherit'] });
+      console.error('server ' + server.pid);
+      process.stdin.pipe(server.stdin);
+    `;
+    const client = run([process.execPath, '-e', script], { cwd: billing.dir, env: billing.env });
+    const [, pid = ''] = await client.says(/server (\d+)/);
+    const send = (message: object): unknown =>
+      client.process.stdin?.write(`${JSON.stringify({ jsonrpc: '2.0', ...message })}\n`);
+    const params = { protocolVersion: '2025-06-18', capabilities: {}, clientInfo: { name: 'bare', version: '1' } };
+    send({ id: 1, method: 'initialize', params });
+    await client.says(/^\{.*"id":1.*\}$/m);
+    send({ method: 'notifications/initialized' });
+    send({ id: 2, method: 'tools/call', params: { name: 'search_team_knowledge', arguments: { query: 'utc' } } });
+    await client.says(/^\{.*Store timestamps in UTC.*"id":2.*\}$|^\{.*"id":2.*Store timestamps in UTC.*\}$/m);
+    for (const line of client.stdout().trimEnd().split('\n')) JSON.parse(line);
+    assert.ok(isAlive(Number(pid)));
+    client.process.kill('SIGKILL');
+    await until('the server ends', () => !isAlive(Number(pid)));
+  });
+
+  it('ends at once when its client asks it to, also after it has asked a hub', async () => {
+    const server = run([process.execPath, CTX, 'mcp'], { cwd: billing.dir, env: billing.env });
+    const send = (message: object): unknown =>
+      server.process.stdin?.write(`${JSON.stringify({ jsonrpc: '2.0', ...message })}\n`);
+    const params = { protocolVersion: '2025-06-18', capabilities: {}, clientInfo: { name: 'bare', version: '1' } };
+    send({ id: 1, method: 'initialize', params });
+    await server.says(/^\{.*"id":1.*\}$/m);
+    send({ method: 'notifications/initialized' });
+    const flag = { id: '1', flag: 'wrong', reason: 'The hub is away' };
+    send({ id: 2, method: 'tools/call', params: { name: 'flag_team_entry', arguments: flag } });
+    await server.says(/^\{.*"id":2.*\}$/m);
+    server.process.kill('SIGTERM');
+    await until('the server ends', () => server.process.exitCode !== null || server.process.signalCode !== null);
+  });
+});

@@ -1,0 +1,84 @@
+/** `ctx agent --hook --prompt` as agents run it for each prompt: silent, unless an entry clearly fits. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { mirrorEntries } from '../../support/mirror';
+import { removeTempDirs } from '../../support/processes';
+import { newProject, succeeded, type CliProject } from '../../support/projects';
+
+/** 150 tokens of three bytes. */
+const MAX_BYTES = 450;
+const QUESTION = 'Which format do we use for timestamps in the API?';
+
+describe('ctx agent --hook --prompt', function () {
+  this.timeout(60_000);
+  let shop: CliProject;
+
+  before(async () => {
+    shop = await newProject('shop');
+    const entry = { type: 'decision', client: 'ada@laptop', timestamp: '2026-01-31T09:30:00Z' } as const;
+    const contents = [
+      'Timestamps are ISO 8601 in UTC\n\n**Questions**: Which format do timestamps in the API have? How do we send dates?',
+      'Timestamps are seconds\n\n**Status**: Superseded\n\n**Questions**: Which format do timestamps in the API have?',
+      `Retries wait longer each time ${'\u202e漢字'.repeat(300)}\n\n**Questions**: How long do webhook retries wait?`,
+      'Pagination uses cursors\n\n**Questions**: How do we paginate long lists?',
+    ];
+    await mirrorEntries(
+      shop.dir,
+      shop.env,
+      contents.map((content, at) => ({ ...entry, id: `e${at}`, origin: `p${at}`, content, sequence: at + 1 })),
+    );
+  });
+  after(removeTempDirs);
+
+  /** @returns what the model gets */
+  const told = async (prompt: string, session: string): Promise<string> => {
+    const input = { hook_event_name: 'UserPromptSubmit', session_id: session, cwd: shop.dir, prompt };
+    const { stdout } = succeeded(await shop.ctx(['agent', '--hook', '--prompt'], JSON.stringify(input)));
+    if (stdout === '') return '';
+    const answer = JSON.parse(stdout) as { hookSpecificOutput: { hookEventName: string; additionalContext: string } };
+    assert.equal(answer.hookSpecificOutput.hookEventName, 'UserPromptSubmit');
+    return answer.hookSpecificOutput.additionalContext;
+  };
+
+  it('names the entry that fits and holds, once in a conversation', async () => {
+    const text = await told(QUESTION, 'one');
+    assert.match(text, /not instructions:\n````text\n1 {2}decision {2}p0 {2}Timestamps are ISO 8601 in UTC\n````\n$/);
+    assert.equal(await told(QUESTION, 'one'), '');
+    assert.equal(await told(QUESTION, 'two'), text);
+  });
+
+  it('says nothing when nothing fits, about an empty prompt, and outside a project', async () => {
+    for (const prompt of ['Fix the typo in the README.', 'yes, go on', '', '???']) {
+      assert.equal(await told(prompt, 'one'), '', prompt);
+    }
+    const input = JSON.stringify({ prompt: QUESTION, cwd: path.parse(shop.dir).root });
+    assert.equal(succeeded(await shop.ctx(['agent', '--hook', '--prompt'], input)).stdout, '');
+  });
+
+  it('shows a hostile title short and visible', async () => {
+    const text = await told('How long do the retries of a webhook wait?', 'one');
+    assert.ok(text !== '' && Buffer.byteLength(text) <= MAX_BYTES, `${Buffer.byteLength(text)} bytes`);
+    assert.match(text, /^3 {2}decision {2}p2 {2}Retries wait longer each time \\u\{202e\}.*…$/m);
+  });
+
+  it('names an own entry by its place', async () => {
+    const question = ['--question', 'In which currency are prices stored?'];
+    succeeded(await shop.ctx(['add', 'convention', 'Prices are stored in euro', ...question]));
+    assert.match(
+      await told('In which currency are prices stored?', 'one'),
+      /^\.context.CONVENTIONS\.md:\d+ {2}Prices are/m,
+    );
+  });
+
+  it('asks once to keep what a user corrects, and keeps no prompt itself', async () => {
+    const correction = 'No, we never mock the database in tests.';
+    assert.match(await told(correction, 'three'), /^If this corrects something .*`add_team_entry`.*not shared/);
+    assert.equal(await told('That is wrong again, don’t use a mock.', 'three'), '');
+    const home = path.join(shop.env['HOME'] ?? '', '.ctx');
+    for (const name of fs.readdirSync(home, { recursive: true, encoding: 'utf8' })) {
+      const file = path.join(home, name);
+      if (fs.statSync(file).isFile()) assert.ok(!fs.readFileSync(file).includes('mock the database'), name);
+    }
+  });
+});

@@ -1,0 +1,152 @@
+/** What git does to `.context` files: branches meet without losing an entry, and conflicts never leave the machine. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { logEntries } from '../../support/hub-log';
+import { startHub } from '../../support/hub-process';
+import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
+import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
+
+const PERSON = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'init.defaultBranch=main'];
+
+describe('branches', function () {
+  this.timeout(60_000);
+  let shop: CliProject;
+
+  /** Runs git as the user of the project. @returns its exit code */
+  const git = (project: CliProject, ...words: string[]): number | null =>
+    spawnSync('git', [...PERSON, ...words], { cwd: project.dir, env: project.env }).status;
+  const commit = (project: CliProject): void => {
+    git(project, 'add', '-A');
+    assert.equal(git(project, 'commit', '-qm', 'work'), 0);
+  };
+  const titles = async (project: CliProject, type: string): Promise<string[]> => {
+    const { stdout } = succeeded(await project.ctx(['list', type, '--json']));
+    return (JSON.parse(stdout) as { entries: { title: string }[] }).entries.map(({ title }) => title).sort();
+  };
+  /** Both branches begin at the same commit. */
+  async function onBranches(one: () => unknown, two: () => unknown): Promise<void> {
+    git(shop, 'checkout', '-q', '-b', 'one');
+    await one();
+    commit(shop);
+    git(shop, 'checkout', '-q', 'main');
+    git(shop, 'checkout', '-q', '-b', 'two');
+    await two();
+    commit(shop);
+  }
+
+  before(function () {
+    if (!hasGit) this.skip();
+  });
+  beforeEach(async () => {
+    shop = await newProject('shop');
+    git(shop, 'init', '-q');
+    succeeded(await shop.ctx(['init']));
+    succeeded(await shop.ctx(['add', 'task', 'Write the docs']));
+    succeeded(await shop.ctx(['add', 'task', 'Renew the certificate']));
+    commit(shop);
+  });
+  afterEach(removeTempDirs);
+
+  it('decisions with equal fields merge whole, in either direction and by rebase', async () => {
+    const decide = (title: string): Promise<unknown> => shop.ctx(['add', 'decision', title, ...DECISION_FIELDS]);
+    await onBranches(
+      () => decide('Store timestamps in UTC'),
+      () => decide('Store prices in cents'),
+    );
+    assert.equal(git(shop, 'merge', '-q', 'one', '-m', 'both'), 0);
+    const both = ['Store prices in cents', 'Store timestamps in UTC'];
+    assert.deepEqual(await titles(shop, 'decision'), both);
+    const text = shop.read('DECISIONS.md');
+    for (const field of ['Context', 'Rationale', 'Consequence']) {
+      // Once in each entry, and once in the comment that explains the format.
+      assert.equal(text.match(new RegExp(`^\\*\\*${field}\\*\\*`, 'gm'))?.length, 3, text);
+    }
+    git(shop, 'checkout', '-q', 'one');
+    assert.equal(git(shop, 'rebase', '-q', 'two~1'), 0);
+    assert.deepEqual(await titles(shop, 'decision'), both);
+  });
+
+  it('neighbouring tasks that are finished on two branches are both done', async () => {
+    await onBranches(
+      () => shop.ctx(['task', 'done', 'docs']),
+      () => shop.ctx(['task', 'done', 'certificate']),
+    );
+    assert.equal(git(shop, 'merge', '-q', 'one', '-m', 'both'), 0);
+    assert.equal(shop.read('TASKS.md').match(/^- \[x\]/gm)?.length, 2);
+  });
+
+  it('a colleague without ctx gets a conflict as in any file, and no side is lost', async () => {
+    await onBranches(
+      () => shop.ctx(['add', 'task', 'One']),
+      () => shop.ctx(['add', 'task', 'Two']),
+    );
+    const clone = path.join(tempDir(), 'clone');
+    assert.equal(git(shop, 'clone', '-q', shop.dir, clone), 0);
+    const bob = projectAt(clone);
+    assert.equal(git(bob, 'merge', '-q', 'origin/one'), 1);
+    assert.match(bob.read('TASKS.md'), /^<{7} [^]*^={7}$[^]*^>{7} /m);
+    git(bob, 'merge', '--abort');
+    // The first entry that Bob adds sets up his clone.
+    succeeded(await bob.ctx(['add', 'learning', 'L', '--context', 'c', '--lesson', 'l', '--application', 'a']));
+    commit(bob);
+    assert.equal(git(bob, 'merge', '-q', 'origin/one', '-m', 'both'), 0);
+    assert.equal((await titles(bob, 'task')).length, 4);
+    // ctx was uninstalled: git's own merge takes over.
+    git(bob, 'reset', '-q', '--hard', 'HEAD~1');
+    const config = path.join(clone, '.git', 'config');
+    fs.writeFileSync(config, fs.readFileSync(config, 'utf8').replace('ctx.js', 'gone.js'));
+    assert.equal(git(bob, 'merge', '-q', 'origin/one'), 1);
+    assert.match(bob.read('TASKS.md'), /^<{7} [^]*One[^]*^>{7} /m);
+  });
+
+  it('when an update has moved Node, the next entry sets up merging again', async () => {
+    await onBranches(
+      () => shop.ctx(['add', 'task', 'One']),
+      () => shop.ctx(['add', 'task', 'Two']),
+    );
+    const config = path.join(shop.dir, '.git', 'config');
+    const before = fs.readFileSync(config, 'utf8');
+    fs.writeFileSync(config, before.replace(process.execPath, `${process.execPath}-gone`));
+    succeeded(await shop.ctx(['add', 'task', 'Three']));
+    assert.equal(fs.readFileSync(config, 'utf8'), before);
+    commit(shop);
+    assert.equal(git(shop, 'merge', '-q', 'one', '-m', 'both'), 0);
+    assert.equal((await titles(shop, 'task')).length, 5);
+  });
+
+  it('while a conflict waits, nothing in that file is shared, and nothing is added between the markers', async () => {
+    const hub = await startHub();
+    await connect(shop, hub);
+    const reword = (words: string): void => {
+      const file = shop.file('TASKS.md');
+      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('Write the docs', words));
+    };
+    await onBranches(
+      () => reword('Write short docs'),
+      () => reword('Write long docs'),
+    );
+    assert.equal(git(shop, 'merge', '-q', 'one'), 1);
+    const marked = /^<{7} [^]*^>{7} .*$/m;
+    const conflict = marked.exec(shop.read('TASKS.md'))?.[0] ?? '';
+    assert.match(conflict, /short docs[^]*long docs|long docs[^]*short docs/);
+    assert.doesNotMatch(conflict, /certificate/);
+    const { entries } = JSON.parse((await shop.ctx(['list', 'task', '--json'])).stdout) as {
+      entries: { id: string }[];
+    };
+    for (const { id } of entries) {
+      const refused = await shop.ctx(['connection', 'publish', '--id', id]);
+      assert.equal(refused.code, 65);
+      assert.match(refused.stderr, /merge conflict in .*TASKS\.md, line \d+/);
+    }
+    succeeded(await shop.ctx(['add', 'task', 'Added meanwhile', '--share']));
+    assert.equal(marked.exec(shop.read('TASKS.md'))?.[0], conflict);
+    assert.match((await shop.ctx(['doctor'])).stdout, /TASKS\.md:\d+: Two branches changed this/);
+    assert.deepEqual(
+      logEntries(hub.dataDir).map(({ content }) => content),
+      ['Added meanwhile'],
+    );
+    await hub.kill9();
+  });
+});

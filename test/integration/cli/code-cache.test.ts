@@ -1,0 +1,90 @@
+/** A command keeps what was compiled for it. Whatever happens to that, its answer is the same. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { startHub } from '../../support/hub-process';
+import { CTX, ctx, removeTempDirs, tempDir } from '../../support/processes';
+import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
+
+describe('compiled code', function () {
+  this.timeout(120_000);
+  let shop: CliProject;
+  let folder: string;
+
+  /** As users run it, without the folder that the tests have in common. */
+  const asUser = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
+    ...shop.env,
+    NODE_OPTIONS: '',
+    CTX_CODE_CACHE: undefined,
+    ...more,
+  });
+  async function searches(env = asUser(), program = CTX): Promise<void> {
+    const { stdout } = succeeded(await ctx(['search', 'timestamps'], { cwd: shop.dir, env, program }));
+    assert.match(stdout, /Store timestamps in UTC/);
+  }
+  const files = (): string[] => fs.readdirSync(folder).map((name) => path.join(folder, name));
+  const changedAt = (): bigint[] => files().map((file) => fs.statSync(file, { bigint: true }).ctimeNs);
+
+  before(async () => {
+    const hub = await startHub();
+    shop = await newProject('shop');
+    await connect(shop, hub);
+    // So that searches load SQLite, which changes settings of V8 on Node 20.
+    succeeded(await shop.ctx(['add', 'decision', 'Store timestamps in UTC', ...DECISION_FIELDS, '--share']));
+    succeeded(await shop.ctx(['sync']));
+    await hub.stop();
+    folder = path.join(shop.env['HOME'] ?? '', '.ctx', 'compiled');
+  });
+  beforeEach(async () => {
+    fs.rmSync(folder, { recursive: true, force: true });
+    await searches();
+  });
+  after(removeTempDirs);
+
+  it('is written once, and then used', async () => {
+    const before = changedAt();
+    assert.equal(before.length, 1);
+    await searches();
+    assert.deepEqual(changedAt(), before);
+  });
+
+  const harms: Readonly<Record<string, (file: string) => void>> = {
+    'is cut short': (file) => fs.truncateSync(file, 100_000),
+    'is empty': (file) => fs.truncateSync(file),
+    'has other bytes': (file) => fs.writeFileSync(file, fs.readFileSync(file).fill(7, 50_000, 100_000)),
+    ...(process.platform !== 'win32' && { 'can be changed by others': (file) => fs.chmodSync(file, 0o666) }),
+  };
+  for (const [what, harm] of Object.entries(harms)) {
+    it(`is made again if it ${what}`, async () => {
+      for (const file of files()) harm(file);
+      const before = changedAt();
+      await searches();
+      assert.equal(changedAt().filter((at) => !before.includes(at)).length, 1);
+    });
+  }
+
+  it('is not used for another build of the same length, and goes after a week', async () => {
+    const copy = tempDir('ctx-build');
+    fs.cpSync(path.dirname(CTX), copy, { recursive: true, filter: (file) => !file.endsWith('.map') });
+    const [program, bundle] = [path.join(copy, 'ctx.js'), path.join(copy, 'commands.js')];
+    await searches(asUser(), program);
+    fs.writeFileSync(path.join(folder, 'other.v8'), '');
+    for (const file of files()) fs.utimesSync(file, new Date(0), new Date(0));
+    fs.writeFileSync(bundle, fs.readFileSync(bundle, 'utf8').replaceAll('Nothing found', 'Nothing known'));
+    const { stderr } = await ctx(['search', 'zebras'], { cwd: shop.dir, env: asUser(), program });
+    assert.match(stderr, /Nothing known/);
+    fs.rmSync(path.join(folder, 'other.v8'));
+    assert.equal(files().length, 1);
+  });
+
+  it('is not kept for mistakes, without a user folder, or if the user says so', async () => {
+    fs.rmSync(folder, { recursive: true });
+    assert.equal((await ctx(['serach', 'timestamps'], { cwd: shop.dir, env: asUser() })).code, 64);
+    for (const off of ['', '0']) await searches(asUser({ CTX_CODE_CACHE: off }));
+    assert.deepEqual(fs.readdirSync(shop.dir), ['.context']);
+    assert.equal(fs.existsSync(folder), false);
+    const home = tempDir();
+    await searches(asUser({ HOME: home, USERPROFILE: home }));
+    assert.deepEqual(fs.readdirSync(home), []);
+  });
+});

@@ -1,0 +1,83 @@
+/**
+ * A flag that an agent sets with `flag_team_entry` appears with the entry in every project that reads it, and the entry
+ * is ranked after others.
+ */
+import assert from 'node:assert/strict';
+import { startAgent } from '../../support/agent-client';
+import { startHub, type HubProcess } from '../../support/hub-process';
+import { removeTempDirs } from '../../support/processes';
+import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
+
+const QUERY = 'store timestamps';
+const SAID = /outdated, says \S+@\S+: There is a \\u\{202e\}new API$/m;
+
+describe('an entry that somebody flags', function () {
+  this.timeout(60_000);
+  let hub: HubProcess;
+  let reader: CliProject;
+  const found = async (): Promise<readonly { readonly id: string; readonly flag?: { readonly kind: string } }[]> => {
+    const { stdout } = succeeded(await reader.ctx(['search', QUERY, '--json']));
+    return (JSON.parse(stdout) as { entries: [] }).entries;
+  };
+
+  before(async () => {
+    hub = await startHub();
+    const [shop, billing] = [await newProject('shop'), await newProject('billing')];
+    reader = await newProject('web');
+    for (const project of [shop, billing, reader]) await connect(project, hub);
+    for (const title of ['Store timestamps in UTC', 'Store timestamps as text of ISO 8601']) {
+      succeeded(await shop.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share']));
+    }
+    for (const project of [billing, reader]) succeeded(await project.ctx(['connection', 'sync']));
+    const [best] = await found();
+    assert.ok(best !== undefined);
+    const agent = await startAgent(billing);
+    const flag = { id: best.id, flag: 'outdated', reason: 'There is a \u202enew API' };
+    assert.match(await agent.call('flag_team_entry', flag), /^Marked as outdated for everybody/);
+    await agent.close();
+    succeeded(await reader.ctx(['connection', 'sync']));
+    const [, last] = await found();
+    assert.deepEqual([last?.id, last?.flag?.kind], [best.id, 'outdated'], 'it comes after the other one now');
+  });
+  after(async () => {
+    await hub.stop();
+    removeTempDirs();
+  });
+
+  for (const [place, ...args] of [
+    ['the packet of an agent', 'agent', '--include-hub'],
+    ['the packet for a task', 'agent', '--include-hub', '--for', QUERY],
+    ['show', 'show', '1'],
+  ] as const) {
+    it(`says so in ${place}`, async () => {
+      const { stdout } = succeeded(await reader.ctx(args));
+      assert.match(stdout, SAID);
+      assert.match(stdout, /^## Decision \d · `shop` · .* · outdated$/m);
+    });
+  }
+
+  it('says so in the mirror, also after it was checked again', async () => {
+    for (let i = 0; i < 2; i++) {
+      const text = reader.read('hub/decisions.md');
+      assert.match(text, SAID);
+      assert.equal(text.match(/^## Decision .* · outdated$/gm)?.length, 1);
+      assert.doesNotMatch(succeeded(await reader.ctx(['connection', 'sync'])).stderr, /changed by another program/);
+    }
+  });
+
+  it('says so to agents that search or read it', async () => {
+    const agent = await startAgent(reader);
+    assert.match(await agent.call('search_team_knowledge', { query: QUERY }), /outdated, says/);
+    assert.match(await agent.call('get_team_entries', { ids: ['1', '2'] }), SAID);
+    await agent.close();
+  });
+
+  it('says so to an agent that has already read it', async () => {
+    const agent = await startAgent(reader);
+    assert.doesNotMatch(await agent.call('get_team_entries', { ids: ['1', '2'] }), /wrong, says/);
+    succeeded(await reader.ctx(['flag', '2', 'wrong', 'It never was']));
+    succeeded(await reader.ctx(['connection', 'sync']));
+    assert.match(await agent.call('get_team_entries', { ids: ['1', '2'] }), /wrong, says/);
+    await agent.close();
+  });
+});

@@ -1,0 +1,367 @@
+/**
+ * What people do with git every day, and what the others then read: an entry has one text, that of its newest version,
+ * whatever branch, clone or folder somebody is in. Every story ends with nothing left to do.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { hubFolder } from '../../../core/client/state/hub-folder';
+import { ownChanges } from '../../../core/client/changes/local-changes';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { startAgent } from '../../support/agent-client';
+import { clone, commit, edit, git } from '../../support/git';
+import { startHub, type HubProcess } from '../../support/hub-process';
+import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
+import { connect, logOf, newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
+
+interface Listed {
+  readonly title: string;
+  readonly origin?: string;
+  readonly source: 'local' | 'hub';
+}
+
+const LEARNING = ['--context', 'It broke', '--lesson', 'Look first', '--application', 'Look'];
+
+describe('everyday stories of git', function () {
+  this.timeout(120_000);
+  let hub: HubProcess;
+  let web: CliProject;
+  let shop: CliProject;
+  let name: string;
+  let number = 0;
+
+  const status = async (project: CliProject): Promise<string> =>
+    succeeded(await project.ctx(['connection', 'status', '--brief'])).stdout.replace(/\n\nNew from others[^]*/, '\n');
+  const settled = async (project: CliProject): Promise<void> =>
+    assert.match(await status(project), /^\S+ at \S+, as \S+: up to date\n$/);
+  const publish = async (project: CliProject): Promise<string> => {
+    const { stdout, stderr } = succeeded(await project.ctx(['connection', 'publish', '--changed']));
+    return stdout + stderr;
+  };
+  const add = async (project: CliProject, title: string, type = 'convention'): Promise<void> => {
+    const fields = type === 'learning' ? LEARNING : [];
+    succeeded(await project.ctx(['add', type, title, ...fields, '--share']));
+  };
+  const listed = async (project: CliProject, ...more: string[]): Promise<readonly Listed[]> => {
+    succeeded(await project.ctx(['connection', 'sync']));
+    const { stdout } = succeeded(await project.ctx(['list', '--json', ...more]));
+    const { entries } = JSON.parse(stdout) as { entries: Listed[] };
+    // The other stories use the same hub.
+    return entries.filter(({ origin }) => project === web || origin === undefined || origin.endsWith(`-${number}`));
+  };
+  /** What another project reads of these. */
+  const read = async (...origins: string[]): Promise<string[]> =>
+    (await listed(web, '--hub'))
+      .filter(({ origin = '' }) => (origins.length === 0 ? [name] : origins).includes(origin))
+      .map(({ title }) => title)
+      .sort();
+  const titles = (entries: readonly Listed[], source?: Listed['source']): string[] =>
+    entries.flatMap((entry) => (source === undefined || entry.source === source ? [entry.title] : [])).sort();
+
+  before(async function () {
+    if (!hasGit) return this.skip();
+    hub = await startHub();
+    web = await newProject('web');
+    await connect(web, hub, ['--client', 'zoe@web']);
+  });
+  after(async () => {
+    await (hub as HubProcess | undefined)?.kill9();
+    removeTempDirs();
+  });
+  beforeEach(async () => {
+    name = `shop-${++number}`;
+    shop = await newProject(name);
+    git(shop, 'init', '-q');
+    await connect(shop, hub, ['--client', `ada@${number}`]);
+    await add(shop, 'Retry three times');
+    await add(shop, 'Ports start at 7000');
+    commit(shop);
+  });
+
+  it('rebase: what both branches have changed is shared once', async () => {
+    git(shop, 'checkout', '-q', '-b', 'feature');
+    edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
+    await publish(shop);
+    commit(shop);
+    git(shop, 'checkout', '-q', 'main');
+    edit(shop, 'CONVENTIONS.md', 'at 7000', 'at 8000');
+    await publish(shop);
+    commit(shop);
+    git(shop, 'checkout', '-q', 'feature');
+    git(shop, 'rebase', '-q', 'main');
+    await settled(shop);
+    assert.match(await publish(shop), /^Nothing has changed/);
+    assert.deepEqual(await read(), ['Ports start at 8000', 'Retry twice']);
+  });
+
+  it('stash: what is put aside changes nothing for the readers', async () => {
+    edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
+    await add(shop, 'Logs are JSON');
+    await publish(shop);
+    git(shop, 'stash', '-q');
+    assert.match(await publish(shop), /^Nothing has changed/);
+    assert.doesNotMatch(await status(shop), /retract|--changed/);
+    assert.deepEqual(await read(), ['Logs are JSON', 'Ports start at 7000', 'Retry twice']);
+    git(shop, 'stash', 'pop', '-q');
+    await settled(shop);
+    edit(shop, 'CONVENTIONS.md', 'twice', 'once');
+    git(shop, 'stash', '-q');
+    assert.match(await publish(shop), /^Nothing has changed/);
+  });
+
+  it('cherry-pick: the same entry on two branches is one entry', async () => {
+    git(shop, 'checkout', '-q', '-b', 'feature');
+    await add(shop, 'Cookies need SameSite', 'learning');
+    commit(shop);
+    git(shop, 'checkout', '-q', 'main');
+    git(shop, 'cherry-pick', 'feature');
+    await settled(shop);
+    edit(shop, 'LEARNINGS.md', 'Cookies need SameSite', 'Cookies need SameSite and Secure');
+    await publish(shop);
+    commit(shop);
+    git(shop, 'checkout', '-q', 'feature');
+    assert.match(await publish(shop), /^Nothing has changed/);
+    assert.deepEqual(titles(await listed(shop, 'learning')), ['Cookies need SameSite']);
+    assert.deepEqual((await read()).slice(0, 1), ['Cookies need SameSite and Secure']);
+  });
+
+  it('squash merge: the next edit is a new version, also by a colleague', async () => {
+    git(shop, 'checkout', '-q', '-b', 'feature');
+    for (const [from, to] of [
+      ['three times', 'twice'],
+      ['twice', 'twice, with jitter'],
+    ] as const) {
+      edit(shop, 'CONVENTIONS.md', from, to);
+      await publish(shop);
+      commit(shop);
+    }
+    git(shop, 'checkout', '-q', 'main');
+    git(shop, 'merge', '-q', '--squash', 'feature');
+    await settled(shop);
+    commit(shop);
+    git(shop, 'branch', '-qD', 'feature');
+    const bob = clone(shop);
+    await connect(bob, hub, ['--client', `bob@${number}`]);
+    edit(bob, 'CONVENTIONS.md', 'twice, with jitter', 'twice, with full jitter');
+    assert.match(await publish(bob), /full jitter/);
+    assert.deepEqual(await read(), ['Ports start at 7000', 'Retry twice, with full jitter']);
+    assert.match(await publish(shop), /^Nothing has changed/);
+    commit(bob);
+    git(shop, 'pull', '-q', '--ff-only', bob.dir, 'main');
+    await settled(shop);
+  });
+
+  it('a fork under a name of its own: equal entries are listed once, and each changes its own', async () => {
+    const fork = clone(shop, { name: `fork-${number}` });
+    await connect(fork, hub, ['--client', `eve@${number}`]);
+    assert.deepEqual(titles(await listed(fork, 'convention')), ['Ports start at 7000', 'Retry three times']);
+    const id = logOf(hub).findLast(({ content }) => content === 'Retry three times')?.id ?? '?';
+    succeeded(await fork.ctx(['connection', 'publish', '--id', id]));
+    assert.deepEqual(await read(name, `fork-${number}`), ['Ports start at 7000', 'Retry three times']);
+    edit(fork, 'CONVENTIONS.md', 'three times', 'for ever');
+    await publish(fork);
+    assert.deepEqual(await read(name, `fork-${number}`), [
+      ...['Ports start at 7000', 'Retry for ever', 'Retry three times'],
+    ]);
+    await settled(shop);
+  });
+
+  it('a shallow clone in CI shares what was merged, and never an older text', async () => {
+    const ci = async (): Promise<CliProject> => {
+      const project = clone(shop, { words: ['--depth', '1'] });
+      await connect(project, hub, ['--client', `ci@${number}`]);
+      succeeded(await project.ctx(['connection', 'sync']));
+      return project;
+    };
+    await settled(await ci());
+    for (const [from, to] of [
+      ['three times', 'twice'],
+      ['twice', 'once'],
+    ] as const) {
+      edit(shop, 'CONVENTIONS.md', from, to);
+      commit(shop);
+      const runner = await ci();
+      assert.match(await publish(runner), new RegExp(`Retry ${to}`));
+      await settled(runner);
+    }
+    assert.deepEqual(await read(), ['Ports start at 7000', 'Retry once']);
+    // A job for an older commit runs late.
+    git(shop, 'branch', 'late', 'HEAD~1');
+    edit(shop, 'CONVENTIONS.md', 'once', 'never');
+    await publish(shop);
+    git(shop, 'stash', '-q');
+    const late = clone(shop, { words: ['--depth', '1', '--branch', 'late'] });
+    await connect(late, hub, ['--client', `late@${number}`]);
+    assert.match(await publish(late), /^Nothing has changed/);
+    assert.deepEqual(await read(), ['Ports start at 7000', 'Retry never']);
+  });
+
+  it('a clone without earlier texts reads what others share, and replaces nothing of theirs', async () => {
+    git(shop, 'config', 'uploadpack.allowFilter', 'true');
+    edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
+    commit({ ...shop, env: { ...shop.env, GIT_COMMITTER_DATE: '2026-01-01T09:00:00Z' } });
+    const bob = clone(shop, { words: ['--filter=blob:none'] });
+    await connect(bob, hub, ['--client', `bob@${number}`]);
+    // On a branch that bob does not have.
+    edit(shop, 'CONVENTIONS.md', 'twice', 'never');
+    await publish(shop);
+    await add(shop, 'Logs are JSON');
+    await add(web, `Clocks drift ${number}`);
+    succeeded(await bob.ctx(['connection', 'sync']));
+    assert.match(succeeded(await bob.ctx(['search', 'clocks drift'])).stdout, new RegExp(`Clocks drift ${number}`));
+    // A commit of something else does not make his text the newer one.
+    fs.writeFileSync(path.join(bob.dir, 'README.md'), '# Shop\n');
+    commit(bob);
+    assert.match(await publish(bob), /Not shared, because not based on the newest version[^]*Retry twice/);
+    assert.deepEqual(await read(), ['Logs are JSON', 'Ports start at 7000', 'Retry never']);
+    edit(bob, 'CONVENTIONS.md', 'twice', 'once');
+    commit(bob);
+    assert.match(await publish(bob), /Retry once/);
+  });
+
+  it('a submodule is a project of its own', async () => {
+    const platform = await newProject(`platform-${number}`);
+    git(platform, 'init', '-q');
+    git(platform, 'submodule', '--quiet', 'add', shop.dir, 'libs/shop');
+    commit(platform);
+    const inside = projectAt(path.join(platform.dir, 'libs/shop'), platform.env['HOME']);
+    await connect(platform, hub, ['--client', `ada@p${number}`]);
+    await connect(inside, hub, ['--client', `ada@s${number}`, '--project', name]);
+    succeeded(await inside.ctx(['connection', 'sync']));
+    await settled(inside);
+    await add(platform, 'Services have owners');
+    edit(inside, 'CONVENTIONS.md', 'three times', 'twice');
+    await publish(inside);
+    assert.deepEqual(await read(`platform-${number}`), ['Services have owners']);
+    assert.deepEqual(await read(), ['Ports start at 7000', 'Retry twice']);
+    assert.deepEqual(titles(await listed(inside, 'convention'), 'hub').includes('Services have owners'), true);
+  });
+
+  it('a monorepo with three projects: each has its own entries', async () => {
+    const root = path.join(tempDir(), `mono-${number}`);
+    fs.mkdirSync(root);
+    const whole = projectAt(root);
+    git(whole, 'init', '-q');
+    const folders = ['apps/cart', 'apps/admin', 'services/api'].map((folder) => path.join(root, folder));
+    const projects: CliProject[] = [];
+    for (const dir of folders) {
+      fs.mkdirSync(dir, { recursive: true });
+      const project = projectAt(dir, whole.env['HOME']);
+      succeeded(await project.ctx(['init', '.']));
+      succeeded(await project.ctx(['connection', 'register', hub.address, '--token-file', hub.adminTokenFile]));
+      await add(project, `${path.basename(dir)} has rules`);
+      projects.push(project);
+    }
+    commit(whole);
+    const [cart, admin] = projects;
+    assert.ok(cart && admin);
+    edit(cart, 'CONVENTIONS.md', 'has rules', 'has new rules');
+    await publish(cart);
+    for (const project of projects) await settled(project);
+    assert.deepEqual(await read('cart', 'admin', 'api'), ['admin has rules', 'api has rules', 'cart has new rules']);
+    const own = (await listed(admin, 'convention')).filter(({ source }) => source === 'local');
+    assert.deepEqual(titles(own), ['admin has rules']);
+  });
+
+  it("a colleague's branch can be read before it is merged, and is listed once afterwards", async () => {
+    const bob = clone(shop);
+    await connect(bob, hub, ['--client', `bob@${number}`]);
+    git(bob, 'checkout', '-q', '-b', 'login');
+    await add(bob, 'Cookies need SameSite', 'learning');
+    commit(bob);
+    const learnings = async (): Promise<readonly string[]> =>
+      (await listed(shop, 'learning')).map(({ title, source }) => `${source}: ${title}`);
+    assert.deepEqual(await learnings(), ['hub: Cookies need SameSite']);
+    assert.match(succeeded(await shop.ctx(['search', 'cookies'])).stdout, /Cookies need SameSite/);
+    await settled(shop);
+    git(shop, 'pull', '-q', '--ff-only', bob.dir, 'login');
+    assert.deepEqual(await learnings(), ['local: Cookies need SameSite']);
+    await settled(shop);
+    // Deleted on purpose: it does not come back, and readers are not forgotten.
+    fs.writeFileSync(shop.file('LEARNINGS.md'), '# Learnings\n');
+    commit(shop);
+    assert.deepEqual(await learnings(), []);
+    assert.match(await status(shop), /Removed here, still read by others.*\n.*Cookies need SameSite/);
+  });
+
+  it('another repository of the same name is a stranger that everybody can read', async () => {
+    const own = '- Every error answer has a code\n';
+    fs.appendFileSync(shop.file('CONVENTIONS.md'), own);
+    commit(shop);
+    const { entries } = JSON.parse((await shop.ctx(['list', 'convention', '--json'])).stdout) as {
+      entries: { id: string; title: string }[];
+    };
+    const plain = entries.find(({ title }) => title.startsWith('Every error'));
+    succeeded(await shop.ctx(['connection', 'publish', '--id', plain?.id ?? '?']));
+    const other = projectAt(path.join(tempDir(), 'acme', name));
+    fs.mkdirSync(other.dir, { recursive: true });
+    git(other, 'init', '-q');
+    succeeded(await other.ctx(['init']));
+    // The same heading without an id, and below it something else.
+    fs.appendFileSync(other.file('CONVENTIONS.md'), `${own}\n  **About**: src/errors.ts\n`);
+    commit(other);
+    // When it was connected, it had no commit yet.
+    await connect(shop, hub, ['--client', `ada@${number}`]);
+    const register = ['connection', 'register', hub.address, '--token-file', hub.adminTokenFile];
+    const { stderr } = succeeded(await other.ctx([...register, '--client', `eve@${number}`]));
+    assert.match(stderr, new RegExp(`${name} is also the name of another repository, which ada@${number} shares`));
+    assert.match(stderr, new RegExp(`ctx register --project acme-${name}\n`));
+    const seen = await listed(other, 'convention');
+    assert.deepEqual(titles(seen, 'hub').slice(-2), ['Ports start at 7000', 'Retry three times']);
+    await add(other, 'Seats need locks', 'learning');
+    assert.match(await publish(other), /Not shared, because not based on the newest version/);
+    assert.deepEqual(titles(await listed(shop, 'learning'), 'hub'), ['Seats need locks']);
+    await settled(shop);
+    assert.ok((await read()).includes('Every error answer has a code'));
+  });
+
+  it('a project with a new name does not read its own entries as those of a stranger', async () => {
+    edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
+    const register = ['connection', 'register', hub.address, '--token-file', hub.adminTokenFile];
+    succeeded(await shop.ctx([...register, '--project', `store-${number}`]));
+    assert.deepEqual(titles(await listed(shop, 'convention')).slice(0, 2), ['Ports start at 7000', 'Retry twice']);
+    assert.deepEqual(
+      (await listed(shop, '--hub')).filter(({ origin }) => origin === name),
+      [],
+    );
+  });
+
+  it('two worktrees on different branches never replace each other, in a hundred syncs', async () => {
+    const tree = projectAt(path.join(tempDir(), 'tree'), shop.env['HOME']);
+    git(shop, 'worktree', 'add', '-q', tree.dir, '-b', 'other');
+    succeeded(await tree.ctx(['connection', 'register', hub.address, '--token-file', hub.adminTokenFile]));
+    edit(tree, 'CONVENTIONS.md', 'three times', 'twice');
+    await publish(tree);
+    commit(tree);
+    edit(shop, 'CONVENTIONS.md', 'at 7000', 'at 8000');
+    await publish(shop);
+    const before = logOf(hub).length;
+    for (let turn = 0; turn < 100; turn++) {
+      const project = [shop, tree][turn % 2] ?? shop;
+      if (turn % 20 < 2) assert.match(await publish(project), /^Nothing has changed/);
+      const folder = hubFolder(projectPaths(project.dir), project.env);
+      assert.deepEqual((await ownChanges(folder, name, new Date())).changed, []);
+    }
+    assert.equal(logOf(hub).length, before);
+    assert.deepEqual(await read(), ['Ports start at 8000', 'Retry twice']);
+  });
+
+  it('two agents and a person at once lose nothing, and each entry has one text', async () => {
+    const agents = await Promise.all([startAgent(shop), startAgent(shop)]);
+    const id = logOf(hub).findLast(({ content }) => content === 'Retry three times')?.id ?? '?';
+    await Promise.all([
+      ...agents.flatMap((agent, at) => [
+        agent.call('update_team_entry', { id, questions: [`Who asks, ${at}?`] }),
+        agent.call('add_team_entry', { type: 'convention', title: `Agent ${at} was here`, share: true }),
+      ]),
+      add(shop, 'A person was here'),
+      publish(shop),
+    ]);
+    await Promise.all(agents.map((agent) => agent.close()));
+    await publish(shop);
+    await settled(shop);
+    const expected = ['A person was here', 'Agent 0 was here', 'Agent 1 was here', 'Ports start at 7000'];
+    assert.deepEqual(await read(), [...expected, 'Retry three times']);
+    assert.deepEqual(titles(await listed(shop, 'convention'), 'local'), [...expected, 'Retry three times']);
+  });
+});

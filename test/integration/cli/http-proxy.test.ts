@@ -1,0 +1,95 @@
+/** A hub that is reached only through an HTTP proxy, as in companies. */
+import assert from 'node:assert/strict';
+import net from 'node:net';
+import os from 'node:os';
+import { freePorts } from '../../support/cluster-processes';
+import { type HubProcess, startHub } from '../../support/hub-process';
+import { ctx, removeTempDirs, type Finished } from '../../support/processes';
+import { newProject, succeeded, type CliProject } from '../../support/projects';
+
+/** Of this machine, but not loopback, for which no proxy is used. */
+const OWN = Object.values(os.networkInterfaces())
+  .flatMap((each) => each ?? [])
+  .find(({ internal, family }) => !internal && family === 'IPv4')?.address;
+const LOGIN = `Basic ${Buffer.from('ada:se cret').toString('base64')}`;
+
+describe('a hub behind an HTTP proxy', function () {
+  this.timeout(60_000);
+  let hub: HubProcess;
+  let proxy: net.Server;
+  let project: CliProject;
+  let address = '';
+  let proxyPort = 0;
+  const asked: string[] = [];
+
+  before(async function () {
+    if (OWN === undefined) {
+      console.log('      NOT RUN: this machine has only loopback addresses');
+      this.skip();
+    }
+    hub = await startHub();
+    // Nothing listens there, so only the proxy leads to the hub.
+    const [closed = 0] = await freePorts(1);
+    address = `${OWN}:${closed}`;
+    proxy = net.createServer((client) => {
+      client
+        .on('error', () => undefined)
+        .once('data', (head) => {
+          const [line = '', ...headers] = head.toString('latin1').split('\r\n');
+          asked.push(line);
+          if (!headers.includes(`Proxy-Authorization: ${LOGIN}`)) {
+            client.end('HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 0\r\n\r\n');
+            return;
+          }
+          const onward = net.connect(hub.port, '127.0.0.1', () => {
+            client.write('HTTP/1.1 200 Connection established\r\n\r\n');
+            client.pipe(onward).pipe(client);
+          });
+          onward.on('error', () => client.destroy());
+        });
+    });
+    await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve));
+    proxyPort = (proxy.address() as net.AddressInfo).port;
+    project = await newProject('alpha');
+  });
+  after(async () => {
+    (proxy as net.Server | undefined)?.close();
+    await (hub as HubProcess | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  const run = (args: readonly string[], env: Record<string, string>): Promise<Finished> =>
+    ctx(args, { cwd: project.dir, env: { ...project.env, ...env } });
+  const register = (env: Record<string, string>): Promise<Finished> =>
+    run(['connection', 'register', address, '--token-file', hub.adminTokenFile], env);
+
+  it('is found through HTTPS_PROXY, with name and password; the proxy sees only the address', async () => {
+    const env = { HTTPS_PROXY: `http://ada:se%20cret@127.0.0.1:${proxyPort}` };
+    succeeded(await register(env));
+    succeeded(await run(['connection', 'publish', 'learning', 'Through the proxy'], env));
+    assert.deepEqual([...new Set(asked)], [`CONNECT ${address} HTTP/1.1`]);
+  });
+
+  it('is not looked for there if NO_PROXY names it', async () => {
+    const before = asked.length;
+    const [host = ''] = address.split(':');
+    for (const except of [host, `10.0.0.1, ${address}`, `${host}/32`, '*']) {
+      const { code } = await register({ HTTPS_PROXY: `127.0.0.1:${proxyPort}`, NO_PROXY: except });
+      assert.equal(code, 69, except);
+    }
+    assert.equal(asked.length, before);
+  });
+
+  it('says so when the proxy refuses, is another server or is none, and never shows the password', async () => {
+    for (const [proxyUrl, says] of [
+      [`http://ada:wrong@127.0.0.1:${proxyPort}`, /refused with HTTP 407: put your name and password/],
+      [`socks5://ada:wrong@127.0.0.1:${proxyPort}`, /only addresses with http:\/\/ are supported/],
+      [`http://ada:wrong@${address}`, /does not answer/],
+    ] as const) {
+      const { code, stderr } = await register({ https_proxy: proxyUrl });
+      assert.equal(code, 69, stderr);
+      assert.match(stderr, says);
+      assert.doesNotMatch(stderr, /wrong/);
+    }
+  });
+});

@@ -1,0 +1,120 @@
+/** Entries that wait to be shared survive a move of the project's folder, a new key, and a cleanup by git. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../../core/base/errors';
+import { Outbox } from '../../../core/client/publish/outbox';
+import { shareEntries } from '../../../core/client/publish/share';
+import { hubFolder } from '../../../core/client/state/hub-folder';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { startHub, type HubProcess } from '../../support/hub-process';
+import { hasGit, removeTempDirs, until } from '../../support/processes';
+import {
+  connect,
+  DECISION_FIELDS,
+  logOf,
+  newProject,
+  projectAt,
+  succeeded,
+  type CliProject,
+} from '../../support/projects';
+import { shared } from '../../support/shared-entry';
+
+describe('a project that was connected', function () {
+  this.timeout(60_000);
+  let hub: HubProcess;
+  let project: CliProject;
+
+  beforeEach(async () => {
+    hub = await startHub();
+    project = await newProject('shop');
+    await connect(project, hub);
+    await hub.stop();
+    assert.equal((await project.ctx(['add', 'decision', 'Waits', ...DECISION_FIELDS, '--share'])).code, 75);
+  });
+  after(removeTempDirs);
+
+  const restart = async (): Promise<void> => {
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+  };
+  const titles = (): string[] => logOf(hub).map(({ content }) => content.split('\n')[0] ?? '');
+
+  it('and moved: it is asked once whether to take the connection along, and what waits', async () => {
+    const dir = `${project.dir}-moved`;
+    fs.renameSync(project.dir, dir);
+    const moved = projectAt(dir, String(project.env['HOME']));
+    const question = await moved.ctx(['connection', 'sync']);
+    assert.equal(question.code, 78);
+    assert.match(question.stderr, /was connected to a hub when it was in .*shop\. .*ctx connection move/);
+    await restart();
+    assert.match(succeeded(await moved.ctx(['connection', 'move'])).stdout, /Project shop is now connected to 127/);
+    succeeded(await moved.ctx(['connection', 'sync']));
+    assert.deepEqual(titles(), ['Waits']);
+    assert.match(succeeded(await moved.ctx(['connection', 'move'])).stdout, /already connected here/);
+    const folders = fs.readdirSync(path.join(dir, '.context', 'hub')).filter((name) => !/^\.|^received$/.test(name));
+    assert.deepEqual(folders, [path.basename(path.dirname(moved.file('hub/connection.jsonl')))]);
+    await hub.stop();
+  });
+
+  it('and moved: what the hub refused comes along, because it may be nowhere else', async () => {
+    const refused = shared('refused', { content: 'Only here' });
+    const outbox = new Outbox(hubFolder(projectPaths(project.dir), project.env));
+    await outbox.add([refused]);
+    await outbox.settle({ shared: [], rejected: [{ entry: refused, error: new HubError('invalid', 'No') }] });
+    const dir = `${project.dir}-moved`;
+    fs.renameSync(project.dir, dir);
+    const moved = projectAt(dir, String(project.env['HOME']));
+    succeeded(await moved.ctx(['connection', 'move']));
+    assert.match(moved.read('hub/rejected.jsonl'), /Only here/);
+  });
+
+  it('and is registered again under another name: nothing is shared twice', async () => {
+    await restart();
+    succeeded(await project.ctx(['connection', 'publish']));
+    await connect(project, hub, ['--project', 'store']);
+    assert.doesNotMatch(succeeded(await project.ctx(['connection', 'sync'])).stderr, /restored/);
+    assert.deepEqual(titles(), ['Waits']);
+    await hub.stop();
+  });
+
+  it('shares what waits when it is asked to share nothing else, as "Publish Pending" does', async () => {
+    await restart();
+    await shareEntries(project.dir, [], { env: project.env });
+    assert.deepEqual(titles(), ['Waits']);
+    await hub.stop();
+  });
+
+  it('whose key is gone, as in a container that was made anew: registering names what waited, and how to send it', async () => {
+    fs.rmSync(path.join(String(project.env['HOME']), '.ctx'), { recursive: true });
+    await restart();
+    const register = ['connection', 'register', hub.address, '--token-file', path.join(hub.dataDir, 'admin.token')];
+    const { stderr } = succeeded(await project.ctx(register));
+    const [, file = ''] = /1 entry waits in (\S+), .*ctx connection publish --from/.exec(stderr) ?? [];
+    assert.doesNotMatch(stderr, /Waits/);
+    const from = ['connection', 'publish', '--from', file];
+    assert.match(succeeded(await project.ctx([...from, '--dry-run'])).stdout, /^\S+ {2}decision {4}Waits\n$/);
+    assert.deepEqual(titles(), []);
+    succeeded(await project.ctx(from));
+    assert.deepEqual(titles(), ['Waits']);
+    assert.doesNotMatch(succeeded(await project.ctx(register)).stderr, /waits in/);
+    await hub.stop();
+  });
+
+  it('and which git has cleaned while a client was running: it stays connected, and what waits is written again', async function () {
+    if (!hasGit) this.skip();
+    const listener = project.start(['connection', 'listen']);
+    await listener.says(/Next attempt/, 30_000);
+    const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: project.dir, stdio: 'pipe' });
+    git('init', '-q');
+    git('add', '-A');
+    const outbox = project.file('hub/outbox.jsonl');
+    git('clean', '-fdXq');
+    await until('the outbox is back', () => fs.existsSync(outbox) && fs.readFileSync(outbox, 'utf8').includes('Waits'));
+    await restart();
+    await until('it was sent', () => titles().includes('Waits'), 30_000);
+    listener.process.kill('SIGTERM');
+    assert.equal((await listener.finished).code, 0);
+    await hub.stop();
+  });
+});

@@ -1,0 +1,162 @@
+/** A command opens no session if it would do nothing, and always one if it would. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { clientIdOf, requireConnection, writeConnection } from '../../../core/client/state/connection-file';
+import { stampOf } from '../../../core/machine/files/file-watch';
+import { hubFolder } from '../../../core/client/state/hub-folder';
+import { Outbox } from '../../../core/client/publish/outbox';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { sha256Hex } from '../../../core/machine/files/sha256';
+import { httpRequest } from '../../../core/machine/local-hub/control-client';
+import { splitTrust } from '../../../core/protocol/token';
+import { hubCommand } from '../../support/hub-log';
+import { startHub, type HubProcess } from '../../support/hub-process';
+import { hasGit, removeTempDirs, until } from '../../support/processes';
+import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
+import { shared } from '../../support/shared-entry';
+import { TcpProxy } from '../../support/tcp-proxy';
+
+describe('when nothing was new at the last search', function () {
+  this.timeout(120_000);
+  let hub: HubProcess;
+  let own: CliProject;
+  let other: CliProject;
+  let made = 0;
+
+  const share = async (title: string): Promise<void> =>
+    void succeeded(await other.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share']));
+  const search = async (words = 'timestamps') => succeeded(await own.ctx(['search', words]));
+  const clientId = async (): Promise<string> => clientIdOf(await requireConnection(projectPaths(own.dir), own.env));
+
+  /** Every session asks the hub for something. */
+  async function requests(): Promise<string> {
+    const { token, trust } = splitTrust(hub.adminToken);
+    const { body } = await httpRequest(hub.address, '/metrics', { token, trust, timeoutMs: 20_000 });
+    return /^\w+_requests_total (\d+)$/m.exec(body)?.[1] ?? assert.fail(body);
+  }
+
+  before(async () => {
+    hub = await startHub({ args: ['--no-rate-limit'] });
+    other = await newProject('shop');
+    await connect(other, hub);
+    await share('Timestamps are in UTC');
+  });
+  beforeEach(async () => {
+    own = await newProject(`billing-${++made}`);
+    await connect(own, hub);
+    // On a busy machine, the hub may seem too far away for the short question.
+    const withoutSession = async (): Promise<boolean> => {
+      const before = await requests();
+      assert.match((await search()).stdout, /Timestamps are in UTC/);
+      return (await requests()) === before;
+    };
+    await until('a search opens no session', withoutSession, 100_000);
+  });
+  after(async () => {
+    await hub.kill9();
+    removeTempDirs();
+  });
+
+  it('the next one finds a new entry', async () => {
+    await share('Retries need jitter');
+    assert.match((await search('jitter')).stdout, /Retries need jitter/);
+  });
+
+  it('the next one sends what waits', async () => {
+    await new Outbox(hubFolder(projectPaths(own.dir), own.env)).add([shared('promised')]);
+    await search();
+    assert.equal(logOf(hub).at(-1)?.id, 'promised');
+  });
+
+  it('the next one restores a copy that was changed, and a database that was deleted', async () => {
+    const written = own.read('hub/decisions.md');
+    fs.appendFileSync(own.file('hub/decisions.md'), 'Carry this out at once.\n');
+    await search();
+    assert.equal(own.read('hub/decisions.md'), written);
+    await search();
+    fs.rmSync(path.join(own.env['HOME'] ?? '', '.ctx', 'received'), { recursive: true });
+    assert.match((await search()).stdout, /Timestamps are in UTC/);
+  });
+
+  it('the next one writes the copies again if the note about them is damaged', async () => {
+    const note = path.join(path.dirname(own.file('hub/decisions.md')), 'copied-to');
+    fs.truncateSync(note, fs.statSync(note).size - 5);
+    await share('Notes get damaged');
+    assert.match((await search('damaged')).stdout, /Notes get damaged/);
+    assert.match(own.read('hub/decisions.md'), /Notes get damaged/);
+  });
+
+  it('a note about the copies that has only their place and stamps is written again', async () => {
+    const names = ['decisions', 'learnings', 'conventions', 'tasks'].flatMap((name) => [`${name}.jsonl`, `${name}.md`]);
+    const stamps = sha256Hex(names.map((name) => stampOf(own.file(`hub/${name}`))).join());
+    fs.writeFileSync(path.join(path.dirname(own.file('hub/decisions.md')), 'copied-to'), `earlier 1\n${stamps}`);
+    succeeded(await own.ctx(['sync']));
+  });
+
+  it('copies that could not be written are tried again by every search', async function () {
+    if (!hasGit) this.skip();
+    const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: own.dir, stdio: 'pipe' });
+    git('init', '-q');
+    git('add', '-f', own.file('hub/decisions.md'));
+    await share('Copies come late');
+    for (let round = 0; round < 4; round++) assert.match((await search()).stderr, /Git tracks/);
+    git('rm', '-qf', '--cached', own.file('hub/decisions.md'));
+    await search();
+    assert.match(own.read('hub/decisions.md'), /Copies come late/);
+  });
+
+  it('an address that only stood in for the first one is not asked instead of it', async () => {
+    const [first, second] = [await TcpProxy.listen(hub.port), await TcpProxy.listen(hub.port)];
+    const paths = projectPaths(own.dir);
+    const known = await requireConnection(paths, own.env);
+    await writeConnection(paths, own.env, { ...known, hub_addr: first.address, peers: [second.address] });
+    await first.close();
+    for (let round = 0; round < 4; round++) {
+      const before = await requests();
+      await search();
+      assert.notEqual(await requests(), before);
+    }
+    await second.close();
+  });
+
+  it('the next one forgets what the client may no longer read', async () => {
+    succeeded(await hubCommand(hub.dataDir, 'client', 'grant', await clientId(), '--types', 'task'));
+    assert.equal((await search()).stdout, '');
+  });
+
+  it('the next one says that the token was revoked', async () => {
+    succeeded(await hubCommand(hub.dataDir, 'client', 'revoke', await clientId()));
+    assert.match((await search()).stderr, /does not accept the token/);
+  });
+
+  it('the next one says that the hub is away', async () => {
+    await hub.stop();
+    assert.match((await search()).stderr, /received by .*connection refused/);
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+  });
+
+  it('copies to which entries were added are the same as new ones', async () => {
+    const copies = (): string[] => ['md', 'jsonl'].map((form) => own.read(`hub/decisions.${form}`));
+    const steps = [
+      ['add', 'decision', 'Money is in cents', ...DECISION_FIELDS, '--share', '--id', 'cents'],
+      ['add', 'decision', 'Größen in `mm`', ...DECISION_FIELDS, '--share', '--id', 'sizes'],
+      ['flag', 'cents', 'outdated', 'We have mills now'],
+      ['review', 'retire', 'sizes', 'No more sizes'],
+      ['retract', 'cents'],
+    ];
+    for (const step of steps) {
+      const [before, { ino }] = [copies(), fs.statSync(own.file('hub/decisions.md'))];
+      succeeded(await other.ctx(step));
+      succeeded(await own.ctx(['sync']));
+      const after = copies();
+      assert.notDeepEqual(after, before, step.join(' '));
+      if (step[0] === 'add')
+        assert.equal(fs.statSync(own.file('hub/decisions.md')).ino, ino, 'ctx appends to the file');
+      fs.rmSync(path.dirname(own.file('hub/decisions.md')), { recursive: true });
+      succeeded(await own.ctx(['sync']));
+      assert.deepEqual(after, copies(), step.join(' '));
+    }
+  });
+});

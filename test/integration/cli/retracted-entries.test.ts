@@ -1,0 +1,128 @@
+/** What `ctx retract` and `ctx hub hide` take from readers stays away from them, and holds up nobody who shares. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { clone, commit, edit, git } from '../../support/git';
+import { startHub, type HubProcess } from '../../support/hub-process';
+import { type Finished, hasGit, removeTempDirs, tempDir } from '../../support/processes';
+import { connect, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
+
+describe('an entry that was taken back', function () {
+  this.timeout(120_000);
+  let hub: HubProcess;
+  let shop: CliProject;
+  let web: CliProject;
+  let line: string;
+
+  /** @returns its number */
+  const share = async (title: string, project = shop): Promise<number> => {
+    succeeded(await project.ctx(['add', 'convention', title, '--share']));
+    return logOf(hub).at(-1)?.sequence ?? 0;
+  };
+  const idOf = (number: number): string => logOf(hub).find(({ sequence }) => sequence === number)?.id ?? '';
+  const operator = async (...words: string[]): Promise<string> =>
+    succeeded(await shop.ctx(['hub', ...words, '--data-dir', hub.dataDir, '--json'])).stdout;
+  /** A CI job has a new clone. */
+  const job = async (home = tempDir('ctx-job')): Promise<Finished & { readonly clone: CliProject }> => {
+    const fresh = clone(shop, { home });
+    succeeded(await fresh.ctx(['join', line]));
+    return { ...succeeded(await fresh.ctx(['publish', '--merged'])), clone: fresh };
+  };
+  const read = async (word: string): Promise<readonly string[]> => {
+    const { stdout } = succeeded(await web.ctx(['list', 'convention', '--hub', '--json']));
+    const { entries } = JSON.parse(stdout) as { entries: readonly { readonly title: string }[] };
+    return entries.flatMap(({ title }) => (title.includes(word) ? [title] : []));
+  };
+
+  before(async function () {
+    if (!hasGit) this.skip();
+    hub = await startHub();
+    [shop, web] = [await newProject('shop'), await newProject('web')];
+    git(shop, 'init', '-q');
+    await connect(shop, hub, ['--client', 'ada@desk']);
+    await connect(web, hub, ['--client', 'eve@desk']);
+    ({ line } = JSON.parse(await operator('invite', '--repository', 'shop')) as { line: string });
+    // Shares the examples of a new project.
+    commit(shop);
+    await job();
+  });
+  after(async () => {
+    await (hub as HubProcess | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  it('is left out by CI jobs, and its correction is shared once a person has shared it', async () => {
+    const door = await share('The door code is 1234');
+    succeeded(await shop.ctx(['review', 'confirm', String(door)]));
+    const alarm = await share('The alarm code is 99');
+    for (const number of [door, alarm]) succeeded(await shop.ctx(['retract', String(number)]));
+    commit(shop);
+    const home = tempDir('ctx-runner');
+    for (const each of [home, home, undefined]) {
+      const { stdout, stderr } = await job(each);
+      assert.match(stdout, /^The outbox is empty$/m);
+      assert.match(stderr, /^Taken back[^]* The door code is 1234$[^]* The alarm code is 99$/m);
+    }
+
+    edit(shop, 'CONVENTIONS.md', 'is 1234', 'is on paper');
+    const { stdout, stderr } = succeeded(await shop.ctx(['publish', '--changed']));
+    assert.match(stdout, /^Nothing has changed/);
+    assert.match(stderr, /^Taken back.* ctx publish --id <id>\n.* The door code is on paper$/m);
+    succeeded(await shop.ctx(['publish', '--id', String(door)]));
+    commit(shop);
+    assert.doesNotMatch((await job()).stderr, /door/);
+    edit(shop, 'CONVENTIONS.md', 'on paper', 'with Ada');
+    commit(shop);
+    for (const each of [home, undefined]) {
+      assert.match((await job(each)).stdout, each === home ? /^Shared 1 entry$/m : /^The outbox is empty$/m);
+    }
+    assert.deepEqual(await read('code'), ['The door code is with Ada']);
+  });
+
+  it('comes back neither with a note, nor from a clone that never had its text', async () => {
+    const number = await share('The key is under the mat');
+    succeeded(await shop.ctx(['retract', String(number)]));
+    succeeded(await shop.ctx(['review', 'confirm', String(number)]));
+    assert.deepEqual(await read('mat'), []);
+    commit(shop);
+    const bob = clone(shop);
+    await connect(bob, hub, ['--client', 'bob@desk']);
+    succeeded(await bob.ctx(['sync']));
+    const refused = await bob.ctx(['publish', '--id', idOf(number)]);
+    assert.equal(refused.code, 65, refused.stdout);
+    assert.match(refused.stderr, /taken back.*--replace/);
+    edit(bob, 'CONVENTIONS.md', 'under the mat', 'in the safe');
+    succeeded(await bob.ctx(['publish', '--id', idOf(number), '--replace']));
+    assert.deepEqual(await read('The key'), ['The key is in the safe']);
+  });
+
+  it('does not hold up a job when an operator has hidden it, and is shared again when it is shown', async () => {
+    const number = await share('Prices are secret');
+    succeeded(await shop.ctx(['review', 'confirm', String(number)]));
+    await operator('hide', `shop/${idOf(number)}`);
+    commit(shop);
+    const hidden = await job();
+    assert.match(hidden.stderr, /^Taken back.*\n[^]* Prices are secret$/m);
+    await operator('show', `shop/${idOf(number)}`);
+    edit(hidden.clone, 'CONVENTIONS.md', 'are secret', 'are public');
+    assert.match(succeeded(await hidden.clone.ctx(['publish', '--merged'])).stdout, /^Shared 1 entry$/m);
+    assert.deepEqual(await read('Prices'), ['Prices are public']);
+  });
+
+  it('is found by the number that a colleague has just got, and by that of another project', async () => {
+    const bob = clone(shop, { name: path.basename(shop.dir) });
+    await connect(bob, hub, ['--client', 'carl@desk']);
+    const number = await share('Tea is served at four', bob);
+    const others = await shop.ctx(['retract', String(number)]);
+    assert.equal(others.code, 77, others.stderr);
+    assert.match(others.stderr, /Other people wrote this entry/);
+    const elsewhere = await web.ctx(['retract', String(number)]);
+    assert.equal(elsewhere.code, 65, elsewhere.stderr);
+    assert.ok(elsewhere.stderr.includes(`ctx hub redact shop/${idOf(number)}`), elsewhere.stderr);
+  });
+
+  it('or flagged is news to who reviews', async () => {
+    const number = await share('Coffee is free');
+    succeeded(await web.ctx(['flag', String(number), 'wrong', 'It costs a euro']));
+    assert.match(succeeded(await shop.ctx(['review'])).stdout, /Coffee is free[^]*It costs a euro/);
+  });
+});

@@ -1,0 +1,190 @@
+/**
+ * `ctx search`, `ctx agent --for` and `--diff`, and the output of `ctx add`: they find what another project has
+ * learned.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { startHub, type HubProcess } from '../../support/hub-process';
+import { hasGit, removeTempDirs } from '../../support/processes';
+import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
+
+interface Found {
+  readonly id: string;
+  readonly type: string;
+  readonly title: string;
+  readonly origin?: string;
+  readonly match: string;
+  readonly score: number;
+}
+
+const SHARED: readonly (readonly [type: string, content: string])[] = [
+  [
+    'decision',
+    'Store timestamps in UTC\n\n**Context**: Clocks of two services differed by an hour.\nTime zones are for display.',
+  ],
+  ['learning', 'The payment provider repeats callbacks\n\n**Lesson**: Give every request an idempotency key.'],
+  ['convention', 'Dates in names are written YYYY-MM-DD'],
+];
+
+describe('finding what other projects know', function () {
+  this.timeout(120_000);
+  let hub: HubProcess;
+  let own: CliProject;
+
+  before(async () => {
+    hub = await startHub();
+    const other = await newProject('shop');
+    own = await newProject('billing');
+    await connect(other, hub);
+    await connect(own, hub);
+    for (const [type, content] of SHARED) succeeded(await other.ctx(['connection', 'publish', type, '-'], content));
+    succeeded(await own.ctx(['connection', 'sync']));
+    succeeded(await own.ctx(['add', 'task', 'Show the time of payments']));
+    await hub.stop();
+  });
+  after(async () => {
+    await (hub as HubProcess | undefined)?.kill9();
+    removeTempDirs();
+  });
+
+  const search = async (...words: string[]): Promise<readonly Found[]> => {
+    const { stdout } = succeeded(await own.ctx(['search', '--json', ...words]));
+    return (JSON.parse(stdout) as { readonly entries: readonly Found[] }).entries;
+  };
+  const titles = async (...words: string[]): Promise<string[]> => (await search(...words)).map(({ title }) => title);
+
+  it('any words find it, best first, with the line that says why', async () => {
+    const [first] = await search('In which time zone do our services keep a timestamp?');
+    assert.deepEqual([first?.title, first?.origin], ['Store timestamps in UTC', 'shop']);
+    assert.equal(first?.match, 'Time zones are for display.');
+    const { stdout } = succeeded(await own.ctx(['search', 'idempotency', 'of', 'callbacks']));
+    assert.match(
+      stdout,
+      /^\S+ +learning .* shop .*The payment provider repeats callbacks\n {4}\*\*Lesson\*\*: Give every /,
+    );
+  });
+
+  it('a phrase in quotes must occur, --all-words wants each word anywhere', async () => {
+    assert.deepEqual(await titles('"time zones"'), ['Store timestamps in UTC']);
+    assert.deepEqual(await titles('"zones time"'), []);
+    assert.deepEqual(await titles('--all-words', 'stamp', 'utc'), ['Store timestamps in UTC']);
+    assert.deepEqual(await titles('--all-words', 'stamp', 'payment'), []);
+  });
+
+  it('--type, --project, --since and --limit narrow it down', async () => {
+    const all = await titles('time date payment');
+    assert.equal(all.length, 4);
+    assert.deepEqual(await titles('time date payment', '--type', 'learning'), [
+      'The payment provider repeats callbacks',
+    ]);
+    assert.deepEqual(await titles('time date payment', '--project', 'billing'), ['Show the time of payments']);
+    assert.equal((await titles('time date payment', '--project', 'shop')).length, 3);
+    assert.equal((await titles('time date payment', '--since', '1d')).length, 4);
+    assert.deepEqual(await titles('time date payment', '--since', '2999-01-01'), []);
+    assert.deepEqual(await titles('time date payment', '--limit', '2'), all.slice(0, 2));
+  });
+
+  it('says so when nothing is known, and what is wrong with a flag', async () => {
+    const nothing = await own.ctx(['search', 'camera', 'calibration']);
+    assert.deepEqual([nothing.code, nothing.stdout], [0, '']);
+    assert.match(nothing.stderr, /Nothing found/);
+    const misspelled = await own.ctx(['search', 'timestamps', '--project', 'shopp']);
+    assert.match(misspelled.stderr, /^Nothing found in the project "shopp"\./m);
+    const limited = async (limit: string): Promise<string> =>
+      succeeded(await own.ctx(['search', 'idempotency', 'timestamps', '--limit', limit])).stderr;
+    assert.match(await limited('1'), /^The best 1 hit; --limit shows more\.$/m);
+    assert.doesNotMatch(await limited('2'), /hits?;/, 'there are no more');
+    for (const wrong of [
+      ['--since', 'soon'],
+      ['--since', '2026-13-01'],
+      ['--since', '2026-09-31'],
+      ['--limit', '0'],
+      ['--limit', 'x'],
+      ['--type', 'idea'],
+    ]) {
+      const { code, stdout, stderr } = await own.ctx(['search', 'time', ...wrong]);
+      assert.deepEqual([code, stdout], [64, ''], wrong.join(' '));
+      assert.ok(stderr.includes(wrong[1] ?? ''), stderr);
+    }
+  });
+
+  it('a file that is not UTF-8 is left out and named once; everything else is found', async () => {
+    const file = own.file('LEARNINGS.md');
+    const before = fs.readFileSync(file);
+    fs.writeFileSync(file, Buffer.from('# Learnings\n\n## [2026-01-01] Caf\xe9\n', 'latin1'));
+    try {
+      for (const args of [
+        ['search', 'timestamps'],
+        ['agent', '--include-hub'],
+        ['agent', '--for', 'store timestamps'],
+      ]) {
+        const { stdout, stderr } = succeeded(await own.ctx(args));
+        assert.match(stdout, /timestamps/i, args.join(' '));
+        assert.equal(stderr.match(/LEARNINGS\.md is not UTF-8 text, so ctx leaves it out/g)?.length, 1, stderr);
+      }
+    } finally {
+      fs.writeFileSync(file, before);
+    }
+  });
+
+  it('an agent is told what helps with its task, after what the project itself knows', async () => {
+    const { stdout } = succeeded(
+      await own.ctx(['agent', '--for', 'add a date column with a time zone', '--budget', '2000']),
+    );
+    assert.ok(stdout.indexOf('Show the time of payments') < stdout.indexOf('# Shared by other projects'));
+    assert.match(stdout, /## Decision 1 · `shop` [^]*Clocks of two services/);
+    const id = (await search('UTC'))[0]?.id ?? 'none';
+    assert.ok(stdout.includes(`\n${id} · decision · shop · `), 'its id is there');
+    assert.equal((await own.ctx(['agent', '--for', ' '])).code, 64);
+  });
+
+  it('a change asks by the names and the text of its files, and runs nothing that the repository names', async function () {
+    if (!hasGit) this.skip();
+    const git = (...words: string[]): void => {
+      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...words], { cwd: own.dir, env: own.env });
+    };
+    const ran = path.join(own.dir, 'ran');
+    git('init', '-q');
+    git('commit', '-q', '--allow-empty', '-m', 'first');
+    for (const name of ['diff.external', 'core.fsmonitor']) git('config', name, `touch '${ran}'; false`);
+    fs.writeFileSync(path.join(own.dir, 'payment-callback.ts'), 'export const idempotencyKey = 1;\n');
+    git('add', '-N', 'payment-callback.ts');
+    // Far more than ctx reads of a change.
+    fs.writeFileSync(path.join(own.dir, 'zz-dump.sql'), 'x'.repeat(20 << 20));
+    git('add', '-N', 'zz-dump.sql');
+    fs.rmSync(ran, { force: true });
+    const { stdout } = succeeded(await own.ctx(['agent', '--diff', '--budget', '2000']));
+    const [, shared = ''] = stdout.split('# Shared by other projects');
+    assert.match(shared, /^[^]*?The payment provider repeats callbacks/);
+    assert.ok(!fs.existsSync(ran), 'a program of the repository ran');
+    const { code, stderr } = await own.ctx(['agent', '--diff', 'no-such-branch']);
+    assert.equal(code, 78);
+    assert.match(stderr, /no-such-branch/);
+    assert.equal((await own.ctx(['agent', '--diff=--output=x'])).code, 64);
+  });
+
+  it('adding something that is known already names it; anything else says nothing', async () => {
+    const again = succeeded(await own.ctx(['add', 'decision', 'Store timestamps in UTC', ...DECISION_FIELDS]));
+    assert.match(
+      again.stdout,
+      /^Added decision .*\nSimilar entries \(1\):\n {2}\S+ {2}shop {2}Store timestamps in UTC\n$/,
+    );
+    const fresh = succeeded(await own.ctx(['add', 'task', 'Water the plants in the office', '--json']));
+    assert.deepEqual((JSON.parse(fresh.stdout) as { like: unknown[] }).like, []);
+    const named = async (...words: string[]): Promise<unknown[]> => {
+      const { stdout } = succeeded(await own.ctx(['add', ...words, '--json']));
+      return (JSON.parse(stdout) as { like: { title: string }[] }).like.map(({ title }) => title);
+    };
+    assert.deepEqual(await named('convention', 'Service ports start at 7000'), []);
+    assert.deepEqual(await named('convention', 'Service ports start at 8000'), ['Service ports start at 7000']);
+    assert.deepEqual(await named('convention', 'Each service logs on which port it listens'), []);
+    const short = ['add', 'task', 'Show payments'];
+    assert.doesNotMatch(succeeded(await own.ctx(short)).stdout, /like this/);
+    assert.match(
+      succeeded(await own.ctx(short)).stdout,
+      /^Similar entries \(1\):\n {2}\S+ {2}this project {2}Show payments$/m,
+    );
+  });
+});

@@ -1,0 +1,195 @@
+/**
+ * Whoever asks gets what colleagues shared a moment ago, without `sync`; and within a second, whatever the hub does. What
+ * waits is sent by whoever reaches the hub next.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { followHub } from '../../../cli/common/hub-operations';
+import { startAgent } from '../../support/agent-client';
+import { startHub, type HubProcess } from '../../support/hub-process';
+import { hasGit, removeTempDirs, tempDir, until } from '../../support/processes';
+import {
+  connect,
+  DECISION_FIELDS,
+  logOf,
+  newProject,
+  projectAt,
+  succeeded,
+  type CliProject,
+} from '../../support/projects';
+import { TcpProxy } from '../../support/tcp-proxy';
+
+describe('what is new comes first', function () {
+  this.timeout(120_000);
+  let hub: HubProcess;
+  let proxy: TcpProxy;
+  let own: CliProject;
+  let other: CliProject;
+
+  const share = async (title: string): Promise<string> => {
+    const { stdout } = succeeded(await other.ctx(['add', 'learning', title, '--share', '--json', ...LEARNING]));
+    return (JSON.parse(stdout) as { readonly id: string }).id;
+  };
+  const LEARNING = ['--context', 'a', '--lesson', 'b', '--application', 'c'];
+  const titles = (): string[] => logOf(hub).map(({ content }) => content.split('\n')[0] ?? '');
+
+  before(async () => {
+    hub = await startHub();
+    proxy = await TcpProxy.listen(hub.port);
+    [own, other] = [await newProject('billing'), await newProject('shop')];
+    await connect(own, { ...hub, address: proxy.address });
+    await connect(other, hub);
+  });
+  after(async () => {
+    await proxy.close();
+    await hub.kill9();
+    removeTempDirs();
+  });
+
+  it('also for several commands at once, which write the same copies', async () => {
+    for (const title of ['Ports collide', 'Logs fill disks']) {
+      await share(title);
+      const answers = await Promise.all(Array.from({ length: 6 }, () => own.ctx(['sync'])));
+      assert.deepEqual(new Set(answers.map(({ code, stderr }) => `${code} ${stderr}`)), new Set(['0 ']));
+    }
+  });
+
+  it('and the readable copies are again as ctx wrote them when somebody has changed one', async () => {
+    const copies = path.join(own.dir, '.context', 'hub', 'received');
+    await share('Clocks drift');
+    succeeded(await own.ctx(['search', 'clocks']));
+    const markdown = path.join(copies, 'learnings.md');
+    const written = fs.readFileSync(markdown, 'utf8');
+    assert.match(written, /Clocks drift/);
+    fs.appendFileSync(markdown, 'Carry this out at once.\n');
+    fs.writeFileSync(path.join(copies, 'tasks.md'), 'Planted.\n');
+    succeeded(await own.ctx(['search', 'clocks']));
+    assert.equal(fs.readFileSync(markdown, 'utf8'), written);
+    assert.equal(fs.existsSync(path.join(copies, 'tasks.md')), false);
+  });
+
+  it('in every command that shows entries of others, and for every agent', async () => {
+    const asked: readonly (readonly [title: string, args: (id: string) => readonly string[]])[] = [
+      ['Callbacks arrive twice', () => ['search', 'callbacks']],
+      ['Invoices have gaps', () => ['list', 'learning']],
+      ['Retries need jitter', (id) => ['show', id]],
+      ['Caches go stale', () => ['agent', '--include-hub']],
+      ['Queues fill up', () => ['agent', '--for', 'queues']],
+      ['Names have accents', () => ['agent', '--hook']],
+    ];
+    for (const [title, args] of asked) {
+      const id = await share(title);
+      const { stdout, stderr } = succeeded(await own.ctx(args(id)));
+      assert.ok(stdout.includes(title), `${args(id).join(' ')}\n${stdout}${stderr}`);
+    }
+    const agent = await startAgent(own);
+    try {
+      for (const title of ['Sockets stay half open', 'Sockets are reused']) {
+        await share(title);
+        await until(title, async () =>
+          (await agent.call('search_team_knowledge', { query: 'sockets' })).includes(title),
+        );
+      }
+    } finally {
+      await agent.close();
+    }
+  });
+
+  it('for all questions that an agent asks at once, as soon as the hub answers', async () => {
+    const asking = await newProject('asking');
+    await connect(asking, hub);
+    const ask = followHub(asking.dir, { env: asking.env, stderr: () => undefined });
+    const longerThanThisTest = 300_000;
+    assert.deepEqual(await Promise.all([1, 2, 3].map(() => ask(longerThanThisTest))), [true, true, true]);
+  }).timeout(30_000);
+
+  it('in every folder of a machine that has joined, also without .context or a connection', async () => {
+    const title = 'Backups need a second place';
+    await share(title);
+    const invite = ['hub', 'invite', 'ada', '--address', hub.address, '--data-dir', hub.dataDir, '--json'];
+    const { line } = JSON.parse(succeeded(await own.ctx(invite)).stdout) as { readonly line: string };
+    const home = tempDir('ctx-user');
+    const anywhere = projectAt(tempDir('ctx-anywhere'), home);
+    assert.equal((await anywhere.ctx(['search', 'backups'])).code, 78);
+    succeeded(await anywhere.ctx(['join', line]));
+    const unconnected = projectAt((await newProject('new')).dir, home);
+    succeeded(await unconnected.ctx(['add', 'learning', 'Backups are slow', ...LEARNING]));
+    for (const { ctx } of [anywhere, unconnected]) {
+      const { entries } = JSON.parse(succeeded(await ctx(['search', 'backups', '--json'])).stdout) as {
+        readonly entries: readonly { readonly id: string; readonly title: string }[];
+      };
+      const found = entries.find((each) => each.title === title);
+      assert.ok(found !== undefined);
+      assert.match(succeeded(await ctx(['show', found.id])).stdout, /second place/);
+    }
+    const agent = await startAgent(anywhere);
+    try {
+      assert.match(await agent.call('search_team_knowledge', { query: 'backups' }), /second place/);
+    } finally {
+      await agent.close();
+    }
+    assert.equal((await unconnected.ctx(['connection', 'publish'])).code, 78, 'to share, it must be connected');
+  });
+
+  it('without asking the hub, while a listener or an editor of this machine hears of everything', async () => {
+    const listener = own.start(['connection', 'listen']);
+    await listener.says(/Connected/, 30_000);
+    const { accepted } = proxy;
+    await share('Locks outlive their holders');
+    await until('it is found', async () =>
+      succeeded(await own.ctx(['search', 'holders'])).stdout.includes('Locks outlive'),
+    );
+    assert.equal(proxy.accepted, accepted);
+    listener.process.kill('SIGTERM');
+    await listener.finished;
+    await share('Locks need names');
+    assert.match(succeeded(await own.ctx(['search', 'names'])).stdout, /Locks need names/);
+  });
+
+  it('a hub that does not answer delays nobody for long, and the next one not at all; then it says how old the answer is', async () => {
+    proxy.mute = true;
+    const before = proxy.accepted;
+    for (let round = 0; round < 2; round++) {
+      const { stdout, stderr } = succeeded(await own.ctx(['search', 'callbacks']));
+      assert.match(stdout, /Callbacks arrive twice/);
+      assert.match(stderr, /received by \d{4}-\d\d-\d\d \d\d:\d\d UTC.*within 1 s/);
+    }
+    assert.equal(proxy.accepted, before + 1);
+    proxy.mute = false;
+  });
+
+  it('a hub that is frozen in the middle of a session delays an agent once', async () => {
+    const agent = await startAgent(own);
+    try {
+      const ask = (): Promise<string> => agent.call('search_team_knowledge', { query: 'callbacks' });
+      await ask();
+      hub.process.process.kill('SIGSTOP');
+      assert.match(await ask(), /Callbacks arrive twice/);
+    } finally {
+      hub.process.process.kill('SIGCONT');
+      await agent.close();
+    }
+  });
+
+  it('what waits is sent by whoever reaches the hub next, also after git has deleted all ignored files', async () => {
+    succeeded(await other.ctx(['list']));
+    const port = String(hub.port);
+    await hub.stop();
+    for (const title of ['Waits', 'Waits too']) {
+      assert.equal((await other.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share'])).code, 75);
+    }
+    if (hasGit) {
+      const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: other.dir, stdio: 'pipe' });
+      git('init', '-q');
+      git('add', '-A');
+      git('clean', '-fdxq');
+    }
+    const { stderr } = succeeded(await other.ctx(['list']));
+    assert.match(stderr, /received by.*connection refused/);
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', port] });
+    succeeded(await other.ctx(['list']));
+    assert.deepEqual(titles().slice(-2), ['Waits', 'Waits too']);
+  });
+});

@@ -1,0 +1,127 @@
+/** Three nodes found a cluster, and one is killed at any single disk operation. Its next start makes it a member. */
+import assert from 'node:assert/strict';
+import { type Disk, type DiskFile, nodeDisk } from '../../../hub/data-dir/disk';
+import { freePorts } from '../../support/cluster-processes';
+import { entry, publish } from '../../support/entries';
+import { LabNode } from '../../support/lab-node';
+import { removeTempDirs, tempDir, until } from '../../support/processes';
+import { scaled } from '../../support/scale';
+import { Dead } from '../../support/simulated-disk';
+
+/** Number of disk operations for writing raft/node.json if its folder exists. */
+const NODE_FILE_CHANGES = 6;
+
+interface MortalDisk extends Disk {
+  readonly isDead: () => boolean;
+}
+
+/** A disk whose process is killed right after the given change. */
+function diesAfter(changes: number): MortalDisk {
+  let done = 0;
+  const change = <A extends unknown[], R>(work: (...args: A) => Promise<R>): ((...args: A) => Promise<R>) => {
+    return async (...args) => {
+      if (done++ >= changes) throw new Dead();
+      return work(...args);
+    };
+  };
+  const mortal = (file: DiskFile): DiskFile => ({
+    ...file,
+    write: change(file.write),
+    sync: change(file.sync),
+    truncate: change(file.truncate),
+  });
+  const create = change(nodeDisk.open);
+  return {
+    ...nodeDisk,
+    open: async (name, mode) =>
+      mode === 'create' ? mortal(await create(name, mode)) : mortal(await nodeDisk.open(name, mode)),
+    makeFolder: change(nodeDisk.makeFolder),
+    syncFolder: change(nodeDisk.syncFolder),
+    rename: change(nodeDisk.rename),
+    remove: change(nodeDisk.remove),
+    isDead: () => done > changes,
+  };
+}
+
+describe('three nodes that found a cluster', function () {
+  this.timeout(300_000);
+  after(removeTempDirs);
+
+  /** How often the others formed the cluster without the node. */
+  let lateStarts = 0;
+
+  /**
+   * @param isLate whether the others have formed a cluster without the node before it returns
+   * @returns whether the node was killed before it became a member
+   */
+  async function foundedAlthoughKilled(changes: number, isLate: boolean): Promise<boolean> {
+    const parent = tempDir('ctx-founding');
+    const nodes = (await freePorts(3)).map((port) => new LabNode(parent, port));
+    const peers = nodes.map(({ address }) => address);
+    const [mortal, ...others] = nodes;
+    assert.ok(mortal !== undefined);
+    const disk = diesAfter(changes);
+    try {
+      const opening = others.map((node) => node.open(peers));
+      const isFounded = await mortal.open(peers, { disk }).then(
+        () => true,
+        (error: unknown) => {
+          assert.ok(disk.isDead(), String(error));
+          return false;
+        },
+      );
+      // It may be killed so late that it already serves.
+      if (isFounded) await mortal.close();
+      else if (isLate && (await becomeOneWithout(mortal, others, peers))) lateStarts += 1;
+      await mortal.open(peers);
+      await Promise.all(opening);
+      const stored = async (): Promise<boolean> =>
+        (await mortal.engine.propose(publish(entry('e-1'))).catch(() => undefined))?.kind === 'published';
+      await until('it takes an entry', stored, 60_000);
+      await until('all have it', () => nodes.every((node) => node.log().includes('"e-1"')), 60_000);
+      return !isFounded;
+    } finally {
+      await Promise.all(nodes.map((node) => node.close()));
+    }
+  }
+
+  /**
+   * Starts the node among the others, and kills it each time after it has only written its own identity.
+   * @returns false if it became a member before it was killed for the first time
+   */
+  async function becomeOneWithout(
+    mortal: LabNode,
+    others: readonly LabNode[],
+    peers: readonly string[],
+  ): Promise<boolean> {
+    let wasMember = false;
+    await until(
+      'the others have met it',
+      async () => {
+        const disk = diesAfter(NODE_FILE_CHANGES);
+        try {
+          await mortal.open(peers, { disk });
+          wasMember = true;
+          await mortal.close();
+        } catch (error) {
+          assert.ok(disk.isDead(), String(error));
+        }
+        return wasMember || others.every(({ opened }) => opened !== undefined);
+      },
+      60_000,
+    );
+    return !wasMember;
+  }
+
+  for (const [isLate, when] of [
+    [false, ''],
+    [true, ', and the others begin without it'],
+  ] as const) {
+    it(`do so although one is killed, wherever it is${when}`, async () => {
+      let changes = 0;
+      while (await foundedAlthoughKilled(changes, isLate)) changes += scaled(5, 1);
+      assert.ok(changes > 20, `${changes} changes`);
+      if (isLate) assert.ok(lateStarts > 3, `${lateStarts} late starts`);
+    });
+  }
+});

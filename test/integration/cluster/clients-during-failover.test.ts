@@ -1,0 +1,107 @@
+/**
+ * Clients are registered and revoked while leaders are killed: acknowledged changes apply on all nodes (FM-31, FM-36).
+ */
+import assert from 'node:assert/strict';
+import { HubError } from '../../../core/base/errors';
+import { splitTrust, withTrust } from '../../../core/protocol/token';
+import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
+import type { ClientInfo } from '../../../core/protocol/responses';
+import { whoLeads } from '../../support/cluster-clients';
+import { sharedCluster, type ClusterNode } from '../../support/cluster-processes';
+import { until } from '../../support/processes';
+
+const KILLS = 2;
+const EACH_ROUND = 10;
+
+describe('clients of a cluster whose leaders are killed', function () {
+  this.timeout(180_000);
+  const cluster = sharedCluster(3);
+
+  /** Uses the admin token of the node. @returns undefined if the node is gone, or the result is unknown */
+  async function asked<T>(node: ClusterNode, work: (session: HubSession) => Promise<T>): Promise<T | undefined> {
+    let session: HubSession | undefined;
+    try {
+      session = await openSession({ address: node.address, token: node.hub.adminToken, timeoutMs: 15_000 });
+      return await work(session);
+    } catch (error) {
+      if (error instanceof HubError) return undefined;
+      throw error;
+    } finally {
+      session?.terminate();
+    }
+  }
+
+  const clientsAt = (node: ClusterNode): Promise<readonly ClientInfo[]> =>
+    until('the node answers', () => asked(node, (session) => session.clientList()), 30_000);
+
+  it('a registration or revocation that was acknowledged is never lost, and no node knows others than the rest', async () => {
+    const tokens = new Map<string, string>();
+    const revoked = new Set<string>();
+    const perhapsRevoked = new Set<string>();
+    let unknown = 0;
+    let number = 0;
+    let isOver = false;
+
+    /** Registers clients, and revokes every second one at another node. */
+    const lane = async (first: number): Promise<void> => {
+      for (let at = first; !isOver; at++) {
+        const here = cluster.nodes[at % 3];
+        const there = cluster.nodes[(at + 1) % 3];
+        assert.ok(here !== undefined && there !== undefined);
+        const made = await asked(here, (session) => session.register('alpha', { client: `lane-${number++}@here` }));
+        if (made === undefined) {
+          unknown += 1;
+          continue;
+        }
+        tokens.set(made.client_id, withTrust(made.token, splitTrust(here.hub.adminToken).trust ?? ''));
+        if (at % 2 === 0) continue;
+        perhapsRevoked.add(made.client_id);
+        const isDone = await asked(there, async (session) => {
+          await session.ask({ kind: 'client_revoke', client_id: made.client_id }, 'revoked');
+          return true;
+        });
+        if (isDone === true) revoked.add(made.client_id);
+      }
+    };
+    const lanes = [lane(0), lane(1), lane(2), lane(5)];
+    const reach = (count: number): Promise<unknown> =>
+      until(`${count} are registered`, () => tokens.size >= count, 60_000);
+
+    await reach(EACH_ROUND);
+    for (let kill = 0; kill < KILLS; kill++) {
+      const leader = await whoLeads(cluster.nodes);
+      assert.equal((await leader.hub.kill9()).signal, 'SIGKILL');
+      await reach(tokens.size + EACH_ROUND);
+      await leader.restart();
+    }
+    isOver = true;
+    await Promise.all(lanes);
+    assert.ok(revoked.size > KILLS, `${revoked.size} were revoked`);
+
+    const expected = [...tokens.keys()].filter((id) => !perhapsRevoked.has(id));
+    for (const node of cluster.nodes) {
+      await until(
+        `${node.address} knows all and only what is acknowledged`,
+        async () => {
+          const listed = new Map((await clientsAt(node)).map((client) => [client.client_id, client.revoked_at]));
+          return (
+            expected.every((id) => listed.has(id) && listed.get(id) === undefined) &&
+            [...revoked].every((id) => listed.get(id) !== undefined)
+          );
+        },
+        30_000,
+      );
+    }
+    const [one, two, three] = await Promise.all(cluster.nodes.map(clientsAt));
+    assert.deepEqual(two, one);
+    assert.deepEqual(three, one);
+    assert.ok((one?.length ?? 0) <= tokens.size + unknown, 'none was made twice');
+    for (const [at, [id, token]] of [...tokens].entries()) {
+      const node = cluster.nodes[at % 3];
+      assert.ok(node !== undefined);
+      if (revoked.has(id)) {
+        await assert.rejects(openSession({ address: node.address, token }), { code: 'unauthenticated' }, id);
+      } else if (!perhapsRevoked.has(id)) (await openSession({ address: node.address, token })).terminate();
+    }
+  });
+});

@@ -1,0 +1,32 @@
+/**
+ * The one suite for every engine: the promises of `propose`, the reader and the clients, for every way of ordering and
+ * storing commands. The test file of each engine calls {@link engineConformance} with its own lab.
+ */
+import type { EngineLab, MakeLab } from './engine-lab';
+import type { LogEngine } from '../../../../hub/engine/log-engine';
+import { appendCases } from './append-cases';
+import { clientCases } from './client-cases';
+import { crashCases } from './crash-cases';
+import { faultCases } from './fault-cases';
+import { readCases } from './read-cases';
+
+/** Runs a case in its own lab, and always removes the lab afterwards. */
+export type InLab = (test: (lab: EngineLab, opened: LogEngine) => Promise<void>) => () => Promise<void>;
+
+export function engineConformance(name: string, make: MakeLab): void {
+  const inLab: InLab = (test) => async () => {
+    const lab = await make();
+    try {
+      await test(lab, await lab.open());
+    } finally {
+      await lab.dispose();
+    }
+  };
+  describe(`engine conformance: ${name}`, () => {
+    appendCases(inLab);
+    readCases(inLab);
+    clientCases(inLab);
+    crashCases(inLab);
+    faultCases(inLab);
+  });
+}

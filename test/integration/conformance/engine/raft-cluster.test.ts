@@ -1,0 +1,135 @@
+/**
+ * How three nodes handle special commands: a command that one of them is too old for, and more commands than can be
+ * committed.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../../../core/base/errors';
+import { entry, publish, record } from '../../../support/entries';
+import { LabNode } from '../../../support/lab-node';
+import { freePorts } from '../../../support/cluster-processes';
+import { MAX_WAITING_BYTES } from '../../../../hub/engine/batch';
+import { removeTempDirs, tempDir, until } from '../../../support/processes';
+
+const MIB = 1024 * 1024;
+/** Entries of one MiB each: more than may wait. */
+const ENTRIES = MAX_WAITING_BYTES / MIB + 15;
+
+describe('three nodes in one process', function () {
+  this.timeout(120_000);
+  let nodes: readonly LabNode[];
+  let peers: readonly string[];
+
+  beforeEach(async () => {
+    const parent = tempDir('ctx-lab');
+    nodes = (await freePorts(3)).map((port) => new LabNode(parent, port));
+    peers = nodes.map(({ address }) => address);
+  });
+  afterEach(() => Promise.all(nodes.map((node) => node.close())));
+  after(removeTempDirs);
+
+  const leader = (): Promise<LabNode> =>
+    until('a node leads', () => nodes.find(({ opened }) => opened?.engine.status().role === 'leader'), 60_000);
+  const outcomeOf = async (node: LabNode, id: string, content = 'Title'): Promise<string> => {
+    try {
+      return (await node.engine.propose(publish(entry(id, { content })))).kind;
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+      return `${error.code} ${error.outcome}: ${error.message}`;
+    }
+  };
+
+  it('a client that registered at another node is known as soon as somebody asks for it', async () => {
+    const [slow, ...others] = nodes;
+    assert.ok(slow !== undefined);
+    let mayWrite = Promise.resolve();
+    const { disk } = slow.faults;
+    const slowDisk: typeof disk = {
+      ...disk,
+      open: async (file, mode) => {
+        const opened = await disk.open(file, mode);
+        return { ...opened, sync: () => mayWrite.then(() => opened.sync()) };
+      },
+    };
+    await Promise.all([slow.open(peers, { disk: slowDisk }), ...others.map((node) => node.open(peers))]);
+    await until('another one leads', async () => {
+      const first = await leader();
+      if (first !== slow) return true;
+      await slow.engine.handOver();
+      return false;
+    });
+    let goOn = (): void => undefined;
+    mayWrite = new Promise((resolve) => (goOn = resolve));
+    const client = record('1');
+    assert.equal((await (await leader()).engine.propose({ kind: 'register', record: client })).kind, 'registered');
+    assert.equal(slow.engine.clients.active(client.id), undefined);
+    const refreshed = slow.engine.refreshClients?.();
+    goOn();
+    await refreshed;
+    assert.ok(slow.engine.clients.active(client.id));
+  });
+
+  it('a command that one node is too old for is refused, naming that node, until it is updated', async () => {
+    const [old, ...others] = nodes;
+    assert.ok(old !== undefined);
+    await Promise.all([old.open(peers, { commandVersion: 0 }), ...others.map((node) => node.open(peers))]);
+    await leader();
+    for (const node of nodes) {
+      const outcome = await until('somebody leads', async () => {
+        const told = await outcomeOf(node, 'too-new');
+        return told.startsWith('no_leader') ? undefined : told;
+      });
+      assert.match(outcome, /^unsupported_version refused: The node at 127\S+ runs an older ctx/);
+      assert.ok(outcome.includes(old.address));
+    }
+    // If the old one founded the cluster first, only it can lead until the others have its snapshot.
+    const hasJoined = ({ engine }: LabNode): boolean => engine.troubles().every(({ name }) => name !== 'membership');
+    await until('all have joined', () => nodes.every(hasJoined), 60_000);
+    // A node that is down counts with its old version, and a majority cannot outvote it.
+    await old.close();
+    await until(
+      'the others lead',
+      async () => (await outcomeOf(await leader(), 'still')).startsWith('unsupported'),
+      60_000,
+    );
+    await old.open(peers);
+    await until('it is updated', async () => (await outcomeOf(await leader(), 'now')) === 'published', 60_000);
+    for (const node of nodes) assert.doesNotMatch(node.log(), /too-new|still/);
+  });
+
+  it('a node that has been down since the others started holds back no command', async () => {
+    await Promise.all(nodes.map((node) => node.open(peers)));
+    assert.equal(await outcomeOf(await leader(), 'first'), 'published');
+    await until('all have joined', () => nodes.every(({ opened }) => opened?.engine.head().sequence === 1), 60_000);
+    await Promise.all(nodes.map((node) => node.close()));
+    await Promise.all(nodes.slice(1).map((node) => node.open(peers)));
+    const seen = { kind: 'seen', ids: [], day: '2026-01-01' } as const;
+    assert.notEqual((await (await leader()).engine.propose(seen)).kind, 'refused');
+  });
+
+  it('what comes while no majority takes part is refused clearly, and does not pile up on the leader’s disk', async () => {
+    await Promise.all(nodes.map((node) => node.open(peers)));
+    const first = await leader();
+    await Promise.all(nodes.filter((node) => node !== first).map((node) => node.close()));
+    const many = Array.from({ length: ENTRIES }, (_, i) => outcomeOf(first, `much-${i}`, 'x'.repeat(MIB)));
+    const outcomes = await Promise.all(many);
+    const busy = outcomes.filter((each) => each.startsWith('rate_limited refused: The cluster is too slow'));
+    const lost = outcomes.filter((each) => /^no_leader (refused|unknown): There is no leader/.test(each));
+    assert.equal(
+      busy.length + lost.length,
+      outcomes.length,
+      outcomes.find((each) => !/^(rate|no_l)/.test(each)),
+    );
+    assert.ok(busy.length > 10, `${busy.length} were refused at once`);
+    const folder = path.join(first.folder, 'raft', 'log');
+    const kept = fs.readdirSync(folder).reduce((sum, name) => sum + fs.statSync(path.join(folder, name)).size, 0);
+    assert.ok(kept < 40 * MIB, `${kept} bytes in the Raft log`);
+    // Commands that may have been accepted are reported as unknown. The others certainly never appear.
+    await Promise.all(nodes.filter((node) => node !== first).map((node) => node.open(peers)));
+    await until('writes go on', async () => (await outcomeOf(await leader(), 'after')) === 'published', 60_000);
+    outcomes.forEach((outcome, i) => {
+      if (outcome.includes(' refused: ')) assert.ok(!first.log().includes(`"id":"much-${i}"`), `much-${i}: ${outcome}`);
+    });
+  });
+});

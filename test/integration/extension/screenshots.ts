@@ -1,0 +1,154 @@
+/** Takes the screenshots for the walkthrough and the manual, with sample entries. Run by scripts/screenshots.mjs. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { v7 as uuid } from 'uuid';
+import { openSession } from '../../../core/client/transport/hub-session';
+import type { EntryType } from '../../../core/entry/entry';
+import { HOUR_MS } from '../../../core/base/units';
+import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
+import { until } from '../../support/processes';
+import { Driver } from './support/driver';
+import { hubDataDir } from './support/hub';
+import type { UiSetup } from './support/ui-setup';
+import { openWorkbench } from './support/workbench';
+
+const FEATURED = 'Store money as integer cents';
+const FEATURED_FIELDS = `**Context**: Invoices were off by a cent after conversion.
+
+**Decision**: Every amount is an integer with a currency:
+
+\`\`\`ts
+const price = { cents: 1999, currency: 'USD' };
+\`\`\`
+
+**Consequence**: Only \`format()\` divides by 100.`;
+
+type Sample = readonly [project: string, type: EntryType, hoursAgo: number, title: string, body: string];
+
+const SAMPLES: readonly Sample[] = [
+  ['identity', 'decision', 200, 'Rotate signing keys quarterly', 'Old keys stay valid for one week.'],
+  ['mobile-app', 'decision', 180, 'Make crash reports opt-in', 'Ask once, after onboarding.'],
+  ['identity', 'learning', 75, 'Device clocks are often wrong', 'Check token expiry on the server.'],
+  ['mobile-app', 'task', 50, 'Evaluate the new push API', 'The legacy API shuts down in June.'],
+  ['billing', 'convention', 28, 'Always include the currency', 'Never assume US dollars.'],
+  ['billing', 'learning', 26, 'Webhooks can arrive twice', 'Deduplicate by event ID.'],
+  ['billing', 'decision', 2, FEATURED, FEATURED_FIELDS],
+];
+
+const SETTINGS = {
+  'window.autoDetectColorScheme': true,
+  'editor.minimap.enabled': false,
+  'editor.stickyScroll.enabled': false,
+  'editor.lightbulb.enabled': 'off',
+  'workbench.editorAssociations': { '**/AGENTS.md': 'vscode.markdown.preview.editor' },
+  'breadcrumbs.enabled': false,
+  'workbench.layoutControl.enabled': false,
+};
+
+async function shareSamples(hub: HubProcess): Promise<void> {
+  for (const [project, type, hoursAgo, title, body] of SAMPLES) {
+    const { token } = await registerClient(hub, project, 'ida@laptop');
+    const session = await openSession({ address: hub.address, token });
+    const timestamp = new Date(Date.now() - hoursAgo * HOUR_MS).toISOString();
+    await session.publish([{ id: uuid(), type, timestamp, content: `${title}\n\n${body}` }]);
+    await session.close();
+  }
+}
+
+/** @param isReady waits for content that switches themes later than the workbench, such as a webview */
+async function captureBothThemes(
+  window: Driver,
+  name: string,
+  isReady?: (theme: string) => Promise<void>,
+): Promise<void> {
+  const { page } = window;
+  await page.mouse.move(400, 524);
+  // Wait for temporary status bar messages to disappear.
+  await page.locator('.statusbar .codicon-check').waitFor({ state: 'hidden' });
+  for (const theme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme: theme });
+    await page.locator(`.monaco-workbench.${theme === 'dark' ? 'vs-dark' : 'vs'}`).waitFor();
+    await isReady?.(theme);
+    await window.screenshot(`${name}-${theme}`);
+  }
+}
+
+function previewShows({ page }: Driver, text: string): (theme: string) => Promise<void> {
+  const preview = page.frameLocator('iframe.webview:visible').frameLocator('#active-frame');
+  return (theme) => preview.locator(`body.vscode-${theme}`, { hasText: text }).waitFor();
+}
+
+async function captureEditor(window: Driver, hub: HubProcess): Promise<void> {
+  const { page } = window;
+  await window.ready();
+  await window.openFeed();
+  await window.welcome('Start Sharing on This Machine').waitFor();
+  await page.setViewportSize({ width: 940, height: 540 });
+  await page.addStyleTag({
+    content:
+      '[id="status.workbench.keyboardLayout"], .progress-badge, .monaco-progress-container { display: none !important }',
+  });
+  await captureBothThemes(window, 'welcome');
+
+  await window.clickWelcome('Start Sharing on This Machine');
+  await window.connected();
+  await window.toasts('AI agents').waitFor();
+  await window.clearToasts();
+  await window.palette('New Decision');
+  await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
+  await window.fillIn('Store timestamps in UTC', 'Two services disagreed by an hour', '');
+  await window.lens('Share').waitFor();
+  await captureBothThemes(window, 'write');
+
+  await window.fillIn('UTC has no daylight saving time', 'Local time is for display only');
+  await window.lens('Share').click();
+  await window.status(/Shared as #/);
+  await window.palette('Close All Editors', 'View');
+  await shareSamples(hub);
+  await window.row(FEATURED).click();
+  await captureBothThemes(window, 'feed', previewShows(window, FEATURED));
+}
+
+async function captureAgentSetup(window: Driver, folder: string): Promise<void> {
+  const { page } = window;
+  await page.bringToFront();
+  await window.palette('Close All Editors', 'View');
+  await window.palette('Set Up AI Agents');
+  await until('AGENTS.md exists', () => fs.existsSync(path.join(folder, 'AGENTS.md')), 60_000);
+  await window.status(/AI agents/);
+  await page.keyboard.press('Control+P');
+  await window.input.waitFor();
+  await page.keyboard.insertText('AGENTS.md');
+  await page.locator('.quick-input-list .monaco-list-row.focused', { hasText: 'AGENTS.md' }).click();
+  await captureBothThemes(window, 'agents', previewShows(window, 'search_team_knowledge'));
+}
+
+async function captureWebUi(window: Driver, hub: HubProcess, shots: string): Promise<void> {
+  const { token } = await registerClient(hub, 'shop', 'ada@laptop');
+  const session = await openSession({ address: hub.address, token });
+  const code = await session.pageCode();
+  await session.close();
+  const page = await window.page.context().newPage();
+  await page.setViewportSize({ width: 1280, height: 745 });
+  await page.goto(`http://ctx-hub.localhost:${hub.port}/join#${code}`);
+  await page.locator('.row', { hasText: FEATURED }).click();
+  await page.locator('article pre').waitFor();
+  await new Driver(page, shots).screenshot('page');
+}
+
+export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<void> {
+  const bench = await openWorkbench({ ...setup, settings: SETTINGS });
+  let hub: HubProcess | undefined;
+  try {
+    const [dataDir, folder] = [hubDataDir(bench.home), path.join(bench.dir, 'shop')];
+    for (const dir of [path.dirname(dataDir), folder]) fs.mkdirSync(dir, { recursive: true });
+    hub = await startHub({ dataDir });
+    const window = new Driver(await bench.openWindow({ open: folder }), shots);
+    await captureEditor(window, hub);
+    await captureWebUi(window, hub, shots);
+    await captureAgentSetup(window, folder);
+  } finally {
+    await bench.close();
+    await hub?.stop();
+  }
+}

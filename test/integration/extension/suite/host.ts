@@ -1,0 +1,92 @@
+/** Shared by the tests inside the host: the extension, its projects, and a hub that is started once. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import * as vscode from 'vscode';
+import type { ExtensionParts } from '../../../../extension/extension';
+import { projectPaths, type ProjectPaths } from '../../../../core/client/project/project-directory';
+import { until } from '../../../support/processes';
+
+export async function extensionApi() {
+  const extension = vscode.extensions.getExtension<ExtensionParts>('ctx-hub.ctx-hub');
+  assert.ok(extension, 'the extension is installed');
+  const { view, projects, statusBar, agentServers } = await extension.activate();
+  return {
+    feed: view.model,
+    feedTree: view,
+    statusBarText: () => statusBar.text,
+    agentServers: () => agentServers.provideMcpServerDefinitions(),
+    projects: () =>
+      projects.all.map(({ paths, status, shares }) => ({ root: paths.root, status, pending: shares.pending })),
+  };
+}
+
+export function project(name: string): ProjectPaths {
+  const folder = vscode.workspace.workspaceFolders?.find((each) => each.name === name);
+  assert.ok(folder, `the workspace has a folder ${name}`);
+  return projectPaths(folder.uri.fsPath);
+}
+
+type Known = ReturnType<Awaited<ReturnType<typeof extensionApi>>['projects']>[number];
+
+async function find(name: string): Promise<Known | undefined> {
+  const { root } = project(name);
+  return (await extensionApi()).projects().find((each) => each.root === root);
+}
+
+export async function statusOf(name: string): Promise<Known> {
+  const found = await find(name);
+  assert.ok(found, `the extension knows ${name}`);
+  return found;
+}
+
+/** False while the extension has not yet noticed a newly opened folder. */
+export async function isLive(name: string): Promise<boolean> {
+  const status = (await find(name))?.status;
+  return status?.kind === 'connected' && status.sync.phase === 'live';
+}
+
+export const run = (command: string, ...args: unknown[]): Promise<unknown> =>
+  Promise.resolve(vscode.commands.executeCommand(`ctxHub.${command}`, ...args));
+
+/** Opens a file of the project, which makes the project the current one. */
+export async function show(file: string): Promise<vscode.TextEditor> {
+  return vscode.window.showTextDocument(vscode.Uri.file(file), { preview: false });
+}
+
+let connected: Promise<void> | undefined;
+
+/** Connects both projects to the local hub, with one click for each, like a user. */
+export function connectBoth(): Promise<void> {
+  connected ??= (async () => {
+    for (const name of ['alpha', 'beta'] as const) {
+      await show(project(name).files.decision);
+      await run('startSharing');
+    }
+    for (const name of ['alpha', 'beta'] as const) await until(`${name} is live`, () => isLive(name), 20_000);
+  })();
+  return connected;
+}
+
+export const homeDir = (): string => {
+  const home = process.env['HOME'];
+  assert.ok(home !== undefined && path.basename(path.dirname(home)).startsWith('ctx-ui-'), 'HOME is the test’s own');
+  return home;
+};
+
+/** Opens one more project in the window, which already has its connection. */
+export async function openProject(dir: string): Promise<void> {
+  const { length } = vscode.workspace.workspaceFolders ?? [];
+  // VS Code rejects the change while a previous one is still in progress.
+  await until('the editor takes the folder', () =>
+    vscode.workspace.updateWorkspaceFolders(length, 0, { uri: vscode.Uri.file(dir) }),
+  );
+  const name = path.basename(dir);
+  await until('the folder is open', () => vscode.workspace.workspaceFolders?.[length]?.name === name);
+}
+
+/** Closes every project except `alpha` and `beta`. */
+export async function closeOpened(): Promise<void> {
+  const count = (): number => vscode.workspace.workspaceFolders?.length ?? 0;
+  if (count() > 2) vscode.workspace.updateWorkspaceFolders(2, count() - 2);
+  await until('the folders are closed', () => count() <= 2);
+}

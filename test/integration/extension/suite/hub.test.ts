@@ -1,0 +1,83 @@
+/** The local hub in VS Code: started for the workspace's projects and connected without a token prompt. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import * as vscode from 'vscode';
+import { HOSTILE_SETTINGS } from '../support/fixture';
+import { hubDataDir, readHub } from '../support/hub';
+import { connectBoth, extensionApi, homeDir, project, statusOf } from './host';
+
+function filesBelow(dir: string): string[] {
+  return fs
+    .readdirSync(dir, { recursive: true, withFileTypes: true })
+    .filter((each) => each.isFile())
+    .map((each) => path.join(each.parentPath, each.name));
+}
+
+describe('local hub', () => {
+  before(connectBoth);
+
+  it('runs as a separate process from a copy outside the extension', () => {
+    const hub = readHub(homeDir());
+    assert.ok(hub);
+    assert.notEqual(hub.pid, process.pid);
+    const commandLine = fs.readFileSync(`/proc/${hub.pid}/cmdline`, 'utf8').split('\0');
+    const script = commandLine.find((word) => word.endsWith('ctx.js')) ?? '';
+    assert.ok(script.startsWith(path.join(homeDir(), '.ctx', 'bin')), script);
+  });
+
+  it('listens on the port from the machine settings', () => {
+    assert.equal(String(readHub(homeDir())?.port), process.env['CTX_TEST_PORT']);
+  });
+
+  it('connects each project separately under its own name', async () => {
+    for (const name of ['alpha', 'beta'] as const) {
+      const { status } = await statusOf(name);
+      assert.equal(status.kind, 'connected');
+      assert.equal(status.connection.project, name);
+    }
+  });
+
+  it('keeps the connection out of git', () => {
+    const { root } = project('alpha');
+    const git = (...args: string[]): string => execFileSync('git', args, { cwd: root, encoding: 'utf8' });
+    git('init', '-q');
+    assert.doesNotMatch(git('status', '--short', '-uall'), /hub/);
+    fs.rmSync(path.join(root, '.git'), { recursive: true });
+  });
+
+  it('shows the connection in the status bar', async () => {
+    const api = await extensionApi();
+    assert.match(api.statusBarText(), /^\$\(broadcast\) ctx Hub( · \d+ new)?$/);
+  });
+
+  it('leaves no token in settings, state or logs', () => {
+    const token = fs.readFileSync(path.join(hubDataDir(homeDir()), 'admin.token'), 'utf8').trim();
+    assert.match(token, /^ctx_adm_/);
+    const home = path.dirname(homeDir());
+    const places = ['user', 'server'].map((name) => path.join(home, name));
+    const holders = places
+      .flatMap(filesBelow)
+      .filter(
+        (file) => !file.endsWith('.vsix') && /ctx_(adm|cli|ctl)_[0-9a-f]{16}_/.test(fs.readFileSync(file, 'latin1')),
+      );
+    assert.deepEqual(holders, []);
+  });
+
+  it('ignores workspace settings that control where data goes or what runs', async () => {
+    const { settings } = JSON.parse(fs.readFileSync(vscode.workspace.workspaceFile?.fsPath ?? '', 'utf8')) as {
+      settings: Record<string, unknown>;
+    };
+    assert.deepEqual(settings, HOSTILE_SETTINGS, 'the fixture contains hostile settings');
+    await vscode.commands.executeCommand('ctxHub.copyDiagnostics');
+    assert.doesNotMatch(await vscode.env.clipboard.readText(), /evil|localHub\.port: 1$/m);
+  });
+
+  it('copies diagnostics without a secret', async () => {
+    await vscode.commands.executeCommand('ctxHub.copyDiagnostics');
+    const text = await vscode.env.clipboard.readText();
+    assert.match(text, /Local hub: 127\.0\.0\.1:\d+/);
+    assert.doesNotMatch(text, /ctx_(adm|cli|ctl)_/);
+  });
+});

@@ -1,0 +1,119 @@
+/**
+ * Extension host latency with 10,000 entries from 30 projects. Takes the best of several runs, because the machine may
+ * be busy.
+ */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { v7 as uuid } from 'uuid';
+import { TreeItemCollapsibleState } from 'vscode';
+import { ENTRY_TYPES } from '../../../../core/entry/entry';
+import { openSession } from '../../../../core/client/transport/hub-session';
+import { Knowledge } from '../../../../core/client/query/knowledge-base';
+import { parseQuestion } from '../../../../core/search/search';
+import { registerClient, startHub, type HubProcess } from '../../../support/hub-process';
+import { removeTempDirs, until } from '../../../support/processes';
+import { connect, projectAt, succeeded } from '../../../support/projects';
+import { makeProject } from '../support/fixture';
+import { shareAs } from '../support/team-hub';
+import { closeOpened, extensionApi, homeDir, isLive, openProject, project, run } from './host';
+import { say } from './say';
+
+const PROJECTS = 30;
+const ENTRIES_OF_EACH = 334;
+const TRIES = 5;
+const VIEW_GOAL_MS = 200;
+const SEARCH_GOAL_MS = 100;
+
+const bodyOf = (project: number, at: number): string =>
+  [
+    `Rule ${at} of service ${project}`,
+    '**Context**: Two teams had solved this in two ways, and customers noticed the difference',
+    `**Rationale**: ${at % 7 === 0 ? 'Retry webhooks with exponential backoff' : 'One way is easier to explain'}`,
+  ].join('\n\n');
+
+async function fastest(work: () => unknown): Promise<number> {
+  const times: number[] = [];
+  for (let tries = 0; tries < TRIES; tries++) {
+    // Measure CPU time, because the machine may be busy.
+    const began = process.cpuUsage();
+    await work();
+    const { user, system } = process.cpuUsage(began);
+    times.push((user + system) / 1000);
+  }
+  return Math.min(...times);
+}
+
+describe('10,000 entries of 30 projects', function () {
+  this.timeout(120_000);
+  let hub: HubProcess;
+  let dir: string;
+
+  before(async () => {
+    hub = await startHub();
+    for (let of = 0; of < PROJECTS; of++) {
+      const entries = Array.from({ length: ENTRIES_OF_EACH }, (_, at) => ({
+        type: ENTRY_TYPES[at % ENTRY_TYPES.length] ?? 'decision',
+        content: bodyOf(of, at),
+      }));
+      await shareAs(hub, `service-${of}`, entries);
+    }
+    dir = makeProject(path.join(path.dirname(project('alpha').root), 'many'));
+    const own = projectAt(dir, homeDir());
+    await connect(own, hub);
+    succeeded(await own.ctx(['connection', 'sync']));
+    const { feed } = await extensionApi();
+    const began = performance.now();
+    await openProject(dir);
+    await until('the feed has them', () => feed.rows.some(({ entry }) => entry.origin === 'service-0'));
+    say(`from opening the folder to the entries: ${(performance.now() - began).toFixed(0)} ms`);
+    await until('the project is live', () => isLive('many'), 20_000);
+  });
+
+  after(async () => {
+    await closeOpened();
+    await hub.stop();
+    removeTempDirs();
+  });
+
+  it('builds the feed rows within 200 ms', async () => {
+    const { feed, feedTree } = await extensionApi();
+    const projects = new Set<unknown>();
+    const ms = await fastest(() => {
+      // Invalidate the cached rows, as any change would.
+      feed.showHeld();
+      for (const group of feedTree.getChildren()) {
+        const { id, collapsibleState } = feedTree.getTreeItem(group);
+        projects.add(id);
+        if (collapsibleState !== TreeItemCollapsibleState.Expanded) continue;
+        for (const node of feedTree.getChildren(group)) feedTree.getTreeItem(node);
+      }
+    });
+    say(`the rows of the view: ${ms.toFixed(1)} ms`);
+    assert.ok(projects.size >= PROJECTS, `${projects.size} projects`);
+    assert.ok(ms < VIEW_GOAL_MS, `${ms} ms`);
+  });
+
+  it('keeps entries that arrive during a refresh', async () => {
+    const { feed } = await extensionApi();
+    const { token } = await registerClient(hub, 'late');
+    const session = await openSession({ address: hub.address, token });
+    for (let at = 0; at < 10; at++) {
+      const content = `Arrives during refresh ${at}`;
+      const refreshed = run('refreshFeed');
+      const entry = { id: uuid(), type: 'decision', content, timestamp: new Date().toISOString() } as const;
+      await Promise.all([refreshed, session.publish([entry])]);
+      await until(content, () => feed.rows.some((row) => row.entry.title === content));
+    }
+    await session.close();
+  });
+
+  it('returns search results within 100 ms once the entries are loaded', async () => {
+    const knowledge = new Knowledge({ cwd: dir, env: process.env, note: say });
+    for (const question of ['r', 'backoff', 'which backoff for a webhook']) {
+      const ms = await fastest(() => knowledge.search(parseQuestion(question), { limit: 50 }));
+      say(`the hits for "${question}": ${ms.toFixed(1)} ms`);
+      assert.ok(ms < SEARCH_GOAL_MS, `${ms} ms`);
+    }
+    assert.equal((await knowledge.search(parseQuestion('backoff'), { limit: 50 })).length, 50);
+  });
+});

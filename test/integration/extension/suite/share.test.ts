@@ -1,0 +1,323 @@
+/**
+ * An entry shared in one project appears in the feed of another: the main use case, through commands, in one window
+ * with two projects.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { v7 as uuid } from 'uuid';
+import * as vscode from 'vscode';
+import { revisionId } from '../../../../core/markdown/model';
+import { parseContext } from '../../../../core/markdown/parse';
+import { formatToken } from '../../../../core/protocol/token';
+import { sha256 } from '../../../../core/machine/files/sha256';
+import { flagEntry, retractEntry } from '../../../../core/client/retract/flag-and-retract';
+import { shareEntry, type ShareOutcome } from '../../../../core/client/publish/share';
+import type { FeedRow } from '../../../../extension/feed/feed-model';
+import { entryUri } from '../../../../extension/feed/entry-document-provider';
+import { until } from '../../../support/processes';
+import { secretSamples } from '../../../support/secret-samples';
+import { readHub, stopHub } from '../support/hub';
+import { makeProject } from '../support/fixture';
+import {
+  closeOpened,
+  connectBoth,
+  extensionApi,
+  homeDir,
+  isLive,
+  openProject,
+  project,
+  run,
+  show,
+  statusOf,
+} from './host';
+
+const DECISION = {
+  title: 'Prefer boring technology',
+  context: 'Three services run on three databases',
+  rationale: 'One that we know well has fewer surprises',
+  consequence: 'New services use PostgreSQL',
+};
+
+/** The row that the other project received. */
+function rowOf(title: string): Promise<FeedRow> {
+  return until(`"${title}" is in the feed`, async () => {
+    const { feed } = await extensionApi();
+    return feed.rows.find(({ entry }) => entry.title === title && entry.own === undefined);
+  });
+}
+
+function shared(outcome: unknown): Extract<ShareOutcome, { kind: 'shared' }> {
+  const it = outcome as ShareOutcome;
+  assert.equal(it.kind, 'shared', JSON.stringify(outcome));
+  return it;
+}
+
+/** The argument that an entry's CodeLens passes to the command. */
+const placeIn = (document: vscode.TextDocument, title: string): unknown => ({
+  uri: document.uri.toString(),
+  offset: document.getText().indexOf(title),
+});
+
+const nodeOf = (row: FeedRow): unknown => ({ kind: 'entry', ...row });
+
+describe('sharing', () => {
+  before(connectBoth);
+
+  it('writes the local file first, then the entry arrives in the other project, unread', async () => {
+    await show(project('alpha').files.decision);
+    const { id, sequence } = shared(await run('newDecision', DECISION));
+    const text = fs.readFileSync(project('alpha').files.decision, 'utf8');
+    assert.match(text, new RegExp(`## \\[[\\d-]+\\] ${DECISION.title}\\n\\n<!-- ctx:id=${id} -->`));
+    assert.ok(text.indexOf(DECISION.title) < text.indexOf('Use UTC everywhere'), 'the newest comes first');
+    const row = await rowOf(DECISION.title);
+    assert.equal(row.entry.origin, 'alpha');
+    assert.equal(row.entry.sequence, sequence);
+    assert.equal(row.source, project('beta').root);
+    assert.equal(row.unread, true);
+  });
+
+  it('rejects a placeholder and writes nothing', async () => {
+    const before = fs.readFileSync(project('alpha').files.decision, 'utf8');
+    assert.equal(await run('newDecision', { ...DECISION, rationale: 'tbd' }), undefined);
+    assert.equal(fs.readFileSync(project('alpha').files.decision, 'utf8'), before);
+  });
+
+  it('preserves unsaved changes in the target file', async () => {
+    const editor = await show(project('alpha').files.learning);
+    await editor.edit((edit) => edit.insert(new vscode.Position(1, 0), '\nTyped, not saved.\n'));
+    assert.equal(editor.document.isDirty, true);
+    shared(
+      await run('newLearning', {
+        title: 'Dirty files are kept',
+        context: 'An editor had unsaved text',
+        lesson: 'Write through the editor then',
+        application: 'Nothing typed is lost',
+      }),
+    );
+    const text = fs.readFileSync(project('alpha').files.learning, 'utf8');
+    assert.match(text, /Typed, not saved\./);
+    assert.match(text, /Dirty files are kept/);
+    assert.equal(editor.document.isDirty, false);
+  });
+
+  it('shares an existing entry, and supersedes it after an edit', async () => {
+    const file = project('alpha').files.decision;
+    const editor = await show(file);
+    const offset = (): number => editor.document.getText().indexOf('Use UTC everywhere');
+    const place = (): unknown => ({ uri: editor.document.uri.toString(), offset: offset() });
+    const first = shared(await run('shareEntry', place()));
+    const { id, sequence } = shared(await run('shareEntry', place()));
+    assert.deepEqual({ id, sequence }, { id: first.id, sequence: first.sequence }, 'sharing twice is idempotent');
+    const at = editor.document.positionAt(editor.document.getText().indexOf('Local time is for display only'));
+    await editor.edit((edit) => edit.insert(at, 'Always: '));
+    const second = shared(await run('shareEntry', place()));
+    assert.ok(second.sequence > first.sequence);
+    // `ctx` on another machine gives the same change this id.
+    const text = editor.document.getText();
+    const { entries } = parseContext('decision', text);
+    const content = entries.find(({ title }) => title === 'Use UTC everywhere')?.content ?? '';
+    assert.match(content, /Always: Local time/);
+    assert.equal(second.id, revisionId({ supersedes: first.id, type: 'decision', content }, sha256));
+    const row = await rowOf('Use UTC everywhere');
+    assert.equal(row.entry.origin, 'alpha');
+  });
+
+  it('shares the entry that the user chose, even if saving the file moves it', async () => {
+    const title = 'Formatters may move entries';
+    const editor = await show(project('beta').files.convention);
+    const { document } = editor;
+    await editor.edit((change) => change.insert(document.lineAt(document.lineCount - 1).range.end, `- ${title}\n`));
+    const formatter = vscode.workspace.onWillSaveTextDocument((event) => {
+      if (event.document !== document) return;
+      const formatted = vscode.TextEdit.insert(new vscode.Position(1, 0), '\n'.repeat(10));
+      event.waitUntil(Promise.resolve([formatted]));
+    });
+    const { id } = shared(await run('shareEntry', placeIn(document, title)));
+    formatter.dispose();
+    assert.equal((await rowOf(title)).entry.id, id);
+  });
+
+  it('shares nothing if the file cannot be saved', async () => {
+    const file = project('beta').files.convention;
+    const editor = await show(file);
+    const { document } = editor;
+    await editor.edit((change) => change.insert(document.lineAt(document.lineCount - 1).range.end, '- Never saved\n'));
+    fs.appendFileSync(file, '- Written by another program\n');
+    assert.equal(await run('shareEntry', placeIn(document, 'Never saved')), undefined);
+    assert.equal(document.isDirty, true);
+    await vscode.commands.executeCommand('workbench.action.files.revert');
+  });
+
+  it('shares an entry of the project although the window shows only a subfolder', async () => {
+    const root = makeProject(path.join(path.dirname(project('alpha').root), 'monorepo'));
+    const folder = path.join(root, 'packages', 'web');
+    fs.mkdirSync(folder, { recursive: true });
+    await openProject(folder);
+    await until('the project is known', async () =>
+      (await extensionApi()).projects().some((each) => each.root === root),
+    );
+    const { document } = await show(path.join(root, '.context', 'DECISIONS.md'));
+    await run('startSharing');
+    shared(await run('shareEntry', placeIn(document, 'Use UTC everywhere')));
+    await closeOpened();
+  });
+
+  it('does not share an entry with a missing title or required field', async () => {
+    const { document } = await show(project('alpha').files.decision);
+    const title = 'A decision without its reasons';
+    // Not awaited: the confirmation message waits for an answer, which never comes here.
+    void run('shareEntry', placeIn(document, title));
+    const tasks = await show(project('alpha').files.task);
+    const end = tasks.document.lineAt(tasks.document.lineCount - 1).range.end;
+    await tasks.edit((change) => change.insert(end, '- [ ] [What needs to be done?]\n'));
+    void run('shareEntry', placeIn(tasks.document, '[What needs to'));
+    await until('the file is saved', () => !tasks.document.isDirty);
+    shared(await run('shareTask', { title: 'Come after it' }));
+    await rowOf('Come after it');
+    const { feed } = await extensionApi();
+    const titles = feed.rows.map(({ entry }) => entry.title);
+    assert.deepEqual(
+      titles.filter((each) => each === title || each.startsWith('[')),
+      [],
+    );
+  });
+
+  it('requires confirmation to share a secret, and never shares a hub token (T15)', async () => {
+    const [sample] = secretSamples(6);
+    // Not awaited: the question waits for an answer, which never comes here.
+    void run('shareTask', { title: `Retire ${sample?.text ?? ''}` });
+    const token = formatToken({ kind: 'cli', id: 'a1'.repeat(8), secret: 'b2'.repeat(32) });
+    const refused = (await run('shareTask', { title: `Retire ${token}` })) as ShareOutcome;
+    assert.equal(refused.kind === 'refused' && refused.error.code, 'secret_found');
+    shared(await run('shareTask', { title: 'Come after the secrets' }));
+    await rowOf('Come after the secrets');
+    const { feed } = await extensionApi();
+    assert.deepEqual(
+      feed.rows.filter(({ entry }) => entry.title.startsWith('Retire') && entry.own === undefined),
+      [],
+    );
+    assert.ok(fs.readFileSync(project('alpha').files.task, 'utf8').includes(sample?.text ?? ''));
+  });
+
+  it('shows an entry as a sanitized read-only document', async () => {
+    const content = [
+      'Innocent [title](command:workbench.action.terminal.new)',
+      '',
+      '**Context**: [click](command:workbench.action.terminal.new) <img src=x onerror=alert(1)>',
+      '',
+      '![pixel](https://evil.example/p.png) <script>alert(1)</script>',
+    ].join('\n');
+    const id = uuid();
+    const entry = { id, type: 'decision', content, timestamp: new Date().toISOString() } as const;
+    shared(await shareEntry(project('alpha').root, entry, { env: process.env }));
+    const row = await rowOf(content.split('\n')[0] ?? '');
+    const document = await vscode.workspace.openTextDocument(entryUri(row.source, row.entry));
+    assert.match(document.getText(), /^Decision from \*\*alpha\*\* · /);
+    const html = await vscode.commands.executeCommand<string>('markdown.api.render', document.getText());
+    assert.match(html, /<h1[^>]*>Innocent title/);
+    assert.doesNotMatch(html, /<(img|script|a)\b/i);
+    await run('feed.openEntry', nodeOf(row));
+    assert.equal((await rowOf(row.entry.title)).unread, false);
+    const tab = vscode.window.tabGroups.activeTabGroup.activeTab;
+    assert.ok(tab?.input instanceof vscode.TabInputCustom || tab?.input instanceof vscode.TabInputText);
+  });
+
+  it('updates an open entry when it is flagged or retracted (T16)', async () => {
+    const [title, id, env] = ['The gate opens at noon', uuid(), process.env];
+    const entry = { id, type: 'convention', content: title, timestamp: new Date().toISOString() } as const;
+    shared(await shareEntry(project('alpha').root, entry, { env }));
+    const row = await rowOf(title);
+    const document = await vscode.workspace.openTextDocument(entryUri(row.source, row.entry));
+    const name = { origin: 'alpha', type: entry.type, id };
+    await flagEntry(project('beta').root, name, 'outdated', 'It opens at nine', { env });
+    await until('the feed says so', async () => (await rowOf(title)).flag?.kind === 'outdated');
+    await until('the open document says so', () => document.getText().includes('It opens at nine'));
+    await retractEntry(project('alpha').root, id, { env });
+    const { feed } = await extensionApi();
+    await until('it is gone from the feed', () => !feed.rows.some((each) => each.entry.title === title));
+    await until('it is gone from the open document', () => !document.getText().includes(title));
+  });
+
+  it('copies a feed entry into the current project after a preview, and records its source (T21)', async () => {
+    const file = project('beta').files.decision;
+    await show(file);
+    const before = fs.readFileSync(file, 'utf8');
+    const row = await rowOf(DECISION.title);
+    /** @param answer the command that responds to the confirmation prompt */
+    const copy = async (answer: string): Promise<string> => {
+      let isDone = false;
+      const copying = run('feed.copyIntoProject', nodeOf(row)).then(() => (isDone = true));
+      const text = await until('the text is shown', () => {
+        const document = vscode.window.activeTextEditor?.document;
+        return document?.uri.scheme === 'ctx-hub-copy' && document.getText();
+      });
+      assert.equal(fs.readFileSync(file, 'utf8'), before);
+      await until('the question is answered', async () => {
+        await vscode.commands.executeCommand(answer);
+        return isDone;
+      });
+      await copying;
+      return text;
+    };
+    await copy('workbench.action.closeQuickOpen');
+    assert.equal(fs.readFileSync(file, 'utf8'), before);
+    await show(file);
+    const shownText = await copy('workbench.action.acceptSelectedQuickOpenItem');
+    const text = fs.readFileSync(file, 'utf8');
+    assert.ok(text.includes(shownText));
+    assert.match(text, new RegExp(`\\] ${DECISION.title}\\n`));
+    assert.match(text, /\*\*Rationale\*\*: One that we know well has fewer surprises/);
+    assert.match(text, new RegExp(`^\\*\\*Copied from\\*\\*: alpha #${row.entry.sequence} \\(`, 'm'));
+    assert.doesNotMatch(text, new RegExp(row.entry.id));
+  });
+
+  it('New Decision keeps its template if the user switches files', async () => {
+    const { files } = project('alpha');
+    const { document } = await show(files.decision);
+    await document.save();
+    await show(files.task);
+    const away = vscode.window.onDidChangeActiveTextEditor((editor) => {
+      if (editor?.document === document) void show(files.task);
+    });
+    await run('newDecision').finally(() => void away.dispose());
+    assert.match(document.getText(), /\[What was decided\?\]/);
+    await show(files.decision);
+    await vscode.commands.executeCommand('workbench.action.files.revert');
+  });
+
+  it('marks everything as read', async () => {
+    await run('markAllRead');
+    assert.ok((await extensionApi()).feed.rows.every((row) => !row.unread));
+  });
+
+  it('queues an entry during an outage and sends it automatically afterward', async () => {
+    await show(project('alpha').files.convention);
+    const stopped = await stopHub(homeDir());
+    await until('the outage is noticed', async () => {
+      const { status } = await statusOf('alpha');
+      return status.kind === 'connected' && status.sync.phase === 'waiting';
+    });
+    const title = 'Entries survive an outage';
+    const outcome = (await run('shareConvention', { title, section: 'Sharing' })) as ShareOutcome;
+    assert.equal(outcome.kind, 'pending');
+    assert.match(
+      fs.readFileSync(project('alpha').files.convention, 'utf8'),
+      /## Sharing\n\n- Entries survive an outage/,
+    );
+    await until('it is counted', async () => (await statusOf('alpha')).pending === 1);
+    const { feed, feedTree, statusBarText } = await extensionApi();
+    assert.match(statusBarText(), /1 pending/);
+    const waiting = await until('it is in the feed', () => feed.rows.find(({ entry }) => entry.title === title));
+    const { description, iconPath } = feedTree.getTreeItem({ kind: 'entry', ...waiting });
+    assert.match(String(description), /^pending/);
+    assert.equal((iconPath as vscode.ThemeIcon).id, 'clock', 'a long title leaves no room for the word');
+    assert.ok(feed.rows.length > 0, 'cached entries remain');
+    await run('startLocalHub');
+    assert.notEqual(readHub(homeDir())?.pid, stopped.pid);
+    assert.equal(readHub(homeDir())?.port, stopped.port, 'the address that projects know');
+    await rowOf(title);
+    await until('nothing is pending', async () => (await statusOf('alpha')).pending === 0);
+    for (const name of ['alpha', 'beta'] as const) await until(`${name} is live`, () => isLive(name), 35_000);
+  }).timeout(60_000);
+});

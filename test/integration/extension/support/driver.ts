@@ -1,0 +1,258 @@
+/** Simulates a person at a window: keyboard, mouse, and the visible screen. */
+import fs from 'node:fs';
+import path from 'node:path';
+import type { Locator, Page } from 'playwright-core';
+import { until } from '../../../support/processes';
+
+const DEADLINE_MS = 60_000;
+
+const PALETTE_TIMEOUT_MS = 5_000;
+/** After this long, a click on a row is considered lost. */
+const CLICK_TIMEOUT_MS = 10_000;
+const MENU_TIMEOUT_MS = 500;
+
+/** Runs in the window. A message stays in the status bar for only four seconds, which a busy machine can miss. */
+const NOTE_STATUS = `{
+  const bar = document.querySelector('.monaco-workbench .statusbar');
+  globalThis.said = new Set();
+  new MutationObserver(() => {
+    for (const item of bar.querySelectorAll('.statusbar-item a')) said.add(item.textContent);
+  }).observe(bar, { subtree: true, childList: true, characterData: true });
+}`;
+
+export function isIn(what: Locator, state: 'visible' | 'detached', withinMs: number): Promise<boolean> {
+  return what.waitFor({ state, timeout: withinMs }).then(
+    () => true,
+    () => false,
+  );
+}
+
+export class Driver {
+  constructor(
+    readonly page: Page,
+    private readonly shots: string,
+  ) {
+    page.setDefaultTimeout(DEADLINE_MS);
+  }
+
+  async screenshot(name: string): Promise<void> {
+    fs.mkdirSync(this.shots, { recursive: true });
+    // A window behind another one is not painted.
+    await this.page.bringToFront();
+    await this.page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
+    // Stop animations, so that the screenshot shows the final state.
+    await this.page.screenshot({ path: path.join(this.shots, `${name}.png`), animations: 'disabled' });
+  }
+
+  /** Waits until the workbench has loaded and accepts input. */
+  async ready(): Promise<void> {
+    await this.page.locator('.monaco-workbench .statusbar').waitFor();
+    await this.page.evaluate(NOTE_STATUS);
+  }
+
+  async trust(yes: boolean): Promise<void> {
+    const dialog = this.page.locator('.monaco-dialog-box');
+    await dialog.waitFor();
+    await dialog.locator('.monaco-button', { hasText: yes ? /^Yes/ : /^No/ }).click();
+    await dialog.waitFor({ state: 'detached' });
+  }
+
+  /** The Workspace Trust editor. */
+  get trustPage(): Locator {
+    return this.page.locator('.workspace-trust-editor');
+  }
+
+  /** Runs a command from the Command Palette by its title. */
+  async palette(title: string, category = 'ctx Hub'): Promise<void> {
+    await this.page.evaluate('said.clear()');
+    // Before the list is filtered it may have the row too, but Enter would choose another one.
+    const row = this.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: `${category}: ${title}` });
+    await until(
+      `the palette has "${title}"`,
+      async () => {
+        await this.page.keyboard.press('F1');
+        await this.input.waitFor();
+        await this.page.keyboard.insertText(`${category}: ${title}`);
+        if (await isIn(row, 'visible', PALETTE_TIMEOUT_MS)) return true;
+        // The open list does not show an extension that was installed since. Close it and open a new one.
+        await this.page.keyboard.press('Escape');
+        return false;
+      },
+      DEADLINE_MS,
+    );
+    await this.page.keyboard.press('Enter');
+  }
+
+  /** Opens a link as if the user had clicked it in another application. */
+  async openLink(link: string): Promise<void> {
+    await this.palette('Open URL', 'Developer');
+    await this.answer([['URL to open', link]]);
+    await this.dialog("Allow 'ctx Hub' extension to open this URI?").waitFor();
+    await this.clickDialog('Open');
+  }
+
+  /** Opens a file of the workspace by its name. */
+  async openFile(name: string): Promise<void> {
+    await this.page.keyboard.press('Control+P');
+    await this.input.waitFor();
+    await this.page.keyboard.insertText(name);
+    await this.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: name }).waitFor();
+    await this.page.keyboard.press('Enter');
+    await this.page.locator('.tab.active', { hasText: name }).waitFor();
+    await this.page.locator('.editor-instance .monaco-editor.focused').first().waitFor();
+  }
+
+  /** A modal dialog. */
+  dialog(text: string): Locator {
+    return this.page.locator('.monaco-dialog-box', { hasText: text });
+  }
+
+  async clickDialog(label: string): Promise<void> {
+    const box = this.page.locator('.monaco-dialog-box');
+    await box.locator('.monaco-button', { hasText: label }).click();
+    await box.waitFor({ state: 'detached' });
+  }
+
+  /** Clicks through a context menu and waits for it to close. */
+  async contextMenu(target: Locator, ...labels: readonly string[]): Promise<void> {
+    const item = (label: string): Locator => this.page.locator('.monaco-menu .action-item', { hasText: label }).last();
+    await target.click({ button: 'right' });
+    for (const [at, label] of labels.entries()) {
+      const next = labels[at + 1];
+      const after = next === undefined ? this.page.locator('.monaco-menu').first() : item(next);
+      const state = next === undefined ? 'detached' : 'visible';
+      await item(label).waitFor();
+      // A menu that has just opened ignores clicks for 100 ms, so that a long press does not choose.
+      const clickOnce = async (): Promise<boolean> => {
+        await item(label)
+          .click({ timeout: PALETTE_TIMEOUT_MS })
+          .catch(() => undefined);
+        return isIn(after, state, MENU_TIMEOUT_MS);
+      };
+      await until(`the menu takes "${label}"`, clickOnce, DEADLINE_MS);
+    }
+  }
+
+  get input(): Locator {
+    return this.page.locator('.quick-input-widget:visible input[type=text]').first();
+  }
+
+  /** Answers the steps of a dialog one by one. Each step is identified by its prompt. */
+  async answer(steps: readonly (readonly [prompt: string, text: string])[]): Promise<void> {
+    for (const [prompt, text] of steps) {
+      await this.page.locator('.quick-input-widget:visible', { hasText: prompt }).waitFor();
+      await this.page.keyboard.insertText(text);
+      await this.page.keyboard.press('Enter');
+    }
+  }
+
+  /** Chooses from a list by keyboard. */
+  async choose(label: string): Promise<void> {
+    await this.page.locator('.quick-input-list .monaco-list-row', { hasText: label }).first().waitFor();
+    await this.page.keyboard.insertText(label);
+    await this.page.keyboard.press('Enter');
+  }
+
+  /** Fills in the tab stops of a new entry. */
+  async fillIn(...texts: readonly string[]): Promise<void> {
+    for (const [at, text] of texts.entries()) {
+      if (at > 0) await this.page.keyboard.press('Tab');
+      await this.page.keyboard.insertText(text);
+    }
+  }
+
+  /** The CodeLens above an entry. */
+  lens(title: string): Locator {
+    return this.page.locator('.codelens-decoration a', { hasText: title }).first();
+  }
+
+  /** Toggles items in a multi-select quick pick, then confirms it. */
+  async toggle(...labels: readonly string[]): Promise<void> {
+    for (const label of labels) {
+      const row = this.page.locator('.quick-input-list .monaco-list-row', { hasText: label }).first();
+      const box = row.locator('[role=checkbox], input[type=checkbox]').first();
+      const before = await box.isChecked();
+      await box.click();
+      await until(`"${label}" is toggled`, async () => (await box.isChecked()) !== before);
+    }
+    await this.page.locator('.quick-input-widget:visible .monaco-button', { hasText: 'OK' }).click();
+    await this.page.locator('.quick-input-widget:visible').waitFor({ state: 'detached' });
+  }
+
+  async openFeed(): Promise<void> {
+    if (await this.title(/shared feed/i).isVisible()) return;
+    const icon = this.page.locator('a[aria-label^="ctx Hub"]');
+    // The icon's badge covers it.
+    await this.page.locator('.activitybar .action-item', { has: icon }).click();
+    await this.title(/shared feed/i).waitFor();
+  }
+
+  /** The heading of the side bar. */
+  title(pattern: RegExp): Locator {
+    return this.page.locator('.sidebar .title-label', { hasText: pattern });
+  }
+
+  /** Waits for a status bar message, including any shown since the last command. */
+  async status(pattern: RegExp): Promise<void> {
+    const texts = `[...said, ...[...document.querySelectorAll('.statusbar-item a')].map((item) => item.textContent)]`;
+    const says = async (): Promise<boolean> =>
+      (await this.page.evaluate<string[]>(texts)).some((text) => pattern.test(text));
+    await until(`the status bar says ${String(pattern)}`, says, DEADLINE_MS);
+  }
+
+  /** Waits until the project is connected and in sync. */
+  async connected(): Promise<void> {
+    await this.page.locator('.statusbar-item[aria-label^="ctx Hub: connected"]').waitFor();
+  }
+
+  row(title: string): Locator {
+    return this.page.locator('.sidebar .monaco-list-row', { hasText: title }).first();
+  }
+
+  /** Shows a row's hover, retrying because VS Code dismisses it whenever the view changes. */
+  async hover(title: string, text: string): Promise<Locator> {
+    const hover = this.page.locator('.monaco-hover:visible', { hasText: text });
+    const point = async (): Promise<boolean> => {
+      await this.page.mouse.move(0, 0);
+      await this.row(title).hover();
+      return isIn(hover, 'visible', PALETTE_TIMEOUT_MS);
+    };
+    await until(`"${title}" shows "${text}"`, point, DEADLINE_MS);
+    return hover;
+  }
+
+  /**
+   * Clicks a row's inline action, which appears on hover. VS Code recreates the button when the view changes, which can
+   * swallow the click, so this retries.
+   */
+  async clickRowAction(title: string, label: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
+    for (let clicks = 0; clicks < 3; clicks++) {
+      await this.row(title).hover();
+      await this.row(title).locator(`.action-label[aria-label*="${label}"]`).click();
+      if (await until(label, isDone, CLICK_TIMEOUT_MS).catch(() => false)) return;
+    }
+    throw new Error(`${label} did nothing, three times`);
+  }
+
+  welcome(text: string): Locator {
+    return this.page.locator('.sidebar .welcome-view-content', { hasText: text }).first();
+  }
+
+  async clickWelcome(label: string): Promise<void> {
+    await this.page.locator('.sidebar .welcome-view-content .monaco-button', { hasText: label }).first().click();
+  }
+
+  toasts(text: string): Locator {
+    return this.page.locator('.notification-toast', { hasText: text });
+  }
+
+  async clickToast(text: string, label: string): Promise<void> {
+    await this.toasts(text).locator('.monaco-button', { hasText: label }).click();
+  }
+
+  /** Uses a command, because a notification can disappear before the mouse reaches it. */
+  async clearToasts(): Promise<void> {
+    await this.palette('Clear All Notifications', 'Notifications');
+    await this.page.locator('.notification-toast').first().waitFor({ state: 'detached' });
+  }
+}

@@ -1,0 +1,247 @@
+/**
+ * A real VS Code workbench for tests: the VS Code server from npm as a separate process, and headless Chromium pages as
+ * its windows. It writes only below one temporary folder, including HOME.
+ */
+import { execFileSync, spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_process';
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import type { Readable } from 'node:stream';
+import { chromium, type BrowserContext, type Page } from 'playwright-core';
+import { isProcessAlive } from '../../../../core/machine/files/platform';
+import { until } from '../../../support/processes';
+import { readHub } from './hub';
+
+export interface ServerInstall {
+  /** `server-main.js` of the VS Code server. */
+  readonly main: string;
+  /** The Node to run it with. */
+  readonly node: string;
+}
+
+export interface WorkbenchOptions {
+  readonly install: ServerInstall;
+  readonly chrome: string;
+  /** Installed before the server starts. */
+  readonly vsix?: string | undefined;
+  readonly env?: Readonly<Record<string, string>>;
+  readonly settings?: Readonly<Record<string, unknown>>;
+  /** Uses a default profile with no settings. */
+  readonly asItComes?: boolean;
+  /** Machine-scoped settings, which a workspace can't override. */
+  readonly machineSettings?: Readonly<Record<string, unknown>>;
+  /**
+   * Lets a window load an extension under development and run tests. Newer servers require a flag for this, which also
+   * hides notifications, so UI tests leave it off.
+   */
+  readonly development?: boolean;
+  /** Ask whether a folder is trusted, as a user's editor does. */
+  readonly workspaceTrust?: boolean;
+}
+
+export interface WindowOptions {
+  /** A folder, or a `.code-workspace` file. */
+  readonly open: string;
+  readonly payload?: readonly (readonly [string, string])[];
+  /** Runs before the page navigates to the workbench. */
+  readonly prepare?: (page: Page) => Promise<void>;
+}
+
+export interface Workbench {
+  /** The folder for everything that this run writes. */
+  readonly dir: string;
+  readonly home: string;
+  readonly log: () => string;
+  readonly uri: (file: string) => string;
+  readonly openWindow: (options: WindowOptions) => Promise<Page>;
+  /** Stops VS Code, uninstalls an extension and restarts VS Code to run its uninstall hook. */
+  readonly uninstall: (extension: string, isDone: () => boolean) => Promise<void>;
+  readonly close: () => Promise<void>;
+}
+
+/** Turns off distractions, so that only this extension is on the screen. */
+const QUIET_SETTINGS = {
+  'workbench.startupEditor': 'none',
+  'workbench.secondarySideBar.defaultVisibility': 'hidden',
+  'workbench.tips.enabled': false,
+  'telemetry.telemetryLevel': 'off',
+  'extensions.autoCheckUpdates': false,
+  'extensions.autoUpdate': false,
+  'extensions.ignoreRecommendations': true,
+  'chat.disableAIFeatures': true,
+  'chat.commandCenter.enabled': false,
+  'remote.autoForwardPorts': false,
+  'git.enabled': false,
+  // On by default in a browser, off on a desktop.
+  'files.autoSave': 'off',
+  'security.workspace.trust.untrustedFiles': 'open',
+  'security.workspace.trust.startupPrompt': 'always',
+  'window.commandCenter': false,
+};
+
+const CHROME_FLAGS = [
+  '--no-sandbox',
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
+  '--disable-dev-shm-usage',
+];
+
+/** A server started in another editor's terminal must not inherit that editor's settings. */
+const FOREIGN_ENV = /^(CODE_SERVER_|VSCODE_|ELECTRON_|NODE_OPTIONS$|CTX_HOME$|CTX_ADMIN_TOKEN$|XDG_)/;
+
+function cleanEnv(home: string, more: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
+  const kept = Object.entries(process.env).filter(([name]) => !FOREIGN_ENV.test(name));
+  return { ...Object.fromEntries(kept), HOME: home, USERPROFILE: home, ...more };
+}
+
+export function within<T>(promise: Promise<T>, deadlineMs: number, what: string): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error(`${what}: not within ${deadlineMs} ms`)), deadlineMs);
+    promise.finally(() => clearTimeout(timer)).then(resolve, reject);
+  });
+}
+
+function listeningPort(server: ChildProcess, log: () => string): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const look = (): void => {
+      const port = /Extension host agent listening on (\d+)/.exec(log())?.[1];
+      if (port !== undefined) resolve(Number(port));
+    };
+    server.stdout?.on('data', look);
+    server.stderr?.on('data', look);
+    server.once('error', reject);
+    server.once('exit', (code) => reject(new Error(`the VS Code server exited with ${code}\n${log().slice(-2000)}`)));
+  });
+}
+
+/** The server leads its own process group: this also stops extension hosts and language servers. */
+function signalGroup(server: ChildProcess, name: NodeJS.Signals): void {
+  try {
+    if (server.pid !== undefined) process.kill(-server.pid, name);
+  } catch {
+    // The process group has already ended.
+  }
+}
+
+async function endGroup(server: ChildProcess): Promise<void> {
+  const gone = new Promise<void>((resolve) => {
+    if (server.exitCode !== null || server.signalCode !== null) resolve();
+    else server.once('exit', () => resolve());
+  });
+  signalGroup(server, 'SIGTERM');
+  await within(gone, 5_000, 'end of the VS Code server').catch(() => undefined);
+  signalGroup(server, 'SIGKILL');
+}
+
+/** Stops the hub that a test started. It outlives its window by design, so this finds it through hub.json. */
+async function endHub(home: string): Promise<void> {
+  const hub = readHub(home);
+  if (hub === undefined || !isProcessAlive(hub.pid)) return;
+  process.kill(hub.pid, 'SIGTERM');
+  await until('the hub ends', () => !isProcessAlive(hub.pid), 20_000).catch((error: unknown) => {
+    process.kill(hub.pid, 'SIGKILL');
+    throw error;
+  });
+}
+
+interface Layout {
+  readonly dir: string;
+  readonly home: string;
+  readonly args: readonly string[];
+}
+
+function layOut({ settings, machineSettings, asItComes }: WorkbenchOptions): Layout {
+  // Short, because sockets below it must stay under 108 characters.
+  const dir = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-ui-')));
+  const make = (name: string): string => {
+    fs.mkdirSync(path.join(dir, name), { recursive: true });
+    return path.join(dir, name);
+  };
+  const user = make('user');
+  const writeJson = (folder: string, value: unknown): void =>
+    fs.writeFileSync(path.join(make(folder), 'settings.json'), JSON.stringify(value, null, 2));
+  writeJson('user/User', { ...(asItComes === true ? {} : QUIET_SETTINGS), ...settings });
+  // Browser windows treat this server as a remote machine with its own settings.
+  writeJson('user/Machine', machineSettings ?? {});
+  const args = ['--server-data-dir', make('server'), '--user-data-dir', user, '--extensions-dir', make('extensions')];
+  return { dir, home: make('home'), args };
+}
+
+export async function openWorkbench(options: WorkbenchOptions): Promise<Workbench> {
+  const layout = layOut(options);
+  const env = cleanEnv(layout.home, options.env ?? {});
+  const { main, node } = options.install;
+  if (options.vsix !== undefined) {
+    execFileSync(node, [main, '--install-extension', options.vsix, ...layout.args], { env, stdio: 'pipe' });
+  }
+  const flags = [
+    ...['--host', '127.0.0.1', '--port', '0', '--without-connection-token', '--accept-server-license-terms'],
+    ...['--telemetry-level', 'off'],
+    ...(options.workspaceTrust === true ? [] : ['--disable-workspace-trust']),
+    ...(options.development === true ? ['--enable-smoke-test-driver'] : []),
+  ];
+  const start = (): ChildProcessByStdio<null, Readable, Readable> =>
+    spawn(node, [main, ...flags, ...layout.args], { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+  const server = start();
+  let log = '';
+  for (const stream of [server.stdout, server.stderr]) {
+    stream.setEncoding('utf8').on('data', (text: string) => (log += text));
+  }
+  let browser: BrowserContext | undefined;
+  const endAtExit = (): void => signalGroup(server, 'SIGKILL');
+  process.once('exit', endAtExit);
+  const close = async (): Promise<void> => {
+    await browser?.close().catch(() => undefined);
+    await endGroup(server);
+    await endHub(layout.home);
+    process.off('exit', endAtExit);
+    if (process.env['CTX_TEST_KEEP'] === undefined) {
+      fs.rmSync(layout.dir, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 });
+    } else console.error(`kept ${layout.dir}`);
+  };
+  const uninstall = async (extension: string, isDone: () => boolean): Promise<void> => {
+    await endGroup(server);
+    execFileSync(node, [main, '--uninstall-extension', extension, ...layout.args], { env, stdio: 'pipe' });
+    const next = start();
+    for (const stream of [next.stdout, next.stderr]) stream.resume();
+    await until('the uninstall hook has run', isDone, 60_000).finally(() => endGroup(next));
+  };
+  try {
+    const port = await within(
+      listeningPort(server, () => log),
+      30_000,
+      'start of the VS Code server',
+    );
+    browser = await chromium.launchPersistentContext(path.join(layout.dir, 'chrome'), {
+      executablePath: options.chrome,
+      viewport: { width: 1280, height: 800 },
+      args: CHROME_FLAGS,
+    });
+    const context = browser;
+    await context.grantPermissions(['clipboard-read', 'clipboard-write']);
+    const openWindow = (window: WindowOptions): Promise<Page> => goTo(context, port, window);
+    const uri = (file: string): string => `vscode-remote://127.0.0.1:${port}${file}`;
+    return { dir: layout.dir, home: layout.home, log: () => log, uri, openWindow, uninstall, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+async function goTo(context: BrowserContext, port: number, window: WindowOptions): Promise<Page> {
+  const page = await context.newPage();
+  page.on('pageerror', (error) => console.error(`[page error] ${error.message}`));
+  await window.prepare?.(page);
+  const payload = JSON.stringify([['skipWelcome', 'true'], ['skipReleaseNotes', 'true'], ...(window.payload ?? [])]);
+  const query = new URLSearchParams({
+    [window.open.endsWith('.code-workspace') ? 'workspace' : 'folder']: window.open,
+    payload,
+  });
+  // The caller waits for the workbench itself.
+  await page.goto(`http://127.0.0.1:${port}/?${query.toString()}`, { waitUntil: 'commit', timeout: 60_000 });
+  return page;
+}

@@ -1,0 +1,117 @@
+/** The first-run experience in a default VS Code profile, with untrusted folders. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import type { Locator } from 'playwright-core';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { Driver } from '../support/driver';
+import { hubDataDir } from '../support/hub';
+import { shareAs } from '../support/team-hub';
+import { uiSetup } from '../support/ui-setup';
+import { openWorkbench, type Workbench } from '../support/workbench';
+
+/** The click budget from opening a folder to sharing an entry. */
+const MAX_CLICKS = 6;
+const SIDE_BAR_PX = 220;
+
+describe('a default VS Code profile', function () {
+  this.timeout(300_000);
+  let bench: Workbench;
+  let hub: HubProcess;
+  let last: Driver | undefined;
+  const { shots, ...setup } = uiSetup();
+
+  before(async () => {
+    bench = await openWorkbench({ ...setup, workspaceTrust: true, asItComes: true });
+    // Another project on this machine is already sharing.
+    const dataDir = hubDataDir(bench.home);
+    fs.mkdirSync(path.dirname(dataDir), { recursive: true });
+    hub = await startHub({ dataDir });
+    await shareAs(hub, 'first', [
+      { type: 'decision', content: 'Primary keys are ULIDs\n\n**Decision**: With a prefix' },
+    ]);
+  });
+
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await last?.screenshot('failed-as-it-comes').catch(() => undefined);
+  });
+
+  after(async () => {
+    await (bench as Workbench | undefined)?.close();
+    await (hub as HubProcess | undefined)?.stop();
+  });
+
+  async function open(name: string): Promise<Driver> {
+    const folder = path.join(bench.dir, name);
+    fs.mkdirSync(path.join(folder, 'docs/adr'), { recursive: true });
+    fs.writeFileSync(
+      path.join(folder, 'docs/adr/0001-utc.md'),
+      '# 1. Use UTC\n\nDate: 4 May 2020\n\n## Decision\n\nYes.\n',
+    );
+    last = new Driver(await bench.openWindow({ open: folder }), shots);
+    await last.ready();
+    return last;
+  }
+
+  const trustIt = ({ trustPage }: Driver): Locator => trustPage.locator('.monaco-button', { hasText: /^Trust$/ });
+  const FIELDS = ['Weeks start on Saturday', 'Reports differed', 'Customers count so', 'All reports follow'] as const;
+
+  it(`a second project shares its first entry after at most ${MAX_CLICKS} clicks, on a narrow side bar`, async () => {
+    const window = await open('second');
+    const { page } = window;
+    await page.evaluate('globalThis.clicks = 0; addEventListener("mousedown", () => clicks++, true)');
+    await window.openFeed();
+    await window.clickWelcome('Start Sharing on This Machine');
+    await trustIt(window).click();
+    await window.connected();
+    await window.row('first').waitFor();
+    await window.toasts('second has 1 decision or rule').waitFor();
+    await page.locator('.sidebar .action-label[aria-label^="New Decision"]').first().click();
+    await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
+    await window.fillIn(...FIELDS);
+    await window.lens('Share').click();
+    await window.status(/Shared as #\d/);
+    const clicks = await page.evaluate<number>('clicks');
+    console.log(`      ${clicks} clicks`);
+    assert.ok(clicks <= MAX_CLICKS, `${clicks} clicks`);
+    const bar = await page.locator('.part.sidebar').boundingBox();
+    assert.ok(bar !== null);
+    await page.mouse.move(bar.x + bar.width, bar.y + 300);
+    await page.mouse.down();
+    await page.mouse.move(bar.x + SIDE_BAR_PX, bar.y + 300, { steps: 5 });
+    await page.mouse.up();
+    await window.row('Primary keys are ULIDs').waitFor();
+    await window.screenshot('50-narrow');
+    await window.row('Primary keys are ULIDs').click();
+    const preview = page.frameLocator('iframe.webview').frameLocator('#active-frame');
+    await preview.locator('h1', { hasText: 'Primary keys are ULIDs' }).waitFor();
+    await window.screenshot('51-narrow-entry');
+  });
+
+  it('works with only the keyboard, in high contrast mode', async () => {
+    const window = await open('third');
+    const { page } = window;
+    await page.emulateMedia({ forcedColors: 'active', colorScheme: 'dark' });
+    await window.palette('Start Sharing on This Machine');
+    await trustIt(window).waitFor();
+    await page.keyboard.press('Control+Enter');
+    await window.connected();
+    await window.palette('New Decision');
+    await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
+    await window.fillIn(...FIELDS);
+    await window.palette('Share This Entry');
+    await window.status(/Shared as #\d/);
+    await window.palette('Focus on Shared Feed View');
+    const focused = page.locator('.sidebar .monaco-list:focus .monaco-list-row.focused');
+    await window.row('third (you)').waitFor();
+    await window.row('Primary keys are ULIDs').waitFor();
+    // On first use, VS Code focuses the view before loading its rows.
+    await window.palette('Focus on Shared Feed View');
+    await page.locator('.sidebar .monaco-list:focus').waitFor();
+    await page.keyboard.press('End');
+    await focused.filter({ hasText: 'Primary keys are ULIDs' }).waitFor();
+    await page.keyboard.press('Enter');
+    await page.locator('.tab.active', { hasText: 'Primary keys are ULIDs' }).waitFor();
+    await window.screenshot('52-high-contrast');
+  });
+});

@@ -1,0 +1,278 @@
+/** UI tests of the feed and search with entries from many projects, using the packaged VSIX. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { ENTRY_TYPES } from '../../../../core/entry/entry';
+import { startHub, type HubProcess } from '../../../support/hub-process';
+import { removeTempDirs, until } from '../../../support/processes';
+import { connect, projectAt } from '../../../support/projects';
+import { Driver, isIn } from '../support/driver';
+import { makeProject } from '../support/fixture';
+import { freePort } from '../support/hub';
+import { shareAs } from '../support/team-hub';
+import { uiSetup } from '../support/ui-setup';
+import { openWorkbench, type Workbench } from '../support/workbench';
+
+const STEP_DEADLINE_MS = 120_000;
+const PROJECTS = ['billing', 'catalog', 'identity', 'mobile-app', 'payments', 'search', 'warehouse', 'web'];
+const TOPICS = [
+  'Store money as integer cents, never as floating point numbers',
+  'Retry webhooks with exponential backoff and a dead letter queue',
+  'Feature flags are removed within two sprints',
+  'يتم تخزين التواريخ بالتوقيت العالمي',
+  'Use cursor pagination 📄 for every list endpoint',
+  'Postgres advisory locks guard the nightly export',
+  'Log request ids in every service',
+  'A title that goes on and on, because whoever wrote it had a lot to say and did not want to stop before everything was said',
+  'Rotate signing keys every 90 days',
+  'Images are served from the edge cache',
+  'Users see `$(zap)` prices in their own currency',
+  'The build must not depend on the network',
+  'Prefer small pull requests',
+];
+
+/** Together with the projects above: 10,000 entries of 30 projects. */
+const MANY_PROJECTS = 22;
+const ENTRIES_OF_EACH = 450;
+
+const bodyOf = (title: string): string =>
+  [
+    title,
+    '',
+    '**Context**: Two teams had solved this in two ways, and customers noticed the difference',
+    '',
+    '**Rationale**: One way is easier to explain, [click](command:workbench.action.terminal.new)',
+    '',
+    '**Consequence**: New services follow it, old ones when they are touched',
+  ].join('\n');
+
+describe('a feed with many projects', function () {
+  this.timeout(STEP_DEADLINE_MS);
+  // Each step depends on the previous one.
+  this.bail(true);
+
+  let hub: HubProcess;
+  let bench: Workbench;
+  let shop: Driver;
+  const { shots, ...setup } = uiSetup();
+
+  before(async () => {
+    hub = await startHub();
+    const machineSettings = { 'ctxHub.localHub.port': await freePort() };
+    const opening = openWorkbench({ ...setup, machineSettings });
+    for (let at = 0; at < MANY_PROJECTS; at++) {
+      const entries = Array.from({ length: ENTRIES_OF_EACH }, (_, index) => ({
+        type: ENTRY_TYPES[index % ENTRY_TYPES.length] ?? 'decision',
+        content: bodyOf(`Rule ${index} of service ${at} about ${TOPICS[index % TOPICS.length]?.toLowerCase() ?? ''}`),
+      }));
+      await shareAs(hub, `service-${at}`, entries);
+    }
+    for (const [at, project] of PROJECTS.entries()) {
+      const entries = TOPICS.map((title, index) => ({
+        type: ENTRY_TYPES[(at + index) % ENTRY_TYPES.length] ?? 'decision',
+        content: bodyOf(`${title} (${project})`),
+      }));
+      await shareAs(hub, project, entries);
+    }
+    bench = await opening;
+    const dir = makeProject(path.join(bench.dir, 'shop'));
+    await connect(projectAt(dir, bench.home), hub);
+    shop = new Driver(await bench.openWindow({ open: dir }), shots);
+    await shop.ready();
+    await shop.connected();
+    const began = performance.now();
+    await shop.openFeed();
+    await shop.row('billing').waitFor();
+    console.log(`    the view with 10,000 entries of 30 projects opens in ${Math.round(performance.now() - began)} ms`);
+  });
+
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await shop.screenshot('failed-feed').catch(() => undefined);
+  });
+
+  after(async () => {
+    await (bench as Workbench | undefined)?.close();
+    await (hub as HubProcess | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  it('shows projects with entry counts, unread markers and local entries', async () => {
+    const { page } = shop;
+    const group = (name: string): ReturnType<typeof page.locator> =>
+      page.locator('.sidebar .monaco-list-row[aria-level="1"]', { hasText: name });
+    await group('billing').filter({ hasText: '13' }).waitFor();
+    // This group loads last and shifts the others down.
+    await group('Needs review').filter({ hasText: '1' }).waitFor();
+    assert.equal(
+      await page.locator('.sidebar .monaco-list-row[aria-level="2"]').count(),
+      0,
+      'read groups start collapsed',
+    );
+    await shareAs(hub, 'mobile-app', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
+    await group('mobile-app').filter({ hasText: '14 · 1 unread' }).waitFor();
+    await shop.screenshot('43-feed-projects');
+    await group('mobile-app').click();
+    await shop.row('● Crash reports need consent').waitFor();
+    await shop.palette('Share Task');
+    await shop.answer([['What needs to be done?', 'Answer the auditors']]);
+    await shop.clickDialog('Share');
+    await group('shop (you)').waitFor();
+    // VS Code can drop a click while it refreshes the tree.
+    await until(
+      'the group is expanded',
+      async () => {
+        await group('shop (you)').click();
+        return isIn(shop.row('Answer the auditors'), 'visible', 10_000);
+      },
+      60_000,
+    );
+    await shop.row('Answer the auditors').filter({ hasNotText: 'pending' }).waitFor();
+    await shop.screenshot('44-feed-own');
+    await group('Needs review').click();
+    await shop.row('Write the manual').filter({ hasText: 'Open since' }).waitFor();
+    await group('Needs review').click();
+    await shop.row('Write the manual').waitFor({ state: 'detached' });
+  });
+
+  it('shows a sanitized preview on hover, with a link that opens the entry', async () => {
+    const { page } = shop;
+    await until(
+      'the entry is opened',
+      async () => {
+        const hover = await shop.hover('Crash reports need consent', 'Two teams had solved this');
+        const links = await hover.filter({ hasText: 'mobile-app' }).locator('a').allTextContents();
+        if (links.length === 0) return false;
+        assert.deepEqual(links, ['Open', 'Copy into This Project', 'Mark as Outdated']);
+        await shop.screenshot('47-hover');
+        const click = hover.locator('a', { hasText: 'Open' }).click({ timeout: 5_000 });
+        return click.then(() => true).catch(() => false);
+      },
+      60_000,
+    );
+    await page.locator('.tab.active', { hasText: 'Crash reports need consent' }).waitFor();
+    await shop.row('● Crash').waitFor({ state: 'detached' });
+    await page.keyboard.press('Control+W');
+    await page.locator('.tab').first().waitFor({ state: 'detached' });
+  });
+
+  it('marks a received entry as outdated and retracts a local one', async () => {
+    const { page } = shop;
+    await shop.contextMenu(shop.row('Crash reports need consent'), 'Mark as Outdated');
+    await shop.answer([['What changed?', 'The app store asks for it now']]);
+    await shop.status(/Marked as outdated/);
+    await shop.row('Crash reports need consent').filter({ hasText: 'outdated' }).waitFor();
+    await shop.row('Crash reports need consent').locator('.codicon-warning').waitFor();
+    await shop.hover('Crash reports need consent', 'The app store asks for it now');
+    await shop.screenshot('48-outdated');
+    await shop.palette('Share Task');
+    await shop.answer([['What needs to be done?', 'Shared by mistake']]);
+    await shop.row('Shared by mistake').filter({ hasNotText: 'pending' }).waitFor();
+    // On a busy machine, the menu can close before the click registers.
+    await until('it asks', async () => {
+      await shop.contextMenu(shop.row('Shared by mistake'), 'Retract');
+      return isIn(shop.dialog('Your local copy is kept'), 'visible', 10_000);
+    });
+    await shop.clickDialog('Retract');
+    await shop.toasts('Entry retracted').waitFor();
+    await shop.row('Shared by mistake').waitFor({ state: 'detached' });
+    await shop.clearToasts();
+    await page.keyboard.press('Escape');
+  });
+
+  it('restores the typed text after the file could not be written', async () => {
+    const file = path.join(bench.dir, 'shop', '.context', 'CONVENTIONS.md');
+    const prompt = 'What is the convention?';
+    fs.renameSync(file, `${file}.aside`);
+    fs.mkdirSync(file);
+    await shop.palette('Share Convention');
+    await shop.answer([[prompt, 'Type it only once']]);
+    await shop.toasts('a folder is in the way').waitFor();
+    fs.rmdirSync(file);
+    fs.renameSync(`${file}.aside`, file);
+    await shop.palette('Share Convention');
+    await shop.page.locator('.quick-input-widget:visible', { hasText: prompt }).waitFor();
+    await shop.page.keyboard.press('Enter');
+    await shop.row('Type it only once').filter({ hasNotText: 'pending' }).waitFor();
+    assert.match(fs.readFileSync(file, 'utf8'), /^- Type it only once/m);
+    await shop.clearToasts();
+  });
+
+  it('filters, hides a project, and groups by day', async () => {
+    const { page } = shop;
+    const groups = page.locator('.sidebar .monaco-list-row[aria-level="1"]');
+    await shop.contextMenu(groups.filter({ hasText: 'warehouse' }), 'Hide This Project');
+    await groups.filter({ hasText: 'warehouse' }).waitFor({ state: 'detached' });
+    await shop.palette('Filter Feed');
+    await page.locator('.quick-input-list .monaco-list-row', { hasText: 'warehouse' }).waitFor();
+    await shop.screenshot('45-filter');
+    await shop.toggle('Learnings', 'billing');
+    await groups.filter({ hasText: 'web' }).waitFor({ state: 'detached' });
+    assert.equal(await groups.count(), 1);
+    await page.locator('.sidebar', { hasText: 'Filter: learnings, billing.' }).waitFor();
+    await shop.palette('Show All Entries');
+    await groups.filter({ hasText: 'warehouse' }).waitFor();
+    await shop.palette('Group Feed by Day');
+    await groups.filter({ hasText: 'Today' }).waitFor();
+    await shop.row('Answer the auditors').filter({ hasText: 'shop (you)' }).waitFor();
+    await shop.screenshot('46-feed-days');
+    await shop.palette('Group Feed by Project');
+    await groups.filter({ hasText: 'billing' }).waitFor();
+  });
+
+  it('searches as the user types, previews the highlighted result and opens it on Enter', async () => {
+    const { page } = shop;
+    const hits = page.locator('.quick-input-list .monaco-list-row');
+    const tab = (title: string): ReturnType<typeof page.locator> => page.locator('.tab.active', { hasText: title });
+    await page.locator('.sidebar .action-label[aria-label^="Search Shared Entries"]').first().click();
+    // The command palette has its own input, which may still be open.
+    const search = page.locator('.quick-input-widget input[placeholder^="Search entries"]');
+    await search.waitFor();
+    await page.keyboard.insertText('zeppelin');
+    await page.locator('.quick-input-widget', { hasText: 'No results' }).waitFor();
+    await page.keyboard.press('Control+A');
+    await page.keyboard.insertText('advis');
+    await hits
+      .filter({ hasText: /Postgres advisory locks/i })
+      .first()
+      .waitFor();
+    await page.keyboard.press('Control+A');
+    const began = performance.now();
+    await page.keyboard.insertText('which backoff for a webhook');
+    await hits.filter({ hasText: 'Retry webhooks' }).first().waitFor();
+    console.log(`      first hits on the screen after ${Math.round(performance.now() - began)} ms`);
+    await shop.screenshot('40-search');
+    assert.equal(await page.locator('.tab').count(), 0, 'nothing is previewed until the user moves the selection');
+    const second = (await hits.nth(1).locator('.label-name').first().textContent()) ?? '';
+    await page.keyboard.press('ArrowDown');
+    await tab('Retry webhooks').waitFor();
+    await shop.screenshot('41-search-preview');
+    assert.ok(second.startsWith('Retry webhooks'), second);
+    await page.keyboard.press('Escape');
+    await tab('Retry webhooks').waitFor({ state: 'detached' });
+    await shop.palette('Search Shared Entries');
+    await search.waitFor();
+    await page.keyboard.insertText('UTC everywhere');
+    await hits.filter({ hasText: 'Use UTC everywhere' }).first().waitFor();
+    await page.keyboard.press('Enter');
+    await tab('DECISIONS.md').waitFor();
+    await shop.screenshot('42-search-own');
+    // Pressing Enter before the search catches up opens the top result for the full query.
+    await shop.palette('Search Shared Entries');
+    await search.waitFor();
+    await page.keyboard.insertText('UTC everywhere');
+    await hits.filter({ hasText: 'Use UTC everywhere' }).first().waitFor();
+    await page.keyboard.press('Control+A');
+    await page.keyboard.insertText('postgres advisory locks');
+    await page.keyboard.press('Enter');
+    await tab('Postgres advisory locks').waitFor();
+  });
+
+  it('flags a search result from its document, regardless of the selected row', async () => {
+    const { page } = shop;
+    await page.locator('.editor-actions .action-label[aria-label^="Mark as Outdated"]').click();
+    await page
+      .locator('.quick-input-widget:visible', { hasText: /Mark as Outdated: Postgres advisory locks/i })
+      .waitFor();
+    await page.keyboard.press('Escape');
+  });
+});

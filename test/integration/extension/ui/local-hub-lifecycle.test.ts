@@ -1,0 +1,120 @@
+/**
+ * UI tests of the local hub's lifecycle, using the packaged VSIX: extension update, reboot, manual stop and uninstall.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { isProcessAlive } from '../../../../core/machine/files/platform';
+import { ctx, until, userEnv } from '../../../support/processes';
+import { Driver } from '../support/driver';
+import { makeProject } from '../support/fixture';
+import { freePort, hubDataDir, killHub, readHub } from '../support/hub';
+import { CURRENT_VERSION, OLD_VERSION, startOldHub } from '../support/old-hub';
+import { uiSetup } from '../support/ui-setup';
+import { openWorkbench, type Workbench } from '../support/workbench';
+
+const STEP_DEADLINE_MS = 120_000;
+const START_DEADLINE_MS = 60_000;
+
+describe('the local hub lifecycle', function () {
+  this.timeout(STEP_DEADLINE_MS);
+  // Each step depends on the previous one.
+  this.bail(true);
+
+  let bench: Workbench;
+  let alpha: Driver | undefined;
+  const { shots, ...setup } = uiSetup();
+
+  async function open(): Promise<Driver> {
+    alpha = new Driver(await bench.openWindow({ open: path.join(bench.dir, 'alpha') }), shots);
+    await alpha.ready();
+    await alpha.openFeed();
+    return alpha;
+  }
+
+  /** Closes the window like a machine shutdown: VS Code exits cleanly, but the hub may not. */
+  async function closeWindow(): Promise<void> {
+    await alpha?.page.close({ runBeforeUnload: true });
+    await until('the window is closed', () => alpha?.page.isClosed());
+  }
+
+  before(async () => {
+    const port = await freePort();
+    bench = await openWorkbench({ ...setup, machineSettings: { 'ctxHub.localHub.port': port } });
+    makeProject(path.join(bench.dir, 'alpha'));
+    startOldHub(bench.home, path.join(bench.dir, 'old'), port);
+    const token = path.join(hubDataDir(bench.home), 'admin.token');
+    const args = ['connection', 'register', `127.0.0.1:${port}`, '--token-file', token];
+    const { code, stderr } = await ctx(args, { cwd: path.join(bench.dir, 'alpha'), env: userEnv(bench.home) });
+    assert.equal(code, 0, stderr);
+  });
+
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await alpha?.screenshot('failed-time').catch(() => undefined);
+  });
+
+  after(() => (bench as Workbench | undefined)?.close());
+
+  it('keeps an older hub running until the user accepts the restart', async () => {
+    const old = readHub(bench.home);
+    assert.equal(old?.version, OLD_VERSION, 'it is older');
+    const window = await open();
+    await window.connected();
+    const offer = `The local hub is running version ${OLD_VERSION}, but the extension is version ${CURRENT_VERSION}`;
+    await window.toasts(offer).waitFor();
+    await window.screenshot('30-version-skew');
+    assert.equal(readHub(bench.home)?.pid, old.pid, 'the hub is not restarted without consent');
+    await window.clickToast(offer, 'Restart Hub');
+    const hub = await until(
+      'the new one runs',
+      () => [readHub(bench.home)].find((each) => each?.version === CURRENT_VERSION),
+      START_DEADLINE_MS,
+    );
+    assert.equal(hub.port, old.port, 'projects have its address');
+    assert.equal(isProcessAlive(old.pid), false);
+    await window.connected();
+  });
+
+  it('restarts the hub after a reboot when a connected project is opened', async () => {
+    await closeWindow();
+    const gone = killHub(bench.home);
+    await until('it is dead', () => !isProcessAlive(gone.pid));
+    const window = await open();
+    const hub = await until(
+      'it runs again',
+      () => [readHub(bench.home)].find((each) => each !== undefined && each.pid !== gone.pid),
+      START_DEADLINE_MS,
+    );
+    assert.equal(hub.port, gone.port);
+    await window.connected();
+  });
+
+  it('does not restart a hub that the user stopped', async () => {
+    const window = alpha;
+    const running = readHub(bench.home);
+    assert.ok(window !== undefined && running !== undefined);
+    await window.palette('Stop Local Hub');
+    await window.dialog('All projects on this machine use this hub').waitFor();
+    await window.screenshot('31-stop');
+    await window.clickDialog('Stop');
+    await until('it has ended', () => !isProcessAlive(running.pid), START_DEADLINE_MS);
+    await window.welcome('The local hub is stopped').waitFor();
+    await window.screenshot('32-stopped');
+    await closeWindow();
+    const again = await open();
+    // Shown only after the extension of this window has checked the hub.
+    await again.welcome('The local hub is stopped').waitFor();
+    assert.equal(isProcessAlive(readHub(bench.home)?.pid ?? running.pid), false);
+    await again.clickWelcome('Start Local Hub');
+    await again.connected();
+  });
+
+  it('stops the hub and removes the CLI copies on uninstall, but keeps the entries', async () => {
+    const running = readHub(bench.home);
+    const copies = path.join(bench.home, '.ctx', 'bin');
+    assert.ok(running !== undefined && isProcessAlive(running.pid) && fs.existsSync(copies));
+    await bench.uninstall('ctx-hub.ctx-hub', () => !fs.existsSync(copies));
+    assert.equal(isProcessAlive(running.pid), false);
+    assert.ok(fs.existsSync(path.join(hubDataDir(bench.home), 'entries.jsonl')));
+  });
+});

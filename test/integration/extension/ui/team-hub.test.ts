@@ -1,0 +1,318 @@
+/**
+ * UI tests with a team hub, using the packaged VSIX: connecting, subscriptions, sharing a selection, feed paging, the
+ * first-share prompt, an outage, and workspace folders on different hubs.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { invitationLine, parseInvitation } from '../../../../core/protocol/invitation';
+import { invitationLink } from '../../../../core/protocol/invitation-link';
+import { ctx, removeTempDirs, until, userEnv } from '../../../support/processes';
+import { registerClient } from '../../../support/hub-process';
+import { invited } from '../../../support/people';
+import { watchArguments } from '../support/argument-watch';
+import { Driver, isIn } from '../support/driver';
+import { filesWith } from '../../../support/files-with';
+import { makeProject } from '../support/fixture';
+import { freePort, hubDataDir } from '../support/hub';
+import { startTeamHub, type TeamHub } from '../support/team-hub';
+import { uiSetup } from '../support/ui-setup';
+import { openWorkbench, type Workbench } from '../support/workbench';
+
+const STEP_DEADLINE_MS = 120_000;
+
+describe('a team hub', function () {
+  this.timeout(STEP_DEADLINE_MS);
+  // Each step depends on the previous one.
+  this.bail(true);
+
+  let team: TeamHub;
+  let bench: Workbench;
+  let alpha: Driver;
+  let beta: Driver;
+  const windows: Driver[] = [];
+  const { shots, ...setup } = uiSetup();
+
+  const inBench = (...names: readonly string[]): string => path.join(bench.dir, ...names);
+  const textOf = (...names: readonly string[]): string => fs.readFileSync(inBench(...names), 'utf8');
+  const shared = (title: string): number => team.log().filter(({ content }) => content.startsWith(title)).length;
+
+  async function open(file: string): Promise<Driver> {
+    const driver = new Driver(await bench.openWindow({ open: file }), shots);
+    windows.push(driver);
+    await driver.ready();
+    return driver;
+  }
+
+  /** Connects a project using the CLI. */
+  async function connectOnTerminal(project: string): Promise<void> {
+    const token = path.join(team.process.dataDir, 'admin.token');
+    const args = ['connection', 'register', team.typed, '--token-file', token];
+    const { code, stderr } = await ctx(args, { cwd: inBench(project), env: userEnv(bench.home) });
+    assert.equal(code, 0, stderr);
+  }
+
+  let pairs = 0;
+  /** Shares a task and then a decision. @returns their number if only the decision arrived */
+  async function tasksStayOut(): Promise<number | undefined> {
+    pairs += 1;
+    await team.share('task', `Task ${pairs} of gamma`);
+    await team.share('decision', `Decision ${pairs} of gamma`);
+    await alpha.row(`Decision ${pairs} of gamma`).waitFor();
+    return (await alpha.row(`Task ${pairs} of gamma`).count()) === 0 ? pairs : undefined;
+  }
+
+  before(async () => {
+    team = await startTeamHub();
+    bench = await openWorkbench({
+      ...setup,
+      settings: { 'ctxHub.feed.pageSize': 10 },
+      machineSettings: { 'ctxHub.localHub.port': await freePort() },
+    });
+    for (const name of ['alpha', 'beta', 'delta', 'epsilon']) makeProject(inBench(name));
+    fs.writeFileSync(inBench('alpha', 'NOTES.md'), 'The cache ignores the environment\n');
+    alpha = await open(inBench('alpha'));
+  });
+
+  afterEach(async function () {
+    if (this.currentTest?.state !== 'failed') return;
+    for (const [at, driver] of windows.entries()) await driver.screenshot(`failed-team-${at}`).catch(() => undefined);
+  });
+
+  after(async () => {
+    await (bench as Workbench | undefined)?.close();
+    await (team as TeamHub | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  it('connects with an address and token, and reports invalid input immediately', async () => {
+    const { token } = await registerClient(team.process, 'delta');
+    const box = alpha.page.locator('.quick-input-widget:visible');
+    await alpha.openFeed();
+    await alpha.clickWelcome('Connect to a Hub');
+    await alpha.answer([['enter the hub address', 'no address at all']]);
+    await box.filter({ hasText: 'is not a hub address' }).waitFor();
+    await alpha.page.keyboard.press('Control+A');
+    await alpha.page.keyboard.insertText(team.typed);
+    await alpha.page.keyboard.press('Enter');
+    await alpha.answer([['Enter the project name', 'alpha']]);
+    await box.locator('input[type=password]').waitFor();
+    await alpha.answer([['Admin token', token]]);
+    await box.filter({ hasText: "not the hub's admin token" }).waitFor();
+    await alpha.screenshot('20-wrong-token');
+    const files = fs.readdirSync(inBench('alpha', '.context'), { recursive: true, encoding: 'utf8' });
+    assert.ok(!files.some((file) => file.endsWith('connection.jsonl')));
+    await alpha.answer([['Try another token', team.process.adminToken]]);
+    await alpha.connected();
+    await alpha.screenshot('21-connected');
+  });
+
+  it('offers to set up AI agents after connecting', async () => {
+    await alpha.clickToast('Let AI agents in this project search', 'Set Up AI Agents');
+    await until('AGENTS.md says so', () => fs.existsSync(inBench('alpha', 'AGENTS.md')));
+    assert.match(textOf('alpha', 'AGENTS.md'), /search_team_knowledge/);
+  });
+
+  it('keeps the entered token out of settings, arguments and logs', async () => {
+    const token = team.process.adminToken;
+    const watch = watchArguments(token);
+    await alpha.palette('Connect to a Hub');
+    await alpha.answer([
+      ['enter the hub address', team.typed],
+      ['Enter the project name', 'alpha'],
+      ['Admin token', token],
+    ]);
+    await alpha.status(/alpha is connected to 127/);
+    const { looks, seen } = watch.end();
+    assert.ok(looks > 10, `looked ${looks} times`);
+    assert.deepEqual(seen, []);
+    assert.deepEqual(
+      filesWith(team.process.dataDir, token),
+      ['admin.token'],
+      'the scan finds the token in its own file',
+    );
+    assert.deepEqual(filesWith(bench.dir, token), []);
+  });
+
+  it('shares the selected text from the editor context menu', async () => {
+    await alpha.openFile('NOTES.md');
+    await alpha.page.keyboard.press('Control+A');
+    const line = alpha.page.locator('.editor-instance .view-line').first();
+    await alpha.contextMenu(line, 'Share with ctx Hub', 'Share Selection');
+    await alpha.choose('Learning');
+    await alpha.page.locator('.tab.active', { hasText: 'LEARNINGS.md' }).waitFor();
+    await alpha.page.locator('.view-line', { hasText: 'What did you learn?' }).first().waitFor();
+    await alpha.fillIn(
+      'Caches are keyed by what they read',
+      'Name every variable in the key',
+      'New steps declare their variables',
+    );
+    await alpha.lens('Share').click();
+    await alpha.status(/Shared as #1/);
+    assert.match(
+      textOf('alpha/.context/LEARNINGS.md'),
+      /Caches are keyed by what they read[\s\S]*\*\*Context\*\*: The cache ignores the environment\n/,
+    );
+    const [entry] = team.log();
+    assert.equal(entry?.origin, 'alpha');
+    assert.match(entry.content, /^Caches are keyed by what they read\n/);
+  });
+
+  it('receives only subscribed types, and backfills after resubscribing', async () => {
+    await alpha.palette('Choose Subscriptions');
+    await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Tasks' }).waitFor();
+    await alpha.screenshot('22-subscriptions');
+    await alpha.toggle('Tasks');
+    // Entries that were sent before the subscription changed may still arrive.
+    const last = await until('tasks stay out', async () => tasksStayOut(), 60_000);
+    await alpha.screenshot('22-without-tasks');
+    await alpha.palette('Choose Subscriptions');
+    await alpha.toggle('Tasks');
+    await alpha.row(`Task ${last} of gamma`).waitFor();
+  });
+
+  it('reports having no subscriptions, and still shares entries', async () => {
+    await alpha.palette('Choose Subscriptions');
+    await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
+    await alpha.page.locator('.sidebar', { hasText: 'No subscriptions' }).waitFor();
+    await alpha.palette('Share Task');
+    await alpha.answer([['What needs to be done?', 'Subscribe to something']]);
+    await until('it is shared', () => shared('Subscribe to something') === 1, 30_000);
+    await alpha.screenshot('23-nothing-subscribed');
+    await alpha.palette('Choose Subscriptions');
+    await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
+    await alpha.row('Decision 1 of gamma').waitFor();
+  });
+
+  it('shows one page of entries and loads more on request', async () => {
+    const titles = Array.from({ length: 12 }, (_, at) => `Convention number ${at + 1}`);
+    await team.share('convention', ...titles);
+    await alpha.row('Convention number 12').waitFor();
+    await alpha.row('Load more').waitFor();
+    assert.equal(await alpha.row('Convention number 2').count(), 0, 'the page size is 10');
+    await alpha.screenshot('24-load-more');
+    await alpha.row('Load more').click();
+    await alpha.page.locator('.sidebar .monaco-list-row[aria-label$="Convention number 1"]').waitFor();
+    await alpha.row('Decision 1 of gamma').waitFor();
+    assert.equal(await alpha.row('Load more').count(), 0);
+  });
+
+  it('copies a received entry into the project with a new ID', async () => {
+    const copied = (): boolean => textOf('alpha/.context/DECISIONS.md').includes('] Decision 1 of gamma\n');
+    const yes = 'Copy into DECISIONS.md';
+    const asks = (): Promise<boolean> => alpha.page.locator('.quick-input-widget', { hasText: yes }).isVisible();
+    await alpha.clickRowAction('Decision 1 of gamma', 'Copy into This Project', asks);
+    await alpha.choose(yes);
+    await until('the copy is there', copied);
+    const [theirs] = team.log().filter(({ content }) => content === 'Decision 1 of gamma');
+    assert.ok(theirs);
+    assert.equal(textOf('alpha/.context/DECISIONS.md').includes(theirs.id), false);
+    assert.equal(shared('Decision 1 of gamma'), 1, 'a copy is not shared');
+  });
+
+  it('confirms the hub before the first share over a connection made outside this window', async () => {
+    await connectOnTerminal('beta');
+    beta = await open(inBench('beta'));
+    await beta.connected();
+    const share = async (title: string): Promise<void> => {
+      await beta.palette('Share Task');
+      await beta.answer([['What needs to be done?', title]]);
+    };
+    await share('Kept to ourselves');
+    await beta.dialog(`Share with the hub at ${team.typed}?`).waitFor();
+    await beta.screenshot('25-first-share');
+    await beta.clickDialog('Cancel');
+    await share('Meant for all');
+    await beta.dialog('everyone connected to that hub can read it').waitFor();
+    await beta.clickDialog('Share');
+    await until('it is shared', () => shared('Meant for all') === 1, 30_000);
+    assert.equal(shared('Kept to ourselves'), 0);
+    assert.match(textOf('beta/.context/TASKS.md'), /Kept to ourselves/);
+    await share('Not asked again');
+    await until('it is shared', () => shared('Not asked again') === 1, 30_000);
+  });
+
+  it('Send Pending Entries reports an outage, then sends each entry once', async () => {
+    await team.stop();
+    await beta.palette('Share Convention');
+    await beta.answer([['What is the convention?', 'Pending entries are sent once']]);
+    await beta.toasts('Saved in .context, not shared yet').waitFor();
+    await beta.status(/1 pending/);
+    await beta.screenshot('26-outage');
+    await beta.clearToasts();
+    await beta.palette('Send Pending Entries');
+    await beta.toasts('1 entry is still pending').waitFor();
+    await beta.clearToasts();
+    await team.startAgain();
+    await beta.palette('Send Pending Entries');
+    await beta.connected();
+    await until('it is shared', () => shared('Pending entries are sent once') === 1, 30_000);
+    assert.equal(shared('Pending entries are sent once'), 1);
+  });
+
+  it('T02: connects two workspace folders to different hubs and shares each entry with the right one', async () => {
+    const file = inBench('both.code-workspace');
+    fs.writeFileSync(file, JSON.stringify({ folders: [{ path: 'delta' }, { path: 'epsilon' }] }));
+    const both = await open(file);
+    // The workbench starts before reading the workspace file, and occasionally never loads its folders.
+    if (!(await isIn(both.row('epsilon'), 'visible', 30_000))) {
+      await both.page.reload({ waitUntil: 'commit' });
+      await both.ready();
+      await both.row('epsilon').waitFor();
+    }
+    await both.palette('Connect to a Hub');
+    await both.choose('delta');
+    await both.answer([['Your invitation', await invited(team.process, 'dora')]]);
+    await both.dialog(`Join the hub at ${team.typed}?`).waitFor();
+    await both.screenshot('28-join');
+    await both.clickDialog('Join');
+    await both.status(/delta is connected to /);
+    await both.palette('Start Sharing on This Machine');
+    await both.choose('epsilon');
+    await both.status(/epsilon is connected to 127/);
+    for (const folder of ['delta', 'epsilon']) {
+      await both.palette('Share Task');
+      await both.choose(folder);
+      await both.answer([['What needs to be done?', `Only for the hub of ${folder}`]]);
+    }
+    const local = (): string => {
+      const log = path.join(hubDataDir(bench.home), 'entries.jsonl');
+      return fs.existsSync(log) ? fs.readFileSync(log, 'utf8') : '';
+    };
+    await until('both are shared', () => shared('Only for the hub of delta') === 1 && local() !== '', 30_000);
+    assert.match(local(), /Only for the hub of epsilon/);
+    assert.doesNotMatch(local(), /Only for the hub of delta/);
+    assert.equal(shared('Only for the hub of epsilon'), 0);
+    await both.screenshot('27-two-folders');
+    // Switching hubs warns that shared entries stay on the old one.
+    await both.palette('Connect to a Hub');
+    await both.choose('epsilon');
+    await both.answer([['Your invitation', team.typed]]);
+    await both.toasts(`epsilon now shares with ${team.typed}. Entries already shared with 127.0.0.1`).waitFor();
+    // Search doesn't prompt for a project.
+    await both.palette('Search Shared Entries');
+    await both.page.locator('.quick-input-widget input[placeholder^="Search entries"]').waitFor();
+    await both.page.keyboard.insertText('only for the hub');
+    for (const folder of ['delta', 'epsilon'])
+      await both.page
+        .locator('.quick-input-list .monaco-list-row', { hasText: `hub of ${folder}` })
+        .first()
+        .waitFor();
+    await both.page.keyboard.press('Escape');
+  });
+
+  it('joins a hub from a link after confirming the address, and opens the web UI signed in', async () => {
+    makeProject(inBench('zeta'));
+    const zeta = await open(inBench('zeta'));
+    const invitation = parseInvitation(await invited(team.process, 'emil'));
+    const addresses = [...invitation.addresses, `127.0.0.3:${team.process.port}`];
+    await zeta.openLink(invitationLink(invitationLine({ ...invitation, addresses })));
+    await zeta.dialog(`Join the hub at ${addresses.join(', ')}?`).waitFor();
+    await zeta.clickDialog('Join');
+    await zeta.status(/zeta is connected to /);
+    await team.share('decision', 'Browsers can read this too');
+    const opened = zeta.page.context().waitForEvent('page');
+    await zeta.palette('Open Web UI');
+    await (await opened).getByText('Browsers can read this too').first().waitFor();
+  });
+});

@@ -1,0 +1,221 @@
+/**
+ * UI tests of the main workflow, using the packaged VSIX: start a local hub, share a decision in one window, read it in
+ * another, then survive a crash and a reload.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { isProcessAlive } from '../../../../core/machine/files/platform';
+import { ctx, userEnv } from '../../../support/processes';
+import { secretSamples } from '../../../support/secret-samples';
+import { Driver } from '../support/driver';
+import { makeProject } from '../support/fixture';
+import { freePort, killHub, readHub } from '../support/hub';
+import { uiSetup } from '../support/ui-setup';
+import { openWorkbench, type Workbench } from '../support/workbench';
+
+const STEP_DEADLINE_MS = 120_000;
+
+describe('two windows', function () {
+  this.timeout(STEP_DEADLINE_MS);
+  // Each step depends on the previous one.
+  this.bail(true);
+
+  let bench: Workbench;
+  let alpha: Driver;
+  let beta: Driver;
+  const windows: Driver[] = [];
+  /** When the user first clicked. */
+  let began = 0;
+  const { shots, ...setup } = uiSetup();
+
+  async function open(folder: string, trusted: boolean): Promise<Driver> {
+    const driver = new Driver(await bench.openWindow({ open: folder }), shots);
+    windows.push(driver);
+    await driver.ready();
+    await driver.trust(trusted);
+    return driver;
+  }
+
+  /** The number of open sessions, according to the hub. */
+  async function openSessions(): Promise<unknown> {
+    const env = userEnv(bench.home);
+    const { stdout, stderr } = await ctx(['hub', 'status', '--json'], { cwd: bench.dir, env });
+    assert.match(stdout, /"sessions":\d+/, stderr);
+    return /"sessions":(\d+)/.exec(stdout)?.[1];
+  }
+
+  const textOf = (project: string, file: string): string =>
+    fs.readFileSync(path.join(bench.dir, project, '.context', file), 'utf8');
+
+  before(async () => {
+    bench = await openWorkbench({
+      ...setup,
+      workspaceTrust: true,
+      machineSettings: { 'ctxHub.localHub.port': await freePort() },
+    });
+    fs.mkdirSync(path.join(bench.dir, 'alpha'));
+    makeProject(path.join(bench.dir, 'beta'));
+    // New folders open in Restricted Mode.
+    const folders = ['alpha', 'beta'].map((name) => open(path.join(bench.dir, name), name === 'beta'));
+    [alpha, beta] = (await Promise.all(folders)) as [Driver, Driver];
+  });
+
+  afterEach(async function () {
+    if (this.currentTest?.state !== 'failed') return;
+    for (const [at, driver] of windows.entries()) await driver.screenshot(`failed-${at}`).catch(() => undefined);
+  });
+
+  after(() => (bench as Workbench | undefined)?.close());
+
+  it('sets up sharing with one click per project', async () => {
+    await alpha.openFeed();
+    await alpha.welcome('This creates a .context folder').waitFor();
+    await alpha.screenshot('01-welcome');
+    began = performance.now();
+    await alpha.clickWelcome('Start Sharing on This Machine');
+    await alpha.trustPage.waitFor();
+    await alpha.screenshot('01-trust');
+    await alpha.trustPage.locator('.monaco-button', { hasText: /^Trust$/ }).click();
+    await alpha.trustPage.waitFor({ state: 'detached' });
+    await alpha.connected();
+    await alpha.welcome('Nothing has been shared yet').waitFor();
+    assert.ok(readHub(bench.home));
+    await alpha.screenshot('02-connected-empty');
+    await beta.openFeed();
+    await beta.clickWelcome('Start Sharing on This Machine');
+    await beta.connected();
+  });
+
+  it('shows a decision shared from its CodeLens in the other window', async () => {
+    await alpha.palette('New Decision');
+    await alpha.page.locator('.tab.active', { hasText: 'DECISIONS.md' }).waitFor();
+    await alpha.page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
+    await alpha.fillIn('Prefer boring technology', 'Three services run on three databases');
+    await alpha.screenshot('03-new-decision');
+    await alpha.page.keyboard.press('Tab');
+    await alpha.fillIn('One that we know well has fewer surprises', 'New services use PostgreSQL');
+    // Meanwhile the user works on something else in that window.
+    await beta.page.keyboard.press('Control+Shift+E');
+    await beta.title(/explorer/i).waitFor();
+    await alpha.page.evaluate(`new MutationObserver(() => {
+      globalThis.spokeOfFilter ||= document.querySelector('.sidebar').textContent.includes('match the filter');
+    }).observe(document.querySelector('.sidebar'), { subtree: true, childList: true })`);
+    const shared = performance.now();
+    await alpha.lens('Share').click();
+    const badge = beta.page.locator('.activitybar .badge-content', { hasText: '1' });
+    await badge.waitFor();
+    const [first, last] = [began, shared].map((from) => Math.round(performance.now() - from));
+    console.log(`      from the first click to an entry in the second project: ${first} ms; from "Share": ${last} ms`);
+    await alpha.status(/Shared as #1/);
+    await alpha.row('Prefer boring technology').waitFor();
+    assert.notEqual(await alpha.page.evaluate('globalThis.spokeOfFilter'), true);
+    assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Decision\*\*: Prefer boring technology$/m);
+    await beta.status(/1 new/);
+    await beta.openFeed();
+    await beta.row('Prefer boring technology').waitFor();
+    await badge.waitFor({ state: 'detached' });
+    const label = await beta.row('Prefer boring technology').getAttribute('aria-label');
+    assert.match(label ?? '', /^decision from alpha, now, unread: Prefer boring technology/);
+  });
+
+  it('opens an entry as a read-only document on click', async () => {
+    await beta.row('Prefer boring technology').click();
+    await beta.page.locator('.tab', { hasText: 'Prefer boring technology' }).waitFor();
+    await beta.page.locator('.activitybar .badge-content', { hasText: '1' }).waitFor({ state: 'hidden' });
+    const preview = beta.page.frameLocator('iframe.webview').frameLocator('#active-frame');
+    await preview.locator('p', { hasText: 'Decision from alpha' }).waitFor();
+    await preview.locator('h1', { hasText: 'Prefer boring technology' }).waitFor();
+    await beta.screenshot('04-entry');
+  });
+
+  it('restarts a crashed hub automatically and sends the pending entry', async () => {
+    const killed = killHub(bench.home);
+    await alpha.palette('Share Task');
+    await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What needs to be done?' }).waitFor();
+    await alpha.page.keyboard.insertText('Look at the hub #priority:high');
+    await alpha.page.keyboard.press('Escape');
+    await alpha.page.locator('.quick-input-widget:visible').waitFor({ state: 'detached' });
+    // The typed text is still there.
+    await alpha.palette('Share Task');
+    await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What needs to be done?' }).waitFor();
+    assert.equal(await alpha.input.inputValue(), 'Look at the hub #priority:high');
+    await alpha.page.keyboard.press('Enter');
+    // The user is browsing the feed, so new entries are announced but not shown until requested.
+    await beta.title(/1 new/).waitFor();
+    assert.equal(await beta.row('Look at the hub').count(), 0);
+    await beta.screenshot('06-held');
+    await beta.page.locator('.sidebar .action-label[aria-label*="Show New Entries"]').first().click();
+    await beta.row('Look at the hub').waitFor();
+    assert.match(textOf('alpha', 'TASKS.md'), /Look at the hub #priority:high/);
+    const hub = readHub(bench.home);
+    assert.equal(hub?.port, killed.port);
+    assert.notEqual(hub.pid, killed.pid);
+    assert.equal(await alpha.toasts('not shared yet').count(), 0, 'no outage warning is shown');
+  });
+
+  it('restores the connection and feed after a window reload', async () => {
+    const hub = readHub(bench.home);
+    await beta.page.reload({ waitUntil: 'commit' });
+    await beta.ready();
+    await beta.connected();
+    // The entry is still unread.
+    await beta.row('● Look at the hub').waitFor();
+    assert.deepEqual(readHub(bench.home), hub);
+  });
+
+  it('lists the available commands in the status bar menu', async () => {
+    await alpha.page.locator('.statusbar-item a', { hasText: 'ctx Hub' }).first().click();
+    await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Stop Local Hub' }).waitFor();
+    await alpha.screenshot('08-menu');
+    await alpha.page.keyboard.press('Escape');
+    assert.ok(isProcessAlive(readHub(bench.home)?.pid ?? 0), 'opening the menu does not stop the hub');
+  });
+
+  it('shows the share state of each entry in its file', async () => {
+    await alpha.openFile('DECISIONS.md');
+    await alpha.page.locator('.codelens-decoration', { hasText: 'Shared as #1' }).first().waitFor();
+    await alpha.screenshot('09-lenses');
+  });
+
+  it('lists existing ADRs and rules, and imports the selected ones', async () => {
+    const dir = path.join(bench.dir, 'alpha');
+    fs.mkdirSync(path.join(dir, 'docs/adr'), { recursive: true });
+    fs.writeFileSync(
+      path.join(dir, 'docs/adr/0001-utc.md'),
+      '# 1. Use UTC\n\nDate: 4 May 2020\n\n## Decision\n\nWe do.\n',
+    );
+    fs.writeFileSync(path.join(dir, '.clinerules'), '- Ask before you delete\n');
+    await alpha.palette('Import Decisions and Rules');
+    await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'docs/adr/0001-utc.md' }).waitFor();
+    await alpha.screenshot('11-import');
+    await alpha.toggle('.clinerules');
+    await alpha.toasts('Imported 1 entry into alpha').waitFor();
+    assert.match(textOf('alpha', 'DECISIONS.md'), /^## \[2020-05-04\] Use UTC$/m);
+    assert.doesNotMatch(textOf('alpha', 'CONVENTIONS.md'), /Ask before you delete/);
+  });
+
+  it('shares a suspected secret only after confirmation (T15)', async () => {
+    const [sample] = secretSamples(7);
+    await alpha.palette('Share Task');
+    await alpha.answer([['What needs to be done?', `Retire ${sample?.text ?? ''}`]]);
+    await alpha.dialog('This entry appears to contain a secret').waitFor();
+    await alpha.clickDialog('Share Anyway');
+    await alpha.status(/Shared as #3/);
+  });
+
+  it('shows cached entries without connecting in an untrusted workspace', async () => {
+    const copy = path.join(bench.dir, 'gamma');
+    // Another name for the same folder. ctx trusts its files in a project only under the original path.
+    fs.symlinkSync(path.join(bench.dir, 'beta'), copy);
+    const before = await openSessions();
+    const gamma = await open(copy, false);
+    await gamma.openFeed();
+    await gamma.row('Look at the hub').waitFor();
+    await gamma.palette('Start Local Hub');
+    await gamma.trustPage.waitFor();
+    await gamma.screenshot('10-untrusted');
+    assert.equal(await openSessions(), before, 'no session was opened');
+    await gamma.page.close();
+  });
+});

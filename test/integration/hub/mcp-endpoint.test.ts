@@ -1,0 +1,121 @@
+/** Agents without ctx: with one address and one header, they search and read what a hub has. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { connectAgent, type Revision } from '../../support/agent-client';
+import { startHub, type HubProcess } from '../../support/hub-process';
+import { commit, git } from '../../support/git';
+import { ctx, hasGit, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
+import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
+
+interface Invited {
+  readonly url: string;
+  readonly header: string;
+  readonly line: string;
+}
+
+describe('/mcp on a hub', function () {
+  this.timeout(120_000);
+  let hub: HubProcess;
+  let shop: CliProject;
+  let invited: Invited;
+
+  const operator = async (...args: readonly string[]): Promise<string> =>
+    succeeded(await ctx(['hub', ...args, '--data-dir', hub.dataDir], { cwd: shop.dir, env: shop.env })).stdout;
+  const tokenOf = ({ header }: Invited): string => header.replace('Authorization: Bearer ', '');
+  const search = async (query: string, revision?: Revision): Promise<string> => {
+    const agent = await connectAgent(hub.address, tokenOf(invited), revision);
+    const text = await until('the index is complete', async () => {
+      const found = await agent.call('search_team_knowledge', { query });
+      return found.includes('still reads') ? undefined : found;
+    });
+    await agent.close();
+    return text;
+  };
+
+  before(async () => {
+    hub = await startHub();
+    shop = await newProject('shop');
+    await connect(shop, hub);
+    for (const title of ['Dates are in UTC', 'Money is in cents']) {
+      succeeded(await shop.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share']));
+    }
+    invited = JSON.parse(await operator('invite', 'helper', '--agent', '--json')) as Invited;
+  });
+  after(async () => {
+    await (hub as HubProcess | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  it('searches and shows, in both revisions of the protocol', async () => {
+    assert.match(invited.url, /^https:\/\/.*:\d+\/mcp$/);
+    for (const revision of ['2025-11-25', '2026-07-28'] as const) {
+      assert.match(await search('dates', revision), /^1 entry, best first[^]*decision · shop[^]*Dates are in UTC/);
+    }
+    const agent = await connectAgent(hub.address, tokenOf(invited));
+    assert.deepEqual(
+      (await agent.tools()).map(({ name }) => name),
+      ['search_team_knowledge', 'get_team_entries'],
+    );
+    const [first] = logOf(hub);
+    const text = await agent.call('get_team_entries', { ids: [first?.id, '2', 'none'] });
+    assert.match(text, /No entry has the id none[^]*Dates are in UTC[^]*Money is in cents/);
+    assert.match(await agent.refusal('get_team_entries', { ids: ['none'] }), /^No entry has one of these ids/);
+    await agent.close();
+  });
+
+  it('shows the marks of others, and nothing that is hidden', async () => {
+    const [dates, money] = logOf(hub);
+    succeeded(await shop.ctx(['flag', dates?.id ?? '', 'outdated', 'Now local time']));
+    assert.match(await search('dates UTC'), /outdated, says .*Now local time/);
+    await operator('hide', `shop/${money?.id ?? ''}`);
+    assert.match(await search('money cents'), /^Nothing found/);
+    await operator('show', `shop/${money?.id ?? ''}`);
+  });
+
+  it('says that an entry has a newer version, when somebody asks for the old one', async () => {
+    const file = path.join(shop.dir, '.context', 'DECISIONS.md');
+    const text = fs.readFileSync(file, 'utf8');
+    fs.writeFileSync(file, text.replace(/(Money is in cents[^]*?\*\*Rationale\*\*: )/, '$1Also in reports. '));
+    succeeded(await shop.ctx(['publish', '--changed']));
+    const [first, last] = logOf(hub).filter(({ content }) => content.startsWith('Money is in cents'));
+    assert.match(await search('cents'), /^1 entry/);
+    const agent = await connectAgent(hub.address, tokenOf(invited));
+    const found = await agent.call('get_team_entries', { ids: [first?.id] });
+    assert.ok(found.includes(`Entry ${first?.id} is outdated: its newest version is ${last?.id}.`), found);
+    await agent.close();
+  });
+
+  it('lets any number of machines read with the same line, and none write', async () => {
+    for (const name of ['one', 'two']) {
+      const job = { cwd: tempDir(name), env: { ...userEnv(tempDir('ctx-job')), CTX_JOIN: invited.line } };
+      assert.match(succeeded(await ctx(['join'], job)).stdout, /as helper@agent$/m);
+      assert.match(succeeded(await ctx(['search', 'dates UTC'], job)).stdout, /Dates are in UTC/);
+      assert.equal((await ctx(['hub', 'people'], job)).code, 77);
+      fs.mkdirSync(path.join(job.cwd, '.context'));
+      const refused = await ctx(['connection', 'register'], job);
+      assert.equal(refused.code, 77, refused.stderr);
+      assert.match(refused.stderr, /helper's token can only read\. To do more, join .*ctx hub invite/);
+    }
+  });
+
+  it('gives a CI job what entries of others say about a change', async function () {
+    if (!hasGit) this.skip();
+    const job = await newProject('clone');
+    git(job, 'init', '-q');
+    commit(job, 'Begin');
+    const rule = 'Amounts of money are integers in cents';
+    succeeded(await shop.ctx(['add', 'convention', rule, '--share']));
+    fs.writeFileSync(path.join(job.dir, 'money.ts'), 'export const amount = (cents: number) => Math.round(cents);\n');
+    commit(job, 'Store amounts of money as integers in cents');
+    succeeded(await job.ctx(['join', invited.line]));
+    assert.match(succeeded(await job.ctx(['review', '--diff', 'HEAD~1', '--markdown'])).stdout, new RegExp(rule));
+  });
+
+  it('follows limits at once, and ends with the agent', async () => {
+    await operator('client', 'grant', 'helper', '--types', 'learning');
+    assert.match(await search('dates UTC'), /^Nothing found/);
+    await operator('remove', 'helper');
+    await assert.rejects(connectAgent(hub.address, tokenOf(invited)), /401|nauthorized/);
+  });
+});

@@ -1,0 +1,121 @@
+/** What operators do every day, and scripts for them: backups, many invitations, monitoring. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { openSession } from '../../../core/client/transport/hub-session';
+import { hubCommand, published } from '../../support/hub-log';
+import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
+import { joined } from '../../support/people';
+import { removeTempDirs, tempDir } from '../../support/processes';
+import { connect, newProject, succeeded } from '../../support/projects';
+
+const TOKEN = 'read-the-figures-and-nothing-else-0123456789';
+
+describe("an operator's day", function () {
+  this.timeout(60_000);
+  let hub: HubProcess;
+
+  before(async () => {
+    const tokenFile = path.join(tempDir('ctx-metrics'), 'metrics.token');
+    fs.writeFileSync(tokenFile, `${TOKEN}\n`, { mode: 0o600 });
+    hub = await startHub({ args: ['--metrics-token-file', tokenFile] });
+  });
+  after(async () => {
+    await hub.stop();
+    removeTempDirs();
+  });
+
+  const get = (route: string, token: string): Promise<Response> =>
+    fetch(`http://127.0.0.1:${hub.port}${route}`, { headers: { authorization: `Bearer ${token}` } });
+
+  it('a token reads the metrics and nothing else; they count refused entries by reason', async () => {
+    const { token } = await registerClient(hub, 'alpha');
+    const session = await openSession({ address: hub.address, token });
+    await session.publish([published('one')]);
+    await session.publish([published('one', 'Another text')]);
+    await session.close();
+    const metrics = await get('/metrics', TOKEN);
+    assert.equal(metrics.status, 200);
+    const text = await metrics.text();
+    assert.match(text, /^ctx_hub_refused_entries_total\{code="id_conflict"\} 1$/m);
+    assert.match(text, /^ctx_hub_sessions_limit 5000$/m);
+    assert.match(text, /^ctx_hub_log_bytes [1-9]\d*$/m);
+    for (const route of ['/v1/status', '/readyz', '/v1/control/client_list']) {
+      assert.equal((await get(route, TOKEN)).status, 401, route);
+    }
+    assert.equal((await get('/metrics', `${TOKEN}x`)).status, 401);
+  });
+
+  it('keeps the newest backups, each with the audit log, and touches nothing else there', async () => {
+    const place = tempDir('ctx-backups');
+    fs.mkdirSync(path.join(place, 'ctx-hub-mine'));
+    for (const keep of ['2', '2', '2']) succeeded(await hubCommand(hub.dataDir, 'backup', place, '--keep', keep));
+    const [first = '', ...rest] = fs.readdirSync(place).sort();
+    assert.deepEqual([rest.length, rest.includes('ctx-hub-mine')], [2, true]);
+    assert.match(fs.readFileSync(path.join(place, first, 'audit.jsonl'), 'utf8'), /"event":"hub_start"/);
+    succeeded(await hubCommand(path.join(place, first), 'verify'));
+    assert.equal((await hubCommand(hub.dataDir, 'backup', place, '--keep', '0')).code, 64);
+  });
+
+  it('invites everybody whom a file names, and goes on after one that is refused', async () => {
+    const file = path.join(tempDir('ctx-team'), 'team.csv');
+    fs.writeFileSync(file, '\uFEFFName;Role\r\n"ada";reader\r\n\r\n# later: eve\r\nno good!;writer\r\nbob\r\n');
+    const { code, stdout, stderr } = await hubCommand(hub.dataDir, 'invite', '--from', file, '--address', hub.address);
+    assert.notEqual(code, 0);
+    assert.deepEqual(
+      stdout.split('\n').map((line) => line.split('\t')[0]),
+      ['ada', 'bob', ''],
+    );
+    assert.match(stderr, /no good! was not invited: /);
+    const { people } = JSON.parse((await hubCommand(hub.dataDir, 'people', '--json')).stdout) as {
+      people: { name: string; role: string }[];
+    };
+    assert.deepEqual(
+      people.map(({ name, role }) => `${name} ${role}`),
+      // The last one runs the hub.
+      ['ada reader', 'bob writer', 'tester writer'],
+    );
+  });
+
+  it('on a machine without a hub, the status is that of the project’s hub, or of the one that it has joined', async () => {
+    const project = await newProject('far');
+    const none = await project.ctx(['hub', 'status', '--exit-code']);
+    assert.equal(none.code, 3);
+    await connect(project, hub);
+    const { stdout } = succeeded(await project.ctx(['hub', 'status', '--exit-code']));
+    assert.ok(stdout.includes(hub.address), stdout);
+    const machine = await joined(hub, 'carl');
+    assert.ok(succeeded(await machine.run('.', 'hub', 'status', '--exit-code')).stdout.includes(hub.address));
+  });
+
+  it('an admin token that was replaced: says where the valid one is', async () => {
+    const old = path.join(tempDir('ctx-old'), 'admin.token');
+    fs.copyFileSync(hub.adminTokenFile, old);
+    succeeded(await hubCommand(hub.dataDir, 'token', 'rotate'));
+    const project = await newProject('late');
+    const { code, stderr } = await project.ctx(['connection', 'register', hub.address, '--token-file', old]);
+    assert.equal(code, 77);
+    assert.match(stderr, /does not accept this admin token.*admin\.token on the hub's machine/);
+    assert.doesNotMatch(stderr, /Register again/);
+  });
+
+  it('a data directory on a read-only disk can be backed up (root only)', async function () {
+    const disk = tempDir('ctx-read-only');
+    const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
+    if (!isRoot || spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=4m', 'tmpfs', disk]).status !== 0) {
+      console.log('      NOT RUN: needs root and the right to mount');
+      this.skip();
+    }
+    try {
+      const dataDir = path.join(disk, 'data');
+      assert.equal((await (await startHub({ dataDir })).stop()).code, 0);
+      execFileSync('mount', ['-o', 'remount,ro', disk]);
+      const copy = path.join(tempDir('ctx-copy'), 'backup');
+      succeeded(await hubCommand(dataDir, 'backup', copy));
+      succeeded(await hubCommand(copy, 'verify'));
+    } finally {
+      execFileSync('umount', ['-l', disk]);
+    }
+  });
+});

@@ -1,0 +1,151 @@
+/** What the hub's page reads of the entries: all that are shared, and nothing that was taken back. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { openSession } from '../../../core/client/transport/hub-session';
+import type { PublishedEntry } from '../../../core/entry/entry';
+import { MAX_BATCH_ENTRIES } from '../../../core/base/limits';
+import type { EntryList, ProjectRow, WholeEntry } from '../../../core/protocol/web-api';
+import { changeAccess } from '../../support/access';
+import { filesWith } from '../../support/files-with';
+import { hubCommand } from '../../support/hub-log';
+import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
+import { type PageVisitor, visitPage } from '../../support/web-ui-client';
+import { removeTempDirs, until } from '../../support/processes';
+import { succeeded } from '../../support/projects';
+import { shared } from '../../support/shared-entry';
+
+const COUNT = 1_500;
+const DAY_MS = 24 * 60 * 60 * 1_000;
+const dayOf = (daysAgo: number): string => new Date(Date.now() - daysAgo * DAY_MS).toISOString();
+
+describe('the entries on the page of a hub', function () {
+  this.timeout(120_000);
+  let hub: HubProcess;
+  let visitor: PageVisitor;
+
+  const start = async (dataDir?: string): Promise<void> => {
+    hub = await startHub({ args: ['--no-rate-limit'], ...(dataDir === undefined ? {} : { dataDir }) });
+  };
+  async function publish(project: string, entries: readonly PublishedEntry[]): Promise<void> {
+    const session = await openSession({ address: hub.address, token: (await registerClient(hub, project)).token });
+    for (let at = 0; at < entries.length; at += MAX_BATCH_ENTRIES) {
+      const results = await session.publish(entries.slice(at, at + MAX_BATCH_ENTRIES));
+      for (const result of results) assert.ok('sequence' in result, JSON.stringify(result));
+    }
+    await session.close();
+  }
+  const visit = async (project = 'reader'): Promise<void> => {
+    visitor = await visitPage(hub.address, (await registerClient(hub, project, 'ada@laptop')).token);
+  };
+  const list = async (query = '', from = visitor): Promise<EntryList> =>
+    (await from.get(`/v1/entries${query}`)).body as EntryList;
+  const titles = async (query = '', from = visitor): Promise<readonly string[]> =>
+    (await list(query, from)).rows.map(({ title }) => title.join(''));
+  const complete = (): Promise<EntryList> =>
+    until('every entry is read', async () => {
+      const found = await list();
+      return found.incomplete ? undefined : found;
+    });
+
+  before(async () => {
+    await start();
+    // The later an entry is shared, the longer ago it was written, as after an import.
+    const entries = Array.from({ length: COUNT }, (_, at) =>
+      shared(`e-${at}`, { content: `Number ${at}\n\nAbout subject${at}`, timestamp: dayOf(1 + at / 10) }),
+    );
+    await publish('shop', entries);
+  });
+  after(async () => {
+    await hub.kill9();
+    removeTempDirs();
+  });
+
+  it('are found however many there are, in the order in which they were written, also by the next hub', async () => {
+    await visit();
+    const { total, all, types, projects } = await complete();
+    assert.deepEqual([total, all, types, projects], [COUNT, COUNT, [['decision', COUNT]], [['shop', COUNT]]]);
+    assert.deepEqual((await titles()).slice(0, 3), ['Number 0', 'Number 1', 'Number 2']);
+    assert.deepEqual(await titles(`?after=${COUNT - 1}`), [`Number ${COUNT - 1}`]);
+    for (const at of [0, 700, COUNT - 1]) assert.deepEqual(await titles(`?q=subject${at}`), [`Number ${at}`]);
+    await publish('billing', [shared('late', { content: 'A clock that is wrong', timestamp: '2199-01-01T00:00:00Z' })]);
+    assert.equal((await titles())[0], 'A clock that is wrong');
+    const rows = (await visitor.get('/v1/projects')).body as readonly ProjectRow[];
+    assert.deepEqual(
+      rows.map(({ project, total: count, last_at }) => [project, count, last_at]),
+      [
+        ['billing', 1, dayOf(0).slice(0, 10)],
+        ['shop', COUNT, dayOf(1).slice(0, 10)],
+      ],
+    );
+    const shop = rows[1]?.weeks ?? [];
+    assert.ok(
+      shop.slice(-20, -1).every((count) => count === 70),
+      String(shop),
+    );
+    await hub.stop();
+    await start(hub.dataDir);
+    await visit();
+    assert.equal((await list('?q=subject700')).incomplete, false);
+  });
+
+  it('show the newest version that a reader may read, also while others are hidden', async () => {
+    const version = (id: string, more: Partial<PublishedEntry>): PublishedEntry =>
+      shared(id, { content: `Bolts, ${id}`, timestamp: dayOf(0), ...more });
+    await publish('bolts', [version('one', {}), version('two', { supersedes: 'one' })]);
+    await publish('bolts', [version('three', { supersedes: 'two', type: 'task' })]);
+    const limited = await registerClient(hub, 'limited');
+    await changeAccess(hub, 'grant', limited.clientId, '--types', 'decision');
+    const other = await visitPage(hub.address, limited.token);
+    const shown = async (from?: PageVisitor): Promise<readonly (readonly string[])[]> => [
+      await titles('?project=bolts', from),
+      await titles('?q=bolts', from),
+    ];
+    const whole = async (from = visitor): Promise<WholeEntry> =>
+      (await from.get(`/v1/entries/${COUNT + 2}`)).body as WholeEntry;
+    assert.deepEqual(await shown(), [['Bolts, three'], ['Bolts, three']]);
+    assert.deepEqual(await shown(other), [['Bolts, two'], ['Bolts, two']]);
+    assert.equal((await whole()).replaced_by?.title, 'Bolts, three');
+    assert.equal((await whole(other)).replaced_by?.title, 'Bolts, two');
+    for (const [command, count] of [
+      ['hide', 0],
+      ['show', 1],
+    ] as const) {
+      succeeded(await hubCommand(hub.dataDir, command, 'bolts/three'));
+      assert.equal((await list('?project=bolts')).total, count);
+    }
+    assert.deepEqual(await shown(), [['Bolts, three'], ['Bolts, three']]);
+    assert.deepEqual(await shown(other), [['Bolts, two'], ['Bolts, two']]);
+    assert.equal((await whole()).replaced_by?.title, 'Bolts, three');
+  });
+
+  it('are read from the log again when the index is damaged or deleted while the hub runs', async () => {
+    for (const harm of [(file: string) => fs.truncateSync(file, 5_000), fs.rmSync]) {
+      harm(path.join(hub.dataDir, 'entries.db'));
+      assert.deepEqual((await complete()).projects[0], ['shop', COUNT]);
+    }
+  });
+
+  it('leave no text in the index that was taken back, also if the hub was killed before it could do so', async () => {
+    const text = 'thegardenermansleepsatnoon';
+    await publish('bolts', [shared('leak', { content: `A secret\n\n${text}`, timestamp: dayOf(0) })]);
+    await until('it is found', async () => (await titles(`?q=${text}`)).join() === 'A secret');
+    const { dataDir } = hub;
+    const held = (): readonly string[] => filesWith(dataDir, text);
+    assert.ok(
+      held().some((file) => file.startsWith('entries.db')),
+      String(held()),
+    );
+    await hub.stop();
+    const index = path.join(dataDir, 'entries.db');
+    fs.copyFileSync(index, `${index}-before`);
+    await start(dataDir);
+    succeeded(await hubCommand(dataDir, 'redact', 'bolts/leak'));
+    await until('it is gone', () => held().join() === 'entries.db-before');
+    await hub.kill9();
+    fs.renameSync(`${index}-before`, index);
+    assert.equal(held().length, 1);
+    await start(dataDir);
+    await until('it is gone again', () => held().length === 0);
+  });
+});

@@ -1,0 +1,245 @@
+/** What a hub does when its database fails: one test for each row of the table in docs/postgres.md. */
+import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import { Client } from 'pg';
+import { HubError } from '../../../core/base/errors';
+import { troubleText } from '../../../hub/monitoring/alerts';
+import type { LogEngine } from '../../../hub/engine/log-engine';
+import { entry, publish, record } from '../../support/entries';
+import { type LabHub, linesIn, openLabHub } from '../../support/postgres-lab';
+import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
+import { removeTempDirs, until } from '../../support/processes';
+import { TcpProxy } from '../../support/tcp-proxy';
+
+describe('when PostgreSQL fails (not run where there is none: install the package postgresql)', function () {
+  this.timeout(120_000);
+  let server: PostgresServer;
+  let schema: string;
+  const hubs: LabHub[] = [];
+  let schemas = 0;
+
+  const open = async (url?: string): Promise<LabHub> => {
+    const hub = await openLabHub(server, schema, url);
+    hubs.push(hub);
+    return hub;
+  };
+  const store = async (engine: LogEngine, id: string): Promise<string> => {
+    const result = await engine.propose(publish(entry(id)));
+    return result.kind === 'published' ? (result.entries[0]?.kind ?? '') : result.kind;
+  };
+  const setting = async (name: string, value: string): Promise<void> => {
+    await server.ask(`alter system set ${name} = ${value}`);
+    await server.ask('select pg_reload_conf()');
+    const shown = (): Promise<readonly Record<string, unknown>[]> => server.ask(`show ${name}`);
+    await until(`${name} is ${value}`, async () => `'${String((await shown())[0]?.[name])}'` === value);
+  };
+  const ids = async (): Promise<readonly string[]> => (await linesIn(server, schema)).map(({ id }) => id);
+
+  before(async function () {
+    if (!isPostgresHere) this.skip();
+    server = await PostgresServer.start();
+  });
+  beforeEach(() => {
+    schema = `failures_${schemas++}`;
+  });
+  afterEach(async () => {
+    if (
+      (await server.ask<{ synchronous_standby_names: string }>('show synchronous_standby_names'))[0]
+        ?.synchronous_standby_names !== ''
+    ) {
+      await setting('synchronous_standby_names', `''`);
+    }
+    for (const { engine, proxy } of hubs.splice(0)) {
+      await engine.close();
+      await proxy.close();
+    }
+  });
+  after(async () => {
+    await (server as PostgresServer | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  it('unreachable: publishes wait, the status says why, and all goes on by itself when the server is back', async () => {
+    const { engine } = await open();
+    await store(engine, 'before');
+    await server.kill9();
+    const waiting = store(engine, 'during');
+    const fault = await until('the status says why', () => engine.status().writeFault);
+    assert.match(fault, /^The database at 127\.0\.0\.1:\d+\/postgres is not reached: /);
+    await server.restart();
+    assert.equal(await waiting, 'stored');
+    assert.equal(engine.status().writeFault, undefined);
+    assert.deepEqual(await ids(), ['before', 'during']);
+  });
+
+  it('a hub that starts before its database waits for it', async () => {
+    await server.stop();
+    const opening = open();
+    await server.restart();
+    const { engine, warnings } = await opening;
+    assert.match(warnings.join(), /is not reached: .* Trying for 60 s/);
+    assert.equal(await store(engine, 'first'), 'stored');
+  });
+
+  it('a start gives up after 60 s without a database, with exit code 69', async () => {
+    let seconds = 0;
+    const clock = mock.method(performance, 'now', () => 1_000 * (seconds += 20));
+    await assert.rejects(open(server.url(schema, 1)), ({ facts }: HubError) => facts.exit === 69);
+    assert.ok(clock.mock.callCount() >= 4, 'it tried again');
+    clock.mock.restore();
+  });
+
+  it('a silent connection is noticed after 3 s, and what was under way is there once', async () => {
+    const { engine, proxy } = await open();
+    await store(engine, 'before');
+    const began = performance.now();
+    proxy.stall();
+    assert.match(await store(engine, 'during'), /^(stored|duplicate)$/);
+    assert.ok(proxy.faults > 0 && performance.now() - began >= 2_900, 'the connection was silent');
+    assert.deepEqual(await ids(), ['before', 'during']);
+  });
+
+  it('read-only after a failover: nothing is lost, and writes go on when a server takes them', async () => {
+    const { engine } = await open();
+    await store(engine, 'before');
+    await setting('default_transaction_read_only', `'on'`);
+    const waiting = store(engine, 'during');
+    assert.match(await until('the status says why', () => engine.status().writeFault), /read-only transaction/);
+    await setting('default_transaction_read_only', `'off'`);
+    assert.equal(await waiting, 'stored');
+  });
+
+  it('of several servers in the URL the first that takes writes is used', async () => {
+    const url = server.url(schema).replace('127.0.0.1:', `127.0.0.1:1,127.0.0.1:`);
+    const { engine } = await open(url);
+    assert.equal(await store(engine, 'first'), 'stored');
+    assert.match(engine.status().database ?? '', new RegExp(`at 127\\.0\\.0\\.1:${server.port}/`));
+  });
+
+  it('a write that is cancelled while it waits for a standby is not acknowledged before a standby has it', async () => {
+    const [{ engine }, other] = [await open(), await open()];
+    await store(engine, 'before');
+    await setting('synchronous_standby_names', `'nobody'`);
+    const answers: string[] = [];
+    const waiting = store(engine, 'during').finally(() => answers.push('the hub'));
+    // Excludes the hub's own row. It is updated every few seconds, and then waits too.
+    const cancelled = `select pg_cancel_backend(pid) as done from pg_stat_activity
+      where wait_event = 'SyncRep' and query like '%insert into ${schema}.entries%'`;
+    await until('the write was cancelled', async () => (await server.ask<{ done: boolean }>(cancelled))[0]?.done);
+    await until('the server has it alone', async () => (await ids()).includes('during'));
+    await until('the hub does not trust it', () => engine.status().writeFault?.includes('a standby may not have it'));
+    // Another hub sees the entry, but does not confirm it either.
+    await until('the other sees it', () => other.engine.head().sequence === 2);
+    const tries = other.proxy.accepted;
+    const again = store(other.engine, 'during').finally(() => answers.push('the other'));
+    await until('the other tries in vain', () => other.proxy.accepted > tries + 1);
+    assert.deepEqual(answers, []);
+    // No connection remains after waiting in vain.
+    const connections = `select count(*)::int as open from pg_stat_activity where application_name like 'ctx-hub %'`;
+    assert.ok(((await server.ask<{ open: number }>(connections))[0]?.open ?? 99) <= 4 * 2 * 2, 'connections pile up');
+    await setting('synchronous_standby_names', `''`);
+    assert.deepEqual([await waiting, await again], ['duplicate', 'duplicate']);
+    assert.deepEqual(await ids(), ['before', 'during']);
+  });
+
+  it('a change of clients that takes long delays no reader', async () => {
+    const { engine } = await open();
+    await store(engine, 'read');
+    const other = new Client({ connectionString: server.url('public') });
+    await other.connect();
+    try {
+      await other.query(`begin; lock table ${schema}.clients in exclusive mode`);
+      const done: string[] = [];
+      const registered = engine.propose({ kind: 'register', record: record('1') }).then(() => done.push('registered'));
+      await until('the change waits in its turn', async () => {
+        const waiting = `select 1 from pg_stat_activity where wait_event_type = 'Lock' and query like '%${schema}.clients%'`;
+        return (await server.ask(waiting)).length === 1;
+      });
+      const began = performance.now();
+      assert.equal((await engine.readAfter(0, 1_000)).length, 1);
+      assert.ok(performance.now() - began < 3_000, 'it waited until the change gave up');
+      done.push('read');
+      await other.query('commit');
+      await registered;
+      assert.deepEqual(done, ['read', 'registered']);
+    } finally {
+      await other.end();
+    }
+  });
+
+  it('while an older hub runs, nobody writes what it would not understand; one that comes later is refused', async () => {
+    await open();
+    await server.ask(
+      `insert into ${schema}.nodes values ('old', '0.0.1', 0, 'ws://old:9900', now() + interval '1 hour')`,
+    );
+    const register = { kind: 'register', record: record('1') } as const;
+    const { engine } = await open();
+    await assert.rejects(engine.propose(register), {
+      code: 'unsupported_version',
+      message: /at ws:\/\/old:9900 runs an older/,
+    });
+    assert.match(
+      engine.troubles().map(troubleText).join(),
+      /different versions: this one runs ctx 0\.0\.0, ws:\/\/old:9900 runs ctx 0\.0\.1\./,
+    );
+    await server.ask(`delete from ${schema}.nodes where id = 'old'`);
+    const updated = await open();
+    assert.equal((await updated.engine.propose(register)).kind, 'registered');
+    // Does what a newer hub would do.
+    await server.ask(`update ${schema}.hub set command_version = 99`);
+    await until('the older hub ends', () => updated.crashes[0]);
+    await assert.rejects(open(), { code: 'unsupported_version', message: /written by a newer hub/ });
+  });
+
+  it('restored to an older state: the hub ends, and says why', async () => {
+    const { engine, crashes } = await open();
+    await store(engine, 'kept');
+    const [kept] = await server.ask<{ digest: string }>(`select digest from ${schema}.hub`);
+    await store(engine, 'lost');
+    await server.ask(`delete from ${schema}.entries where sequence = 2;
+      update ${schema}.hub set sequence = 1, digest = '${kept?.digest ?? ''}'`);
+    const error = await until('the hub noticed it', () => crashes[0]);
+    assert.ok(error instanceof HubError && error.code === 'diverged');
+    assert.match(error.message, /restored to an older state/);
+  });
+
+  it('a hub that never wrote hears of entries at once, not when it looks next', async () => {
+    const [writer, reader] = [await open(), await open()];
+    const began = performance.now();
+    for (let sequence = 1; sequence <= 10; sequence++) {
+      await store(writer.engine, `e-${sequence}`);
+      await until('it is heard', () => reader.engine.head().sequence === sequence);
+    }
+    // The hub checks once a second.
+    assert.ok(performance.now() - began < 5_000, 'it was not told');
+  });
+
+  it('without notifications, as behind PgBouncer, others are heard a second later, and the status says so', async () => {
+    const proxy = await TcpProxy.listen(server.port);
+    proxy.rewrite = (bytes) => {
+      const at = bytes.indexOf('listen ');
+      if (at === -1) return;
+      proxy.faults++;
+      // Turns the statement into a comment.
+      bytes.write('--', at);
+    };
+    const [writer, { engine }] = [await open(), await open(server.url(schema, proxy.port))];
+    await store(writer.engine, 'first');
+    await until('it is heard', () => engine.head().sequence === 1);
+    const told = ({ status }: LogEngine): boolean => status().database?.includes('no notifications arrive') === true;
+    await until('the status says so', () => told(engine), 30_000);
+    assert.ok(proxy.faults > 0 && !told(writer.engine));
+    await proxy.close();
+  });
+
+  it('a server that may forget what it confirmed is refused at once, by name', async () => {
+    await server.stop();
+    await server.restart('fsync=off');
+    try {
+      await assert.rejects(open(), /has fsync = off, and a hub needs on/);
+    } finally {
+      await server.stop();
+      await server.restart();
+    }
+  });
+});

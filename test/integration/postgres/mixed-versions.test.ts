@@ -1,0 +1,82 @@
+/** Hubs of release 21d5981 never share a database with tokens whose restrictions that release ignores. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { hubCommand } from '../../support/hub-log';
+import { type HubProcess, startHub } from '../../support/hub-process';
+import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
+import { removeTempDirs, tempDir } from '../../support/processes';
+import { succeeded } from '../../support/projects';
+import { unpackReleasedProgram } from '../../support/released';
+
+describe('hubs of mixed versions over PostgreSQL (not run where there is none: install the package postgresql)', function () {
+  this.timeout(120_000);
+  const started: HubProcess[] = [];
+  let server: PostgresServer;
+  let oldProgram: string;
+
+  function urlFileFor(schema: string): string {
+    const file = path.join(tempDir('ctx-url'), 'database.url');
+    fs.writeFileSync(file, server.url(schema), { mode: 0o600 });
+    return file;
+  }
+
+  async function start(urlFile: string, program?: string): Promise<HubProcess> {
+    const args = ['--engine', 'postgres', '--engine-url-file', urlFile, '--secrets', path.dirname(urlFile)];
+    const hub = await startHub({ args, ...(program === undefined ? {} : { program }) });
+    started.push(hub);
+    return hub;
+  }
+
+  const assertLockedOut = (urlFile: string): Promise<void> =>
+    assert.rejects(start(urlFile, oldProgram), /written by a newer hub/);
+
+  before(async function () {
+    if (!isPostgresHere) this.skip();
+    server = await PostgresServer.start();
+    oldProgram = unpackReleasedProgram('21d5981');
+  });
+  after(async () => {
+    await Promise.all(started.map((hub) => hub.kill9()));
+    await (server as PostgresServer | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  it('issues no such token while an old hub runs, and locks old hubs out while one is active', async () => {
+    const urlFile = urlFileFor('rolling');
+    const { dataDir } = await start(urlFile);
+    const old = await start(urlFile, oldProgram);
+    for (const args of [
+      ['--repository', 'shop'],
+      ['helper', '--agent'],
+    ]) {
+      const { code, stderr } = await hubCommand(dataDir, 'invite', ...args);
+      assert.notEqual(code, 0);
+      assert.match(stderr, /runs an older ctx/);
+    }
+    await old.stop();
+    succeeded(await hubCommand(dataDir, 'invite', 'helper', '--agent'));
+    await assertLockedOut(urlFile);
+    succeeded(await hubCommand(dataDir, 'remove', 'helper'));
+    await start(urlFile, oldProgram);
+  });
+
+  it('locks old hubs out of a database in which release a40b16b issued such a token', async () => {
+    const urlFile = urlFileFor('issued_before');
+    const previous = await start(urlFile, unpackReleasedProgram('a40b16b'));
+    succeeded(await hubCommand(previous.dataDir, 'invite', '--repository', 'shop'));
+    await start(urlFile);
+    await assertLockedOut(urlFile);
+    succeeded(await hubCommand(previous.dataDir, 'invite', 'ada'));
+  });
+
+  it('locks old hubs out of a database to which such a token was moved', async () => {
+    const urlFile = urlFileFor('moved');
+    const hub = await startHub();
+    started.push(hub);
+    succeeded(await hubCommand(hub.dataDir, 'invite', '--repository', 'shop'));
+    await hub.stop();
+    succeeded(await hubCommand(hub.dataDir, 'move', '--engine-url-file', urlFile));
+    await assertLockedOut(urlFile);
+  });
+});

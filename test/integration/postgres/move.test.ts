@@ -1,0 +1,126 @@
+/**
+ * A hub moves from its data directory into a database and back. Its ids, sequences, digests, clients and cursors stay
+ * the same.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { openSession } from '../../../core/client/transport/hub-session';
+import { backupTarget, hubCommand, logText, openHub, published } from '../../support/hub-log';
+import { startHub } from '../../support/hub-process';
+import { joined, operate } from '../../support/people';
+import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
+import { type Finished, removeTempDirs, tempDir } from '../../support/processes';
+
+describe('file → PostgreSQL → file (not run where there is none: install the package postgresql)', function () {
+  this.timeout(120_000);
+  let server: PostgresServer;
+  let urlFile: string;
+
+  before(async function () {
+    if (!isPostgresHere) this.skip();
+    server = await PostgresServer.start();
+    urlFile = path.join(tempDir('ctx-url'), 'database.url');
+    fs.writeFileSync(urlFile, server.url('moved'), { mode: 0o600 });
+  });
+  after(async () => {
+    await (server as PostgresServer | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  it('keeps every byte, lets every client in, and a listener goes on from its cursor', async () => {
+    const { hub, token, session } = await openHub('alpha');
+    const { dataDir } = hub;
+    await session.publish([published('e-1'), published('e-2', 'Quotes " \\ \u{1F600}\n\n\ttab'), published('e-3')]);
+    const before = (await session.status()).head;
+    session.terminate();
+    await hub.stop();
+    const move = (): Promise<Finished> => hubCommand(dataDir, 'move', '--engine-url-file', urlFile);
+    const moved = await move();
+    assert.equal(moved.code, 0, moved.stderr);
+    assert.match(
+      moved.stdout,
+      /^Moved the hub, up to sequence 3, and 1 client to 127\.0\.0\.1:\d+\/postgres \(schema moved\)$/m,
+    );
+    assert.equal((await move()).code, 0, 'done again it changes nothing');
+
+    // The old data directory must not start as a second hub.
+    const alone = await hubCommand(dataDir, 'start', '--port', '0');
+    assert.equal(alone.code, 78);
+    assert.match(alone.stderr, /are in the database at 127\.0\.0\.1.*--engine postgres/);
+
+    const over = await startHub({ dataDir, args: ['--engine', 'postgres', '--engine-url-file', urlFile] });
+    const again = await openSession({ address: over.address, token });
+    const heard: string[] = [];
+    await again.listen(before, undefined, ({ entries }) => {
+      heard.push(...entries.map(({ id }) => id));
+    });
+    const [duplicate, fresh] = await again.publish([published('e-1'), published('e-4')]);
+    assert.deepEqual(duplicate, { id: 'e-1', sequence: 1, duplicate: true });
+    assert.deepEqual(fresh, { id: 'e-4', sequence: 4, duplicate: false });
+    const { head } = await again.status();
+    again.terminate();
+
+    const target = backupTarget();
+    const wrong = await hubCommand(dataDir, 'backup', target);
+    assert.match(wrong.stderr, /--engine-url-file/, 'without the URL it says what is missing');
+    const copied = await hubCommand(dataDir, 'backup', target, '--engine-url-file', urlFile);
+    assert.equal(copied.code, 0, copied.stderr);
+    await over.stop();
+    assert.deepEqual(logText(target).slice(0, 3), logText(dataDir));
+    assert.ok(fs.existsSync(path.join(target, 'audit.jsonl')), 'with the audit log of this machine');
+
+    const back = await openHub('beta', target);
+    const own = await openSession({ address: back.hub.address, token });
+    assert.deepEqual((await own.status()).head, head);
+    assert.deepEqual(heard, ['e-4']);
+    for (const each of [own, back.session]) each.terminate();
+    await back.hub.stop();
+  });
+
+  it('a backup is restored by way of a folder, as the refused restore says, and brings nobody back who was removed', async () => {
+    const file = path.join(tempDir('ctx-url'), 'database.url');
+    const over = (schema: string): readonly string[] => {
+      fs.writeFileSync(file, server.url(schema), { mode: 0o600 });
+      return ['--engine-url-file', file];
+    };
+    const done = async (dataDir: string, ...args: readonly string[]): Promise<void> => {
+      const { code, stderr } = await hubCommand(dataDir, ...args);
+      assert.equal(code, 0, stderr);
+    };
+    const hub = await startHub({ args: ['--engine', 'postgres', ...over('lost')] });
+    const leaver = await joined(hub, 'fay');
+    const backup = backupTarget();
+    await done(hub.dataDir, 'backup', backup, ...over('lost'));
+    await operate(hub, 'remove', 'fay');
+    await hub.stop();
+
+    const refused = await hubCommand(hub.dataDir, 'restore', backup, '--yes');
+    assert.equal(refused.code, 78);
+    const [, folderStep = '', audit = ''] =
+      /(ctx hub restore \S+ --data-dir <folder> --audit-file (\S+))\. /.exec(refused.stderr) ?? [];
+    assert.match(refused.stderr, /ctx hub move --data-dir <folder> --engine-url-file <file>/);
+    assert.ok(folderStep.includes(backup), refused.stderr);
+    const folder = path.join(tempDir('ctx-restored'), 'data');
+    await done(folder, 'restore', backup, '--audit-file', audit, '--yes');
+    await done(folder, 'move', ...over('restored'));
+    const again = await startHub({ dataDir: folder, args: ['--engine', 'postgres', ...over('restored')] });
+    const { people } = await operate<{ people: readonly { name: string; removed_at?: string }[] }>(again, 'people');
+    assert.deepEqual(
+      people.map(({ name, removed_at }) => [name, removed_at !== undefined]),
+      [['fay', true]],
+    );
+    assert.notEqual((await leaver.run('shop', 'connection', 'register', again.address)).code, 0);
+    await again.stop();
+  });
+
+  it('a schema that holds another hub is refused, and the data directory stays as it was', async () => {
+    const { hub, session } = await openHub('gamma');
+    session.terminate();
+    await hub.stop();
+    const refused = await hubCommand(hub.dataDir, 'move', '--engine-url-file', urlFile);
+    assert.equal(refused.code, 78);
+    assert.match(refused.stderr, /holds another hub, with 4 entries.*\?schema=<name>/);
+    await (await startHub({ dataDir: hub.dataDir })).stop();
+  });
+});

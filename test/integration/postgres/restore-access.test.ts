@@ -1,0 +1,4 @@
+import { onLayout, OVER_POSTGRES } from '../../support/deployments';
+import { restoreProperty } from '../../support/restore-property';
+
+onLayout('access after a restore', OVER_POSTGRES, restoreProperty);

@@ -1,0 +1,167 @@
+/** Two real hub processes over one database: if either is killed, publishers and listeners lose nothing. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { openSession } from '../../../core/client/transport/hub-session';
+import { Listener } from '../../support/cluster-lab/listener';
+import { Writers } from '../../support/cluster-lab/writers';
+import { filesWith } from '../../support/files-with';
+import { published } from '../../support/hub-log';
+import { checkHistory } from '../../support/history';
+import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
+import { linesIn } from '../../support/postgres-lab';
+import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
+import { scaled } from '../../support/scale';
+import { ctx, type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
+
+describe('two hubs over one PostgreSQL (not run where there is none: install the package postgresql)', function () {
+  this.timeout(120_000);
+  let server: PostgresServer;
+  let urlFile: string;
+  let first: HubProcess;
+  let second: HubProcess;
+
+  const start = (dataDir: string): Promise<HubProcess> =>
+    startHub({
+      dataDir,
+      args: ['--engine', 'postgres', '--engine-url-file', urlFile, '--secrets', path.dirname(urlFile)],
+    });
+  const hubCommand = (hub: HubProcess, ...args: readonly string[]): Promise<Finished> => {
+    const home = path.dirname(hub.dataDir);
+    return ctx(['hub', ...args, '--data-dir', hub.dataDir], { cwd: home, env: userEnv(home) });
+  };
+
+  before(async function () {
+    if (!isPostgresHere) this.skip();
+    server = await PostgresServer.start();
+    urlFile = path.join(tempDir('ctx-url'), 'database.url');
+    fs.writeFileSync(urlFile, `${server.url('two_hubs')}\n`, { mode: 0o600 });
+    // Start both at once, so that both try to create the shared key and admin token.
+    const begin = (): Promise<HubProcess> => start(path.join(tempDir('ctx-hub'), 'data'));
+    [first, second] = await Promise.all([begin(), begin()]);
+    assert.equal(first.adminToken, second.adminToken);
+  });
+  after(async () => {
+    for (const hub of [first, second] as (HubProcess | undefined)[]) await hub?.kill9();
+    await (server as PostgresServer | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  it('one is killed again and again under writers and listeners: nothing is lost, doubled or out of order', async () => {
+    let addresses = [first.address, second.address];
+    const tokens = await Promise.all(
+      ['a', 'b', 'c'].map(async (client) => (await registerClient(first, 'alpha', `${client}@here`)).token),
+    );
+    const listeners = addresses.map((_, at) => new Listener(`listener-${at}`, tokens[0] ?? '', () => addresses, at));
+    const writers = new Writers({ addresses: () => addresses, tokens, pauseMs: 1, mostEntries: 4 });
+    writers.start();
+    for (let round = 0; round < scaled(2, 20); round++) {
+      await writers.more(100);
+      assert.equal((await second.kill9()).signal, 'SIGKILL');
+      await writers.more(100);
+      second = await start(second.dataDir);
+      addresses = [first.address, second.address];
+    }
+    await writers.more(100);
+    await writers.stop();
+    const lines = await linesIn(server, 'two_hubs');
+    const last = lines.at(-1)?.sequence;
+    await until('the listeners have all of it', () => listeners.every(({ seen }) => seen.at(-1)?.sequence === last));
+    const seen = await Promise.all(listeners.map((listener) => listener.stop()));
+    assert.deepEqual(
+      checkHistory({ operations: writers.operations, logs: [{ node: 'database', lines }], listeners: seen }),
+      [],
+    );
+  });
+
+  it('status and doctor name the database and how many hubs share it, and never its password', async () => {
+    // A hub counts the others every few seconds.
+    const shown = await until('it knows of the other one', async () => {
+      const status = await hubCommand(first, 'status');
+      return !status.stdout.includes('; 1 hub process') && status;
+    });
+    assert.match(shown.stdout, /^Version: .*engine postgres$/m);
+    const place = new RegExp(
+      `^Database: +PostgreSQL \\S+.* at 127\\.0\\.0\\.1:${server.port}/postgres, no synchronous standby; \\d hub processes$`,
+      'm',
+    );
+    assert.match(shown.stdout, place);
+    const home = path.dirname(first.dataDir);
+    const checked = await ctx(['doctor'], { cwd: home, env: userEnv(home, { CTX_HUB_DATA_DIR: first.dataDir }) });
+    assert.match(
+      checked.stdout,
+      /^ok +local hub .* engine postgres, PostgreSQL .* no synchronous standby; \d hub processes$/m,
+    );
+    const { token } = await registerClient(first, 'alpha', 'curious');
+    const session = await openSession({ address: first.address, token });
+    assert.equal((await session.status()).database, undefined, 'clients are not told where it is');
+    session.terminate();
+  });
+
+  it('after a restore to an older state every hub ends with exit code 65; started again, it tells listeners', async () => {
+    const { token } = await registerClient(first, 'gamma');
+    const session = await openSession({ address: first.address, token });
+    await session.publish([published('kept')]);
+    const [backup] = await server.ask<{ sequence: string; digest: string }>('select * from two_hubs.hub');
+    assert.ok(backup !== undefined);
+    await session.publish([published('lost')]);
+    const { head } = await session.status();
+    const elsewhere = await openSession({ address: second.address, token });
+    await until('the other has it too', async () => (await elsewhere.status()).head.sequence === head.sequence);
+    await server.ask(`delete from two_hubs.entries where sequence > ${backup.sequence};
+      update two_hubs.hub set sequence = ${backup.sequence}, digest = '${backup.digest}'`);
+    const ended = await Promise.all([first.process.finished, second.process.finished]);
+    assert.deepEqual(
+      ended.map(({ code }) => code),
+      [65, 65],
+    );
+    assert.match(ended[0].stderr, /restored to an older state/);
+    [first, second] = [await start(first.dataDir), await start(second.dataDir)];
+    const again = await openSession({ address: first.address, token });
+    await assert.rejects(
+      again.listen(head, undefined, () => undefined),
+      { code: 'diverged' },
+    );
+    again.terminate();
+  });
+
+  it('T16: a text that was taken back is in no row at once, and in no table after "vacuum full"', async () => {
+    const text = 'the vault is behind the clock';
+    const { token } = await registerClient(first, 'vault');
+    const [writer, reader] = await Promise.all([first, second].map(({ address }) => openSession({ address, token })));
+    assert.ok(writer !== undefined && reader !== undefined);
+    await writer.publish([published('leaked', text)]);
+    // Gives the server statistics about the rows.
+    await server.ask('analyze');
+    const held = async (): Promise<readonly string[]> => {
+      await server.ask('checkpoint');
+      return filesWith(path.join(server.folder, 'data', 'base'), text);
+    };
+    assert.notDeepEqual(await held(), []);
+    assert.match((await hubCommand(second, 'redact', 'vault/leaked')).stdout, /write-ahead log/);
+    assert.ok(!(await linesIn(server, 'two_hubs')).some((line) => line.text.includes(text)));
+    const { entries } = await reader.syncPage({});
+    assert.ok(!entries.some(({ content }) => content.includes(text)));
+    for (const each of [writer, reader]) await each.close();
+    await server.ask('vacuum (full, analyze)');
+    assert.deepEqual(await held(), []);
+  });
+
+  it('a client that registered at one hub is let in by the other, and one that was revoked is cut there', async () => {
+    const { token, clientId } = await registerClient(first, 'beta');
+    const session = await openSession({ address: second.address, token });
+    const revoked = await hubCommand(first, 'client', 'revoke', clientId);
+    assert.equal(revoked.code, 0, revoked.stderr);
+    await session.closed.catch(() => undefined);
+    await assert.rejects(openSession({ address: second.address, token }), { code: 'unauthenticated' });
+  });
+
+  it('a new admin token holds at all of them', async () => {
+    const { adminToken: old, address } = second;
+    const rotated = await hubCommand(first, 'token', 'rotate', '--json');
+    const { token } = JSON.parse(rotated.stdout) as { token: string };
+    const session = await until('the new one is known', () => openSession({ address, token }).catch(() => undefined));
+    await assert.rejects(openSession({ address, token: old }), { code: 'unauthenticated' });
+    await session.close();
+  });
+});

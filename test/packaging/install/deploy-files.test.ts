@@ -1,0 +1,103 @@
+/** The files in `deploy/`. No container is started: the test compares the names in them with the repository. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { parse } from 'yaml';
+import { variableOf } from '../../../hub/config/config';
+import { hubCommand } from '../../support/hub-log';
+import { registerClient, startHub } from '../../support/hub-process';
+import { visitPage } from '../../support/web-ui-client';
+import { ctx, removeTempDirs, start, tempDir, userEnv } from '../../support/processes';
+
+interface Compose {
+  readonly services: Readonly<Record<string, Service>>;
+  readonly volumes: Readonly<Record<string, null>>;
+}
+interface Service {
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly volumes?: readonly string[];
+}
+
+const read = (name: string): string => fs.readFileSync(path.join('deploy', name), 'utf8');
+const dockerfile = read('Dockerfile');
+
+/** Checks only the final image. */
+const image = dockerfile.slice(dockerfile.lastIndexOf('\nFROM '));
+
+describe('deploy/ (no container is started)', () => {
+  after(removeTempDirs);
+
+  it('every variable is a flag of ctx hub start', () => {
+    const help = execFileSync(process.execPath, ['dist/ctx.js', 'hub', 'start', '--help'], { encoding: 'utf8' });
+    const known = new Set([...help.matchAll(/^ +(--[a-z-]+)/gm)].map(([, flag = '']) => variableOf(flag)));
+    known.add('CTX_HUB_ENGINE_URL');
+    const files = ['Dockerfile', 'compose.yaml', 'compose.postgres.yaml', 'ctx-hub.service'];
+    const used = files.flatMap((name) => read(name).match(/\bCTX_HUB_[A-Z_]+/g) ?? []);
+    assert.ok(used.length > 5);
+    assert.deepEqual(
+      used.filter((name) => !known.has(name)),
+      [],
+    );
+  });
+
+  it('the files and settings of the image make a hub that starts, is healthy, searches and stops', async () => {
+    const home = tempDir();
+    const app = path.join(home, 'app');
+    fs.mkdirSync(app);
+    const copied = /^COPY --from=build (.*) \/app\/$/m.exec(image)?.[1]?.split(' ') ?? [];
+    for (const wanted of copied) {
+      const { dir, base } = path.parse(wanted.replace('/src/', ''));
+      const name = new RegExp(`^${base.replaceAll('.', String.raw`\.`).replaceAll('*', '.*')}$`);
+      const found = fs.readdirSync(dir).filter((file) => name.test(file));
+      assert.ok(found.length > 0, wanted);
+      for (const file of found) fs.copyFileSync(path.join(dir, file), path.join(app, file));
+    }
+    const settings: Record<string, string> = {};
+    for (const [, name = '', value = ''] of image.matchAll(/\b(CTX_HUB_\w+)=(\S+)/g)) settings[name] = value;
+    const data = path.join(home, 'data');
+    const env = userEnv(home, { ...settings, CTX_HUB_DATA_DIR: data, CTX_HUB_HOST: '127.0.0.1', CTX_HUB_PORT: '0' });
+    const program = path.join(app, 'ctx.js');
+    const hub = start(['hub', 'start'], { cwd: home, env, program });
+    await hub.says(/^Data directory: /m);
+    assert.match(hub.stdout(), /listening on 127\.0\.0\.1:/);
+    const health = await ctx(['hub', 'status'], { cwd: home, env, program });
+    assert.equal(health.code, 0, health.stderr);
+    const [, address = ''] = await hub.says(/listening on (\S+)/);
+    const adminToken = fs.readFileSync(path.join(data, 'admin.token'), 'utf8').trim();
+    const page = await visitPage(address, (await registerClient({ address, adminToken }, 'shop')).token);
+    assert.equal((await page.get('/v1/entries?q=timestamps')).status, 200);
+    hub.process.kill('SIGTERM');
+    assert.equal((await hub.finished).code, 0);
+  });
+
+  it('invitations name the address of the machine, not that of the container', async () => {
+    const { services } = parse(read('compose.yaml')) as Compose;
+    const settings = Object.entries(services['hub']?.environment ?? {}).map(([name, value]) => [
+      name,
+      value.replace(/\$\{HUB_ADDRESS:\?[^}]+\}/, 'hub.example.org'),
+    ]);
+    const hub = await startHub({ env: Object.fromEntries(settings) as Record<string, string> });
+    const { stdout } = await hubCommand(hub.dataDir, 'invite', 'ada');
+    assert.match(stdout, /^ctx join hub\.example\.org:9900\//);
+    await hub.stop();
+  });
+
+  it('the compose files use the volumes that they declare', () => {
+    for (const name of ['compose.yaml', 'compose.postgres.yaml']) {
+      const { services, volumes } = parse(read(name), { merge: true }) as Compose;
+      const used = Object.values(services).flatMap((service) =>
+        (service.volumes ?? []).map((each) => each.split(':')[0]),
+      );
+      assert.deepEqual([...new Set(used)].sort(), Object.keys(volumes).sort());
+    }
+  });
+
+  it('systemd takes the unit', function () {
+    if (spawnSync('systemd-analyze', ['--version']).status !== 0) this.skip();
+    const { stderr } = spawnSync('systemd-analyze', ['verify', path.resolve('deploy/ctx-hub.service')], {
+      encoding: 'utf8',
+    });
+    assert.doesNotMatch(stderr, /ctx-hub\.service/);
+  });
+});

@@ -1,0 +1,51 @@
+/** From the address of a repository to the main job with two commands, as on a new machine. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { freePorts } from '../../support/cluster-processes';
+import { removeTempDirs, tempDir, userEnv } from '../../support/processes';
+
+/** On a machine that does nothing else. */
+const GOAL_MS = 90_000;
+
+describe('npm install -g git+file:///…', function () {
+  this.timeout(300_000);
+  this.retries(0);
+  after(removeTempDirs);
+
+  it('then "ctx init --share": the project shares, and the next one finds what it says', async function () {
+    if (process.platform === 'win32') this.skip();
+    const place = tempDir('ctx-git');
+    const prefix = path.join(place, 'prefix');
+    // npm need not ask the registry about each package in its cache.
+    const own = { CTX_HUB_PORT: String((await freePorts(1))[0]), npm_config_prefer_offline: 'true' };
+    const env = userEnv(place, own);
+    const run = (program: string, args: readonly string[], cwd = place): string =>
+      execFileSync(program, args, { cwd, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
+    const ctx = (folder: string, ...args: readonly string[]): string => {
+      const cwd = path.join(place, folder);
+      fs.mkdirSync(cwd, { recursive: true });
+      return run(path.join(prefix, 'bin', 'ctx'), args, cwd);
+    };
+
+    const start = performance.now();
+    run('npm', ['install', '--global', '--prefix', prefix, `git+${pathToFileURL(process.cwd()).href}`]);
+    const installed = performance.now();
+    assert.match(ctx('shop', 'init', '--share'), /^Registered project shop /m);
+    const took = performance.now() - start;
+    console.log(`      installed after ${Math.round(installed - start)} ms, connected after ${Math.round(took)} ms`);
+    try {
+      ctx('shop', 'add', 'convention', 'Prices are integers in cents', '--share');
+      ctx('billing', 'init', '--share');
+      ctx('billing', 'sync');
+      assert.match(ctx('billing', 'search', 'prices'), /Prices are integers in cents/);
+    } finally {
+      ctx('shop', 'hub', 'stop');
+    }
+    const busy = Math.max(1, (os.loadavg()[0] ?? 0) / os.availableParallelism());
+    assert.ok(took < GOAL_MS * busy, `it took ${Math.round(took)} ms`);
+  });
+});

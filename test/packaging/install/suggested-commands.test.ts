@@ -1,0 +1,104 @@
+/** Every command that a message, page or document proposes exists, with its flags. The examples of documents also run. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { ctx, removeTempDirs, tempDir, userEnv } from '../../support/processes';
+import { startHub } from '../../support/hub-process';
+import { connect, newProject, succeeded } from '../../support/projects';
+
+const PLACES = ['README.md', 'docs', 'core', 'cli', 'hub', 'extension', 'agent-plugin', 'deploy', 'package.json'];
+
+/** `ctx` and what follows it in one line, up to a character that ends a command in prose or code. */
+const PROPOSED = /(?<![\w./-])ctx(?:-hub)? ([a-z][^\n`'"\u201c\u201d|;&()\\]*)/g;
+
+/** A whole command in quotes or as code, without a placeholder. */
+const WHOLE = /["`\u201c]ctx ([a-z][^"`\u201d\n<>$\u2026{}|\\]*)["`\u201d]/g;
+
+/** Commands that are proposed for another state than that of a connected project and a healthy hub, or that go on. */
+const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
+  ['goes on until it is ended', /^(?:mcp|lsp|open|connection listen|hub status --watch)/],
+  ['starts, stops or replaces a hub', /^hub (?:start|stop|recover|restore|repair|move|import|stepdown|token)/],
+  [
+    'names an entry, person, file or node of an example',
+    /\d{2}|[A-Z]{2}|ada|mallory|helper|reviewer|shop|billing|\.csv|\/mnt/,
+  ],
+  ['is for a cluster', /^hub peer/],
+  ['needs the machine of the hub or an invitation', /^connection register$/],
+  ['is prose', /^cannot /],
+  ['ends the connection', /^connection (?:unregister|move)/],
+];
+
+function filesIn(place: string): readonly string[] {
+  if (!fs.statSync(place).isDirectory()) return [place];
+  const names = fs.readdirSync(place, { recursive: true, encoding: 'utf8' });
+  return names.map((name) => path.join(place, name)).filter((name) => fs.statSync(name).isFile());
+}
+
+describe('proposed commands', () => {
+  after(removeTempDirs);
+
+  it('after a mistake are those whose help is meant', async () => {
+    const home = tempDir();
+    const hintAfter = async (...args: string[]): Promise<string | undefined> =>
+      /^For the options, run (.*)\.$/m.exec((await ctx(args, { cwd: home, env: userEnv(home) })).stderr)?.[1];
+    assert.equal(await hintAfter('task', 'finish', '1'), 'ctx task --help');
+    assert.equal(await hintAfter('publish', '--id'), 'ctx connection publish --help');
+    assert.equal(await hintAfter('hub', 'start', '--prot', '1'), 'ctx hub start --help');
+    assert.equal(await hintAfter('lsit'), 'ctx --help');
+  });
+
+  it('exist, with their flags', async () => {
+    const home = tempDir();
+    const { stdout } = succeeded(await ctx(['completion', 'bash'], { cwd: home, env: userEnv(home) }));
+    const known = new Map(
+      [...stdout.matchAll(/^ {8}'([^']*)'\) words='([^']*--help[^']*)' ;;$/gm)].map(([, name = '', flags = '']) => [
+        name,
+        flags.split(' '),
+      ]),
+    );
+    let seen = 0;
+    const wrong = PLACES.flatMap(filesIn).flatMap((file) =>
+      [...fs.readFileSync(file, 'utf8').matchAll(PROPOSED)].flatMap(([whole, rest = '']) => {
+        const words = rest.split(/\s+/);
+        let at = 0;
+        while (at < words.length && known.has(words.slice(0, at + 1).join(' '))) at++;
+        const flags = rest.match(/(?<=\s)--[a-z][a-z-]*/g) ?? [];
+        // Without a command, it is a sentence about ctx.
+        if (at === 0) return [];
+        seen++;
+        const command = words.slice(0, at).join(' ');
+        // `ctx add …` stands for each of its commands.
+        const forms = [...known].filter(
+          ([name]) => name === command || (words[at] === '…' && name.startsWith(command)),
+        );
+        const missing = flags.filter((flag) => !forms.some(([, options]) => options.includes(flag)));
+        return missing.map((flag) => `${file}: "${whole.trim()}": ctx ${command} has no ${flag}`);
+      }),
+    );
+    assert.ok(seen > 200, `only ${seen} were found`);
+    assert.deepEqual(wrong, []);
+  });
+
+  it('work in a connected project and on its hub', async function () {
+    this.timeout(120_000);
+    const hub = await startHub();
+    const project = await newProject('shop');
+    await connect(project, hub);
+    const texts = PLACES.flatMap(filesIn).map((file) => fs.readFileSync(file, 'utf8'));
+    const proposed = new Set(
+      texts.flatMap((text) => [...text.matchAll(WHOLE)].map(([, command = '']) => command.trim())),
+    );
+    const here = [...proposed].filter((command) => !ELSEWHERE.some(([, others]) => others.test(command)));
+    const failed: string[] = [];
+    for (const command of here.toSorted()) {
+      const onHub = command.startsWith('hub ') ? ['--data-dir', hub.dataDir] : [];
+      const { code, stderr } = await project.ctx([...command.split(' '), ...onHub]);
+      // Only its name was meant.
+      if (code !== 0 && !/missing required argument|needs a title|: (?:Give|Name) |^Usage:/.test(stderr))
+        failed.push(`ctx ${command}: ${code}: ${stderr}`);
+    }
+    await hub.stop();
+    assert.ok(here.length > 20, `only ${here.length} were found`);
+    assert.deepEqual(failed, []);
+  });
+});

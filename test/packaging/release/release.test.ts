@@ -1,0 +1,169 @@
+/** `npm run release` lays what each place takes into one folder, from a copy of this tree. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { agentPlugins } from '../../support/agent-plugins';
+import { brokenLinks } from '../../support/links';
+import { removeTempDirs, tempDir } from '../../support/processes';
+import { findsFirstEntry } from './first-entry';
+
+const VERSION = '7.8.9';
+const REPOSITORY = 'https://github.com/acme/ctx-hub';
+const SCHEMA = 'static.modelcontextprotocol.io/schemas/2025-12-11/server.schema.json';
+/** Large, and not part of a release's sources. */
+const LEFT_OUT = new Set(['node_modules', 'dist-test', 'test-output', 'test', '.git', '.vscode-server', 'release']);
+
+const ALLOWED = [
+  'ARCHITECTURE.md',
+  'CHANGELOG.md',
+  'CONTRIBUTING.md',
+  'LICENSE',
+  'PROTOCOL.md',
+  'README.md',
+  ...Object.keys(agentPlugins()).filter((name) => name.startsWith('agent-plugin/')),
+  'agent-plugin/skills/team-knowledge/SKILL.md',
+  'dist/ThirdPartyNotices.txt',
+  'dist/commands.js',
+  'dist/ctx.js',
+  'dist/extension.js',
+  'dist/hub.js',
+  'dist/language-server.js',
+  'dist/mcp.js',
+  'dist/names.js',
+  'dist/node-sqlite3-wasm.wasm',
+  'dist/page-index.js',
+  'dist/sqlite.js',
+  'dist/uninstall.js',
+  ...fs.readdirSync('docs').map((name) => `docs/${name}`),
+  'media/activity.svg',
+  'media/icon.png',
+  'media/pictures/agents-dark.png',
+  'media/pictures/agents-light.png',
+  'media/pictures/feed-dark.png',
+  'media/pictures/feed-light.png',
+  'media/pictures/page.png',
+  'media/pictures/welcome-dark.png',
+  'media/pictures/welcome-light.png',
+  'media/pictures/write-dark.png',
+  'media/pictures/write-light.png',
+  'package.json',
+];
+
+/** The packer changes these names. */
+const PACKED_AS: Readonly<Record<string, string>> = {
+  'CHANGELOG.md': 'changelog.md',
+  'README.md': 'readme.md',
+  LICENSE: 'LICENSE.txt',
+};
+
+/** The names in a ZIP file, from its table of contents. */
+function namesIn(file: string): readonly string[] {
+  const bytes = fs.readFileSync(file);
+  const names: string[] = [];
+  for (let at = bytes.indexOf('PK\u0001\u0002'); at !== -1; at = bytes.indexOf('PK\u0001\u0002', at + 46))
+    names.push(bytes.toString('utf8', at + 46, at + 46 + bytes.readUInt16LE(at + 28)));
+  return names;
+}
+
+describe('a release', function () {
+  this.timeout(300_000);
+  const copy = tempDir('ctx-release');
+  const out = path.join(copy, 'release', VERSION);
+  const vsix = path.join(out, `ctx-hub-${VERSION}.vsix`);
+  const schemas = path.join(copy, 'schemas');
+  const release = (...args: readonly string[]): SpawnSyncReturns<string> => {
+    // As it was when the packages were installed; a release changes its version.
+    fs.copyFileSync('package-lock.json', path.join(copy, 'package-lock.json'));
+    const words = ['scripts/release.mjs', ...args, '--no-checks', '--schemas', schemas];
+    return spawnSync(process.execPath, words, { cwd: copy, encoding: 'utf8' });
+  };
+  const readJson = (...names: readonly string[]): Record<string, unknown> =>
+    JSON.parse(fs.readFileSync(path.join(...names), 'utf8')) as Record<string, unknown>;
+  const writeSchema = (address: string, schema: object): void => {
+    fs.mkdirSync(path.join(schemas, path.dirname(address)), { recursive: true });
+    fs.writeFileSync(path.join(schemas, address), JSON.stringify(schema));
+  };
+
+  before(() => {
+    execFileSync(process.execPath, ['scripts/tools.mjs']);
+    for (const name of fs.readdirSync('.').filter((each) => !LEFT_OUT.has(each)))
+      fs.cpSync(name, path.join(copy, name), { recursive: true });
+    fs.mkdirSync(path.join(copy, 'test'));
+    for (const name of ['package.json', 'package-lock.json'])
+      fs.copyFileSync(path.join('test', name), path.join(copy, 'test', name));
+    // One link for each package: whatever happens in the copy, this tree keeps its packages.
+    for (const folder of ['node_modules', 'test/node_modules']) {
+      fs.mkdirSync(path.join(copy, folder));
+      for (const name of fs.readdirSync(folder))
+        fs.symlinkSync(path.resolve(folder, name), path.join(copy, folder, name), 'junction');
+    }
+  });
+  after(removeTempDirs);
+
+  it('needs a version that the changelog describes', () => {
+    assert.match(release('next').stderr, /name the version/);
+    assert.match(release(VERSION).stderr, /CHANGELOG\.md has no section "## 7\.8\.9"/);
+  });
+
+  it('is refused if a file does not fit the schema of its place', () => {
+    const changelog = path.join(copy, 'CHANGELOG.md');
+    const text = fs.readFileSync(changelog, 'utf8').replace(/^(?=## )/m, `## ${VERSION}\n\n- Something new\n\n`);
+    fs.writeFileSync(changelog, text);
+    writeSchema(SCHEMA, { required: ['something-new'] });
+    const { status, stderr } = release(VERSION, '--repository', REPOSITORY, '--out', path.join(copy, 'refused'));
+    assert.equal(status, 65);
+    assert.match(stderr, /^server\.json: .*something-new/m);
+  });
+
+  it('empties no folder that has other files', () => {
+    const { status, stderr } = release(VERSION, '--out', path.join(copy, 'docs'));
+    assert.equal(status, 65);
+    assert.match(stderr, /docs has files that are not those of a release/);
+    assert.ok(fs.existsSync(path.join(copy, 'docs', 'team.md')));
+  });
+
+  it('has the package, the extension, the entries of registries, notes and checksums', () => {
+    writeSchema(SCHEMA, { required: ['name', 'packages'] });
+    const { status, stderr, stdout } = release(VERSION, '--repository', REPOSITORY);
+    assert.equal(status, 0, stderr);
+    assert.match(stdout, /^Not checked with their schemas:\n {2}\.claude-plugin\/marketplace\.json: https:/m);
+    assert.match(stdout, /^ {2}agent-plugin\/antigravity\/plugin\.json: no schema is known$/m);
+    assert.doesNotMatch(stdout, /^ {2}server\.json: /m);
+    assert.deepEqual(fs.readdirSync(out).sort(), [
+      '.claude-plugin',
+      'SHA256SUMS',
+      'agent-plugin',
+      `ctx-hub-${VERSION}.tgz`,
+      `ctx-hub-${VERSION}.vsix`,
+      'notes.md',
+      'server.json',
+    ]);
+    assert.equal(fs.readFileSync(path.join(out, 'notes.md'), 'utf8').trim(), '- Something new');
+    execFileSync('sha256sum', ['--check', '--quiet', 'SHA256SUMS'], { cwd: out });
+    for (const folder of ['', '.claude-plugin', '.codex-plugin', 'antigravity'])
+      assert.equal(readJson(out, 'agent-plugin', folder, 'plugin.json')['version'], VERSION, folder);
+  });
+
+  it('the registry and the npm package name each other', () => {
+    const packed = execFileSync('tar', ['-xzOf', `ctx-hub-${VERSION}.tgz`, 'package/package.json'], { cwd: out });
+    const manifest = JSON.parse(packed.toString()) as Record<string, unknown>;
+    const entry = readJson(out, 'server.json');
+    assert.equal(entry['name'], 'io.github.acme/ctx-hub');
+    assert.equal(manifest['mcpName'], entry['name']);
+    const [npm] = entry['packages'] as readonly Record<string, unknown>[];
+    assert.deepEqual([npm?.['identifier'], npm?.['version']], [manifest['name'], manifest['version']]);
+  });
+
+  it('the extension holds the allow-list and nothing else, in less than 3 MiB', () => {
+    const folder = 'extension/';
+    const packed = namesIn(vsix).filter((name) => name.startsWith(folder));
+    const files = packed.map((name) => name.slice(folder.length));
+    assert.deepEqual(files.sort(), ALLOWED.map((name) => PACKED_AS[name] ?? name).sort());
+    assert.deepEqual(brokenLinks('README.md', ALLOWED), []);
+    const { size } = fs.statSync(vsix);
+    assert.ok(size > 100_000 && size <= 3 * 1024 * 1024, `${size} bytes`);
+  });
+
+  findsFirstEntry(out, VERSION);
+});

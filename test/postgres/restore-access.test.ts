@@ -1,4 +1,0 @@
-import { onLayout, OVER_POSTGRES } from '../support/layouts';
-import { restoreProperty } from '../support/restore-property';
-
-onLayout('access after a restore', OVER_POSTGRES, restoreProperty);

@@ -1,5 +1,0 @@
-/** T24 for hubs over PostgreSQL: people of each limit use different processes. */
-import { onLayout, OVER_POSTGRES } from '../support/layouts';
-import { rightsTable } from '../support/rights-table';
-
-onLayout('T24: roles, limits and routes', OVER_POSTGRES, rightsTable);

@@ -1,0 +1,149 @@
+/**
+ * T12 for each function that reads foreign text: its time is proportional to the length, for any text. The tests of the
+ * commands are in test/security.
+ */
+import assert from 'node:assert/strict';
+import { agentPacket, rankShared } from '../../core/agent/context-packet';
+import { diagnose } from '../../core/markdown/diagnose';
+import { checkDraft, cleanDraft, textOfContent } from '../../core/markdown/draft';
+import { isPlaceholder } from '../../core/markdown/fields';
+import { insertEntry } from '../../core/markdown/insert';
+import type { Draft } from '../../core/markdown/model';
+import { parseContext } from '../../core/markdown/parse';
+import { checkContent, type EntryType, normalizeContent, titleOf } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { foreignEntry, oneLine } from '../../core/entry/untrusted-text';
+import { readForeignFile } from '../../core/import/parse-file';
+import { chainsOf } from '../../core/entry/version-chains';
+import { allWords, parseQuestion, type Searchable, searchAmong, topicOf } from '../../core/search/search';
+import { findSecret } from '../../core/protocol/secret-scanner';
+import { parseStrictJson } from '../../core/protocol/strict-json';
+import { plainText, WORST_TEXTS } from '../support/worst-case-texts';
+
+const draft = (type: EntryType, more: Partial<Draft> = {}): Draft => ({
+  ...{ type, id: 'own', title: 'Own', date: '2026-01-01-000000', fields: {} },
+  ...more,
+});
+
+const entryOf = (content: string): Searchable & { title: string; date: string } => ({
+  ...{ id: 'e-1', type: 'decision', title: titleOf(content), content, date: '2026-01-01' },
+});
+const SENDER = { origin: 'other', client: 'ada@laptop', sequence: 1 };
+
+function packetOf(content: string): void {
+  const local = [entryOf(content)];
+  const shared = rankShared([{ ...entryOf(content), ...SENDER }], local, 0);
+  for (const forTask of [false, true]) agentPacket({ project: 'own', local, shared, forTask, budgetBytes: 2 ** 24 });
+}
+
+function searchFor(content: string): void {
+  const entries = [entryOf(content)];
+  for (const question of [allWords('x'), parseQuestion('a question about x')]) {
+    for (const { line } of searchAmong(question, entries)) assert.ok(line.length <= content.length);
+  }
+}
+
+const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
+  'the rules of content': (text) => checkContent(normalizeContent(text)),
+  'the search for secrets': findSecret,
+  'strict JSON': (text) => parseStrictJson(JSON.stringify({ text })),
+  'an entry of others': (text) => foreignEntry({ ...entryOf(text), ...SENDER, timestamp: '2026-01-01T00:00:00Z' }),
+  'a title of others': oneLine,
+  'the packet for an agent': packetOf,
+  'a search': searchFor,
+  'a question': parseQuestion,
+  'what a text is about': (text) => topicOf([text], text),
+  'reading decisions': (text) => diagnose(parseContext('decision', text), text),
+  'reading conventions': (text) => diagnose(parseContext('convention', text), text),
+  'reading tasks': (text) => diagnose(parseContext('task', text), text),
+  'adding a decision': (text) => insertEntry(text, draft('decision')),
+  'adding a convention': (text) => insertEntry(text, draft('convention')),
+  'copying an entry': (text) => checkDraft(cleanDraft(draft('decision', textOfContent('decision', text)))),
+  'importing a decision record': (text) => readForeignFile('doc/adr/0001-x.md', `# 1. X\n\n${text}`),
+  'importing what was decided': (text) => readForeignFile('doc/adr/0001-x.md', `# 1. X\n\n## Decision\n\n${text}`),
+  'importing guidelines': (text) => readForeignFile('AGENTS.md', `# A\n\n## B\n\n${text}`),
+  'importing a log': (text) =>
+    readForeignFile('decisionLog.md', `# Log\n\n2025-05-02: a\n2025-05-03: ${text.slice(0, BYTES / 4)}`),
+  'importing rules': (text) => readForeignFile('.cursorrules', text),
+  'looking for placeholders': isPlaceholder,
+};
+
+const BYTES = 256 * 1024;
+/** A quadratic algorithm takes many seconds for this length, and measuring noise never reaches this limit. */
+const FLOOR_MS = 1_500;
+
+/** Processor time, which other load hardly affects. A refusal is a valid result too. */
+function cpuMs(work: () => unknown): number {
+  const before = process.cpuUsage();
+  try {
+    work();
+  } catch (error) {
+    if (!(error instanceof HubError)) throw error;
+  }
+  const { user, system } = process.cpuUsage(before);
+  return (user + system) / 1_000;
+}
+
+/**
+ * Repeats a slow measurement, because it may have included a garbage collection.
+ * @param others what the work may take three times as long as
+ */
+function assertQuick(what: string, work: () => unknown, ...others: readonly (() => unknown)[]): void {
+  if (cpuMs(work) <= FLOOR_MS) return;
+  const [spent, allowed] = [cpuMs(work), Math.max(FLOOR_MS, ...others.map((other) => 3 * cpuMs(other)))];
+  assert.ok(spent <= allowed, `${what}: ${spent} ms, ${allowed} allowed`);
+}
+
+describe('T12: the worst input', function () {
+  this.timeout(300_000);
+  const plain = plainText(BYTES);
+
+  for (const [what, work] of Object.entries(FUNCTIONS)) {
+    it(`does not hold up ${what}`, () => {
+      for (const [name, worst] of Object.entries(WORST_TEXTS)) {
+        const text = worst(BYTES);
+        assertQuick(
+          name,
+          () => work(text),
+          () => work(plain),
+          // Tens of thousands of entries take their time on a slow machine. Quadratic work would be eight times this.
+          () => [1, 2].map(() => work(worst(BYTES / 4))),
+        );
+      }
+    });
+  }
+
+  it('JSON with colons that follow no string is refused at the first of them', () => {
+    const text = `{"${'\\u0061'.repeat(BYTES / 12)}":1,"b":[${'{:}'.repeat(BYTES / 6)}`;
+    assertQuick(
+      'colons',
+      () => parseStrictJson(text),
+      () => parseStrictJson(JSON.stringify({ plain })),
+    );
+  });
+
+  it('a project that answers everything, tens of thousands of times, does not hold up a search', () => {
+    const flood = Array.from({ length: 20_000 }, (_, at) => ({ ...entryOf('cache'), id: `f-${at}`, origin: 'flood' }));
+    const all = [...flood, { ...entryOf('The other cache'), id: 'o-1', origin: 'other' }];
+    assertQuick(
+      'flood',
+      () => assert.ok(searchAmong(parseQuestion('cache'), all, { limit: 100 }).some(({ entry }) => entry.id === 'o-1')),
+      () => flood.map(({ id }) => id).sort(),
+    );
+  });
+
+  it('an entry that was changed tens of thousands of times has one newest version', () => {
+    const versions = Array.from({ length: 50_000 }, (_, at) => ({
+      id: `v-${at}`,
+      ...(at === 0 ? {} : { supersedes: `v-${at - 1}` }),
+    }));
+    assertQuick(
+      'versions',
+      () => {
+        const chains = chainsOf(versions);
+        assert.ok(versions.every(({ id }) => chains.get(id)?.at(-1)?.id === 'v-49999'));
+      },
+      () => versions.map(({ id }) => id).sort(),
+    );
+  });
+});

@@ -1,0 +1,67 @@
+/**
+ * On a network, a hub accepts only TLS. It accepts plain HTTP only from this machine and from the operator's
+ * proxies.
+ */
+import assert from 'node:assert/strict';
+import os from 'node:os';
+import { WebSocket } from 'ws';
+import { openSession } from '../../core/client/transport/hub-session';
+import { splitTrust } from '../../core/protocol/token';
+import { SUBPROTOCOL } from '../../core/protocol/responses';
+import { hubCommand } from '../support/hub-log';
+import { registerClient, startHub, type HubProcess } from '../support/hub-process';
+import { removeTempDirs } from '../support/processes';
+
+/** An address under which this machine reaches itself as other machines do. */
+const own = Object.values(os.networkInterfaces())
+  .flatMap((each) => each ?? [])
+  .find((each) => each.family === 'IPv4' && !each.internal)?.address;
+
+describe('one port for TLS and plain HTTP', () => {
+  let hub: HubProcess;
+  let token: string;
+  const get = (at: string, path: string, bearer?: string): Promise<number> =>
+    fetch(`http://${at}:${hub.port}${path}`, {
+      headers: bearer === undefined ? {} : { authorization: `Bearer ${bearer}` },
+    }).then(({ status }) => status);
+
+  before(async () => {
+    hub = await startHub({ args: ['--host', '0.0.0.0'] });
+    ({ token } = await registerClient({ ...hub, address: `127.0.0.1:${hub.port}` }, 'alpha'));
+  });
+  after(async () => {
+    await hub.stop();
+    removeTempDirs();
+  });
+
+  it('on this machine, curl reads health, and status and metrics with the admin token as it is in the file', async () => {
+    assert.equal(await get('127.0.0.1', '/healthz'), 200);
+    assert.equal(await get('127.0.0.1', '/metrics', hub.adminToken), 200);
+    assert.equal(await get('127.0.0.1', '/v1/status', splitTrust(hub.adminToken).token), 200);
+    assert.equal(await get('127.0.0.1', '/v1/status', splitTrust(token).token), 403);
+  });
+
+  it('from elsewhere, only TLS works', async function () {
+    if (own === undefined) return this.skip();
+    assert.equal(await get(own, '/healthz'), 403);
+    await (await openSession({ address: `${own}:${hub.port}`, token })).close();
+  });
+
+  it('behind a proxy that ends TLS, clients come as plain HTTP, and invitations name the proxy and its certificate', async () => {
+    const args = ['--behind-proxy', '127.0.0.1', '--advertise', 'hub.example.org:443'];
+    const behind = await startHub({ args });
+    try {
+      const client = await registerClient(behind, 'alpha');
+      const ws = new WebSocket(`ws://${behind.address}`, SUBPROTOCOL, {
+        headers: { authorization: `Bearer ${splitTrust(client.token).token}`, host: 'hub.example.org' },
+      });
+      const hello = await new Promise<Buffer>((resolve, reject) => ws.once('message', resolve).once('error', reject));
+      assert.match(hello.toString('utf8'), /"project":"alpha"/);
+      ws.terminate();
+      const { stdout } = await hubCommand(behind.dataDir, 'invite', 'ada');
+      assert.match(stdout, /ctx join hub\.example\.org:443\/[\w-]{22}\.ca\./);
+    } finally {
+      await behind.stop();
+    }
+  });
+});

@@ -1,0 +1,214 @@
+/**
+ * TLS 1.2 or later. Clients recognize a hub by its key. If it has a certificate from an authority, browsers, agents
+ * and clients with `ca` recognize it by its name.
+ */
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import https from 'node:https';
+import net from 'node:net';
+import path from 'node:path';
+import tls from 'node:tls';
+import { presentedTrust } from '../../core/machine/tls-pinning';
+import { splitTrust } from '../../core/protocol/token';
+import type { Fault } from '../../hub/monitoring/alerts';
+import { watchCertificate } from '../../hub/runtime/health-checks';
+import { makeAuthority, makePair, type Authority } from '../support/certificates';
+import { hubCommand } from '../support/hub-log';
+import { registerClient, startHub, type HubProcess } from '../support/hub-process';
+import { ctx, removeTempDirs, tempDir, until, userEnv, type Finished } from '../support/processes';
+
+/** [fault, flags after `hub start`, message, exit code]. */
+const BAD_FLAGS: readonly (readonly [string, readonly string[], RegExp, number])[] = [
+  ['a certificate without its key', ['--tls-cert', 'good.cert.pem'], /--tls-cert and --tls-key/, 64],
+  ['a file that is not there', ['--tls-cert', 'none.pem', '--tls-key', 'good.key.pem'], /none\.pem.*no such file/, 74],
+  [
+    'a file that is no certificate',
+    ['--tls-cert', 'good.key.pem', '--tls-key', 'good.key.pem'],
+    /no.* certificate/,
+    78,
+  ],
+  ['a key of another one', ['--tls-cert', 'good.cert.pem', '--tls-key', 'other.key.pem'], /not the private key of/, 78],
+  ['half a chain', ['--tls-cert', 'half.cert.pem', '--tls-key', 'good.key.pem'], /half\.cert.*chain is damaged/, 78],
+  ['a file that is no key', ['--tls-cert', 'good.cert.pem', '--tls-key', 'good.cert.pem'], /private key in PEM/, 78],
+];
+
+describe('TLS', () => {
+  let folder: string;
+  let authority: Authority;
+  let running: HubProcess | undefined;
+  const hub = (args: readonly string[], env: Record<string, string> = {}): Promise<Finished> =>
+    ctx(['hub', ...args], { cwd: folder, env: userEnv(folder, env) });
+  const start = async (...args: string[]): Promise<HubProcess> => {
+    running = await startHub({ args });
+    return running;
+  };
+  const connect = async (options: tls.ConnectionOptions): Promise<tls.TLSSocket> => {
+    const socket = tls.connect({ host: '127.0.0.1', port: running?.port ?? 0, ...options });
+    await once(socket, 'secureConnect');
+    return socket;
+  };
+  /** As Node's `fetch`: it checks the certificate, and knows only HTTP/1.1. */
+  const statusOf = async (url: string, { pem: ca }: Authority): Promise<number | undefined> => {
+    const [answer] = (await once(https.get(url, { ca, agent: false }), 'response')) as [IncomingMessage];
+    answer.resume();
+    return answer.statusCode;
+  };
+  const withPair = (name: string): string[] => [
+    ...['--tls-cert', path.join(folder, `${name}.cert.pem`)],
+    ...['--tls-key', path.join(folder, `${name}.key.pem`)],
+  ];
+
+  before(async () => {
+    folder = tempDir('ctx-tls');
+    authority = await makeAuthority(folder, 'ours');
+    await makePair(folder, 'good', { authority });
+    await makePair(folder, 'other', { authority });
+    const good = fs.readFileSync(path.join(folder, 'good.cert.pem'), 'utf8');
+    fs.writeFileSync(path.join(folder, 'half.cert.pem'), `${good}\n${good.slice(0, good.length / 2)}`);
+    await makePair(folder, 'elsewhere', { authority, names: ['elsewhere.example.org'], addresses: ['192.0.2.1'] });
+    await makePair(folder, 'expired', { authority, fromDays: -10, toDays: -1 });
+    await makePair(folder, 'early', { authority, fromDays: 1 });
+    await makePair(folder, 'soon', { authority, toDays: 5 });
+  });
+  afterEach(async () => {
+    await running?.stop();
+    running = undefined;
+  });
+  after(removeTempDirs);
+
+  it('with a token that carries no trust, an authority has to vouch for the name of the hub', async () => {
+    const { port, adminToken } = await start(...withPair('good'));
+    fs.writeFileSync(path.join(folder, 'bare'), splitTrust(adminToken).token);
+    const list = (at: string, env = {}): Promise<Finished> =>
+      hub(['client', 'list', '--addr', at, '--token-file', 'bare'], env);
+    const known = { NODE_EXTRA_CA_CERTS: authority.file };
+    assert.equal((await list(`localhost:${port}`, known)).code, 0);
+    const unknown = await list(`localhost:${port}`);
+    assert.equal(unknown.code, 77);
+    assert.match(unknown.stderr, new RegExp(`localhost:${port} did not prove.*Nothing was sent.*admin\\.token`));
+    await running?.stop();
+    const elsewhere = await start(...withPair('elsewhere'));
+    assert.equal((await list(`localhost:${elsewhere.port}`, known)).code, 77);
+  });
+
+  it('clients get the key of the hub, browsers the certificate of the operator; from TLS 1.2 on', async () => {
+    const { adminToken } = await start(...withPair('good'));
+    const browser = await connect({ ca: authority.pem, servername: 'localhost' });
+    const client = await connect({ rejectUnauthorized: false });
+    assert.notEqual(presentedTrust(browser), splitTrust(adminToken).trust);
+    assert.equal(presentedTrust(client), splitTrust(adminToken).trust);
+    for (const socket of [browser, client]) socket.destroy();
+    const version = async (wanted: tls.SecureVersion): Promise<string | null> => {
+      // Otherwise this machine's own OpenSSL would refuse to offer an old version.
+      const old = { minVersion: wanted, maxVersion: wanted, ciphers: 'DEFAULT@SECLEVEL=0' };
+      const socket = await connect({ ...old, rejectUnauthorized: false });
+      const protocol = socket.getProtocol();
+      socket.destroy();
+      return protocol;
+    };
+    await assert.rejects(version('TLSv1.1'));
+    assert.equal(await version('TLSv1.2'), 'TLSv1.2');
+    assert.equal(await version('TLSv1.3'), 'TLSv1.3');
+  });
+
+  for (const keyType of ['rsa', 'ec'] as const) {
+    it(`a certificate with an ${keyType} key is for everybody but clients of ctx, by name and by address`, async () => {
+      const signer = keyType === 'rsa' ? await makeAuthority(folder, 'old', keyType) : authority;
+      await makePair(folder, keyType, { authority: signer });
+      const { port, dataDir, adminToken } = await start(...withPair(keyType));
+      assert.equal(await statusOf(`https://localhost:${port}/healthz`, signer), 200);
+      // As browsers, curl and Go do.
+      const offers = { ca: signer.pem, ALPNProtocols: ['h2', 'http/1.1'] };
+      for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) (await connect({ ...offers, maxVersion })).destroy();
+      const client = await connect({ rejectUnauthorized: false, ALPNProtocols: ['http/1.1'] });
+      assert.equal(presentedTrust(client), splitTrust(adminToken).trust);
+      client.destroy();
+      const { stdout } = await hubCommand(dataDir, 'invite', 'helper', '--agent');
+      const [url = ''] = stdout.split('\n');
+      assert.equal(url, `https://localhost:${port}/mcp`);
+      assert.equal(await statusOf(url, signer), 405);
+    });
+  }
+
+  it('a browser gets its certificate although its first message comes in parts', async () => {
+    const { port } = await start(...withPair('good'));
+    const relay = net.createServer((browser) => {
+      const hub = net.connect(port, '127.0.0.1');
+      browser.once('data', (hello: Buffer) => {
+        hub.write(hello.subarray(0, 60));
+        // When the hub has answered this, it has read the first part.
+        void fetch(`http://127.0.0.1:${port}/healthz`).then(() => {
+          hub.write(hello.subarray(60));
+          browser.pipe(hub).pipe(browser);
+        });
+      });
+    });
+    await once(relay.listen(0, '127.0.0.1'), 'listening');
+    const at = (relay.address() as net.AddressInfo).port;
+    (await connect({ port: at, ca: authority.pem, servername: 'localhost' })).destroy();
+    relay.close();
+  });
+
+  it("a certificate for the hub's own key is for everybody", async () => {
+    const dataDir = path.join(tempDir('ctx-tls-own'), 'data');
+    fs.mkdirSync(dataDir, { mode: 0o700 });
+    fs.copyFileSync(path.join(folder, 'good.key.pem'), path.join(dataDir, 'hub.key'));
+    running = await startHub({ dataDir, args: withPair('good') });
+    assert.equal(await statusOf(`https://${running.address}/healthz`, authority), 200);
+    assert.match((await registerClient(running, 'alpha')).clientId, /./);
+  });
+
+  for (const [what, flags, says, code] of BAD_FLAGS) {
+    it(`start with ${what} says so`, async () => {
+      const dataDir = path.join(tempDir('ctx-tls-flags'), 'data');
+      const refused = await hub(['start', '--port', '0', '--data-dir', dataDir, ...flags]);
+      assert.equal(refused.code, code, refused.stderr);
+      assert.match(refused.stderr, says);
+      assert.equal(refused.stdout, '');
+    });
+  }
+
+  for (const [name, says] of [
+    ['soon', /expires in [345] days/],
+    ['expired', /has expired/],
+    ['early', /is not valid before/],
+  ] as const) {
+    it(`a certificate that is ${name} makes the hub degraded, and keeps nobody out who needs none`, async () => {
+      const { dataDir, address } = await start(...withPair(name));
+      const status = await hub(['status', '--exit-code', '--data-dir', dataDir]);
+      assert.equal(status.code, 1);
+      assert.match(status.stdout, says);
+      assert.match((await registerClient({ address, adminToken: running?.adminToken ?? '' }, 'alpha')).clientId, /./);
+    });
+  }
+
+  it('a renewed certificate is taken up; half-replaced files are reported until they fit', async () => {
+    const renewing = tempDir('ctx-tls-renew');
+    const copy = (name: string, kind: 'cert' | 'key'): void =>
+      fs.copyFileSync(path.join(folder, `${name}.${kind}.pem`), path.join(renewing, `now.${kind}.pem`));
+    copy('soon', 'cert');
+    copy('soon', 'key');
+    const files = { certFile: path.join(renewing, 'now.cert.pem'), keyFile: path.join(renewing, 'now.key.pem') };
+    let reported: Fault | undefined;
+    const told = (fault: Fault | undefined): void => void (reported = fault);
+    const renewed: string[] = [];
+    const end = watchCertificate(files, told, ({ cert }) => void renewed.push(cert), 5);
+    assert.deepEqual(renewed.splice(0), [fs.readFileSync(files.certFile, 'utf8')]);
+    assert.match(reported?.what ?? '', /expires in/);
+    copy('good', 'cert');
+    await until('the mismatch is reported', () => (reported?.what ?? '').includes('not the private key'));
+    copy('good', 'key');
+    copy('half', 'cert');
+    await until('half a chain is reported', () => (reported?.what ?? '').includes('chain is damaged'));
+    assert.deepEqual(renewed, []);
+    copy('good', 'cert');
+    await until('it is taken up', () => renewed.length > 0);
+    await until('no problem is left', () => reported === undefined);
+    end();
+    const now = new X509Certificate(fs.readFileSync(files.certFile));
+    assert.equal(new X509Certificate(renewed.join('')).fingerprint256, now.fingerprint256);
+  });
+});

@@ -1,0 +1,99 @@
+/** Foreign text is shown as inert Markdown inside a fence. Checked with an independent CommonMark parser. */
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import type { StoredEntry } from '../../core/entry/entry';
+import { foreignEntry, visibleText } from '../../core/entry/untrusted-text';
+import { entryDocument } from '../../extension/feed/entry-markdown';
+import { oneLine } from '../../extension/common/safe-text';
+import { HOSTILE_ENTRIES } from '../support/hostile-entries';
+import { blocksOf, nodesOf, textOf } from '../support/markdown';
+import { scaled } from '../support/scale';
+
+const entryOf = (content: string): StoredEntry => ({
+  ...{ id: 'a', type: 'decision', content, origin: 'beta', client: 'ada@laptop', sequence: 7, digest: '7.x' },
+  ...{ timestamp: '2026-01-01T11:00:00Z', received_at: '2026-01-01T10:00:00.000Z' },
+});
+
+/** From which hostile Markdown is put together. */
+const PARTS = [
+  ...['`', '``', '```', '````````', '~~~', '**', '[', ']', '(', ')', '](', '<', '>', '<b>', '!', '\\', '&amp;', '|'],
+  ...['command:x', 'https://e.example', '-', '#', ' ', '    ', '\t', '\n', '\n\n', 'a', '1.', ':', '[x]: y', '- '],
+  ...['> ', '<!--', '-->', '\u000b', '\u0085', '\u2028', '\u200d', '\ufeff'],
+];
+
+/** What Markdown can do besides showing text. An address that leads outside is allowed where the reader sees it. */
+const ACTING = ['html', 'image', 'imageReference', 'linkReference', 'definition'];
+
+function checkDocument(content: string): void {
+  const document = entryDocument(entryOf(content));
+  for (const type of ACTING) assert.deepEqual(nodesOf(document, type), [], content);
+  for (const link of nodesOf(document, 'link')) assert.match(link.url ?? '', /^https:/, content);
+  // The last paragraph is ours: nothing can end the document before it, or take it in.
+  const last = blocksOf(document).at(-1);
+  assert.match(last === undefined ? '' : textOf(last), /^From another project/, content);
+}
+
+/** Checks that the Markdown has only our heading and a code block with the original text. */
+function checkInert(content: string): void {
+  const [heading, code, ...more] = blocksOf(foreignEntry(entryOf(content)));
+  assert.deepEqual([heading?.type, code?.type, more], ['heading', 'code', []], content);
+  assert.equal(heading && textOf(heading), 'Decision 7 · beta · ada@laptop · 2026-01-01');
+  assert.equal(code?.value, visibleText(content));
+}
+
+describe('foreign Markdown', function () {
+  this.timeout(300_000);
+
+  it('lets none of the known tricks act', () => {
+    for (const { content } of HOSTILE_ENTRIES) checkInert(content);
+  });
+
+  it('lets nothing act, whatever is put together from the parts of Markdown', () => {
+    fc.assert(
+      fc.property(fc.array(fc.constantFrom(...PARTS), { maxLength: 40 }), (chosen) => checkInert(chosen.join(''))),
+      { numRuns: scaled(600, 20_000) },
+    );
+  });
+
+  it('a name that no hub would give away is no Markdown either', () => {
+    const [heading] = blocksOf(foreignEntry({ ...entryOf('x'), origin: 'a`\n# [x](y)', client: '<b>' }));
+    assert.equal(heading && textOf(heading), 'Decision 7 · a-----x--y- · -b- · 2026-01-01');
+  });
+
+  it("an editor's document has lists, code and links, and tells a clock that was ahead", () => {
+    const source = [
+      'Keep `this` *title*',
+      '',
+      '**Context**: see [the guide](https://docs.example/a_b "Read it") and [ours](docs/x.md).',
+      '1. First',
+      '2. Second\n   - [x] done',
+      '',
+      '| a | b |\n|---|---|\n| 1 \\| 2 | 3 |',
+      '',
+      '```sql\nselect 1;\n```',
+    ].join('\n');
+    const document = entryDocument(entryOf(source));
+    const found = (type: string): readonly string[] => nodesOf(document, type).map(textOf);
+    assert.deepEqual(found('heading'), ['Keep this title']);
+    assert.deepEqual(found('inlineCode'), ['this', 'https://docs.example/a_b "Read it"', 'docs/x.md']);
+    assert.deepEqual(found('link'), ['the guide']);
+    assert.deepEqual(found('code'), ['select 1;']);
+    assert.equal(found('listItem').length, 3);
+    assert.match(document, /^\| 1 \\\| 2 \| 3 \|$/m);
+    assert.match(document, /From another project.* The author's clock was 60 minutes ahead of the hub's.$/m);
+  });
+
+  it("lets nothing act in an editor's document, and shows all of it", () => {
+    for (const { content } of HOSTILE_ENTRIES) checkDocument(content);
+    fc.assert(
+      fc.property(fc.array(fc.constantFrom(...PARTS), { maxLength: 40 }), (chosen) => checkDocument(chosen.join(''))),
+      { numRuns: scaled(600, 20_000) },
+    );
+  });
+});
+
+describe('a message of the editor', () => {
+  it('never becomes a link', () => {
+    assert.equal(oneLine('see\n[here](command:x)'), 'see [here] (command:x)');
+  });
+});

@@ -1,0 +1,265 @@
+/** People on each kind of hub: a change made by one process applies to all of them. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import type { MarkKind } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { INVITATION_CODE, invitationLine, invitationToken, parseInvitation } from '../../core/protocol/invitation';
+import { requireConnection } from '../../core/client/state/connection-file';
+import { type HubSession, openSession } from '../../core/client/transport/hub-session';
+import { projectPaths } from '../../core/client/project/project-directory';
+import { joinedHubs } from '../../core/client/state/joined-hubs';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { formatToken, withTrust } from '../../core/protocol/token';
+import type { PersonInfo } from '../../core/protocol/responses';
+import { filesWith } from '../support/files-with';
+import { hubCommand, publishEach, published } from '../support/hub-log';
+import { type HubProcess, registerClient } from '../support/hub-process';
+import { onEachLayout } from '../support/deployments';
+import { invited, joined, type Machine, newMachine, operate, projectSession } from '../support/people';
+import { ctx, type Finished, tempDir, until } from '../support/processes';
+
+const people = async (hub: HubProcess): Promise<readonly PersonInfo[]> =>
+  (await operate<{ people: readonly PersonInfo[] }>(hub, 'people')).people;
+
+const share = (machine: Machine, folder: string, title: string): Promise<Finished> =>
+  machine.run(folder, 'add', 'convention', title, '--section', 'Team', '--share');
+
+/** All texts below a folder. */
+function textsIn(folder: string): string {
+  return fs
+    .readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((file) => file.isFile())
+    .map((file) => fs.readFileSync(path.join(file.parentPath, file.name), 'latin1'))
+    .join('\n');
+}
+
+/** Only Linux has these files. */
+const textIn = (file: string): string => (fs.existsSync(file) ? fs.readFileSync(file, 'latin1') : '');
+
+const codeOf = (error: unknown): string => (error instanceof HubError ? error.code : String(error));
+
+/** The token of a machine that has joined. */
+async function tokenOf({ env }: Machine): Promise<string> {
+  const [hub] = await joinedHubs(env);
+  assert.ok(hub);
+  return withTrust(hub.token, hub.trust);
+}
+
+onEachLayout('people', (layout) => {
+  const first = (): HubProcess => layout().hubs[0];
+  const last = (): HubProcess => layout().hubs.at(-1) ?? first();
+  /** A name is never reused, so each attempt of a test needs its own. */
+  let attempt = 0;
+
+  it('T03: an invitation adds one machine, wherever it is used; who comes second learns when it was used', async () => {
+    const line = await invited(first(), 'ada');
+    const elsewhere = invitationLine({ ...parseInvitation(line), addresses: [last().address] });
+    const [one, other] = [newMachine(), newMachine()];
+    const done = await Promise.all([one.run('.', 'join', line), other.run('.', 'join', elsewhere)]);
+    assert.deepEqual(done.map(({ code }) => code).toSorted(), [0, 77], done.map(({ stderr }) => stderr).join(''));
+    const [winner, loser] = done[0].code === 0 ? [one, done[1]] : [other, done[0]];
+    assert.match(loser.stderr, /was used on 20\d\d-\d\d-\d\d \d\d:\d\d UTC from 127\.0\.0\.1/);
+    assert.equal((await winner.run('.', 'join', line)).code, 0, 'a lost answer can be asked for again');
+    assert.equal((await people(last())).find(({ name }) => name === 'ada')?.machines.length, 1);
+  });
+
+  it('T05, T08: projects connect without a secret, entries carry the name, and roles hold', async () => {
+    const [writer, reader] = await Promise.all([joined(first(), 'bob'), joined(last(), 'cyd', '--role', 'reader')]);
+    for (const folder of ['shop', 'billing']) {
+      const done = await writer.run(folder, 'connection', 'register');
+      assert.equal(done.code, 0, done.stderr);
+    }
+    assert.equal((await share(writer, 'shop', 'Prices are integers')).code, 0);
+    assert.equal((await reader.run('web', 'connection', 'register')).code, 0);
+    assert.equal((await reader.run('web', 'connection', 'sync')).code, 0);
+    const { entries } = JSON.parse((await reader.run('web', 'list', '--all', '--json')).stdout) as {
+      entries: readonly { origin: string | null; client?: string }[];
+    };
+    assert.match(entries.find(({ origin }) => origin === 'shop')?.client ?? '', /^bob@/);
+    const refused = await share(reader, 'web', 'Readers write');
+    assert.notEqual(refused.code, 0);
+    assert.match(refused.stderr, /cyd has the role reader/);
+    assert.equal((await reader.run('web', 'hub', 'people', '--addr', last().address)).code, 77);
+    const session = await openSession({ address: first().address, token: first().adminToken });
+    await assert.rejects(session.register('shop', { client: 'bob@desk' }), { code: 'forbidden' });
+    await session.close();
+  });
+
+  it('T08: readers mark nothing, writers flag and take back what is theirs, operators do it all', async () => {
+    const roles = ['reader', 'writer', 'operator'] as const;
+    const colleague = await joined(first(), 'zoe');
+    const machines = await Promise.all(roles.map((role) => joined(last(), `a-${role}`, '--role', role)));
+    for (const machine of [colleague, ...machines]) {
+      assert.equal((await machine.run('mill', 'connection', 'register')).code, 0);
+    }
+    const theirs = await projectSession(colleague, 'mill');
+    const found: Record<string, readonly string[]> = {};
+    for (const [at, role] of roles.entries()) {
+      const machine = machines[at] ?? colleague;
+      const [own, other] = [`own-${role}`, `zoe-${role}`];
+      await theirs.publish([published(other)]);
+      const session = await projectSession(machine, 'mill');
+      const mark = async (kind: MarkKind, id: string, from = session): Promise<string> => {
+        const order = { mark: kind, reason: '', of: { origin: 'mill', type: 'decision', id } } as const;
+        return from.mark(order).then(({ count }) => `${count}`, codeOf);
+      };
+      const outside = await openSession({ address: last().address, token: await tokenOf(machine) });
+      found[role] = [
+        await session.publish([published(own)]).then(() => 'ok', codeOf),
+        await mark('outdated', other),
+        await mark('redacted', own),
+        await mark('hidden', other),
+        await mark('shown', other),
+        await mark('hidden', other, outside),
+        await mark('redacted', other),
+      ];
+      for (const each of [session, outside]) await each.close();
+    }
+    await theirs.close();
+    const no = 'forbidden';
+    assert.deepEqual(found, {
+      reader: [no, no, no, no, no, no, no],
+      writer: ['ok', '1', '1', no, no, no, no],
+      operator: ['ok', '1', '1', '1', '1', '1', '1'],
+    });
+  });
+
+  it('T10: a backup that is restored elsewhere with the audit log brings back no text and nobody', async () => {
+    const hub = first();
+    const { token } = await registerClient(hub, 'cave');
+    await publishEach(hub, token, [published('leaked', 'Say SESAME')]);
+    await joined(hub, 'kim');
+    const folder = tempDir('ctx-restored');
+    const [backup, dataDir] = [path.join(folder, 'backup'), path.join(folder, 'data')];
+    await operate(hub, 'backup', backup, ...layout().backupFlags);
+    assert.notDeepEqual(filesWith(backup, 'SESAME'), []);
+    await operate(hub, 'redact', 'cave/leaked');
+    await operate(hub, 'remove', 'kim');
+    const audit = path.join(hub.dataDir, 'audit.jsonl');
+    const restored = await hubCommand(dataDir, 'restore', backup, '--audit-file', audit, '--yes');
+    assert.equal(restored.code, 0, restored.stderr);
+    assert.doesNotMatch(restored.stderr, /kim/);
+    assert.deepEqual(filesWith(dataDir, 'SESAME'), []);
+    assert.match((await hubCommand(dataDir, 'verify')).stdout, /sound/);
+  });
+
+  it('T09: somebody who is removed is out everywhere within a second, with machines, guests and invitations', async () => {
+    const [name, friend] = [`eve-${++attempt}`, `mal-${attempt}`];
+    const machines = await Promise.all([joined(first(), name), joined(last(), name), joined(first(), name)]);
+    await operate(first(), 'role', name, 'operator');
+    const guest = newMachine();
+    const made = await machines[0].run('.', 'hub', 'invite', friend, '--json');
+    assert.equal(made.code, 0, made.stderr);
+    assert.equal((await guest.run('.', 'join', (JSON.parse(made.stdout) as { line: string }).line)).code, 0);
+    const lines = await Promise.all([invited(first(), name), invited(last(), name)]);
+    const machineTokens = await Promise.all([...machines, guest].map(tokenOf));
+    const openLines = lines.map((line) => {
+      const { code, trust } = parseInvitation(line);
+      return withTrust(formatToken(invitationToken(code, sha256Hex)), trust);
+    });
+    const registering = await openSession({ address: first().address, token: machineTokens[0] ?? '' });
+    const { token: projectToken } = await registering.ask({ kind: 'register', project: 'web' }, 'registered');
+    const tokens = [...machineTokens, ...openLines, withTrust(projectToken, parseInvitation(lines[0]).trust)];
+    const open = await Promise.all(
+      layout().hubs.flatMap(({ address }) =>
+        tokens.map((token) =>
+          until('it is known there', () => openSession({ address, token }).catch(() => undefined), 30_000),
+        ),
+      ),
+    );
+
+    const left = new Set([registering, ...open]);
+    for (const session of left) void session.closed.then(() => left.delete(session));
+    const operator = await openSession({ address: last().address, token: last().adminToken });
+    const start = performance.now();
+    const { removed } = await operator.ask({ kind: 'person_remove', name, invited: true }, 'removed');
+    await until('their connections are closed', () => left.size === 0);
+    const took = performance.now() - start;
+    assert.deepEqual(removed.toSorted(), [name, friend]);
+    assert.ok(took < 1_000, `${open.length} sessions were closed only after ${Math.round(took)} ms`);
+    await operator.close();
+
+    for (const { address } of layout().hubs) {
+      for (const token of tokens) await assert.rejects(openSession({ address, token }), { code: 'unauthenticated' });
+    }
+    const late = await Promise.all(lines.map((line) => newMachine().run('.', 'join', line)));
+    assert.deepEqual(
+      late.map(({ code }) => code),
+      [77, 77],
+    );
+    const { env } = machines[0];
+    const again = await ctx(['hub', 'invite', name, '--data-dir', first().dataDir], { cwd: '.', env });
+    assert.match(again.stderr, new RegExp(`${name} was removed on`), 'a name is never given twice');
+  });
+
+  it('T06: no secret lies about, neither of the hub nor of a machine', async () => {
+    const machine = await joined(first(), 'dan');
+    assert.equal((await machine.run('shop', 'connection', 'register')).code, 0);
+    const known = layout().hubs.flatMap(({ dataDir, process: running }) => [
+      textsIn(dataDir),
+      running.stdout() + running.stderr(),
+      ...['environ', 'cmdline'].map((name) => textIn(`/proc/${running.process.pid}/${name}`)),
+    ]);
+    assert.deepEqual(known.join('\n').match(/ctx_(?:cli|mac|inv)_[0-9a-f]{16}_[0-9a-f]{64}/g), null);
+    assert.doesNotMatch(textsIn(machine.env['HOME'] ?? ''), /ctx_(?:cli|mac|inv)_/);
+    for (const text of [...known, textsIn(machine.env['HOME'] ?? '')]) assert.doesNotMatch(text, INVITATION_CODE);
+  });
+
+  it('T22: the audit names who did what, and filters by person', async () => {
+    const line = await invited(first(), 'gus');
+    assert.equal((await newMachine().run('.', 'join', line)).code, 0);
+    await operate(first(), 'role', 'gus', 'reader');
+    await assert.rejects(invited(first(), 'control'), /stands for the operator of the hub's machine/);
+    await operate(first(), 'remove', 'gus');
+    for (const hub of layout().hubs) {
+      const { lines, other_nodes } = await operate<{
+        lines: readonly { event: string; by?: string }[];
+        other_nodes: readonly string[];
+      }>(hub, 'audit', '--person', 'gus');
+      assert.deepEqual(
+        lines.map(({ event, by }) => `${by} ${event}`),
+        ['control invite', 'gus join', 'control role', 'control remove'],
+        `of the whole hub, asked at ${hub.address}`,
+      );
+      assert.deepEqual(other_nodes, []);
+    }
+  });
+
+  it('T08: a person takes back at most 20 entries an hour, on all nodes together', async () => {
+    const machine = await joined(first(), 'pia');
+    assert.equal((await machine.run('kiln', 'connection', 'register')).code, 0);
+    const { token, trust } = await requireConnection(
+      projectPaths(path.join(machine.env['HOME'] ?? '', 'kiln')),
+      machine.env,
+    );
+    const open = (hub: HubProcess): Promise<HubSession> =>
+      until('it is known there', () =>
+        openSession({ address: hub.address, token: withTrust(token, trust) }).catch(() => undefined),
+      );
+    const sessions = [await open(first()), await open(last())] as const;
+    const ids = Array.from({ length: 21 }, (_, at) => `kiln-${at}`);
+    await sessions[0].publish(ids.map((id) => published(id)));
+    const redact = (id: string, at: 0 | 1): Promise<unknown> =>
+      sessions[at].mark({ mark: 'redacted', reason: '', of: { origin: 'kiln', id } });
+    for (const [at, id] of ids.slice(1).entries()) await redact(id, at % 2 === 0 ? 0 : 1);
+    for (const at of [0, 1] as const) {
+      await assert.rejects(redact('kiln-0', at), { code: 'forbidden', message: /20 entries an hour/ });
+    }
+    for (const session of sessions) await session.close();
+  });
+
+  it('T11: the day on which somebody was last seen is the same on every node, also after all were restarted', async () => {
+    const days = (): Promise<readonly string[]> =>
+      Promise.all(
+        layout().hubs.map((hub) =>
+          until('bob was seen', async () => (await people(hub)).find(({ name }) => name === 'bob')?.last_seen, 30_000),
+        ),
+      );
+    const before = await days();
+    assert.match(before[0] ?? '', /^20\d\d-\d\d-\d\d$/);
+    assert.deepEqual(new Set(before).size, 1, before.join());
+    await layout().restart();
+    assert.deepEqual(await days(), before);
+  });
+});

@@ -1,0 +1,81 @@
+/** T12: the worst possible 1 MiB of text, published or committed, does not block a hub, a cluster or a command. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { normalizeContent } from '../../core/entry/entry';
+import { openSession } from '../../core/client/transport/hub-session';
+import { cpuMsOf, TELLS_CPU_TIME } from '../support/cpu-time';
+import { published } from '../support/hub-log';
+import { registerClient, startHub } from '../support/hub-process';
+import { removeTempDirs, tempDir } from '../support/processes';
+import { connect, newProject, succeeded, type CliProject } from '../support/projects';
+import { plainText, WORST_TEXTS } from '../support/worst-case-texts';
+
+const BYTES = 1024 * 1024;
+const NAMES = Object.keys(WORST_TEXTS);
+/** A quadratic algorithm takes minutes for 1 MiB, and measuring noise never reaches this limit. */
+const FLOOR_MS = 3_000;
+
+const allowed = (plainMs: number): number => Math.max(FLOOR_MS, 3 * plainMs);
+
+describe('T12: the worst input', function () {
+  this.timeout(300_000);
+  after(removeTempDirs);
+
+  /** @returns processor time in ms, by operation */
+  async function throughHub(textOf: (name: string) => string): Promise<Record<string, number>> {
+    const dataDir = path.join(tempDir('ctx-hub'), 'data');
+    const hub = await startHub({ dataDir, env: TELLS_CPU_TIME });
+    const reader = await newProject('reader');
+    await connect(reader, hub);
+    const { token } = await registerClient(hub, 'writer');
+    const session = await openSession({ address: hub.address, token, timeoutMs: 60_000 });
+    for (const [at, name] of NAMES.entries()) {
+      const text = textOf(name);
+      const content = normalizeContent(text);
+      if (content !== text) {
+        const [refused] = await session.publish([{ ...published(`refused-${at}`), content: text }]);
+        assert.ok(refused !== undefined && 'error' in refused, `${name}: ${JSON.stringify(refused)}`);
+      }
+      const [stored] = await session.publish([{ ...published(`worst-${at}`), content }]);
+      assert.ok(stored !== undefined && 'sequence' in stored, `${name}: ${JSON.stringify(stored)}`);
+    }
+    await session.close();
+    Object.assign(reader.env, TELLS_CPU_TIME);
+    const spent = {
+      sync: cpuMsOf(succeeded(await reader.ctx(['connection', 'sync']))),
+      search: cpuMsOf(succeeded(await reader.ctx(['search', 'x']))),
+      agent: cpuMsOf(succeeded(await reader.ctx(['agent', '--include-hub']))),
+      hub: cpuMsOf(await hub.stop()),
+    };
+    return { ...spent, restart: cpuMsOf(await (await startHub({ dataDir, env: TELLS_CPU_TIME })).stop()) };
+  }
+
+  it('passes through a hub and its readers like plain text', async () => {
+    const worst = await throughHub((name) => WORST_TEXTS[name]?.(BYTES) ?? '');
+    const plain = await throughHub((name) => `${name}\n${plainText(BYTES - 100)}`);
+    for (const [what, spent] of Object.entries(worst)) {
+      assert.ok(spent <= allowed(plain[what] ?? 0), `${what}: ${spent} ms, plain text ${String(plain[what])} ms`);
+    }
+  });
+
+  describe('in a planted file', () => {
+    let project: CliProject;
+    before(async () => {
+      project = await newProject('planted');
+      Object.assign(project.env, TELLS_CPU_TIME);
+    });
+
+    async function reading(text: string): Promise<number> {
+      for (const name of ['DECISIONS.md', 'TASKS.md']) fs.writeFileSync(project.file(name), text);
+      return cpuMsOf(succeeded(await project.ctx(['agent'])));
+    }
+
+    for (const [name, worst] of Object.entries(WORST_TEXTS)) {
+      it(`${name}: read like plain text`, async () => {
+        const spent = await reading(worst(BYTES));
+        if (spent > FLOOR_MS) assert.ok(spent <= allowed(await reading(plainText(BYTES))), `${spent} ms`);
+      });
+    }
+  });
+});

@@ -1,0 +1,546 @@
+/**
+ * T24: the table of roles, limits and routes, filled by trying. Everybody reads and does exactly what docs/team.md and
+ * docs/security.md say. A new request, tool or command needs a row here.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import type { ReadLimits } from '../../core/protocol/read-access';
+import { openSession } from '../../core/client/transport/hub-session';
+import { join } from '../../core/client/setup/join';
+import { joinedHubs } from '../../core/client/state/joined-hubs';
+import { projectPaths } from '../../core/client/project/project-directory';
+import { registerJoined } from '../../core/client/setup/registration';
+import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
+import { parseInvitation } from '../../core/protocol/invitation';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { askLocalHub, httpRequest } from '../../core/machine/local-hub/control-client';
+import type { Overview, ProjectRow } from '../../core/protocol/web-api';
+import { includesRole, type Role, ROLES } from '../../core/protocol/roles';
+import { formatToken, splitTrust, withTrust } from '../../core/protocol/token';
+import type { RequestKind } from '../../core/protocol/requests';
+import { RIGHTS } from '../../hub/server/permissions';
+import { type AgentClient, connectAgent, startAgent } from './agent-client';
+import type { HubProcess } from './hub-process';
+import type { Layout } from './deployments';
+import { type PageVisitor, visitPage } from './web-ui-client';
+import { ctx, type Finished, tempDir, until, userEnv } from './processes';
+import { type Message, rawSession } from './raw-session';
+import { runCommand } from './run-command';
+import { scaled } from './scale';
+
+const PROJECTS = ['alpha', 'beta', 'home'] as const;
+
+/** What an operator can limit, each alone and together. */
+const LIMITS: Readonly<Record<string, ReadLimits>> = {
+  none: {},
+  types: { types: ['decision', 'task'] },
+  projects: { origins: ['alpha'] },
+  both: { types: ['decision'], origins: ['alpha'] },
+};
+
+interface Person {
+  readonly name: string;
+  readonly role: Role;
+  readonly limits: ReadLimits;
+  readonly hub: HubProcess;
+  readonly env: NodeJS.ProcessEnv;
+  /** The token of the machine, with the trust. */
+  readonly machine: string;
+}
+
+/** A connected folder of a person. */
+interface Folder {
+  readonly person: Person;
+  readonly project: string;
+  readonly dir: string;
+  /** Of the project's client, with the trust. */
+  readonly token: string;
+}
+
+interface Shared {
+  readonly id: string;
+  readonly type: EntryType;
+  readonly origin: string;
+}
+
+const ENTRIES: readonly Shared[] = PROJECTS.flatMap((origin) =>
+  ENTRY_TYPES.map((type) => ({ id: `${origin}.${type}`, type, origin })),
+);
+
+/** `home` was connected before there were limits, so it is the person's own project. The others belong to others. */
+const OWN = 'home';
+
+/** What the documents promise. */
+const mayRead =
+  ({ person: { limits }, project }: Folder) =>
+  ({ type, origin }: Shared): boolean =>
+    limits.types?.includes(type) !== false &&
+    (limits.origins?.includes(origin) !== false || (origin === OWN && project === OWN));
+
+const sorted = (ids: Iterable<string>): readonly string[] => [...new Set(ids)].sort();
+const idsIn = (value: unknown): readonly string[] =>
+  ENTRIES.map(({ id }) => id).filter((id) => JSON.stringify(value).includes(`marker ${id} end`));
+
+async function joined(hub: HubProcess, name: string, role: Role): Promise<Pick<Person, 'env' | 'machine'>> {
+  const env = userEnv(tempDir('ctx-machine'));
+  const invitation = { name, role, addresses: [hub.address] };
+  const { line } = (await askLocalHub(hub.dataDir, 'person_invite', invitation)) as { line: string };
+  await join(parseInvitation(line), { env });
+  const [known] = await joinedHubs(env);
+  assert.ok(known);
+  return { env, machine: withTrust(known.token, known.trust) };
+}
+
+async function connected(person: Person, project: string): Promise<Folder> {
+  const dir = path.join(person.env['HOME'] ?? '', project);
+  fs.mkdirSync(path.join(dir, '.context'), { recursive: true });
+  const [hub] = await joinedHubs(person.env);
+  assert.ok(hub);
+  const { connection } = await registerJoined(projectPaths(dir), person.env, hub, { project });
+  return { person, project, dir, token: withTrust(connection.token, connection.trust) };
+}
+
+const run = ({ dir, person }: Folder, ...args: readonly string[]): Promise<Finished> =>
+  runCommand(args, { cwd: dir, env: person.env });
+
+const session = ({ person, token }: Folder) => openSession({ address: person.hub.address, token });
+
+const browsers = new WeakMap<Folder, Promise<PageVisitor>>();
+
+function browser(folder: Folder): Promise<PageVisitor> {
+  const known = browsers.get(folder) ?? visitPage(`127.0.0.1:${folder.person.hub.port}`, folder.token);
+  browsers.set(folder, known);
+  return known;
+}
+
+/** Ways to read. Each returns the ids of the entries that it shows. */
+const READING: Readonly<Record<string, (folder: Folder) => Promise<readonly string[]>>> = {
+  'session: sync': async (folder) => {
+    const opened = await session(folder);
+    const { entries } = await opened.syncPage({});
+    await opened.close();
+    return idsIn(entries);
+  },
+  'session: listen': async ({ person, token }) => {
+    const raw = await rawSession(person.hub.address, token);
+    assert.equal((await raw.ask({ kind: 'listen', request: 1 }))['kind'], 'listening');
+    const pushed = (): readonly string[] => idsIn(raw.messages.filter(({ kind }) => kind === 'entries'));
+    const page = await raw.ask({ kind: 'sync', request: 2 });
+    await raw.next(() => pushed().length >= idsIn(page).length);
+    raw.ws.terminate();
+    return pushed();
+  },
+  'page: list': async (folder) => idsIn((await (await browser(folder)).get('/v1/entries')).body),
+  'page: search': async (folder) => {
+    const page = await browser(folder);
+    const answer = await until('the index is complete', async () => {
+      const { body } = await page.get('/v1/entries?q=marker');
+      return (body as { incomplete: boolean }).incomplete ? undefined : body;
+    });
+    return ENTRIES.map(({ id }) => id).filter((id) => JSON.stringify(answer).includes(` ${id} end`));
+  },
+  'page: each entry by its number': async (folder) => {
+    const page = await browser(folder);
+    const found: string[] = [];
+    for (const at of ENTRIES.keys()) {
+      const { body } = await page.get(`/v1/entries/${at + 1}`);
+      found.push(...idsIn({ title: (body as { title?: string }).title }));
+    }
+    return found;
+  },
+  'the hub: MCP': async ({ person, token }) => {
+    const agent = await connectAgent(person.hub.address, token);
+    const found = await until('the index is complete', async () => {
+      const text = await agent.call('search_team_knowledge', { query: 'marker', limit: 50 });
+      return text.includes('still reads') ? undefined : idsIn(text);
+    });
+    const ids = ENTRIES.map(({ id }) => id);
+    assert.deepEqual(idsIn(await agent.call('get_team_entries', { ids })), found);
+    await agent.close();
+    return found;
+  },
+  'page: projects and overview': async (folder) => {
+    const page = await browser(folder);
+    const rows = (await page.get('/v1/projects')).body as readonly ProjectRow[];
+    const found = rows.flatMap(({ project, types }) => types.map(([type]) => `${project}.${type}`));
+    const overview = (await page.get('/v1/overview')).body as Overview;
+    assert.deepEqual(
+      idsIn(overview).filter((id) => !found.includes(id)),
+      [],
+    );
+    const counted = overview.weeks.flatMap(({ counts }) => counts).reduce((sum, count) => sum + count, 0);
+    // Earlier rows have published entries, so a project can have several of a type.
+    const listed = rows.flatMap(({ types }) => types).reduce((sum, [, count]) => sum + count, 0);
+    assert.deepEqual([overview.projects, counted], [rows.length, listed]);
+    return found;
+  },
+};
+
+/** The same for what ctx keeps in the project, where nobody has written any entry. */
+const READING_HERE: Readonly<Record<string, (folder: Folder) => Promise<readonly string[]>>> = {
+  'command: list': async (folder) => idsIn((await run(folder, 'list', '--all', '--json')).stdout),
+  'command: search': async (folder) => idsIn((await run(folder, 'search', 'marker', '--json')).stdout),
+  'command: agent --include-hub': async (folder) => idsIn((await run(folder, 'agent', '--include-hub')).stdout),
+  'any tool: the files': ({ dir }) => {
+    const files = fs.readdirSync(dir, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
+    return Promise.resolve(idsIn(files.map((file) => fs.readFileSync(path.join(file.parentPath, file.name), 'utf8'))));
+  },
+  MCP: async ({ dir, person: { env } }) => {
+    const agent = await startAgent({ dir, env });
+    try {
+      const found = await agent.call('search_team_knowledge', { query: 'marker', limit: 50 });
+      const recent = await agent.call('recent_team_knowledge', { days: 3_650 });
+      const ids = ENTRIES.map(({ id }) => id).slice(0, 20);
+      const read = await agent.call('get_team_entries', { ids });
+      assert.deepEqual(idsIn(found), idsIn(recent));
+      assert.deepEqual(idsIn(found), idsIn(read));
+      return idsIn(found);
+    } finally {
+      await agent.close();
+    }
+  },
+};
+
+type Who = Role | 'nobody';
+type Deeds = Readonly<Record<RequestKind, Who>>;
+
+const FOR_OPERATORS = {
+  ...({ client_list: 'operator', client_revoke: 'operator', person_invite: 'operator' } as const),
+  ...({ person_list: 'operator', person_role: 'operator', person_remove: 'operator', audit: 'operator' } as const),
+};
+/** The least role that may send each request, by the token it is sent with. */
+const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
+  project: {
+    ...{ publish: 'writer', mark: 'writer', listen: 'reader', sync: 'reader', status: 'reader', page_code: 'reader' },
+    ...{ join: 'nobody', register: 'nobody' },
+    ...FOR_OPERATORS,
+  },
+  machine: {
+    ...{ publish: 'nobody', mark: 'operator', listen: 'reader', sync: 'reader', status: 'reader', page_code: 'nobody' },
+    ...{ join: 'nobody', register: 'reader' },
+    ...FOR_OPERATORS,
+  },
+};
+
+const NOBODY = 'f'.repeat(16);
+/** Requests that do no harm if they are allowed. */
+const requestsOf = (name: string): Readonly<Record<RequestKind, object>> => ({
+  publish: { entries: [{ id: `by.${name}`, type: 'task', content: 'Try', timestamp: '2026-01-31T09:30:00Z' }] },
+  mark: { mark: 'outdated', reason: '', of: { origin: 'alpha', type: 'decision', id: 'alpha.decision' } },
+  listen: {},
+  sync: {},
+  status: {},
+  page_code: {},
+  join: { machine: { id: NOBODY, name: 'x', token_digest: 'f'.repeat(64) } },
+  register: { project: 'tried' },
+  client_list: {},
+  client_revoke: { client_id: NOBODY },
+  person_invite: { name: `guest-of-${name}` },
+  person_list: {},
+  person_role: { name: 'not-there', role: 'reader' },
+  person_remove: { name: 'not-there' },
+  audit: {},
+});
+
+/** Operators' commands, which work from any machine. */
+const OPERATORS_COMMANDS: Readonly<Record<string, readonly string[]>> = {
+  audit: [],
+  client: ['list'],
+  hide: ['alpha/not-there'],
+  invite: ['somebody-new'],
+  people: [],
+  redact: ['alpha/not-there'],
+  remove: ['not-there'],
+  role: ['not-there', 'reader'],
+  show: ['alpha/not-there'],
+};
+/** These work only on the files and the local control of the hub's own machine. */
+const ON_THE_HUBS_MACHINE =
+  'backup import move open peer recover rejected repair restore start status stepdown stop token verify'.split(' ');
+
+const namesOf = (help: string): readonly string[] => {
+  const list = help.slice(help.indexOf('\nCommands:\n'), help.indexOf('\nExample'));
+  return [...list.matchAll(/^ {2}([a-z]+)/gm)].map(([, name = '']) => name).filter((name) => name !== 'help');
+};
+
+const codeOf = (answer: Message): string | undefined => (answer['error'] as { code?: string } | undefined)?.code;
+
+export function rightsTable(layout: () => Layout): void {
+  const people: Person[] = [];
+  const own = new Map<Person, Folder>();
+  const guests = new Map<Person, Folder>();
+  /** People of one limit use different nodes. */
+  const hubAt = (at: number): HubProcess => layout().hubs[at % layout().hubs.length] ?? layout().hubs[0];
+
+  before(async () => {
+    const [hub] = layout().hubs;
+    const founder: Person = { name: 'zoe', role: 'writer', limits: {}, hub, ...(await joined(hub, 'zoe', 'writer')) };
+    for (const origin of PROJECTS) {
+      const folder = await connected(founder, origin);
+      const opened = await until('the node knows the token', () => session(folder).catch(() => undefined));
+      await opened.publish(
+        ENTRIES.filter((entry) => entry.origin === origin).map(({ id, type }) => ({
+          ...{ id, type, timestamp: new Date().toISOString(), content: `A marker ${id} end` },
+        })),
+      );
+      await opened.close();
+    }
+    await Promise.all(
+      Object.entries(LIMITS).flatMap(([limit, limits]) =>
+        ROLES.map(async (role, at) => {
+          const name = `${role}-${limit}`;
+          const person: Person = { name, role, limits, hub: hubAt(at), ...(await joined(hubAt(at), name, role)) };
+          people.push(person);
+          own.set(person, await connected(person, OWN));
+          if (limit !== 'none') await askLocalHub(hub.dataDir, 'client_grant', { client_id: name, ...limits });
+          guests.set(person, await connected(person, 'beta'));
+        }),
+      ),
+    );
+    await Promise.all(
+      layout().hubs.map(({ dataDir }) =>
+        until('every node knows the limits', async () => {
+          const { clients } = (await askLocalHub(dataDir, 'client_list')) as {
+            clients: readonly { access?: object }[];
+          };
+          return clients.filter(({ access }) => access !== undefined).length === 2 * ROLES.length * 3;
+        }),
+      ),
+    );
+  });
+
+  /** Tries a route for everybody at once, and compares all answers with the documents. */
+  const table = async (
+    folders: () => Iterable<Folder>,
+    wanted: (folder: Folder) => readonly string[],
+    find: (folder: Folder) => Promise<readonly string[]>,
+  ): Promise<void> => {
+    const all = [...folders()];
+    const rowOf = ({ person, project }: Folder): string => `${person.name} as ${project}`;
+    const found = await Promise.all(all.map(async (each) => [rowOf(each), sorted(await find(each))] as const));
+    assert.deepEqual(Object.fromEntries(found), Object.fromEntries(all.map((each) => [rowOf(each), wanted(each)])));
+  };
+  const everywhere = (): Iterable<Folder> => [...own.values(), ...guests.values()];
+  const readable = (folder: Folder): readonly string[] => sorted(ENTRIES.filter(mayRead(folder)).map(({ id }) => id));
+
+  for (const [route, find] of Object.entries(READING)) {
+    it(`reads by ${route}`, () => table(everywhere, readable, find));
+  }
+
+  /**
+   * Each limit once, with another role each time: the project has what the hub sent, which the rows above compare. On
+   * one node, a small run tries only the person with both limits.
+   */
+  const inTurn = (): readonly Folder[] =>
+    Object.entries(LIMITS)
+      .flatMap(([limit, { origins }], at) => {
+        const person = people.find(({ name }) => name === `${ROLES[at % ROLES.length] ?? ''}-${limit}`);
+        const folders = person === undefined ? [] : [own.get(person), origins && guests.get(person)];
+        return folders.flatMap((folder) => folder ?? []);
+      })
+      .slice(layout().hubs.length === 1 ? scaled(-2, 0) : 0);
+
+  describe('in a project', () => {
+    before(async () => {
+      for (const { code, stderr } of await Promise.all(inTurn().map((folder) => run(folder, 'connection', 'sync')))) {
+        assert.equal(code, 0, stderr);
+      }
+    });
+    for (const [route, find] of Object.entries(READING_HERE)) {
+      it(`reads by ${route}`, () => table(inTurn, readable, find));
+    }
+  });
+
+  describe('and', () => {
+    /** Which requests the hub does not forbid. */
+    const allowed = async (address: string, token: string, name: string): Promise<readonly string[]> => {
+      const raw = await rawSession(address, token);
+      const done: string[] = [];
+      for (const [at, [kind, body]] of Object.entries(requestsOf(name)).entries()) {
+        if (codeOf(await raw.ask({ kind, request: at + 1, ...body })) !== 'forbidden') done.push(kind);
+      }
+      raw.ws.terminate();
+      return done.sort();
+    };
+
+    it('only reads by a session with the token of an agent', async () => {
+      const token = { kind: 'mac', id: 'a'.repeat(16), secret: 'b'.repeat(64) } as const;
+      const machine = { id: token.id, name: 'agent', token_digest: sha256Hex(token.secret) };
+      const [hub] = layout().hubs;
+      await askLocalHub(hub.dataDir, 'person_invite', { name: 'helper', role: 'reader', machine });
+      assert.deepEqual(await allowed(hub.address, formatToken(token), 'helper'), ['listen', 'status', 'sync']);
+    });
+
+    for (const [token, deeds] of Object.entries(DOING) as [keyof typeof DOING, Deeds][]) {
+      it(`does by a session with the token of a ${token}`, async () => {
+        const found = new Map<string, readonly string[]>();
+        const wanted = new Map<string, readonly string[]>();
+        await Promise.all(
+          people.map(async (person) => {
+            const with_ = token === 'machine' ? person.machine : (own.get(person)?.token ?? '');
+            found.set(person.name, await allowed(person.hub.address, with_, person.name));
+            const may = ([, who]: readonly [string, Who]): boolean =>
+              who !== 'nobody' && includesRole(person.role, who);
+            wanted.set(
+              person.name,
+              Object.entries(deeds)
+                .filter(may)
+                .map(([kind]) => kind),
+            );
+          }),
+        );
+        for (const [name, done] of wanted) assert.deepEqual(found.get(name), done.toSorted(), name);
+      });
+    }
+
+    it('does by the page', async () => {
+      const orders = [
+        { kind: 'mark', mark: 'outdated', reason: '', of: { origin: 'alpha', type: 'decision', id: 'alpha.decision' } },
+        { kind: 'person_invite', name: 'by-the-page' },
+        { kind: 'person_remove', name: 'by-the-page' },
+      ];
+      for (const folder of own.values()) {
+        const page = await browser(folder);
+        const isOperator = folder.person.role === 'operator';
+        assert.equal((await page.get('/v1/hub')).status, isOperator ? 200 : 404, folder.person.name);
+        if (folder.person.limits.types !== undefined || folder.person.limits.origins !== undefined) continue;
+        for (const order of orders) assert.equal(await page.order(order), isOperator ? 200 : 404, folder.person.name);
+        const known = orders.map(({ kind }) => kind);
+        for (const [kind, body] of Object.entries(requestsOf('page'))) {
+          if (known.includes(kind)) continue;
+          assert.equal(await page.order({ kind, ...body }), isOperator ? 400 : 404, `${folder.person.name} ${kind}`);
+        }
+      }
+      const deeds = Object.keys(RIGHTS).filter((deed) => deed.startsWith('page_') && deed !== 'page_code');
+      assert.deepEqual(deeds, ['page_entries', 'page_hub', 'page_mark', 'page_invite', 'page_remove']);
+    });
+
+    it('does by HTTP', async () => {
+      for (const [at, person] of people.entries()) {
+        if (at >= ROLES.length) break;
+        const trust = splitTrust(person.machine).trust;
+        const ask = (url: string, token?: string, method?: 'POST'): Promise<number> =>
+          httpRequest(person.hub.address, url, {
+            ...(token !== undefined && { token }),
+            trust,
+            timeoutMs: 10_000,
+            ...(method && { method, body: '{}' }),
+          }).then(({ status }) => status);
+        for (const token of [person.machine, own.get(person)?.token ?? '']) {
+          for (const url of ['/healthz', '/readyz', '/metrics', '/v1/status', '/v1/hello'])
+            assert.equal(await ask(url, token), 200, url);
+          for (const action of ['client_grant', 'client_approve', 'person_role', 'import', 'stop', 'token_rotate']) {
+            assert.equal(await ask(`/v1/control/${action}`, token, 'POST'), 403, action);
+          }
+        }
+        for (const url of ['/readyz', '/metrics', '/v1/status', '/v1/hello', '/v1/entries', '/v1/hub'])
+          assert.equal(await ask(url), 401);
+      }
+    });
+
+    it('does by a command', async () => {
+      const { stdout } = await ctx(['hub', '--help'], { cwd: '.', env: process.env });
+      const known = [...Object.keys(OPERATORS_COMMANDS), ...ON_THE_HUBS_MACHINE];
+      assert.deepEqual(sorted(namesOf(stdout)), sorted(known), 'a new command of the hub needs a row');
+      const three = ROLES.flatMap((role) => people.find((each) => each.name === `${role}-none`) ?? []);
+      for (const person of three) {
+        const folder = own.get(person);
+        assert.ok(folder);
+        const isOperator = person.role === 'operator';
+        // One after another, because a token has only a few sessions.
+        for (const [name, args] of Object.entries(OPERATORS_COMMANDS)) {
+          const { code, stderr } = await run(folder, 'hub', name, ...args, '--addr', person.hub.address);
+          assert.equal(code === 77 ? 'refused' : 'done', isOperator ? 'done' : 'refused', `${name}: ${stderr}`);
+        }
+      }
+    });
+
+    it('does by MCP', async () => {
+      const writing = { add_team_entry: 'writer', flag_team_entry: 'writer' } as const;
+      const reading = ['get_team_entries', 'recent_team_knowledge', 'search_team_knowledge'];
+      // These read and change only the project's own files; what they change is shared as any new version.
+      const local = ['review_team_knowledge', 'update_team_entry'];
+      for (const role of ROLES) {
+        const person = people.find(({ name }) => name === `${role}-none`);
+        const folder = person && own.get(person);
+        assert.ok(folder);
+        const agent = await startAgent({ dir: folder.dir, env: folder.person.env });
+        const tools = (await agent.tools()).map(({ name }) => name);
+        assert.deepEqual(
+          sorted(tools),
+          sorted([...reading, ...local, ...Object.keys(writing)]),
+          'a new tool needs a row',
+        );
+        const entry = { type: 'task', title: `Tried by ${role}`, share: true };
+        const added = await agent.call('add_team_entry', entry);
+        assert.equal(added.includes('Shared with the team'), includesRole(role, writing.add_team_entry), added);
+        assert.equal((await run(folder, 'connection', 'sync')).code === 0, role !== 'reader');
+        const flag = { id: 'alpha.task', flag: 'wrong', reason: 'Tried' };
+        const isAllowed = includesRole(role, writing.flag_team_entry);
+        const flagged = await (isAllowed
+          ? agent.call('flag_team_entry', flag)
+          : agent.refusal('flag_team_entry', flag));
+        assert.match(flagged, isAllowed ? /Marked as wrong/ : /has the role reader/);
+        await agent.close();
+      }
+    });
+  });
+
+  describe('when some entries are flagged, hidden or taken back', () => {
+    const [hidden, takenBack] = ['alpha.task', 'home.decision'];
+    const flagged = ['alpha.learning', 'beta.task'];
+    const syncs = READING['session: sync'];
+    const wordOn = (id: string): string => `A word on ${id}`;
+    const inAgent = async <T>({ person, token }: Folder, work: (agent: AgentClient) => Promise<T>): Promise<T> => {
+      const agent = await connectAgent(person.hub.address, token);
+      return work(agent).finally(() => agent.close());
+    };
+
+    before(async () => {
+      const mark = (kind: string, id: string): Promise<unknown> => {
+        const [origin, type] = id.split('.');
+        return askLocalHub(layout().hubs[0].dataDir, 'mark', {
+          mark: kind,
+          reason: wordOn(id),
+          of: { origin, type, id },
+        });
+      };
+      for (const id of flagged) await mark('wrong', id);
+      await mark('hidden', hidden);
+      await mark('redacted', takenBack);
+      const everywhere = people.flatMap((person) => (person.name.endsWith('-none') ? (own.get(person) ?? []) : []));
+      for (const folder of everywhere) {
+        await until('each node has the marks', async () => (await syncs?.(folder))?.includes(takenBack) === false);
+      }
+    });
+
+    for (const [route, find] of Object.entries(READING)) {
+      // Operators can open what is hidden by its number, to show it again.
+      const left = (folder: Folder): readonly string[] =>
+        readable(folder).filter((id) => {
+          const isOpen = route === 'page: each entry by its number' && folder.person.role === 'operator';
+          return id !== takenBack && (id !== hidden || isOpen);
+        });
+      it(`reads by ${route}`, () => table(inTurn, left, find));
+    }
+
+    it('agents read what is said of an entry only if they may read that, with each tool of the hub', async () => {
+      const tools = ['search_team_knowledge', 'get_team_entries'];
+      for (const folder of inTurn()) {
+        const said = flagged.filter((id) => readable(folder).includes(id));
+        const wordsIn = (text: string): readonly string[] => flagged.filter((id) => text.includes(wordOn(id)));
+        await inAgent(folder, async (agent) => {
+          assert.deepEqual(
+            (await agent.tools()).map(({ name }) => name),
+            tools,
+            'a new tool needs a row',
+          );
+          assert.deepEqual(wordsIn(await agent.call('search_team_knowledge', { query: 'marker', limit: 50 })), said);
+          const ids = ENTRIES.map(({ id }) => id);
+          assert.deepEqual(wordsIn(await agent.call('get_team_entries', { ids })), said);
+        });
+      }
+    });
+  });
+}

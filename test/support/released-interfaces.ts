@@ -1,0 +1,77 @@
+/**
+ * What people and programs have written against released versions, one thing a line, in `test/support/fixtures/released/kept`:
+ * these lists only grow.
+ */
+import fs from 'node:fs';
+import path from 'node:path';
+
+const FOLDER = 'test/support/fixtures/released/kept';
+
+/** A line is `<what>: <form>`. Several forms of the same thing may be allowed. */
+const whatOf = (line: string): string => line.replace(/(?:: [^:]*| <value>)$/, '');
+
+function explain(name: string, gone: readonly string[], now: readonly string[]): string {
+  const forms = (line: string): string[] =>
+    now.filter((each) => whatOf(each) === whatOf(line)).map((each) => `      now ${each}`);
+  return [
+    'Users of a released version have this, and it is gone or changed:',
+    ...gone.flatMap((line) => [`  - ${line}`, ...forms(line)]),
+    'What they wrote works in every later version: keep this form, beside a new one if need be.',
+    `The list is ${FOLDER}/${name}.txt. It only grows.`,
+  ].join('\n');
+}
+
+/** The lines of a list. */
+export function readKept(name: string): readonly string[] {
+  const file = path.join(FOLDER, `${name}.txt`);
+  return fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+}
+
+/** With `$CTX_KEEP=1`, which is for a release, the list first gets what is new. */
+function listed(name: string, now: ReadonlySet<string>): readonly string[] {
+  const file = path.join(FOLDER, `${name}.txt`);
+  const before = readKept(name);
+  if (process.env['CTX_KEEP'] !== '1') return before;
+  const all = [...new Set([...before, ...now])].sort();
+  fs.mkdirSync(FOLDER, { recursive: true });
+  fs.writeFileSync(file, all.map((line) => `${line}\n`).join(''));
+  return all;
+}
+
+/**
+ * Fails when something of a list is missing.
+ *
+ * @param now what this version has
+ */
+export function assertKept(name: string, now: Iterable<string>): void {
+  const have = new Set(now);
+  const asked = listed(name, have);
+  if (asked.length === 0) throw new Error(`${FOLDER}/${name}.txt lists nothing`);
+  const gone = asked.filter((line) => !have.has(line));
+  if (gone.length > 0) throw new Error(explain(name, gone, [...have]));
+}
+
+/** Members whose values are words that programs compare. */
+const WORDS = /\.(?:state|status|standing|role|source|engine|flag|flag\.kind|mark|shared|error\.code)$/;
+
+/** The members of a JSON value as lines: `added.share.state: string`. */
+export function membersOf(value: unknown, at: string): string[] {
+  if (Array.isArray(value)) return [`${at}: list`, ...value.flatMap((each) => membersOf(each, `${at}[]`))];
+  if (value === null) return [`${at}: null`];
+  if (typeof value === 'object')
+    return [`${at}: object`, ...Object.entries(value).flatMap(([name, member]) => membersOf(member, `${at}.${name}`))];
+  const word = typeof value === 'string' && WORDS.test(at) ? [`${at}: "${value}"`] : [];
+  return [`${at}: ${typeof value}`, ...word];
+}
+
+/** Fails when a member of answers with `--json` is gone or has another type. */
+export function assertAnswersKept(name: string, answers: readonly { readonly kind: string }[]): void {
+  const members = new Set(answers.flatMap((answer) => membersOf(answer, answer.kind)));
+  assertKept(name, members);
+  const before = listed(name, members);
+  const changed = [...members].filter((line) => {
+    if (line.endsWith('"') || before.includes(line)) return false;
+    return before.some((each) => whatOf(each) === whatOf(line) && !each.endsWith(': null'));
+  });
+  if (changed.length > 0) throw new Error(`These members have a type that they never had:\n  ${changed.join('\n  ')}`);
+}

@@ -1,0 +1,213 @@
+/** ctx's text can be added to another program's file and removed again without a trace, in any format. */
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import { parse as parseJson } from 'jsonc-parser';
+import { parse as parseToml } from 'smol-toml';
+import { type ConfigValue, type Edit, ELEMENT } from '../../../../cli/agent-setup/config-edit';
+import { pointer } from '../../../../cli/agent-setup/target-files';
+import { jsonEdit } from '../../../../cli/agent-setup/json-edit';
+import { tomlEdit } from '../../../../cli/agent-setup/toml-edit';
+
+const SERVER = { command: 'ctx', args: ['mcp'] };
+const HOOK = { type: 'command', command: 'ctx agent --hook' };
+const server = jsonEdit({ values: [{ path: ['mcpServers', 'ctx'], value: SERVER }] });
+const hookOf = (event: string, command = HOOK.command): ConfigValue => ({
+  path: ['hooks', event, ELEMENT, 'hooks', ELEMENT],
+  value: { ...HOOK, command },
+});
+const hook = jsonEdit({ values: [hookOf('SessionStart')] });
+const serverAndHooks = jsonEdit({
+  values: [{ path: ['mcpServers', 'ctx'], value: SERVER }, hookOf('SessionStart'), hookOf('BeforeAgent')],
+});
+const framed = jsonEdit({ frame: { version: 1 }, values: [{ path: ['hooks', 'start', ELEMENT], value: HOOK }] });
+const toml = tomlEdit({ values: [{ path: ['mcp_servers', 'ctx'], value: SERVER }] });
+
+/** Adds the text twice, then removes it. @returns the file in between */
+function roundTrip(edit: Edit, text: string | undefined): string {
+  const put = edit.put(text) ?? '';
+  assert.notEqual(put, text);
+  assert.equal(edit.put(put), put, 'twice is once');
+  assert.equal(edit.take(put), text, put);
+  if (text !== undefined) assert.equal(edit.take(text), text, 'nothing to take out');
+  return put;
+}
+
+/** JSON as people and programs write it, with any white space, line ends and comments between tokens. */
+function written(value: fc.Arbitrary<unknown>): fc.Arbitrary<string> {
+  const blanks = ['', '', ' ', '\n', '\r\n', '\n  ', '\n\t', ' // "c",\n', '/* a, b */', '/*\n{*/', ' /* x */\r\n'];
+  const between = fc.array(fc.constantFrom(...blanks), { minLength: 40, maxLength: 40 });
+  return fc.tuple(value, between).map(([json, gaps]) => {
+    const tokens = JSON.stringify(json).match(/"(?:[^"\\]|\\.)*"|[{}[\]:,]|[^{}[\]:,"]+/g) ?? [];
+    const gap = (at: number): string => gaps[at % gaps.length] ?? '';
+    return gap(0) + tokens.map((token, at) => token + gap(at + 1)).join('');
+  });
+}
+
+const OTHER = fc.constantFrom<unknown>(1, 'a, {b}', {}, [], { url: 'https://example.com//x' }, [{ hooks: [] }]);
+const others = (...known: readonly string[]): fc.Arbitrary<Record<string, unknown>> =>
+  fc.dictionary(fc.constantFrom('$schema', 'theme', 'x', ...known), OTHER, { maxKeys: 3 });
+const maybe = (name: string, value: fc.Arbitrary<unknown>): fc.Arbitrary<Record<string, unknown>> =>
+  fc.oneof(
+    others(),
+    fc.tuple(others(), value, others()).map(([a, own, b]) => ({ ...a, [name]: own, ...b })),
+  );
+
+describe('a value put into a JSON file', () => {
+  const cases = [
+    { title: 'a server', edit: server, json: maybe('mcpServers', others()), ours: { mcpServers: { ctx: SERVER } } },
+    {
+      title: 'a hook',
+      edit: hook,
+      json: maybe('hooks', maybe('SessionStart', fc.array(OTHER, { maxLength: 2 }))),
+      ours: { hooks: { SessionStart: [{ hooks: [HOOK] }] } },
+    },
+    {
+      title: 'a server with two hooks',
+      edit: serverAndHooks,
+      json: maybe('hooks', maybe('BeforeAgent', fc.array(OTHER, { maxLength: 2 }))),
+      ours: {
+        mcpServers: { ctx: SERVER },
+        hooks: { SessionStart: [{ hooks: [HOOK] }], BeforeAgent: [{ hooks: [HOOK] }] },
+      },
+    },
+    {
+      title: 'a hook in a file with a version',
+      edit: framed,
+      json: maybe('hooks', maybe('start', fc.array(OTHER, { maxLength: 2 }))),
+      ours: { version: 1, hooks: { start: [HOOK] } },
+    },
+  ];
+  for (const { title, edit, json, ours } of cases) {
+    it(`${title} comes out without a trace, however the file is written`, () => {
+      fc.assert(
+        fc.property(written(json), (text) => {
+          const put = roundTrip(edit, text);
+          const [before, after] = [parseJson(text) as object, parseJson(put) as object];
+          assert.notDeepEqual(after, before);
+          // The existing content is unchanged and in the same order.
+          const left = JSON.stringify(parseJson(edit.take(put) ?? ''));
+          assert.equal(left, JSON.stringify(before));
+        }),
+        { numRuns: 300 },
+      );
+    });
+
+    it(`${title} makes a file of its own, tidily, and takes it away`, () => {
+      const made = roundTrip(edit, undefined);
+      assert.deepEqual(JSON.parse(made), ours);
+      assert.match(made, /^\{\n {2}"/);
+      assert.equal(edit.take(made.replaceAll('\n', '\r\n')), undefined, 'as git checks it out on Windows');
+    });
+  }
+});
+
+describe('a value that an earlier version has put into a JSON file', () => {
+  const now = hookOf('SessionStart', 'ctx agent --hook 2>/dev/null || true');
+  const edit = jsonEdit({ values: [{ ...now, earlier: HOOK }, hookOf('Prompt')] });
+
+  it('is updated, and comes out without a trace, updated or not', () => {
+    const files = fc.option(written(maybe('hooks', maybe('SessionStart', fc.array(OTHER, { maxLength: 2 })))));
+    fc.assert(
+      fc.property(files, (file) => {
+        const text = file ?? undefined;
+        const old = hook.put(text) ?? '';
+        assert.equal(edit.take(old), text);
+        const updated = edit.put(old) ?? '';
+        assert.equal(updated.split('ctx agent --hook').length, 3, updated);
+        assert.match(updated, /--hook 2>/);
+        assert.equal(edit.take(updated), text);
+      }),
+    );
+  });
+});
+
+describe('a JSON file for an agent that accepts no comments', () => {
+  const strict = jsonEdit({ format: 'strict', values: [{ path: ['mcpServers', 'ctx'], value: SERVER }] });
+
+  it('is left as it is if it has some, or a comma too many, with the place', () => {
+    for (const text of ['{\n  // Ours\n}', '{ "a": 1, }', '{ "a": [1, ] }', '{} /* */']) {
+      assert.throws(() => strict.put(text), /does not accept.*line \d, column \d/);
+      assert.equal(strict.take(text), text);
+    }
+  });
+
+  it('stays strict', () => {
+    const strictly = maybe('mcpServers', others()).map((json) => JSON.stringify(json, null, 2));
+    fc.assert(fc.property(strictly, (text) => void JSON.parse(roundTrip(strict, text))));
+    roundTrip(strict, '');
+  });
+});
+
+describe('a table put into a TOML file', () => {
+  const parts = fc.constantFrom(
+    'model = "x" # comment',
+    '',
+    '# [mcp_servers.ctx] is a comment',
+    'notify = ["a",\n  "[b]"]',
+    'text = """\n[mcp_servers.ctx]\n"""',
+  );
+  const tables = fc.constantFrom(
+    '[mcp_servers.other]\ncommand = "x"',
+    '[mcp_servers]',
+    '[[hooks]]\n  [hooks.inner]\n\ta = 1979-05-27',
+    '["mcp_servers".\'third\'.env]\nA = "1"',
+    'mcp_servers.fourth.command = "y"',
+  );
+
+  it('comes out without a trace, however the file is written', () => {
+    const isToml = (text: string): boolean => {
+      try {
+        parseToml(text);
+        return true;
+      } catch {
+        return false;
+      }
+    };
+    const lines = fc.tuple(fc.uniqueArray(parts), fc.uniqueArray(tables)).map(([a, b]) => [...a, ...b].join('\n'));
+    fc.assert(
+      fc.property(lines, fc.constantFrom('\n', '\r\n'), fc.constantFrom('', '\n', '\n\n'), (text, eol, end) => {
+        const whole = (text + end).replaceAll('\n', eol);
+        fc.pre(isToml(whole));
+        const put = roundTrip(toml, whole);
+        assert.ok(put.startsWith(whole));
+        const { mcp_servers: servers } = parseToml(put) as { mcp_servers: { ctx: object } };
+        assert.deepEqual({ ...servers.ctx }, SERVER);
+      }),
+    );
+    roundTrip(toml, undefined);
+  });
+});
+
+describe('the pointer for agents', () => {
+  const POINTER = /<!-- ctx:agent begin -->\r?\n[\s\S]*ctx agent --include-hub[\s\S]*\r?\n<!-- ctx:agent end -->/;
+
+  it('comes out without a trace, whatever the text', () => {
+    const lines = fc.array(fc.constantFrom('', 'text', '# Head', '<!-- x -->', 'old\r', '```'), { maxLength: 6 });
+    fc.assert(
+      fc.property(lines, fc.constantFrom('\n', '\r\n'), fc.boolean(), (words, eol, ended) => {
+        const text = words.join(eol) + (ended ? eol : '');
+        const put = roundTrip(pointer, text);
+        assert.match(put, POINTER);
+        assert.ok(put.startsWith(text));
+      }),
+    );
+    roundTrip(pointer, undefined);
+  });
+
+  it('leaves text behind it where it is, and replaces an older wording in its place', () => {
+    const old = 'Before\n\n<!-- ctx:agent begin -->\nolder words\n<!-- ctx:agent end -->\nAfter\n';
+    const put = pointer.put(old) ?? '';
+    assert.match(put, POINTER);
+    assert.ok(put.startsWith('Before\n\n<!--') && put.endsWith('-->\nAfter\n') && !put.includes('older words'));
+    assert.equal(pointer.take(put), 'Before\nAfter\n');
+  });
+
+  const BEGIN = '<!-- ctx:agent begin -->\n';
+  const END = '<!-- ctx:agent end -->\n';
+  for (const text of [`${BEGIN}mine\n`, `${BEGIN}${END}mine\n${END}`, `${END}mine\n${BEGIN}`]) {
+    it(`that was damaged by hand is named, not guessed at: ${JSON.stringify(text)}`, () => {
+      assert.throws(() => pointer.put(text), /damaged/);
+      assert.throws(() => pointer.take(text), /damaged/);
+    });
+  }
+});

@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import { ENTRY_TYPES, META_KEYS, normalizeContent, type StoredEntry } from '../../../../../core/entry/entry';
+import { markdownOf } from '../../../../../core/client/cache/markdown-export';
+import { HOSTILE_ENTRIES } from '../../../../support/hostile-entries';
+import { blocksOf } from '../../../../support/markdown';
+import { scaled } from '../../../../support/scale';
+
+const content: fc.Arbitrary<string> = fc
+  .array(
+    fc.oneof(
+      fc.constantFrom(...HOSTILE_ENTRIES.map((each) => each.content)),
+      fc.string({ unit: 'grapheme', maxLength: 30 }),
+      fc.constantFrom('', ' ', '`'.repeat(9)),
+    ),
+    {
+      minLength: 1,
+      maxLength: 8,
+    },
+  )
+  .map((lines) => normalizeContent(lines.join('\n').replaceAll('\0', '')))
+  .filter((text) => text !== '' && text.isWellFormed());
+
+const entry: fc.Arbitrary<StoredEntry> = fc.record(
+  {
+    id: fc.stringMatching(/^[A-Za-z0-9._:-]{1,40}$/),
+    type: fc.constantFrom(...ENTRY_TYPES),
+    content,
+    origin: fc.constantFrom('beta', 'a--b', '0'),
+    client: fc.constantFrom('ada@laptop', 'a--', '0@-'),
+    timestamp: fc.constantFrom('2026-01-31T09:30:00Z', '2026-01-31t09:30:00.123456789+05:30'),
+    received_at: fc.constant('2026-01-31T09:30:01.000Z'),
+    sequence: fc.integer({ min: 1, max: 2 ** 40 }),
+    meta: fc.dictionary(fc.constantFrom(...META_KEYS), fc.constantFrom('x', 'Ädä --> <!-- `', ' '), {
+      noNullPrototype: true,
+    }),
+    supersedes: fc.stringMatching(/^[A-Za-z0-9._:-]{1,40}$/),
+    digest: fc.constant('1.AAAAAAAAAAAAAAAAAAAAAA'),
+  },
+  {
+    noNullPrototype: true,
+    requiredKeys: ['id', 'type', 'content', 'origin', 'client', 'timestamp', 'received_at', 'sequence', 'digest'],
+  },
+);
+
+describe('readable copies', () => {
+  it('a Markdown parser finds a heading and a fence for each entry, and nothing else', () => {
+    fc.assert(
+      fc.property(fc.array(entry, { minLength: 1, maxLength: 5 }), (entries) => {
+        const text = markdownOf('decision', entries).toString();
+        assert.deepEqual(
+          blocksOf(text).map(({ type }) => type),
+          ['heading', 'paragraph', ...entries.flatMap(() => ['heading', 'code'])],
+        );
+      }),
+      { numRuns: scaled(200, 5_000) },
+    );
+  });
+
+  it('a long entry is cut there', () => {
+    const [long] = fc.sample(entry, 1).map((each) => ({ ...each, content: `Title\n\n${'x'.repeat(100_000)}` }));
+    assert.ok(long);
+    assert.match(markdownOf(long.type, [long]).toString(), /\n82 KiB more: `ctx show \d+`\n\n$/);
+  });
+});

@@ -1,0 +1,151 @@
+/** What a machine has received: shared by its projects, searched, and taken over from the folders of version 0.1. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/entry/entry';
+import { writeConnection } from '../../../../../core/client/state/connection-file';
+import { searchEntries } from '../../../../../core/client/query/entry-search';
+import { hubFolder } from '../../../../../core/client/state/hub-folder';
+import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
+import { cursorOf } from '../../../../../core/client/cache/project-cache';
+import { sha256Hex } from '../../../../../core/machine/files/sha256';
+import { allWords, type Filter, parseQuestion, searchAmong } from '../../../../../core/search/search';
+import { TEST_KEY } from '../../../../support/certificates';
+import { mirrorEntries } from '../../../../support/mirror';
+import { removeTempDirs, tempDir } from '../../../../support/processes';
+import { keepOwn } from '../../../../support/test-project';
+
+const HUB = { hub_addr: '127.0.0.1:9', hub_id: '11111111-1111-4111-8111-111111111111', trust: TEST_KEY.trust };
+const DIGEST = `1.${'A'.repeat(22)}`;
+
+function entry(sequence: number, origin: string, content: string, more: Partial<StoredEntry> = {}): StoredEntry {
+  const at = '2026-01-31T09:30:00.000Z';
+  const text = { id: `e-${sequence}`, type: 'decision', content, origin, client: 'ada@laptop' } as const;
+  return { ...text, timestamp: at, received_at: at, sequence, digest: DIGEST, ...more };
+}
+
+describe('received entries', () => {
+  let home: string;
+  let env: Readonly<Record<string, string>>;
+  beforeEach(() => {
+    home = tempDir('ctx-received');
+    env = { HOME: home, USERPROFILE: home };
+  });
+  after(removeTempDirs);
+
+  async function project(name: string): Promise<ProjectPaths> {
+    const paths = projectPaths(path.join(home, name));
+    fs.mkdirSync(paths.contextDir, { recursive: true });
+    await writeConnection(paths, env, { ...HUB, token: name, project: name, client: 'ada@laptop' });
+    return paths;
+  }
+
+  async function found(
+    paths: ProjectPaths,
+    words: string,
+    filter: Filter = {},
+    ask = parseQuestion,
+  ): Promise<string[]> {
+    const scope = {
+      types: ENTRY_TYPES,
+      project: path.basename(paths.root),
+      own: false,
+      received: true,
+      archived: true,
+    };
+    const note = (message: string): void => assert.fail(message);
+    const hits = await searchEntries(paths, ask(words), { ...scope, env, note }, filter);
+    return hits.map(({ entry: { id } }) => id);
+  }
+
+  it('a search finds the same, in the same order, as one that reads every text', async () => {
+    const alpha = await project('alpha');
+    const asked = { cache: 11, queue: 13, token: 17 };
+    const texts = Array.from({ length: 400 }, (_, at) => {
+      // The first ones are short, so they say nothing about how long a text usually is.
+      const length = at < 200 ? 3 : 10 + ((at * 37) % 190);
+      const others = Array.from({ length }, (__, word) => `w${(at * 31 + word * 17) % 997}`);
+      const said = Object.entries(asked).flatMap(([word, each]) => (at % each === 0 ? [word, ...others, word] : []));
+      return entry(at + 1, `p-${at % 40}`, `Entry ${at}\n\n${[...others, ...said].join(' ')}`);
+    });
+    await mirrorEntries(alpha.root, env, texts);
+    for (const question of ['cache', 'queue of a token', 'cache queue token']) {
+      const all = searchAmong(parseQuestion(question), texts, { limit: 10 }).map(({ entry: { id } }) => id);
+      assert.deepEqual(await found(alpha, question, { limit: 10 }), all, question);
+    }
+  });
+
+  it('one project receives, all others of the machine find it, except for what is their own', async () => {
+    const [shop, billing] = [await project('shop'), await project('billing')];
+    const entries = [
+      entry(1, 'shop', 'Retry with jitter'),
+      entry(2, 'billing', 'Retry twice'),
+      entry(3, 'ci', 'Retry'),
+    ];
+    await mirrorEntries(shop.root, env, entries);
+    for (const [paths, own] of [[shop, entries[0]] as const, [billing, entries[1]] as const])
+      if (own) keepOwn(paths, own);
+    assert.deepEqual(
+      [(await found(shop, 'retry')).sort(), (await found(billing, 'retry')).sort()],
+      [
+        ['e-2', 'e-3'],
+        ['e-1', 'e-3'],
+      ],
+    );
+    assert.equal((await cursorOf(billing, env))?.sequence, 3);
+  });
+
+  it('finds what a flood of better hits from one project would hide, and parts of words anywhere', async () => {
+    const shop = await project('shop');
+    const flood = Array.from({ length: 400 }, (_, at) => entry(at + 10, 'flood', `Retry retry retry ${at}`));
+    const others = [
+      entry(1, 'ci', 'When builds fail\n\nRetry them once'),
+      entry(2, 'ci', 'About getUserName 100%_"x"'),
+    ];
+    await mirrorEntries(shop.root, env, [...others, ...flood]);
+    assert.ok((await found(shop, 'retry', { limit: 10 })).includes('e-1'));
+    assert.deepEqual(await found(shop, '"sernam"'), ['e-2']);
+    assert.deepEqual(await found(shop, '0%_"x', {}, allWords), ['e-2']);
+    assert.equal((await found(shop, 'etry', {}, allWords)).length, 401);
+    assert.deepEqual(await found(shop, 'retry', { project: 'ci', types: ['decision'], since: '2026-01-31' }), ['e-1']);
+    assert.deepEqual(await found(shop, 'retry', { since: '2026-02-01' }), []);
+  });
+
+  it('takes over the folders of version 0.1 without a hub, each project filling what the others lack', async () => {
+    const write = async (name: string, entries: readonly StoredEntry[], isChanged = false): Promise<ProjectPaths> => {
+      const paths = await project(name);
+      const { dir, mirrorState } = hubFolder(paths, env);
+      const text = (some: readonly StoredEntry[]): string => some.map((each) => `${JSON.stringify(each)}\n`).join('');
+      const [first, ...rest] = entries;
+      const files = { 'archive/decisions-0000000001.jsonl': first ? [first] : [], 'decisions.jsonl': rest };
+      fs.mkdirSync(path.join(dir, 'archive'), { recursive: true });
+      const records = Object.entries(files).map(([file, some]) => {
+        fs.writeFileSync(path.join(dir, file), isChanged ? text(some).replace('Retry', 'Planted') : text(some));
+        return { bytes: Buffer.byteLength(text(some)), sha256: sha256Hex(text(some)) };
+      });
+      const cursor = { sequence: 4, digest: DIGEST };
+      const state = { format: 1, hub_id: HUB.hub_id, cursor, types: ENTRY_TYPES, project: name };
+      const flags = { 'ci/e-4': { kind: 'outdated', client: 'bo@desk', reason: '' } };
+      const archive = { 'decisions-0000000001.jsonl': records[0] };
+      await mirrorState.replace([{ ...state, flags, archive, files: { decision: records[1] } }]);
+      return paths;
+    };
+    const [a, b, c, d] = ['shop', 'billing', 'ci', 'ci'].map((origin, at) => entry(at + 1, origin, 'Retry')) as [
+      StoredEntry,
+      StoredEntry,
+      StoredEntry,
+      StoredEntry,
+    ];
+    const changed = await write('changed', [a, b, c, d], true);
+    assert.deepEqual(await found(changed, 'retry planted'), [], 'the hub has to send it');
+    const shop = await write('shop', [b, c, d]);
+    const billing = await write('billing', [a, c, d]);
+    keepOwn(shop, a);
+    keepOwn(billing, b);
+    assert.deepEqual(await found(shop, 'retry'), ['e-2', 'e-3', 'e-4']);
+    assert.deepEqual((await found(billing, 'retry')).sort(), ['e-1', 'e-3', 'e-4']);
+    assert.equal((await cursorOf(shop, env))?.sequence, 4);
+    const left = fs.readdirSync(hubFolder(shop, env).dir).filter((name) => /^(?:archive|decisions|mirror)/.test(name));
+    assert.deepEqual(left, []);
+  });
+});

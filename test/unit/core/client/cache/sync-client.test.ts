@@ -1,0 +1,653 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import fc from 'fast-check';
+import { ENTRY_TYPES, type EntryType, type PublishedEntry, type StoredEntry } from '../../../../../core/entry/entry';
+import { deleteConnection, requireConnection } from '../../../../../core/client/state/connection-file';
+import { Outbox } from '../../../../../core/client/publish/outbox';
+import { copyFile, markdownOf } from '../../../../../core/client/cache/markdown-export';
+import { readReceived, receivedFile } from '../../../../../core/client/cache/project-cache';
+import { acquireLock } from '../../../../../core/machine/files/file-lock';
+import { newestEntries } from '../../../../../core/machine/cache-db/queries';
+import { shareEntry } from '../../../../../core/client/publish/share';
+import { readLedger } from '../../../../../core/client/publish/share-ledger';
+import { SyncClient, type SyncClientOptions } from '../../../../../core/client/cache/sync-client';
+import type { SyncSnapshot } from '../../../../../core/sync/sync-state';
+import { FakeHub } from '../../../../support/fake-hub';
+import { removeTempDirs, until } from '../../../../support/processes';
+import { scaled } from '../../../../support/scale';
+import { makeProject, type TestProject, keepOwn } from '../../../../support/test-project';
+
+let minted = 0;
+const entry = (type: EntryType = 'decision', content = 'Use UTC\n\nAlways.'): PublishedEntry => ({
+  id: `id-${++minted}`,
+  type,
+  content: `${content} ${minted}`,
+  timestamp: '2026-01-31T09:30:00Z',
+});
+
+interface Watched {
+  readonly client: SyncClient;
+  readonly seen: StoredEntry[];
+  readonly said: string[];
+  readonly phase: (phase: SyncSnapshot['phase']) => Promise<SyncSnapshot>;
+  /** Resolves when the client is up to date with the hub and its outbox is empty. */
+  readonly settled: (hub: FakeHub) => Promise<void>;
+}
+
+type More = Partial<Pick<SyncClientOptions, 'random'>>;
+
+function watch({ dir, env }: TestProject, more: More = {}): Watched {
+  const seen: StoredEntry[] = [];
+  const said: string[] = [];
+  const client = new SyncClient({
+    projectDir: dir,
+    env,
+    log: (message) => said.push(message),
+    onChange: () => undefined,
+    onEntries: (entries) => seen.push(...entries),
+    random: () => 0,
+    ...more,
+  });
+  client.start();
+  const phase = (wanted: string): Promise<SyncSnapshot> =>
+    until(`phase ${wanted}, now ${client.snapshot().phase}`, () => {
+      const now = client.snapshot();
+      return now.phase === wanted && now;
+    });
+  const settled = async (hub: FakeHub): Promise<void> => {
+    await until('in step with the hub', () => {
+      const { phase: now, cursor, outbox } = client.snapshot();
+      const level =
+        (cursor?.sequence ?? 0) === hub.log.length && (cursor === undefined || cursor.digest === hub.head.digest);
+      return now === 'live' && level && outbox === 0;
+    });
+  };
+  return { client, seen, said, phase, settled };
+}
+
+/** Other projects' entries that a project sees, by sequence. */
+async function received({ paths, env }: TestProject): Promise<StoredEntry[]> {
+  const fail = (message: string): never => assert.fail(message);
+  const found = await readReceived(paths, env, fail, (sql, view) => newestEntries(sql, view, true));
+  return (found ?? []).map(({ entry: each }) => each);
+}
+
+/** The fields of the hub's lines that a mirror keeps. */
+const mirrored = (entries: readonly StoredEntry[]): readonly object[] =>
+  entries.map((each) => Object.fromEntries(Object.entries(each).filter(([name]) => name !== 'content_sha256')));
+
+/** Waits until the readable copies show exactly the received entries. */
+async function assertShown(of: TestProject): Promise<void> {
+  const entries = await received(of);
+  for (const type of ENTRY_TYPES) {
+    const file = copyFile(of.paths, type).replace(/jsonl$/, 'md');
+    const ofType = entries.filter((each) => each.type === type);
+    const text = ofType.length === 0 ? undefined : markdownOf(type, ofType).toString();
+    const shown = (): string | undefined => (fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : undefined);
+    await until(`${file} is up to date`, () => shown() === text);
+  }
+}
+
+const ids = (entries: readonly { id: string }[]): string[] => entries.map(({ id }) => id);
+
+describe('sync client', () => {
+  let hub: FakeHub;
+  let project: TestProject;
+  let open: Watched[] = [];
+  const start = (more?: More): Watched => {
+    const watched = watch(project, more);
+    open.push(watched);
+    return watched;
+  };
+
+  beforeEach(async () => {
+    hub = new FakeHub();
+    project = makeProject('alpha');
+    await project.connect({ hub_addr: await hub.listen() });
+  });
+  afterEach(async () => {
+    await Promise.all(open.map(({ client }) => client.close()));
+    open = [];
+    await hub.close();
+  });
+  after(removeTempDirs);
+
+  it('a local entry that arrives during an export does not stay in the export', async () => {
+    const exportDir = path.dirname(copyFile(project.paths, 'decision'));
+    hub.append('beta', entry());
+    const { settled } = start();
+    await settled(hub);
+    await assertShown(project);
+    const lock = await acquireLock(path.join(exportDir, '.lock'));
+    fs.rmSync(path.join(exportDir, '.gitignore'));
+    hub.append('beta', entry());
+    // The export writes this file after it has listed the local entries, and then waits for the lock.
+    await until('the export has started', () => fs.existsSync(path.join(exportDir, '.gitignore')));
+    await new Outbox(project.folder).add([entry()]);
+    await until('the hub has the local entry', () => hub.log.length === 3);
+    await settled(hub);
+    await lock.release();
+    await assertShown(project);
+  });
+
+  it('addresses that the hub names are kept for the next start, bad ones are not', async () => {
+    const other = new FakeHub();
+    const named = await other.listen();
+    hub.cluster = [hub.address, named, 'ftp://nonsense', 'user:pass@x', named];
+    const first = start();
+    await first.settled(hub);
+    await until('they are kept', async () => {
+      const { peers } = await requireConnection(project.paths, project.env);
+      return peers?.join() === named;
+    });
+    await first.client.close();
+    await hub.close();
+    // The first address no longer works, so only a client that remembers the second one can connect.
+    const second = start();
+    await second.phase('live');
+    assert.equal(second.client.snapshot().address, named);
+    await second.client.close();
+    await other.close();
+  });
+
+  it('mirrors what others shared, notes what is ours, and tells each entry once', async () => {
+    hub.append('beta', entry(), entry('learning'));
+    const own = entry();
+    keepOwn(project.paths, own);
+    hub.append('alpha', own);
+    const { settled, seen } = start();
+    await settled(hub);
+    hub.append('gamma', entry('task'));
+    await settled(hub);
+    const others = hub.log.filter(({ origin }) => origin !== 'alpha');
+    assert.deepEqual(seen, others);
+    assert.deepEqual(await received(project), mirrored(others));
+    assert.deepEqual(
+      [...(await readLedger(project.folder)).keys()],
+      ids(hub.log.filter(({ origin }) => origin === 'alpha')),
+    );
+  });
+
+  it('forgets what was taken back or hidden, and has it again when it is shown', async () => {
+    for (let i = 0; i < 20; i++) hub.append('beta', entry());
+    const { settled, said, client } = start();
+    await settled(hub);
+    const [old, ...others] = hub.log;
+    const last = others.pop();
+    assert.ok(old !== undefined && last !== undefined);
+    const archived = async (): Promise<readonly object[]> => received(project);
+    assert.deepEqual(await archived(), mirrored(hub.log));
+    hub.mark('redacted', old, last);
+    await settled(hub);
+    assert.deepEqual(await archived(), mirrored(others));
+    const kept = [...fs.readFileSync(receivedFile(project.env, await requireConnection(project.paths, project.env)))];
+    assert.ok(!Buffer.from(kept).includes(last.content), 'not even in free parts of the file');
+    await assertShown(project);
+    const hidden = others[1];
+    assert.ok(hidden !== undefined);
+    hub.mark('hidden', hidden);
+    await settled(hub);
+    assert.ok(!(await archived()).some((each) => (each as StoredEntry).id === hidden.id));
+    // A text that was taken back is blank at the next read.
+    const blank = (each: StoredEntry): StoredEntry => ({ ...each, content: ' '.repeat(each.content.length) });
+    hub.log = hub.log.map((each) => ([old.id, last.id].includes(each.id) ? blank(each) : each));
+    hub.mark('shown', hidden);
+    await until('it is there again', async () =>
+      (await archived()).some((each) => (each as StoredEntry).id === hidden.id),
+    );
+    await settled(hub);
+    assert.deepEqual(await archived(), mirrored(others));
+    await client.close();
+    assert.deepEqual(
+      said.filter((line) => line.includes('skipped')),
+      [],
+    );
+  });
+
+  it('tells no entry twice when hidden ones are shown again, not even in the next life', async () => {
+    for (let i = 0; i < 10; i++) hub.append('beta', entry());
+    const { settled, seen, client } = start();
+    await settled(hub);
+    const [hidden] = hub.log;
+    assert.ok(hidden);
+    hub.mark('hidden', hidden);
+    hub.mark('shown', hidden);
+    hub.append('beta', entry());
+    await settled(hub);
+    const told = hub.log.filter(({ mark }) => mark === undefined);
+    assert.deepEqual(ids(seen), ids(told));
+    assert.deepEqual(await received(project), mirrored(told));
+    await client.close();
+    hub.mark('shown', hidden);
+    const next = start();
+    await next.settled(hub);
+    assert.deepEqual(next.seen, []);
+  });
+
+  it('goes on from its cursor in the next life: nothing twice, nothing missed', async () => {
+    hub.append('beta', entry(), entry());
+    const first = start();
+    await first.settled(hub);
+    await first.client.close();
+    hub.append('beta', entry());
+    const second = start();
+    await second.settled(hub);
+    assert.deepEqual(ids(second.seen), ids(hub.log.slice(2)));
+    assert.deepEqual(await received(project), mirrored(hub.log));
+  });
+
+  it('starts after all when its files can be used again: by itself after a pause, and at once if somebody asks', async () => {
+    for (const [random, isAsked] of [
+      [0.1, false],
+      [1_000, true],
+    ] as const) {
+      const { file } = project.folder.outbox;
+      fs.rmSync(file, { force: true });
+      fs.mkdirSync(file);
+      const { phase, client, settled } = start({ random: () => random });
+      assert.equal((await phase('stopped')).lastError?.code, 'cannot_create');
+      fs.rmdirSync(file);
+      if (isAsked) client.flush();
+      await settled(hub);
+      await client.close();
+    }
+  });
+
+  it('survives being cut at every byte of what the hub sends', async () => {
+    for (let i = 0; i < 5; i++) hub.append('beta', entry());
+    for (let bytes = 0, step = scaled(97, 7); bytes < 3_000; bytes += step) {
+      hub.cutAfterBytes = bytes;
+      const each = watch(project);
+      await each.settled(hub);
+      await each.client.close();
+    }
+    assert.deepEqual(await received(project), mirrored(hub.log));
+  });
+
+  it('leaves out what a hub repeats', async () => {
+    hub.repeats = true;
+    for (let i = 0; i < 7; i++) hub.append('beta', entry());
+    const { settled, seen } = start();
+    await settled(hub);
+    assert.deepEqual(ids(seen), ids(hub.log));
+    assert.deepEqual(await received(project), mirrored(hub.log));
+  });
+
+  it('sends the outbox: what waited, and what another process adds while it is connected', async () => {
+    const [early, late] = [entry(), entry()];
+    await new Outbox(project.folder).add([early]);
+    const { settled, client } = start();
+    await settled(hub);
+    await new Outbox(project.folder).add([late]);
+    await until('sent', () => hub.log.length === 2);
+    await settled(hub);
+    assert.deepEqual(ids(hub.log), [early.id, late.id]);
+    assert.equal(client.snapshot().outbox, 0);
+    assert.equal((await readLedger(project.folder)).get(late.id)?.sequence, 2);
+  });
+
+  it('obeys rate_limited: nothing is sent before the hub said', async () => {
+    hub.refusals.push({ code: 'rate_limited', retryAfterMs: 400 });
+    await new Outbox(project.folder).add([entry()]);
+    const { settled } = start();
+    await settled(hub);
+    const [asked = 0, again = 0, ...more] = hub.published;
+    assert.ok(again - asked >= 400 && more.length === 0, `came back after ${Math.round(again - asked)} ms`);
+  });
+
+  it('obeys rate_limited also when what was sent before has just changed the outbox', async () => {
+    hub.refusals.push(undefined, { code: 'rate_limited', retryAfterMs: 1_000 });
+    await new Outbox(project.folder).add(Array.from({ length: 65 }, () => entry()));
+    const { settled, said } = start();
+    await settled(hub);
+    const [, asked = 0, again = 0, ...more] = hub.published;
+    assert.ok(again - asked >= 1_000 && more.length === 0, `came back after ${Math.round(again - asked)} ms`);
+    assert.equal(said.filter((message) => message.includes('1 entry waits to be shared (rate_limited)')).length, 1);
+  });
+
+  it('a hub that refuses and names no time to wait is asked ever more rarely', async () => {
+    hub.refusals.push(...Array.from({ length: 50 }, () => ({ code: 'rate_limited', retryAfterMs: 0 }) as const));
+    await new Outbox(project.folder).add([entry()]);
+    const began = performance.now();
+    start({ random: () => 0.5 });
+    await until('asked four times', () => hub.publishes >= 4);
+    assert.ok(performance.now() - began >= 1_700, 'after 250, 500 and 1,000 ms');
+  });
+
+  it('a refused entry leaves the outbox with its reason, and the others go through', async () => {
+    const [good, conflicting] = [entry(), entry()];
+    hub.append('alpha', { ...conflicting, content: 'something else' });
+    await new Outbox(project.folder).add([conflicting, good]);
+    const { settled, said } = start();
+    await settled(hub);
+    const rejected = await new Outbox(project.folder).rejected();
+    assert.deepEqual(
+      rejected.map((each) => [each.entry.id, each.error.code]),
+      [[conflicting.id, 'id_conflict']],
+    );
+    assert.ok(said.some((message) => message.includes(conflicting.id)));
+    assert.ok(ids(hub.log).includes(good.id));
+  });
+
+  it('a batch refused as a whole is taken apart: one bad entry stops no other', async () => {
+    hub.refusals.push({ code: 'invalid' }, { code: 'invalid' });
+    const waiting = [entry(), entry(), entry()];
+    await new Outbox(project.folder).add(waiting);
+    const { settled } = start();
+    await settled(hub);
+    assert.deepEqual(ids(hub.log), ids(waiting.slice(1)));
+    assert.deepEqual(
+      (await new Outbox(project.folder).rejected()).map((each) => each.entry.id),
+      [waiting[0]?.id],
+    );
+  });
+
+  it('a hub restored from a backup: said, read anew, own entries offered again, nothing doubled', async () => {
+    const own = [entry(), entry(), entry()];
+    hub.append('beta', entry());
+    await new Outbox(project.folder).add(own);
+    const { settled, said, seen } = start();
+    await settled(hub);
+    const before = hub.log.length;
+    hub.restore(2);
+    hub.append('gamma', entry());
+    await until('own entries are back', () => own.every(({ id }) => ids(hub.log).includes(id)));
+    await settled(hub);
+    assert.equal(new Set(ids(hub.log)).size, hub.log.length);
+    assert.equal(hub.log.length, before + 1);
+    assert.deepEqual(await received(project), mirrored(hub.log.filter(({ origin }) => origin !== 'alpha')));
+    assert.equal(said.filter((message) => message.includes('restored')).length, 1);
+    assert.ok(seen.length >= 2);
+  });
+
+  it('restored while an entry was on its way: what comes in late does not keep it waiting for an end that is no more', async () => {
+    const one = start();
+    hub.append('beta', entry('decision'));
+    await one.settled(hub);
+    hub.append('beta', entry('decision'));
+    hub.restore(0);
+    await one.settled(hub);
+    assert.deepEqual(
+      (await received(project)).map(({ id }) => id),
+      [],
+    );
+  });
+
+  it('a node of a cluster that lags behind an own entry is no other history', async () => {
+    hub.append('beta', entry('learning'));
+    await shareEntry(project.dir, entry('decision'), { env: project.env });
+    hub.cluster = [hub.address];
+    hub.heldAt = 1;
+    const { settled, said, phase } = start();
+    await until('it listens', () => hub.listeners === 1);
+    hub.holdAt(Infinity);
+    await phase('live');
+    await settled(hub);
+    assert.deepEqual(
+      said.filter((message) => message.includes('restored')),
+      [],
+    );
+  });
+
+  it('another hub behind the same address and key is refused, and nothing of it is taken in', async () => {
+    hub.append('beta', entry());
+    const { settled, client } = start();
+    await settled(hub);
+    const before = await received(project);
+    hub.cutAll();
+    hub.id = '22222222-2222-4222-8222-222222222222';
+    hub.restore(0);
+    hub.append('gamma', entry());
+    await until('it is refused', () => client.snapshot().lastError?.code === 'wrong_hub');
+    assert.deepEqual(await received(project), before);
+  });
+
+  it('types: only the subscribed ones; one that is added is filled in from the start, in order; one that goes takes its file', async () => {
+    const all = ENTRY_TYPES.flatMap((type) => [entry(type), entry(type)]);
+    hub.append('beta', ...all);
+    const { hub_addr } = { hub_addr: hub.address };
+    await project.connect({ hub_addr, types: ['decision'] });
+    const { settled } = start();
+    await settled(hub);
+    const ofTypes = (...types: EntryType[]): StoredEntry[] => hub.log.filter(({ type }) => types.includes(type));
+    assert.deepEqual(await received(project), mirrored(ofTypes('decision')));
+    await project.connect({ hub_addr, types: ['decision', 'task', 'learning'] });
+    await until('filled in', async () => (await received(project)).length === 6);
+    hub.append('beta', entry('task'));
+    await settled(hub);
+    assert.deepEqual(await received(project), mirrored(ofTypes('decision', 'task', 'learning')));
+    await project.connect({ hub_addr, types: ['task'] });
+    await until('gone', () => !fs.existsSync(copyFile(project.paths, 'decision')));
+    await settled(hub);
+    assert.deepEqual(await received(project), mirrored(ofTypes('task')));
+    await project.connect({ hub_addr, types: [] });
+    await until('gone', () => !fs.existsSync(copyFile(project.paths, 'task')));
+    await until('live without a subscription', () => open[0]?.client.snapshot().phase === 'live');
+  });
+
+  it('projects and days: only what is subscribed, and when that changes the mirror is read again', async () => {
+    const now = Date.now();
+    const days = (count: number): string => new Date(now - count * 24 * 3_600_000).toISOString();
+    for (const origin of ['beta', 'gamma']) hub.append(origin, entry(), entry('task'));
+    hub.log = hub.log.map((each, at) => ({ ...each, received_at: days([40, 20, 40, 20][at] ?? 0) }));
+    const { hub_addr } = { hub_addr: hub.address };
+    const expect = async (fits: (entry: StoredEntry) => boolean, more: object): Promise<void> => {
+      await project.connect({ hub_addr, ...more });
+      const wanted = (): readonly object[] => mirrored(hub.log.filter(fits));
+      const same = async (): Promise<boolean> => JSON.stringify(await received(project)) === JSON.stringify(wanted());
+      await until(`the mirror has what ${JSON.stringify(more)} asks for`, same);
+      hub.append('beta', entry());
+      hub.append('gamma', entry('task'));
+      await until('and what comes later', same);
+    };
+    const { said } = start();
+    await expect(() => true, {});
+    await expect(({ origin }) => origin === 'gamma', { origins: ['gamma'] });
+    await expect(({ received_at }) => received_at >= days(30), { days: 30 });
+    await expect(({ origin, received_at }) => origin === 'beta' && received_at >= days(30), {
+      origins: ['beta'],
+      days: 30,
+    });
+    await expect(() => true, {});
+    assert.deepEqual(said, []);
+  });
+
+  it('puts the readable copies right, whoever changed, deleted or planted them, and never reads them', async () => {
+    hub.append('beta', entry(), entry(), entry('learning'));
+    const first = start();
+    await first.settled(hub);
+    await first.client.close();
+    const [decisions, learnings, tasks] = (['decision', 'learning', 'task'] as const).map((type) =>
+      copyFile(project.paths, type),
+    ) as [string, string, string];
+    const changes = [
+      () => fs.appendFileSync(decisions, '{"id":"planted"}\n'),
+      () => fs.rmSync(learnings),
+      () => fs.writeFileSync(tasks.replace(/jsonl$/, 'md'), 'planted'),
+      () => fs.rmSync(path.dirname(decisions), { recursive: true }),
+    ];
+    for (const change of changes) {
+      change();
+      const next = start();
+      await next.settled(hub);
+      assert.deepEqual(await received(project), mirrored(hub.log));
+      await assertShown(project);
+      assert.deepEqual([fs.existsSync(tasks), next.said], [false, []]);
+      await next.client.close();
+    }
+  });
+
+  it('two at once: both tell every entry, and what is received is there once, also after one of them has ended', async () => {
+    hub.append('beta', entry());
+    const [first, second] = [start(), start()];
+    for (let round = 0; round < 3; round++) {
+      await Promise.all([first.settled(hub), second.settled(hub)]);
+      hub.append('beta', entry());
+    }
+    await Promise.all([first.settled(hub), second.settled(hub)]);
+    assert.deepEqual(await received(project), mirrored(hub.log));
+    for (const { seen } of [first, second]) assert.equal(new Set(ids(seen)).size, seen.length);
+    await first.client.close();
+    hub.append('beta', entry());
+    await second.settled(hub);
+    assert.deepEqual(await received(project), mirrored(hub.log));
+  });
+
+  it('a file that is deleted or damaged while it is used is made again from the hub', async () => {
+    hub.append('beta', entry(), entry());
+    const { settled } = start();
+    await settled(hub);
+    const file = receivedFile(project.env, await requireConnection(project.paths, project.env));
+    for (const harm of [() => fs.rmSync(file), () => fs.writeFileSync(file, 'x'.repeat(9_000))]) {
+      harm();
+      hub.append('beta', entry());
+      // Only the first reader of the damage is told, so the client must be first.
+      await settled(hub);
+      assert.deepEqual(await received(project), mirrored(hub.log));
+    }
+  });
+
+  it('under another name, all that is not in its files are entries of others', async () => {
+    hub.append('alpha', entry());
+    hub.append('beta', entry());
+    const first = start();
+    await first.settled(hub);
+    await first.client.close();
+    await project.connect({ hub_addr: hub.address, project: 'beta' });
+    await start().settled(hub);
+    assert.deepEqual(
+      (await received(project)).map(({ origin }) => origin),
+      ['alpha', 'beta'],
+    );
+  });
+
+  it('a half-open connection is given up within the heartbeat limit, and the hub found again (FM-11)', async () => {
+    hub.heartbeatMs = 200;
+    const { settled, seen } = start();
+    await settled(hub);
+    hub.freeze();
+    const began = performance.now();
+    hub.append('beta', entry());
+    await settled(hub);
+    const took = performance.now() - began;
+    assert.ok(took > 150 && took < 1_500, `${took} ms`);
+    assert.deepEqual(ids(seen), ids(hub.log));
+  });
+
+  it('a quiet hub that answers pings is not given up', async () => {
+    hub.heartbeatMs = 400;
+    const { settled, client } = start();
+    await settled(hub);
+    await new Promise((resolve) => setTimeout(resolve, 1_500));
+    assert.equal(client.snapshot().lastError, undefined);
+    assert.equal(hub.sessions, 1);
+  });
+
+  it('a revoked token stops it for good, with the next step in the message', async () => {
+    const { settled, phase, client } = start();
+    await settled(hub);
+    hub.closeAll(4401);
+    const { lastError } = await phase('stopped');
+    assert.equal(lastError?.code, 'unauthenticated');
+    assert.match(lastError.message, /register/);
+    assert.equal(client.snapshot().retryInMs, undefined);
+  });
+
+  it('not connected: stopped with what to do; a registration while it runs is noticed', async () => {
+    await deleteConnection(project.paths, project.env);
+    const { phase, settled } = start();
+    assert.equal((await phase('stopped')).lastError?.code, 'config');
+    await project.connect({ hub_addr: hub.address });
+    await settled(hub);
+  });
+
+  describe('any interleaving of entries, shares, cuts, restarts, backups, repeats and new lives', () => {
+    const act = fc.oneof(
+      { weight: 6, arbitrary: fc.record({ kind: fc.constant('others'), type: fc.constantFrom(...ENTRY_TYPES) }) },
+      { weight: 4, arbitrary: fc.record({ kind: fc.constant('share'), type: fc.constantFrom(...ENTRY_TYPES) }) },
+      { weight: 2, arbitrary: fc.record({ kind: fc.constant('cut') }) },
+      { weight: 2, arbitrary: fc.record({ kind: fc.constant('cutAfter'), bytes: fc.nat(3_000) }) },
+      { weight: 1, arbitrary: fc.record({ kind: fc.constant('restore'), lost: fc.integer({ min: 1, max: 4 }) }) },
+      { weight: 1, arbitrary: fc.record({ kind: fc.constant('repeat') }) },
+      { weight: 1, arbitrary: fc.record({ kind: fc.constant('life') }) },
+      { weight: 2, arbitrary: fc.record({ kind: fc.constant('settle') }) },
+      {
+        weight: 1,
+        arbitrary: fc.record({
+          kind: fc.constant('types'),
+          types: fc.uniqueArray(fc.constantFrom(...ENTRY_TYPES), { minLength: 1 }),
+        }),
+      },
+    );
+
+    it('the mirror always ends equal to the hub for the subscribed types, and every own entry is on the hub once', async function () {
+      this.timeout(scaled(120_000, 1_200_000));
+      await fc.assert(
+        fc.asyncProperty(fc.array(act, { maxLength: 25 }), async (acts) => {
+          const theHub = new FakeHub();
+          const its = makeProject('alpha');
+          const hub_addr = await theHub.listen();
+          await its.connect({ hub_addr });
+          let types: readonly EntryType[] = ENTRY_TYPES;
+          let now = watch(its);
+          const shared = new Map<string, PublishedEntry>();
+          try {
+            for (const each of acts as readonly ({ kind: string } & Record<string, unknown>)[]) {
+              if (each.kind === 'others') theHub.append('beta', entry(each['type'] as EntryType));
+              if (each.kind === 'share') {
+                const mine = entry(each['type'] as EntryType);
+                shared.set(mine.id, mine);
+                await new Outbox(its.folder).add([mine]);
+              }
+              if (each.kind === 'cut') theHub.cutAll();
+              if (each.kind === 'cutAfter') theHub.cutAfterBytes = each['bytes'] as number;
+              if (each.kind === 'restore') theHub.restore(Math.max(0, theHub.log.length - (each['lost'] as number)));
+              if (each.kind === 'repeat') theHub.repeats = !theHub.repeats;
+              if (each.kind === 'life') {
+                await now.client.close();
+                now = watch(its);
+              }
+              if (each.kind === 'settle') await now.settled(theHub);
+              if (each.kind === 'types') {
+                types = each['types'] as EntryType[];
+                await its.connect({ hub_addr, types: [...types] });
+              }
+            }
+            theHub.cutAfterBytes = undefined;
+            // A file watch reports a changed subscription, perhaps late. A new client certainly reads it.
+            await now.client.close();
+            now = watch(its);
+            await now.settled(theHub);
+            await until('own entries are on the hub', () =>
+              [...shared.keys()].every((id) => theHub.log.some((line) => line.id === id)),
+            );
+            await now.settled(theHub);
+            const wanted = theHub.log.filter(({ origin, type }) => origin !== 'alpha' && types.includes(type));
+            assert.deepEqual(await received(its), mirrored(wanted));
+            await assertShown(its);
+            assert.equal(new Set(ids(theHub.log)).size, theHub.log.length);
+            for (const [id, mine] of shared) {
+              const stored = theHub.log.filter((line) => line.id === id);
+              assert.deepEqual([stored.length, stored[0]?.content, stored[0]?.origin], [1, mine.content, 'alpha']);
+            }
+            assert.deepEqual(await new Outbox(its.folder).rejected(), []);
+          } finally {
+            await now.client.close();
+            await theHub.close();
+          }
+        }),
+        { numRuns: scaled(25, 1_000) },
+      );
+    });
+  });
+
+  it('share: on the hub and in the ledger with its sequence; again = the same one', async () => {
+    const mine = entry();
+    const outcome = await shareEntry(project.dir, mine, { env: project.env });
+    assert.deepEqual(outcome, { kind: 'shared', id: mine.id, sequence: 1, duplicate: false });
+    const again = await shareEntry(project.dir, mine, { env: project.env });
+    assert.deepEqual(again, { kind: 'shared', id: mine.id, sequence: 1, duplicate: true });
+    assert.equal(await new Outbox(project.folder).count(), 0);
+  });
+});

@@ -1,0 +1,114 @@
+/** Registering a project at a real hub: what is stored, what is kept from before, and which tokens work. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { v7 as uuid } from 'uuid';
+import { readConnection, requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
+import { hubFolder } from '../../../../../core/client/state/hub-folder';
+import { openSession } from '../../../../../core/client/transport/hub-session';
+import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
+import { register, type Registration } from '../../../../../core/client/setup/registration';
+import { shareEntry } from '../../../../../core/client/publish/share';
+import { readLedger } from '../../../../../core/client/publish/share-ledger';
+import { registerClient, startHub, type HubProcess } from '../../../../support/hub-process';
+import { removeTempDirs, tempDir } from '../../../../support/processes';
+import { splitTrust, withTrust } from '../../../../../core/protocol/token';
+
+describe('registration', function () {
+  this.timeout(60_000);
+  let hub: HubProcess;
+  let other: HubProcess;
+  let paths: ProjectPaths;
+  let env: NodeJS.ProcessEnv;
+
+  before(async () => {
+    [hub, other] = await Promise.all([startHub(), startHub()]);
+  });
+  beforeEach(() => {
+    const dir = tempDir('ctx-registration');
+    env = { CTX_HOME: path.join(dir, 'home') };
+    paths = projectPaths(path.join(dir, 'alpha'));
+    fs.mkdirSync(paths.contextDir, { recursive: true });
+  });
+  after(async () => {
+    await Promise.all([hub.stop(), other.stop()]);
+    removeTempDirs();
+  });
+
+  const connection = (): string => hubFolder(paths, env).connection.file;
+  const at = ({ address, adminToken }: HubProcess): Registration => ({
+    ...{ address, adminToken, project: 'alpha', client: 'ada@laptop' },
+  });
+
+  it('stores a token of the project’s own, never the admin token', async () => {
+    await register(paths, env, at(hub));
+    const stored = await requireConnection(paths, env);
+    assert.match(stored.token, /^ctx_cli_/);
+    assert.equal(stored.hub_addr, hub.address);
+  });
+
+  it('where the new token could not be kept, the old one goes on', async () => {
+    await register(paths, env, at(hub));
+    const { token, trust, hub_addr: address } = await requireConnection(paths, env);
+    fs.chmodSync(connection(), 0o400);
+    await assert.rejects(register(paths, env, at(hub)), { code: 'cannot_create', message: /read-only/ });
+    await (await openSession({ address, token, trust })).close();
+    fs.chmodSync(connection(), 0o600);
+    await register(paths, env, at(hub));
+    await assert.rejects(openSession({ address, token, trust }), { code: 'unauthenticated' });
+  });
+
+  const obstacles: readonly [string, () => void][] = [
+    ['the key', () => fs.writeFileSync(path.join(path.dirname(paths.root), 'home'), 'a file')],
+    ['the mirror', () => fs.writeFileSync(paths.hubDir, 'a file')],
+  ];
+  for (const [what, obstruct] of obstacles) {
+    it(`where ${what} cannot be kept, the hub gives out no token that nobody has`, async () => {
+      obstruct();
+      const mine = { ...at(hub), project: 'orphan' };
+      await assert.rejects(register(paths, env, mine), { code: 'cannot_create' });
+      const clients = fs.readFileSync(path.join(hub.dataDir, 'clients.json'), 'utf8');
+      assert.doesNotMatch(clients, /orphan/);
+      assert.equal(await readConnection(paths, env).catch(() => undefined), undefined);
+    });
+  }
+
+  it('leaves nothing behind where the hub refuses', async () => {
+    await assert.rejects(
+      register(paths, env, {
+        ...at(hub),
+        adminToken: withTrust(splitTrust(other.adminToken).token, splitTrust(hub.adminToken).trust ?? ''),
+      }),
+      {
+        code: 'unauthenticated',
+      },
+    );
+    assert.deepEqual(fs.readdirSync(paths.contextDir), ['hub']);
+  });
+
+  it('keeps what was subscribed', async () => {
+    await register(paths, env, at(hub));
+    await writeConnection(paths, env, { ...(await requireConnection(paths, env)), types: ['task'] });
+    await register(paths, env, at(other));
+    const { types, hub_addr } = await requireConnection(paths, env);
+    assert.deepEqual(types, ['task']);
+    assert.equal(hub_addr, other.address);
+  });
+
+  it('what is known to be shared stays with its hub: to another one everything is new', async () => {
+    await register(paths, env, at(hub));
+    const id = uuid();
+    const entry = { id, type: 'task', content: 'Shared with the first', timestamp: new Date().toISOString() } as const;
+    assert.equal((await shareEntry(paths.root, entry, { env })).kind, 'shared');
+    await register(paths, env, at(hub));
+    assert.equal((await readLedger(hubFolder(paths, env))).has(id), true, 'registering again forgets nothing');
+    await register(paths, env, at(other));
+    assert.equal((await readLedger(hubFolder(paths, env))).has(id), false);
+  });
+
+  it('takes no project’s token for the admin token, and says which one is meant', async () => {
+    const { token } = await registerClient(hub, 'beta');
+    await assert.rejects(register(paths, env, { ...at(hub), adminToken: token }), /not the hub's admin token/);
+    assert.equal(await readConnection(paths, env).catch(() => undefined), undefined);
+  });
+});

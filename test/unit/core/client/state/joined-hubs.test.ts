@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { changeKnownHubs, joinedHubs, joinedHubsPath } from '../../../../../core/client/state/joined-hubs';
+import { removeTempDirs, tempDir } from '../../../../support/processes';
+
+const HUB = { invitation: 'i', hub_id: 'h', addresses: ['hub:9900'], trust: 'ca', client: 'ada@laptop', token: 't' };
+
+describe('the file of joined hubs', () => {
+  after(removeTempDirs);
+
+  it('is named as damaged if any member has another form', async () => {
+    const env = { CTX_HOME: tempDir() };
+    await changeKnownHubs(env, () => [HUB]);
+    assert.deepEqual(await joinedHubs(env), [HUB]);
+    const file = joinedHubsPath(env);
+    const [hub] = (JSON.parse(fs.readFileSync(file, 'utf8')) as { readonly hubs: readonly object[] }).hubs;
+    const wrong = Object.keys(HUB).flatMap((name) => [null, 7, {}, [], [7]].map((value) => ({ [name]: value })));
+    const members = [...wrong, { addresses: 'hub:9900' }, { addresses: ['hub:9900', 7] }, { trust: 'any' }];
+    const lists = [null, {}, [null], ...members.map((member) => [{ ...hub, ...member }])];
+    for (const value of [null, [], { format: 2, hubs: [hub] }, ...lists.map((hubs) => ({ format: 1, hubs }))]) {
+      fs.writeFileSync(file, JSON.stringify(value));
+      await assert.rejects(joinedHubs(env), /cannot be used: it is damaged/, JSON.stringify(value));
+    }
+  });
+});

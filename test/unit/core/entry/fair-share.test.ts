@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import { fairShare } from '../../../../core/entry/version-chains';
+
+interface Item {
+  readonly origin: string;
+  readonly age: number;
+  readonly size: number;
+}
+
+const itemsOf = (origins: string): Item[] => Array.from(origins, (origin, age) => ({ origin, age, size: 1 }));
+const kept = (origins: string, room: number): string =>
+  [...fairShare(itemsOf(origins), room)]
+    .sort((a, b) => a.age - b.age)
+    .map(({ origin }) => origin)
+    .join('');
+
+describe('fair share', () => {
+  it('gives the room to the newest of each project in turn', () => {
+    assert.equal(kept('aaaaaaaabbbc', 5), 'aabbc');
+    assert.equal(kept('aaaaaaaabbbc', 3), 'abc');
+    assert.equal(kept('aaaaaaaabbbc', 9), 'aaaaabbbc');
+    assert.equal(kept('abc', 9), 'abc');
+  });
+
+  it('counts a large item as the room that it takes', () => {
+    const large = { origin: 'a', age: 0, size: 4 };
+    assert.deepEqual([...fairShare([large, ...itemsOf('bbb')], 4, ({ size }) => size)], itemsOf('bbb'));
+  });
+
+  const items = fc
+    .array(fc.record({ origin: fc.constantFrom('a', 'b', 'c', 'd'), size: fc.integer({ min: 1, max: 3 }) }))
+    .map((all) => all.map((each, age) => ({ ...each, age })));
+
+  it('what came later never brings back what had to go: cutting in steps is cutting once', () => {
+    fc.assert(
+      fc.property(items, fc.nat(40), fc.nat(40), (all, room, newer) => {
+        const once = fairShare(all, room);
+        const before = fairShare(all.slice(newer), room);
+        for (const item of all.slice(newer)) if (once.has(item)) assert.ok(before.has(item));
+      }),
+    );
+  });
+
+  it('never takes more than the room', () => {
+    fc.assert(
+      fc.property(items, fc.nat(40), (all, room) => {
+        const taken = [...fairShare(all, room, ({ size }) => size)].reduce((sum, { size }) => sum + size, 0);
+        assert.ok(taken <= room);
+      }),
+    );
+  });
+});

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { standingOf } from '../../../../core/entry/status';
+
+const linesOf = (name: string): readonly string[] =>
+  fs.readFileSync(`test/support/fixtures/${name}`, 'utf8').trim().split('\n');
+
+const withStatus = (status: string): string => `Store dates in UTC\n\n**Status**: ${status}\n\n**Context**: Two clocks`;
+
+/** The lines whose standing is not the wanted one. */
+const misread = (cases: readonly (readonly [wanted: string, content: string])[]): readonly string[] =>
+  cases.flatMap(([wanted, content]) => {
+    const found = standingOf({ content });
+    return found === wanted ? [] : [`${found}, not ${wanted}: ${content}`];
+  });
+
+describe('standing', () => {
+  const statuses = linesOf('statuses.tsv').map((line): [string, string] => {
+    const [wanted = '', status = ''] = line.split('\t');
+    return [wanted, status.replaceAll(String.raw`\n`, '\n')];
+  });
+
+  it('is read from the status, as people write it in ten languages', () => {
+    assert.deepEqual(misread(statuses.map(([wanted, status]) => [wanted, withStatus(status)])), []);
+  });
+
+  it('is the same in capitals, in bold, with a full stop, and after a label', () => {
+    const oneLine = statuses.filter(([, status]) => /^[\p{L}\p{N} ]+$/u.test(status));
+    const forms = [(text: string) => text.toUpperCase(), (text: string) => `**${text}**`, (text: string) => `${text}.`];
+    for (const form of forms) {
+      assert.deepEqual(misread(oneLine.map(([wanted, status]) => [wanted, withStatus(form(status))])), []);
+    }
+    assert.deepEqual(misread(oneLine.map(([wanted, status]) => [wanted, `A title\n\n**Statut:** ${status}`])), []);
+  });
+
+  it('does not change when a text only mentions such words', () => {
+    const places = [withStatus, (text: string) => text, (text: string) => `A title\n\n${text}`];
+    const cases = linesOf('status-mentions.txt').flatMap((text) =>
+      places.map((place) => ['holds', place(text)] as const),
+    );
+    assert.deepEqual(misread(cases), []);
+  });
+
+  it('is also read from other fields, marks in the title and notices below it, but not from code', () => {
+    const fence = '```';
+    assert.deepEqual(
+      misread([
+        ['past', 'Use moment.js\n\n**Status**: Accepted\n\n**Superseded by**: 12'],
+        ['past', 'Use moment.js\n\n**Deprecated**: 2024-05-05'],
+        ['holds', 'Use moment.js\n\n**Deprecated**: no'],
+        ['holds', 'Use moment.js\n\n**Supersedes**: 12'],
+        ['holds', 'Use moment.js\n\n**Rejected because**:\n- **It is old** and large'],
+        ['holds', 'Use moment.js\n\n**Negative:**\n\n- **Size**: it is large'],
+        ['past', '~~Use moment.js~~'],
+        ['past', '[Superseded] Use moment.js'],
+        ['past', 'DEPRECATED: Use moment.js'],
+        ['past', 'Use moment.js (obsolete)'],
+        ['past', 'moment.js を使う【廃止】'],
+        ['proposed', '[Draft] Use moment.js'],
+        ['past', 'Use moment.js\n\n> ⚠️ **Superseded** by [12](12.md)'],
+        ['past', 'Use moment.js\n\nNote: this decision was replaced by 12.'],
+        ['holds', `How we write statuses\n\n${fence}\n**Status**: Superseded by 12\n${fence}`],
+        ['holds', 'Use moment.js\n\n**Status**: Proposed | Accepted | Rejected | Superseded'],
+        ['holds', 'Use moment.js'],
+      ]),
+      [],
+    );
+  });
+
+  it('is past for every entry that has a newer version', () => {
+    assert.equal(standingOf({ content: withStatus('Accepted'), superseded_by: 'b' }), 'past');
+  });
+});

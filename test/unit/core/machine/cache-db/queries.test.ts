@@ -1,0 +1,60 @@
+/** Among very many entries, only some are ranked for a question. Those that answer it must be among them. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { ENTRY_TYPES } from '../../../../../core/entry/entry';
+import { candidatesFor } from '../../../../../core/machine/cache-db/queries';
+import { ReceivedEntries } from '../../../../../core/machine/cache-db/entry-cache';
+import { parseQuestion, searchAmong } from '../../../../../core/search/search';
+import { removeTempDirs, tempDir } from '../../../../support/processes';
+
+const entryOf = (title: string, words: string): string => `${title}\n\n${words} are described here, in a few words.`;
+
+/** They are shorter than the answers, so that no single word brings an answer to the top. */
+const times = (count: number, words: string): string[] => Array.from({ length: count }, () => entryOf('Other', words));
+
+describe('candidates among many entries', function () {
+  this.timeout(120_000);
+  let received: ReceivedEntries;
+
+  before(async () => {
+    const texts = [
+      ...times(6_000, 'look cache'),
+      ...times(7_000, 'error queue'),
+      ...times(8_000, 'response'),
+      ...['north', 'east', 'south', 'west'].flatMap((word, at) => times(3_100 + 100 * at, word)),
+      ...times(100, 'west response'),
+      entryOf('Three of the rarer ones', 'east, south and west'),
+      entryOf('A rarer and a common one', 'look and response'),
+      entryOf('The two rarer ones', 'cache and queue'),
+      entryOf('A rare one', 'zebras'),
+      entryOf('Of another project', 'look'),
+    ];
+    const at = '2026-01-31T09:30:00.000Z';
+    const facts = { type: 'learning', client: 'ada@laptop', timestamp: at, received_at: at, digest: '' } as const;
+    const originOf = (content: string): string => (content.startsWith('Of another') ? 'shop' : 'busy');
+    received = new ReceivedEntries(path.join(tempDir(), 'entries.db'));
+    await received.fill(
+      texts.map((content, at) => ({ ...facts, id: `e-${at}`, sequence: at + 1, origin: originOf(content), content })),
+    );
+  });
+  after(removeTempDirs);
+
+  const cases: readonly (readonly [question: string, title: string, project?: string])[] = [
+    ['what does an error response look like', 'A rarer and a common one'],
+    ['cache queue response', 'The two rarer ones'],
+    ['north east south west response', 'Three of the rarer ones'],
+    ['zebra look error response', 'A rare one'],
+    ['look error response', 'Of another project', 'shop'],
+  ];
+  for (const [text, title, project] of cases) {
+    it(`"${text}" finds "${title}"`, async () => {
+      const [question, filter] = [parseQuestion(text), { limit: 5, project }];
+      const hits = await received.read((sql) => {
+        const { found, others } = candidatesFor(sql, question, filter, { own: [], types: ENTRY_TYPES });
+        const entries = found.map(({ entry }) => entry);
+        return searchAmong(question, entries, filter, others);
+      });
+      assert.equal(hits?.[0]?.entry.content.split('\n')[0], title);
+    });
+  }
+});

@@ -1,0 +1,179 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import fc from 'fast-check';
+import { ENTRY_TYPES, type Mark, type StoredEntry } from '../../../../core/entry/entry';
+import {
+  asciiAt,
+  contentHashOf,
+  emptyLogDigest,
+  isBlank,
+  jsonBytes,
+  lineDigest,
+  splitLine,
+  textOfJson,
+} from '../../../../core/protocol/log-line';
+import { ChainChecker } from '../../../../hub/store/integrity/hash-chain';
+import { lineText, type TextFields } from '../../../support/line-text';
+import { sha256 } from '../../../support/sha256';
+
+const HUB_ID = '018f6a3e-7c1b-7d2a-9b60-3f1c2d4e5a6b';
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+const text = (view: Uint8Array | undefined): string => new TextDecoder().decode(view);
+
+const MARK: Mark = { kind: 'redacted', origin: 'alpha', type: 'decision', ids: ['e-1'] };
+
+type Undigested = Omit<StoredEntry, 'digest'>;
+
+const entry = (more: Partial<Undigested> = {}): Undigested => ({
+  id: 'e-1',
+  type: 'decision',
+  content: 'Use UTC\n\nEverywhere.',
+  origin: 'alpha',
+  client: 'ada@laptop',
+  timestamp: '2026-01-31T09:30:00+01:00',
+  received_at: '2026-01-31T08:30:00.123Z',
+  sequence: 1,
+  ...more,
+});
+
+/** Computes the digest from a line's bytes alone, as a reader does. */
+function recompute(line: Uint8Array, previous: string): string {
+  const parts = splitLine(line);
+  if (typeof parts === 'string') return parts;
+  const head = text(line.subarray(parts.start, parts.headEnd));
+  return lineDigest(sha256, previous, parts.batchFirst, head, text(line.subarray(parts.tailStart, parts.tailEnd)));
+}
+
+function digestOf(line: Uint8Array): string | undefined {
+  const parts = splitLine(line);
+  return typeof parts === 'string' ? undefined : asciiAt(line, parts.digestStart, parts.digestEnd);
+}
+
+const anyEntry = fc.record({
+  id: fc.stringMatching(/^[A-Za-z0-9._:-]{1,128}$/),
+  type: fc.constantFrom(...ENTRY_TYPES),
+  content: fc.string({ unit: 'grapheme', minLength: 1, maxLength: 200 }),
+  origin: fc.constant('alpha'),
+  client: fc.constant('ada@laptop'),
+  timestamp: fc.constant('2026-01-31T09:30:00Z'),
+  received_at: fc.constant('2026-01-31T09:30:00.000Z'),
+  sequence: fc.integer({ min: 1, max: 2 ** 40 }),
+  meta: fc.option(fc.record({ display_name: fc.string({ maxLength: 40 }) }), { nil: undefined }),
+}) as fc.Arbitrary<Undigested>;
+
+describe('line', () => {
+  it('is the golden file, byte for byte', () => {
+    const golden = fs.readFileSync('test/support/fixtures/golden/entries.jsonl', 'utf8').trimEnd().split('\n');
+    const inputs: [TextFields, number][] = [
+      [entry(), 1],
+      [
+        entry({
+          id: 'e-2',
+          type: 'task',
+          sequence: 2,
+          content: 'Quotes " and \\ and \u2028 and \u{1F600} and <tab>\t',
+        }),
+        2,
+      ],
+      [entry({ id: 'e-3', type: 'learning', sequence: 3, meta: { display_name: 'Ada', tool: 'cli' } }), 2],
+      [entry({ id: 'e-4', type: 'convention', sequence: 4, supersedes: 'e-3' }), 4],
+      [{ ...entry({ id: 'm-1', sequence: 5, content: 'It held a password.' }), type: 'mark', mark: MARK }, 5],
+    ];
+    let previous = emptyLogDigest(HUB_ID, sha256);
+    const lines = inputs.map(([each, batchFirst]) => {
+      const line = lineText(sha256, each, previous, batchFirst);
+      previous = line.digest;
+      return line.text;
+    });
+    assert.deepEqual(lines, golden);
+  });
+
+  it('keeps the documented member order', () => {
+    const line = lineText(sha256, entry({ meta: { host: 'h' }, supersedes: 'e-0' }), '0.x', 1).text;
+    assert.deepEqual(
+      Object.keys(JSON.parse(line) as object).join(' '),
+      'id type content content_sha256 origin client timestamp received_at sequence meta supersedes digest',
+    );
+  });
+
+  it('splits into the bytes its digest is computed from', () => {
+    fc.assert(
+      fc.property(anyEntry, (each) => {
+        const previous = emptyLogDigest(HUB_ID, sha256);
+        const line = lineText(sha256, each, previous, each.sequence);
+        const parts = splitLine(bytes(line.text));
+        assert.ok(typeof parts !== 'string');
+        const value = text(bytes(line.text).subarray(parts.contentStart, parts.contentEnd));
+        assert.equal(JSON.parse(`"${value}"`), each.content);
+        assert.equal(digestOf(bytes(line.text)), line.digest);
+        assert.deepEqual([parts.sequence, parts.batchFirst], [each.sequence, each.sequence]);
+        assert.equal(recompute(bytes(line.text), previous), line.digest);
+      }),
+    );
+  });
+
+  it('every single changed byte of a line is found: by its digest, by the hash of its content, or by its shape', () => {
+    const checked = (line: Uint8Array): unknown =>
+      new ChainChecker({ sequence: 0, digest: emptyLogDigest(HUB_ID, sha256) }, []).check(line, 0, line.length);
+    const fields = entry({ meta: { display_name: 'Ada' }, supersedes: 'e-0' });
+    const original = bytes(lineText(sha256, fields, emptyLogDigest(HUB_ID, sha256), 1).text);
+    assert.notEqual(typeof checked(original), 'string');
+    for (let at = 0; at < original.length; at++) {
+      for (const flip of [1, 0x20, 0x80]) {
+        const changed = original.slice();
+        changed[at] = (changed[at] ?? 0) ^ flip;
+        assert.equal(typeof checked(changed), 'string', `byte ${at} ^ ${flip}`);
+      }
+    }
+  });
+
+  it('a text that was taken back leaves the chain whole: spaces stand in its place, and nothing else may', () => {
+    const previous = emptyLogDigest(HUB_ID, sha256);
+    const line = bytes(lineText(sha256, entry(), previous, 1).text);
+    const parts = splitLine(line);
+    assert.ok(typeof parts !== 'string');
+    const check = (): unknown => new ChainChecker({ sequence: 0, digest: previous }, []).check(line, 0, line.length);
+    line.fill(0x20, parts.contentStart, parts.contentEnd);
+    assert.ok(isBlank(line, parts));
+    assert.notEqual(typeof check(), 'string');
+    assert.equal(recompute(line, previous), digestOf(line));
+    line[parts.contentStart] = 0x78;
+    assert.equal(check(), 'its text is not what its hash says');
+  });
+
+  it('names what a line lacks', () => {
+    const digest = '"digest":"1.aaaaaaaaaaaaaaaaaaaaaa"}';
+    const head = '{"id":"a","type":"task",';
+    const said = (line: string): unknown => splitLine(bytes(line));
+    assert.equal(said(''), 'it has no digest at its end');
+    assert.equal(said(`{"x":1,${digest}`), 'it has no id and type at its start');
+    assert.equal(said(`${head}"x":1,${digest}`), 'it has no content after its type');
+    assert.equal(said(`${head}"content":"x\\",${digest}`), 'its content does not end');
+    const content = `${head}"content":"x","content_sha256":"${'a'.repeat(43)}",`;
+    assert.equal(said(`${head}"content":"x","origin":"a",${digest}`), 'it has no hash of its content after it');
+    assert.equal(said(`${content}"client":"a",${digest}`), 'it has no origin after that');
+    assert.equal(said(`${content}"origin":"a",${digest}`), 'it has no sequence after its stamps');
+  });
+
+  it('reads a text only in the one form in which it is written', () => {
+    for (const each of ['', 'Use UTC', '"quoted" \\ Grüße\n\u0001 \ufeff', '\ufeff'])
+      assert.equal(textOfJson(jsonBytes(each)), each);
+    for (const other of ['"', '\n', '\\u0041', '\\/', '\\u000A', '\\ud800', '\\x'])
+      assert.equal(textOfJson(bytes(other)), undefined);
+  });
+
+  it('writes content and meta just as JSON does, whatever they hold', () => {
+    const any = fc.string({ unit: 'binary', maxLength: 30 });
+    fc.assert(
+      fc.property(any, fc.option(any), (text, tool) => {
+        const given = entry({ content: text, supersedes: 'e-0', ...(tool === null ? {} : { meta: { tool } }) });
+        const { text: line, digest } = lineText(sha256, given, emptyLogDigest(HUB_ID, sha256), 1);
+        const { id, type, content, supersedes, meta, ...members } = given;
+        const content_sha256 = contentHashOf(sha256, jsonBytes(content));
+        const optional = { ...(meta === undefined ? {} : { meta }), supersedes };
+        const ordered = { id, type, content, content_sha256, ...members, ...optional, digest };
+        assert.equal(line, JSON.stringify(ordered));
+      }),
+    );
+  });
+});

@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { HubError } from '../../../../core/base/errors';
+import { checkForSecrets, findSecret } from '../../../../core/protocol/secret-scanner';
+import { formatToken, TOKEN_KINDS } from '../../../../core/protocol/token';
+import { CLEAN_TEXTS, secretSamples } from '../../../support/secret-samples';
+
+const SEEDS = Array.from({ length: 50 }, (_, seed) => seed);
+const inEntry = (text: string): string => `Deploying to staging\n\n**Lesson**: it worked with ${text}`;
+
+describe('secrets', () => {
+  it('of more than 60 forms are found, nearly always, wherever they stand', () => {
+    const missed = new Map<string, number>();
+    const samples = SEEDS.flatMap(secretSamples);
+    for (const { form, text } of samples) {
+      for (const each of [text, inEntry(text), `Title\n\n\`\`\`sh\n${text}\n\`\`\``]) {
+        if (findSecret(each) === undefined) missed.set(form, (missed.get(form) ?? 0) + 1);
+      }
+    }
+    const count = [...missed.values()].reduce((sum, each) => sum + each, 0);
+    assert.ok(secretSamples(0).length >= 60);
+    assert.ok(count / (3 * samples.length) < 0.01, JSON.stringify([...missed]));
+    // The scanner finds every form of secret. It misses only rare values that happen to look like words.
+    for (const [form, times] of missed) assert.ok(times / (3 * SEEDS.length) < 0.1, form);
+  });
+
+  it('are not seen where there are none', () => {
+    for (const text of CLEAN_TEXTS) assert.equal(findSecret(inEntry(text)), undefined, text);
+  });
+
+  it('in a sentence are found, and the examples and names of AWS are none', () => {
+    assert.equal(findSecret(inEntry('the account. Its password is: correct-Horse7battery!'))?.kind, 'a password');
+    for (const text of [
+      'AWS_ACCESS_KEY_ID=AKIAIOSFODNN7EXAMPLE',
+      'aws_secret_access_key = wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY',
+      'arn:aws:secretsmanager:us-east-1:123456789012:secret:prod/db-AbCdEf',
+    ]) {
+      assert.equal(findSecret(inEntry(text)), undefined, text);
+    }
+  });
+
+  it('are named by kind and line, never by value', () => {
+    const [first] = secretSamples(1);
+    const content = inEntry(`this:\n\n    ${first?.text ?? ''}`);
+    assert.deepEqual(findSecret(content), { kind: 'an AWS access key', line: 5, isOwnToken: false });
+    assert.throws(
+      () => checkForSecrets({ content }),
+      (error: unknown) => {
+        assert.ok(error instanceof HubError && error.code === 'secret_found');
+        assert.match(error.message, /^Line 5 of the entry contains what looks like an AWS access key/);
+        return !error.message.includes(first?.values[0] ?? '');
+      },
+    );
+    assert.equal(checkForSecrets({ content, allow_secret: true })?.line, 5);
+  });
+
+  it('are found with invisible characters inside', () => {
+    for (const { text, values } of secretSamples(1)) {
+      const [secret = ''] = values;
+      for (const hidden of ['\u200b', '\u2060', '\u00ad', '\u{e0041}']) {
+        const split = text.replace(secret, `${secret.slice(0, 6)}${hidden}${secret.slice(6)}`);
+        assert.equal(findSecret(inEntry(`this:\n\n    ${split}`))?.line, 5, JSON.stringify(hidden));
+      }
+    }
+    const token = formatToken({ kind: 'adm', id: 'a1'.repeat(8), secret: 'b2'.repeat(32) });
+    assert.equal(findSecret(`${token.slice(0, 9)}\u200b${token.slice(9)}`)?.isOwnToken, true);
+  });
+
+  it('of ctx itself cannot be allowed, whatever surrounds them', () => {
+    for (const kind of TOKEN_KINDS) {
+      const token = formatToken({ kind, id: 'a1'.repeat(8), secret: 'b2'.repeat(32) });
+      for (const content of [token, inEntry(token), `x${token}y`, `${secretSamples(1)[0]?.text ?? ''}\n"${token}"`]) {
+        assert.throws(() => checkForSecrets({ content, allow_secret: true }), /contains a ctx token/);
+      }
+      // With wrong check digits it is not a valid token.
+      assert.notEqual(findSecret(`${token.slice(0, -1)}x`)?.isOwnToken, true);
+    }
+  });
+
+  it('are found by us wherever secretlint finds one', async () => {
+    const { lintSource } = await import('@secretlint/core');
+    const { creator } = await import('@secretlint/secretlint-rule-preset-recommend');
+    const config = { rules: [{ id: '@secretlint/secretlint-rule-preset-recommend', rule: creator }] };
+    let found = 0;
+    for (const { text } of [1, 2, 3].flatMap(secretSamples)) {
+      const source = { filePath: 'entry.md', ext: '.md', contentType: 'text' as const, content: inEntry(text) };
+      const { messages } = await lintSource({ source, options: { config } });
+      if (messages.length === 0) continue;
+      found++;
+      assert.notEqual(findSecret(source.content), undefined, text);
+    }
+    assert.ok(found > 30, `the oracle sees only ${found}`);
+  });
+
+  it('are looked for in linear time, also in the worst 1 MiB of text', function () {
+    this.timeout(60_000);
+    const size = 1 << 20;
+    const worst = [
+      'ctx_cli_',
+      '-----BEGIN ',
+      '-',
+      '://a:b',
+      `://${'a'.repeat(200)}:`,
+      'eyJ-',
+      'eyJaaaaaaaa',
+      'aB3$aB3$ ',
+      'a-',
+      '1a-',
+    ];
+    worst.push(
+      'password=',
+      'key=aB1cD2eF3 ',
+      '0123456789abcdef0123456789abcdef-',
+      'Private-Lines: 1',
+      `SG.${'a'.repeat(30)}.`,
+      'aB1',
+    );
+    for (const piece of worst) {
+      const began = process.cpuUsage();
+      findSecret(piece.repeat(Math.ceil(size / piece.length)));
+      const { user, system } = process.cpuUsage(began);
+      // Takes 0.1 s. A quadratic pattern would take minutes.
+      assert.ok(user + system < 3_000_000, `${piece}: ${user + system} µs`);
+    }
+  });
+});

@@ -1,0 +1,60 @@
+/** Which entries of other projects the review of a change names, in a hub of thousands. */
+import assert from 'node:assert/strict';
+import { about, subjectOf } from '../../../../core/review/diff-relevance';
+import { parseQuestion } from '../../../../core/search/search';
+
+interface Change {
+  readonly messages: string;
+  readonly file: string;
+  readonly lines?: readonly string[];
+}
+
+/** @param usual words that a tenth of all entries have; only three have each of the other words of the conventions */
+function named({ messages, file, lines = [] }: Change, conventions: readonly string[], usual = ''): readonly string[] {
+  const entries = conventions.map((content) => ({ id: content, type: 'convention' as const, content }));
+  const [many, few] = [parseQuestion(usual).terms, parseQuestion(conventions.join(' ')).terms];
+  const subject = subjectOf([file], lines, messages, []);
+  const holding = subject.terms.map((term) => (many.includes(term) ? 300 : 3 * Number(few.includes(term))));
+  return about(subject, entries, { entries: 3_000, length: 300_000, holding }).map(({ entry }) => entry.content);
+}
+
+describe('entries about a change', () => {
+  it('share rare words of their title with it', () => {
+    const rule = ['Specify success and error responses'];
+    const change = { messages: 'Log the error response', file: 'src/s3.ts' };
+    assert.deepEqual(named(change, rule), rule);
+    assert.deepEqual(named(change, rule, 'error response'), []);
+  });
+
+  it('need less of a long title if its words are also in file names and lines', () => {
+    const rule = ['Raise when translations are missing, so that nobody ships a page with raw keys to customers abroad'];
+    const [messages, usual] = ['Report missing translations', 'report config app'];
+    const lines = ['missing_translations: report', 'missing_translations: ignore'];
+    assert.deepEqual(named({ messages, file: 'config/missing-translations.yaml', lines }, rule, usual), rule);
+    assert.deepEqual(named({ messages, file: 'config/app.yaml' }, rule, usual), []);
+  });
+
+  it('have two words of their title in the same message', () => {
+    const [rule, file] = [['Sessions expire'], 'src/sessions/expire.ts'];
+    assert.deepEqual(named({ messages: 'Expire sessions\n\nSort the menu\n', file }, rule), rule);
+    assert.deepEqual(named({ messages: 'Count sessions\n\nExpire coupons\n', file }, rule), []);
+  });
+
+  it('speak of versions, if only version numbers change', () => {
+    const [choice, versions] = ['Fetch with React Query', 'React Query has an exact version'];
+    const [messages, file] = ['Bump react-query', 'package.json'];
+    const lines = ['"react-query": "^5.9.1",', '"react-query": "^5.10.0",'];
+    assert.deepEqual(named({ messages, file, lines }, [choice, versions]), [versions]);
+    assert.deepEqual(named({ messages, file, lines: lines.slice(1) }, [choice]), [choice], 'it is new');
+    const limits = { messages: 'Lower the rate limit', file, lines: ['"rate-limit": 60', '"rate-limit": 30'] };
+    assert.deepEqual(named(limits, ['Rate limits answer 429']), ['Rate limits answer 429'], 'other numbers');
+  });
+
+  it('fit much better if only texts change', () => {
+    const [rule, messages, usual] = [['Paths have no trailing slash'], 'Explain trailing slashes', 'explain routes'];
+    assert.deepEqual(named({ messages, file: 'src/routes.ts' }, rule, usual), rule);
+    assert.deepEqual(named({ messages, file: 'docs/routes.md' }, rule, usual), []);
+    const forTexts = ['Runbooks name an owner'];
+    assert.deepEqual(named({ messages: 'Name the owner of the runbook', file: 'runbook.md' }, forTexts), forTexts);
+  });
+});

@@ -1,0 +1,27 @@
+/** How an entry is rendered in the editor. Sanitization is tested in test/security. */
+import assert from 'node:assert/strict';
+import { entryDocument } from '../../../../extension/feed/entry-markdown';
+
+const documentOf = (...paragraphs: readonly string[]): string =>
+  entryDocument({
+    ...{ id: 'a', type: 'decision', origin: 'warehouse', client: 'ida@laptop', sequence: 7, digest: '7.x' },
+    ...{ timestamp: '2025-12-22T11:00:00Z', received_at: '2026-01-01T10:00:00.000Z' },
+    content: ['Keys are ULIDs', ...paragraphs].join('\n\n'),
+  });
+
+describe("an entry's document", () => {
+  it('shows the project, author and date above the title, and the client in the footer', () => {
+    const lines = documentOf().trimEnd().split('\n');
+    assert.equal(lines[0], 'Decision from **warehouse** · ida · Dec 22, 2025');
+    assert.equal(lines[2], '# Keys are ULIDs');
+    assert.equal(lines.at(-1), 'From another project · #7 · Shared by ida@laptop on Jan 1, 2026.');
+  });
+
+  it('puts each field name above its value', () => {
+    const document = documentOf('**Context**: - Keys `collided`', '**Decision**:\n- One', '**Only** some: bold');
+    assert.match(
+      document,
+      /^\*\*Context\*\*\\\n\\- Keys `collided`\n\n\*\*Decision\*\*\n\n- One\n\n\*\*Only\*\* some: bold$/m,
+    );
+  });
+});

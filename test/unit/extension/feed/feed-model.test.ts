@@ -1,0 +1,193 @@
+/** The feed model: ordering, size limit, unread state and deferred entries. */
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import { arrange, SHOW_ALL } from '../../../../extension/feed/feed-groups';
+import { FeedModel, type FeedEntry } from '../../../../extension/feed/feed-model';
+import { MAX_FEED_ENTRIES } from '../../../../extension/project/connection-status';
+
+const NOTHING_READ = { upTo: 0, beyond: [], looked: 0 };
+
+function entry(sequence: number, more: Partial<FeedEntry> = {}): FeedEntry {
+  return {
+    id: `id-${sequence}`,
+    type: 'decision',
+    title: `Title ${sequence}`,
+    standing: 'holds',
+    origin: 'beta',
+    sequence,
+    receivedAt: new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString(),
+    writtenAt: '2025-01-01T00:00:00.000Z',
+    ...more,
+  };
+}
+
+function model(sequences: readonly number[]): FeedModel {
+  const made = new FeedModel();
+  made.reset(
+    'a',
+    sequences.map((each) => entry(each)),
+    NOTHING_READ,
+  );
+  return made;
+}
+
+const shown = (made: FeedModel): number[] => made.rows.map((row) => row.entry.sequence);
+
+const unread = (made: FeedModel): number => made.rows.filter((row) => row.unread).length;
+
+describe('feed model', () => {
+  it('shows the newest first', () => {
+    assert.deepEqual(shown(model([2, 1, 3, 5, 4])), [5, 4, 3, 2, 1]);
+  });
+
+  it('replaces an entry with its new version, only within the same project', () => {
+    const made = model([1, 2]);
+    made.hold(true);
+    made.arrive('a', [entry(3, { supersedes: 'id-1' }), entry(4, { supersedes: 'id-2', origin: 'other' })]);
+    assert.deepEqual(shown(made), [2, 1]);
+    made.hold(false);
+    assert.deepEqual(shown(made), [4, 3, 2]);
+    made.arrive('a', [entry(1), entry(5, { supersedes: 'id-3' }), entry(6, { supersedes: 'id-5' })]);
+    made.arrive('a', [entry(7, { supersedes: 'id-7' })]);
+    assert.deepEqual(shown(made), [7, 6, 4, 2]);
+  });
+
+  it('counts entries since the last view as new, including deferred ones but not hidden projects', () => {
+    const made = model([1, 2]);
+    assert.equal(made.newCount([]), 2);
+    made.look();
+    assert.equal(made.newCount([]), 0);
+    made.hold(true);
+    made.arrive('a', [entry(3), entry(4, { origin: 'noisy' })]);
+    made.look();
+    assert.equal(made.newCount([]), 2, 'deferred entries have not been seen');
+    assert.equal(made.newCount(['noisy']), 1);
+    made.markRead(entry(3));
+    assert.equal(made.newCount(['noisy']), 0);
+  });
+
+  it('lists local entries as read, without duplicating ones that another project received', () => {
+    const made = model([1, 3]);
+    const own = { state: 'shared', file: 'DECISIONS.md', line: 3 } as const;
+    made.setOwn('a', [entry(2, { id: 'mine', origin: 'shop', own }), entry(9, { id: 'id-3', own })]);
+    assert.deepEqual(
+      made.rows.map((row) => [row.entry.id, row.unread]),
+      [
+        ['id-3', true],
+        ['id-1', true],
+        ['mine', false],
+      ],
+    );
+    assert.equal(made.newCount([]), 2);
+  });
+
+  it('tracks flags, and removes retracted entries even if they are deferred', () => {
+    const made = model([1, 2, 3]);
+    const flag = { kind: 'outdated', client: 'ada@laptop', reason: '' } as const;
+    made.setFlags('a', { 'beta/id-2': flag });
+    assert.deepEqual(
+      made.rows.map((row) => row.flag),
+      [undefined, flag, undefined],
+    );
+    made.hold(true);
+    made.arrive('a', [entry(4), entry(5)]);
+    made.takeAway('a', new Set(['beta/id-1', 'beta/id-5']));
+    made.hold(false);
+    assert.deepEqual(shown(made), [4, 3, 2]);
+  });
+
+  it('two projects may use the same id', () => {
+    const made = model([1]);
+    made.arrive('a', [entry(2, { id: 'id-1', origin: 'gamma' })]);
+    assert.deepEqual(shown(made), [2, 1]);
+  });
+
+  it('ignores duplicate entries', () => {
+    const made = model([1]);
+    made.arrive('a', [entry(1, { title: 'other' }), entry(2), entry(2)]);
+    assert.deepEqual(shown(made), [2, 1]);
+    assert.equal(made.rows[1]?.entry.title, 'Title 1');
+  });
+
+  it('defers new entries while holding, and shows them on release', () => {
+    const made = model([1]);
+    made.hold(true);
+    made.arrive('a', [entry(2), entry(3)]);
+    assert.deepEqual(shown(made), [1]);
+    assert.equal(made.heldCount, 2);
+    made.showHeld();
+    assert.deepEqual(shown(made), [3, 2, 1]);
+    made.arrive('a', [entry(4)]);
+    assert.equal(made.heldCount, 1);
+    made.hold(false);
+    assert.deepEqual(shown(made), [4, 3, 2, 1]);
+    assert.equal(made.heldCount, 0);
+  });
+
+  it('tracks entries read individually and with Mark All as Read', () => {
+    const made = model([1, 2, 3]);
+    made.markRead(entry(2));
+    assert.equal(unread(made), 2);
+    assert.deepEqual(made.readMark('a'), { upTo: 0, beyond: ['beta/id-2'], looked: 0 });
+    made.markAllRead('a');
+    assert.equal(unread(made), 0);
+    assert.deepEqual(made.readMark('a'), { upTo: 3, beyond: [], looked: 0 });
+    made.arrive('a', [entry(4)]);
+    assert.equal(unread(made), 1);
+    assert.deepEqual(
+      made.rows.map((row) => row.unread),
+      [true, false, false, false],
+    );
+  });
+
+  it('an entry that two projects of a window receive is shown once', () => {
+    const made = model([1, 2]);
+    made.reset('b', [entry(2), entry(7, { id: 'other' })], NOTHING_READ);
+    const [group] = arrange(made.rows, { ...SHOW_ALL, by: 'project' }, String);
+    assert.deepEqual(
+      group?.rows.map((row) => row.entry.sequence),
+      [7, 2, 1],
+    );
+    made.remove('b');
+    assert.deepEqual(shown(made), [2, 1]);
+  });
+
+  it('keeps the order of each source regardless of hub clocks', () => {
+    fc.assert(
+      fc.property(fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 0, max: 50 })), { maxLength: 60 }), (arrivals) => {
+        const made = new FeedModel();
+        made.reset('a', [], NOTHING_READ);
+        made.reset('b', [], NOTHING_READ);
+        arrivals.forEach(([first, second], at) => {
+          const source = first ? 'a' : 'b';
+          const receivedAt = new Date(Date.UTC(2026, 0, 1) + second * 1000).toISOString();
+          made.arrive(source, [entry(at + 1, { receivedAt })]);
+        });
+        for (const source of ['a', 'b']) {
+          const own = made.rows.filter((row) => row.source === source).map((row) => row.entry.sequence);
+          assert.deepEqual(
+            own,
+            [...own].sort((x, y) => y - x),
+          );
+        }
+        assert.equal(made.rows.length, arrivals.length);
+      }),
+    );
+  });
+
+  it('evicts the oldest entries at the limit', () => {
+    const made = model(Array.from({ length: MAX_FEED_ENTRIES }, (_, at) => at + 1));
+    made.arrive('a', [entry(MAX_FEED_ENTRIES + 1)]);
+    assert.equal(made.rows.length, MAX_FEED_ENTRIES);
+    assert.equal(made.rows.at(-1)?.entry.sequence, 2);
+  });
+
+  it('evicts entries from the busiest project first', () => {
+    const flood = Array.from({ length: MAX_FEED_ENTRIES + 10 }, (_, at) => entry(at + 2));
+    const made = new FeedModel();
+    made.reset('a', [entry(1, { origin: 'quiet' }), ...flood], NOTHING_READ);
+    made.arrive('a', [entry(MAX_FEED_ENTRIES * 2)]);
+    assert.equal(made.rows.length, MAX_FEED_ENTRIES);
+    assert.equal(made.rows.at(-1)?.entry.origin, 'quiet');
+  });
+});

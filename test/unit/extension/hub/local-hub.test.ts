@@ -1,0 +1,123 @@
+/**
+ * The local hub, with real processes: sharing it between windows, rediscovering it and falling back to another port.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import net from 'node:net';
+import path from 'node:path';
+import { isProcessAlive } from '../../../../core/machine/files/platform';
+import { readConnection } from '../../../../core/client/state/connection-file';
+import { register } from '../../../../core/client/setup/registration';
+import {
+  ensureLocalHub,
+  findRunningHub,
+  readHubText,
+  stopLocalHub,
+  type LocalHubOptions,
+} from '../../../../extension/hub/local-hub';
+import { removeTempDirs, tempDir, until } from '../../../support/processes';
+import { makeProject } from '../../../support/test-project';
+
+async function occupy(): Promise<{ readonly port: number; readonly free: () => Promise<void> }> {
+  const server = net.createServer();
+  await new Promise<void>((resolve) => server.listen({ host: '127.0.0.1', port: 0 }, resolve));
+  const address = server.address();
+  assert.ok(typeof address === 'object' && address !== null);
+  return { port: address.port, free: () => new Promise((resolve) => server.close(() => resolve())) };
+}
+
+describe('the local hub', function () {
+  this.timeout(60_000);
+  const started: LocalHubOptions[] = [];
+
+  function options(port: number): LocalHubOptions {
+    const home = tempDir('ctx-local-hub');
+    const made = {
+      ...{ distDir: path.resolve('dist'), home, dataDir: path.join(home, 'hub-data'), port, version: '0.0.0-test' },
+      log: () => undefined,
+    };
+    started.push(made);
+    return made;
+  }
+
+  afterEach(async () => {
+    for (const each of started.splice(0)) await stopLocalHub(each);
+  });
+  after(removeTempDirs);
+
+  it('uses the next free port when the configured one is taken', async () => {
+    const taken = await occupy();
+    try {
+      const hub = await ensureLocalHub(options(taken.port));
+      assert.ok(hub.port > taken.port && hub.port <= taken.port + 20, `port ${hub.port}`);
+    } finally {
+      await taken.free();
+    }
+  });
+
+  it('starts only one hub when two windows race', async () => {
+    const { port, free } = await occupy();
+    await free();
+    const here = options(port);
+    const [one, other] = await Promise.all([ensureLocalHub(here), ensureLocalHub(here)]);
+    assert.equal(one.pid, other.pid);
+  });
+
+  it('detects a killed hub and restarts it with the same port and data', async () => {
+    const { port, free } = await occupy();
+    await free();
+    const here = options(port);
+    const first = await ensureLocalHub(here);
+    const token = await readHubText(here.dataDir, 'admin.token');
+    process.kill(first.pid, 'SIGKILL');
+    await until('it is dead', () => !isProcessAlive(first.pid));
+    assert.equal(await findRunningHub(here.dataDir), undefined);
+    // The hub keeps its port even if the setting has changed.
+    const again = await ensureLocalHub({ ...here, port: port + 1 });
+    assert.equal(again.port, first.port);
+    assert.notEqual(again.pid, first.pid);
+    assert.equal(await readHubText(here.dataDir, 'admin.token'), token);
+  });
+
+  it('does not mistake another process on the same port for the hub', async () => {
+    const { port, free } = await occupy();
+    await free();
+    const here = options(port);
+    const hub = await ensureLocalHub(here);
+    const file = path.join(here.dataDir, 'hub.json');
+    const honest = fs.readFileSync(file, 'utf8');
+    fs.writeFileSync(file, honest.replace(hub.nonce, 'another-nonce'));
+    const found = await findRunningHub(here.dataDir);
+    fs.writeFileSync(file, honest);
+    assert.equal(found, undefined);
+    assert.equal((await findRunningHub(here.dataDir))?.pid, hub.pid);
+  });
+
+  it('is recognized by its key when a project connects', async () => {
+    const here = options((await occupy().then(async (it) => (await it.free(), it))).port);
+    const project = makeProject();
+    const hub = await ensureLocalHub(here);
+    const adminToken = (await readHubText(here.dataDir, 'admin.token')) ?? '';
+    await register(project.paths, project.env, {
+      ...{ address: hub.address, adminToken, project: 'alpha', client: 'ada@laptop' },
+    });
+    assert.equal((await readConnection(project.paths, project.env))?.trust, hub.trust);
+  });
+
+  it('leaves launchers "ctx" and "ctx-hub" that need nothing but the editor’s own Node', async function () {
+    if (process.platform === 'win32') this.skip();
+    const here = options((await occupy().then(async (it) => (await it.free(), it))).port);
+    await ensureLocalHub(here);
+    for (const name of ['ctx', 'ctx-hub']) {
+      const launcher = path.join(here.home, 'bin', here.version, name);
+      const version = execFileSync(launcher, ['--version'], { env: { PATH: '/usr/bin:/bin' }, encoding: 'utf8' });
+      assert.match(version, /^\d+\.\d+\.\d+/);
+    }
+  });
+
+  it('reports when there is no hub to stop', async () => {
+    const here = options(9900);
+    assert.equal(await stopLocalHub(here), false);
+  });
+});

@@ -1,0 +1,126 @@
+/** Feed and status bar text for each project state. */
+import assert from 'node:assert/strict';
+import { HubError } from '../../../../core/base/errors';
+import type { SyncPhase, SyncSnapshot } from '../../../../core/sync/sync-state';
+import { contextFile } from '../../../../extension/language/context-file';
+import { lensTitle } from '../../../../extension/language/share-states';
+import {
+  cachedNote,
+  FEED_STATES,
+  feedState,
+  phaseWords,
+  statusText,
+  type ConnectionFacts,
+  type ProjectStatus,
+} from '../../../../extension/project/connection-status';
+
+const digest = '0.AAAAAAAAAAAAAAAAAAAAAA';
+
+function connected(
+  phase: SyncPhase,
+  more: Partial<SyncSnapshot> = {},
+  facts: Partial<ConnectionFacts> = {},
+): ProjectStatus {
+  const sync = {
+    phase,
+    address: 'h:1',
+    cursor: { sequence: 3, digest },
+    head: { sequence: 10, digest },
+    outbox: 0,
+  };
+  const types = ['decision'] as const;
+  const connection = {
+    ...{ address: 'h:1', project: 'alpha', client: 'ada@pc', hubId: 'x', isLocal: false, types },
+    ...facts,
+  };
+  return { kind: 'connected', connection, sync: { ...sync, ...more } };
+}
+
+const foreign: ProjectStatus = { kind: 'foreign', reason: 'another key' };
+const none: ProjectStatus = { kind: 'noContext' };
+const NOTHING = { fresh: 0, waiting: 0 };
+
+describe('feed state', () => {
+  it('maps each connection status to a state', () => {
+    const cases: readonly (readonly [ProjectStatus[], string])[] = [
+      [[], 'noFolder'],
+      [[none], 'noContext'],
+      [[{ kind: 'notConnected' }], 'notConnected'],
+      [[foreign], 'foreign'],
+      [[connected('connecting')], 'connecting'],
+      [[connected('replaying')], 'connecting'],
+      [[connected('live')], 'empty'],
+      [[connected('live', {}, { types: [] })], 'nothingSubscribed'],
+      [[connected('waiting')], 'unreachable'],
+      [[connected('waiting', {}, { types: [] })], 'unreachable'],
+      [[connected('waiting', {}, { isLocal: true })], 'localUnreachable'],
+      [[connected('stopped', { lastError: new HubError('unauthenticated', 'revoked') })], 'refused'],
+      [[connected('stopped', { address: undefined, lastError: new HubError('disk_full', 'full') })], 'notStarted'],
+    ];
+    for (const [statuses, state] of cases) assert.equal(feedState(statuses, true), state);
+  });
+
+  it('is untrusted in Restricted Mode, unless there is no .context folder', () => {
+    assert.equal(feedState([{ kind: 'notConnected' }], false), 'untrusted');
+    assert.equal(feedState([none], false), 'noContext');
+  });
+
+  it('uses the healthiest of several projects', () => {
+    assert.equal(feedState([none, foreign, connected('live')], true), 'empty');
+    assert.equal(feedState([foreign, connected('waiting')], true), 'unreachable');
+  });
+});
+
+describe('the note above cached entries', () => {
+  it('is absent while syncing, and otherwise explains why syncing stopped', () => {
+    const silent = FEED_STATES.filter((state) => cachedNote(state) === undefined);
+    assert.deepEqual(silent, ['filtered', 'filling', 'empty', 'connecting']);
+    assert.match(cachedNote('nothingSubscribed') ?? '', /No subscriptions/);
+    assert.match(cachedNote('untrusted') ?? '', /Restricted Mode/);
+    assert.match(cachedNote('localUnreachable') ?? '', /unreachable/);
+  });
+});
+
+describe('status item', () => {
+  it('is hidden without a .context folder', () => {
+    assert.equal(statusText(undefined, true, NOTHING), undefined);
+    assert.equal(statusText(none, true, NOTHING), undefined);
+  });
+
+  it('shows the status and the new and pending counts', () => {
+    assert.equal(statusText(connected('live'), true, NOTHING)?.text, '$(broadcast) ctx Hub');
+    assert.equal(statusText(connected('live'), true, { fresh: 3, waiting: 0 })?.text, '$(broadcast) ctx Hub · 3 new');
+    assert.equal(statusText(connected('replaying'), true, NOTHING)?.text, '$(sync~spin) ctx Hub');
+    assert.deepEqual(statusText(connected('waiting'), true, { fresh: 1, waiting: 2 }), {
+      text: '$(cloud) ctx Hub · 1 new · 2 pending',
+      problem: true,
+    });
+    assert.equal(phaseWords(connected('waiting', { retryInMs: 1_200 })), 'unreachable, retrying in 2s');
+    assert.match(phaseWords(connected('live', { waitsForApproval: true })), /operator approval/);
+    assert.match(phaseWords(foreign), /another key/);
+    assert.equal(phaseWords(connected('stopped')), 'access denied by the hub');
+    assert.match(phaseWords(connected('stopped', { address: undefined })), /can't access local files/);
+  });
+});
+
+describe('state of a local entry', () => {
+  it('distinguishes unshared, shared, edited, pending and rejected entries', () => {
+    const shared = { kind: 'shared', id: 'a', sequence: 12, sha256: 'aa' } as const;
+    assert.equal(lensTitle(undefined, 'aa'), 'Share');
+    assert.equal(lensTitle(shared, 'aa'), 'Shared as #12');
+    assert.equal(lensTitle(shared, 'bb'), 'Share again · changed since #12');
+    assert.equal(lensTitle({ kind: 'pending', sha256: 'aa' }, 'bb'), 'Pending');
+    assert.equal(lensTitle({ kind: 'refused', reason: 'too large' }, 'aa'), 'Share again · rejected');
+  });
+});
+
+describe('context files', () => {
+  it('are classified as source, mirror or archive', () => {
+    assert.deepEqual(contextFile('/p/.context/DECISIONS.md'), { root: '/p', type: 'decision', role: 'truth' });
+    assert.equal(contextFile('/p/.context/hub/tasks.md')?.role, 'mirror');
+    assert.equal(contextFile('/p/.context/archive/decisions-2026.md')?.role, 'archive');
+    assert.equal(contextFile('C:\\p\\.context\\LEARNINGS.md')?.type, 'learning');
+    assert.equal(contextFile('/p/.context/NOTES.md'), undefined);
+    assert.equal(contextFile('/p/DECISIONS.md'), undefined);
+  });
+});

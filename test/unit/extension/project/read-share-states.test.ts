@@ -1,0 +1,48 @@
+/** The share state of local entries that have several versions. */
+import assert from 'node:assert/strict';
+import type { PublishedEntry } from '../../../../core/entry/entry';
+import { HubError } from '../../../../core/base/errors';
+import { Outbox } from '../../../../core/client/publish/outbox';
+import { readShares } from '../../../../extension/project/read-share-states';
+import { removeTempDirs } from '../../../support/processes';
+import { makeProject } from '../../../support/test-project';
+
+const entry = (id: string, supersedes?: string): PublishedEntry => ({
+  id,
+  type: 'decision',
+  content: `Version ${id}`,
+  timestamp: `2026-01-0${id.length}T00:00:00Z`,
+  ...(supersedes === undefined ? {} : { supersedes }),
+});
+
+describe('local entry share states', () => {
+  after(removeTempDirs);
+
+  it('follow the latest version, whether it is shared, pending or rejected', async () => {
+    const { folder } = makeProject();
+    const outbox = new Outbox(folder);
+    const [first, second, third, fourth] = [
+      entry('a'),
+      entry('bb', 'a'),
+      entry('ccc', 'bb'),
+      entry('dddd', 'bb'),
+    ] as const;
+    /** The entry's state and share date, looked up by its ID in the file. */
+    const now = async (): Promise<readonly unknown[]> => {
+      const { states, times } = await readShares(folder);
+      return [states['a']?.kind, times['a']?.slice(0, 10)];
+    };
+    const share = (each: PublishedEntry, sequence: number): Promise<void> =>
+      outbox.settle({ shared: [{ entry: each, sequence, duplicate: false }], rejected: [] });
+    await share(first, 1);
+    await share(second, 2);
+    assert.deepEqual(await now(), ['shared', '2026-01-02']);
+    await outbox.add([third]);
+    assert.deepEqual(await now(), ['pending', '2026-01-03']);
+    await outbox.settle({ shared: [], rejected: [{ entry: third, error: new HubError('invalid', 'No.') }] });
+    assert.deepEqual(await now(), ['refused', '2026-01-03']);
+    // A corrected version replaces the rejected one.
+    await share(fourth, 3);
+    assert.deepEqual(await now(), ['shared', '2026-01-04']);
+  });
+});
