@@ -3,10 +3,10 @@ import type { Command } from 'commander';
 import { ENTRY_TYPES } from '../core/entry/entry';
 import { HubError } from '../core/base/errors';
 import type { CommandContext } from './commands/command-context';
-import { connectionProgram } from './commands/connection/program';
-import { hubBundle } from './common/bundles';
+import { createConnectionProgram } from './commands/connection/program';
+import { loadHubBundle } from './common/bundles';
 import { addCommand } from './common/output';
-import { wordsOf } from './common/command-aliases';
+import { expandAlias } from './common/command-aliases';
 
 interface Word {
   readonly word: string;
@@ -33,7 +33,7 @@ function valuesOf(argument: string): readonly string[] {
 function placesOf(command: Command, path = '', others: ReadonlyMap<string, Command> = new Map()): Place[] {
   const below = command.commands.map((each) => ({ each, whole: others.get(each.name()) ?? each }));
   const words = below.map(({ each, whole }) => {
-    const described = wordsOf(each.name()) === undefined ? each : whole;
+    const described = expandAlias(each.name()) === undefined ? each : whole;
     return { word: each.name(), description: plain(described.description()) };
   });
   const values = command.registeredArguments.slice(0, 1).flatMap((argument) => valuesOf(argument.name()));
@@ -152,11 +152,11 @@ export function addTo(program: Command, context: CommandContext): void {
         const known = Object.keys(SCRIPTS).join(', ');
         throw new HubError('usage', `"${shell}" is not a supported shell. Supported are: ${known}.`);
       }
-      const connection = connectionProgram(context);
-      const short = connection.commands.filter((each) => wordsOf(each.name()) !== undefined);
+      const connection = createConnectionProgram(context);
+      const short = connection.commands.filter((each) => expandAlias(each.name()) !== undefined);
       const others = [
         ['connection', connection],
-        ['hub', hubBundle().commands(context.io)],
+        ['hub', loadHubBundle().commands(context.io)],
       ] as const;
       const whole = new Map([...others, ...short.map((each) => [each.name(), each] as const)]);
       context.io.stdout(`${script(placesOf(program, '', whole)).join('\n')}\n`);

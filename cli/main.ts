@@ -3,7 +3,7 @@
 import type { Program } from '../core/base/program-io';
 import { loadCommands } from './code-cache';
 import type * as Commands from './run';
-import { hubBundle, serveAgents } from './common/bundles';
+import { loadHubBundle, runMcpServer } from './common/bundles';
 
 declare const CTX_VERSION: string;
 
@@ -15,8 +15,8 @@ export const run: Program = (argv, io) => (loaded ??= commands()).run(argv, io);
 
 /** A hub and an agent's server run for long, and should not keep the other commands in their memory. */
 function start(argv: readonly string[]): Promise<number> {
-  if (argv[0] === 'hub') return hubBundle().program(argv.slice(1));
-  if (argv.join(' ') === 'mcp' && !process.stdin.isTTY) return serveAgents();
+  if (argv[0] === 'hub') return loadHubBundle().program(argv.slice(1));
+  if (argv.join(' ') === 'mcp' && !process.stdin.isTTY) return runMcpServer();
   return commands(argv[0]).run(argv);
 }
 

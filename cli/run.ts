@@ -1,11 +1,11 @@
 /** The command line: maps arguments to commands, and errors to exit codes. Each command initializes only its own modules. */
 import type { Command } from 'commander';
-import { explainFailure, newProgram } from '../core/command-line/program';
-import { processIo } from '../core/machine/terminal/process-io';
+import { printError, createProgram } from '../core/command-line/program';
+import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { ProgramIo } from '../core/base/program-io';
 import type { CommandContext } from './commands/command-context';
-import { hubBundle } from './common/bundles';
-import { describeShortCommands, wordsOf } from './common/command-aliases';
+import { loadHubBundle } from './common/bundles';
+import { addAliasHelp, expandAlias } from './common/command-aliases';
 
 declare const CTX_VERSION: string;
 
@@ -45,34 +45,34 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
 ];
 
 async function programFor(first: string, context: CommandContext): Promise<Command> {
-  const program = newProgram('ctx', 'Share what a project learns with other projects, through a hub.', context.io)
+  const program = createProgram('ctx', 'Share what a project learns with other projects, through a hub.', context.io)
     .version(CTX_VERSION)
     .addHelpText('after', EXAMPLES);
   const wanted = MODULES.filter(([words]) => words.includes(first));
   for (const [, load] of wanted.length === 0 ? MODULES : wanted) (await load()).addTo(program, context);
   // Only for the list of commands in --help. Other programs run these commands.
-  describeShortCommands(program);
+  addAliasHelp(program);
   program.command('connection').description('connect this project to a hub, share and receive entries');
   program.command('hub').description('run and manage a hub');
   return program;
 }
 
-export async function run(argv: readonly string[], io: ProgramIo = processIo()): Promise<number> {
+export async function run(argv: readonly string[], io: ProgramIo = createProcessIo()): Promise<number> {
   const words = argv[0] === 'help' ? [...argv.slice(1), '--help'] : [...argv];
   const [first = '', ...rest] = words;
   const context: CommandContext = { io, version: CTX_VERSION, exit: { code: 0 }, run };
   try {
-    if (first === 'hub') return await hubBundle().program(rest, io);
+    if (first === 'hub') return await loadHubBundle().program(rest, io);
     if (first === 'merge-file')
-      return (await import('../core/client/project/git-merge-driver')).mergeFiles(rest, io.cwd);
-    const short = first === 'connection' ? [] : wordsOf(first);
+      return (await import('../core/client/project/git-merge-driver')).runMergeDriver(rest, io.cwd);
+    const short = first === 'connection' ? [] : expandAlias(first);
     if (short === undefined) await (await programFor(first, context)).parseAsync(words, { from: 'user' });
     else {
-      const { connectionProgram } = await import('./commands/connection/program');
-      await connectionProgram(context).parseAsync([...short, ...rest], { from: 'user' });
+      const { createConnectionProgram } = await import('./commands/connection/program');
+      await createConnectionProgram(context).parseAsync([...short, ...rest], { from: 'user' });
     }
     return context.exit.code;
   } catch (error) {
-    return explainFailure(error, io);
+    return printError(error, io);
   }
 }

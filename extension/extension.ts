@@ -1,20 +1,20 @@
 /** The extension entry point: creates the services and wires them together. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { messageOf } from '../core/base/errors';
-import { AgentServers, firstOffers } from './commands/agents';
+import { getErrorMessage } from '../core/base/errors';
+import { AgentServers, showFirstRunOffers } from './commands/agents';
 import type { App } from './commands/app';
-import { commandTable } from './commands/command-table';
+import { createCommandTable } from './commands/command-table';
 import { provideDocuments } from './feed/entry-document-provider';
 import { FeedController } from './feed/feed-controller';
 import { FeedView } from './feed/feed-view';
 import { HubService } from './hub/hub-service';
 import { LanguageService } from './language/client';
 import type { Project } from './project/project';
-import { Projects } from './project/projects';
+import { WorkspaceProjects } from './project/projects';
 import { StatusBar } from './project/status-bar';
 import { Sharing } from './share/sharing';
-import { registerCommands, setContext, watch } from './common/vscode-helpers';
+import { registerCommands, setContext, watchFolder } from './common/vscode-helpers';
 
 declare const CTX_VERSION: string;
 
@@ -27,7 +27,7 @@ export interface ExtensionParts extends Pick<App, 'view' | 'projects'> {
 let closing: (() => Promise<unknown>) | undefined;
 
 /** Updates the context keys that control which menu items are shown. */
-function setConditions({ all }: Projects): void {
+function setConditions({ all }: WorkspaceProjects): void {
   const set = (key: `ctxHub.${string}`, test: (project: Project) => boolean): void => setContext(key, all.some(test));
   set('ctxHub.hasContext', ({ status }) => status.kind !== 'noContext');
   set('ctxHub.connected', ({ connection }) => connection !== undefined);
@@ -39,7 +39,7 @@ function followLocalHub({ context, hub, projects }: App): void {
   const reconnect = async (): Promise<void> => {
     if ((await hub.find()) !== undefined) await projects.refreshAll();
   };
-  context.subscriptions.push(watch(hub.dataDir, 'hub.json', reconnect));
+  context.subscriptions.push(watchFolder(hub.dataDir, 'hub.json', reconnect));
   projects.onDidChange((project) => {
     const { status } = project ?? {};
     const isLocal = status?.kind === 'connected' && status.connection.isLocal;
@@ -60,7 +60,7 @@ async function wakeLocalHub({ hub, projects, log }: App): Promise<void> {
     if (running !== undefined) void hub.offerRestart(running);
     else if ((await hub.startOnDemand()) !== undefined) await projects.refreshAll();
   } catch (error) {
-    log.error(`failed to start the local hub: ${messageOf(error)}`);
+    log.error(`failed to start the local hub: ${getErrorMessage(error)}`);
   }
 }
 
@@ -68,7 +68,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const { subscriptions, workspaceState, extensionPath } = context;
   const log = vscode.window.createOutputChannel('ctx Hub', { log: true });
   const hub = new HubService(context, log, CTX_VERSION);
-  const projects = new Projects(log, hub);
+  const projects = new WorkspaceProjects(log, hub);
   const sharing = new Sharing(hub, workspaceState, log, projects);
   const statusBar = new StatusBar(projects);
   const view = new FeedView(projects, (count) => statusBar.showNew(count));
@@ -79,8 +79,8 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   projects.onDidChange((project) => {
     setConditions(projects);
     if (project === undefined) return;
-    void language.tell({ root: project.paths.root, project: project.origin, states: project.shares.states });
-    void firstOffers(app, project);
+    void language.notifyShares({ root: project.paths.root, project: project.origin, states: project.shares.states });
+    void showFirstRunOffers(app, project);
   });
   closing = () => Promise.all([projects.close(), language.close()]);
   followLocalHub(app);
@@ -93,7 +93,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   };
   subscriptions.push(
     ...[log, projects, view, statusBar, language, provideDocuments(projects), agentServers.register()],
-    registerCommands(commandTable(app), log),
+    registerCommands(createCommandTable(app), log),
     vscode.window.registerUriHandler({ handleUri }),
     vscode.workspace.onDidGrantWorkspaceTrust(trusted),
   );

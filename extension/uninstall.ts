@@ -3,12 +3,12 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { ctxHome } from '../core/machine/files/platform';
-import { readStarted } from './hub/bundle-copy';
+import { readStartedHub } from './hub/bundle-copy';
 import { readHubFile } from '../core/machine/local-hub/hub-file';
 
 const home = ctxHome(process.env);
 try {
-  const started = readStarted(home);
+  const started = readStartedHub(home);
   // The user may have started another hub since.
   if (started !== undefined && readHubFile(started.dataDir)?.nonce === started.nonce) {
     const args = [path.join(__dirname, 'ctx.js'), 'hub', 'stop', '--data-dir', started.dataDir];

@@ -1,12 +1,12 @@
 /** Every `ctx hub …` command: arguments in, exit code out. This is the entry point of the `hub.js` bundle. */
 import type { Command } from 'commander';
-import { explainFailure, newProgram } from '../core/command-line/program';
-import { processIo } from '../core/machine/terminal/process-io';
+import { printError, createProgram } from '../core/command-line/program';
+import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { ProgramIo } from '../core/base/program-io';
-import type { CommandContext } from './commands/command-helpers';
+import type { HubCommandContext } from './commands/command-helpers';
 import { addBackupCommand } from './commands/backup';
 import { addClientCommands } from './commands/client';
-import { addImportCommand, addRejectedCommand } from './commands/import';
+import { addHubImportCommand, addRejectedCommand } from './commands/import';
 import { addMarkCommands } from './commands/redact-and-hide';
 import { addMoveCommand } from './commands/move-to-postgres';
 import { addPeerCommands } from './commands/peer';
@@ -14,9 +14,9 @@ import { addPeopleCommands } from './commands/people';
 import { addRepairCommands } from './commands/repair';
 import { addRestoreCommand } from './commands/restore';
 import { addStartCommand, addStopCommand } from './commands/start';
-import { addStatusCommand } from './commands/status';
-import { addOpenCommand, addTokenCommands } from './commands/token';
-import { valueFromEnvironment } from './config/config';
+import { addHubStatusCommand } from './commands/status';
+import { addHubOpenCommand, addTokenCommands } from './commands/token';
+import { readFlagFromEnv } from './config/config';
 
 declare const CTX_VERSION: string;
 
@@ -24,18 +24,18 @@ function readEnvironment(command: Command, { env }: ProgramIo): void {
   for (const option of command.options) {
     const name = option.attributeName();
     if (command.getOptionValueSource(name) === 'cli') continue;
-    const value = valueFromEnvironment(option, env);
+    const value = readFlagFromEnv(option, env);
     if (value !== undefined) command.setOptionValueWithSource(name, value, 'env');
   }
 }
 
 /** In the order of the help. */
-const COMMANDS: readonly ((hub: Command, context: CommandContext) => void)[] = [
+const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] = [
   addStartCommand,
   addStopCommand,
-  addStatusCommand,
+  addHubStatusCommand,
   addPeopleCommands,
-  addOpenCommand,
+  addHubOpenCommand,
   addClientCommands,
   addTokenCommands,
   addRepairCommands,
@@ -43,13 +43,13 @@ const COMMANDS: readonly ((hub: Command, context: CommandContext) => void)[] = [
   addBackupCommand,
   addRestoreCommand,
   addMoveCommand,
-  addImportCommand,
+  addHubImportCommand,
   addPeerCommands,
   addRejectedCommand,
 ];
 
-function buildProgram(context: CommandContext): Command {
-  const hub = newProgram(
+function buildProgram(context: HubCommandContext): Command {
+  const hub = createProgram(
     'ctx hub',
     'Run and manage a hub: the server through which projects share entries.',
     context.io,
@@ -58,13 +58,13 @@ function buildProgram(context: CommandContext): Command {
   return hub.hook('preAction', (_, command) => readEnvironment(command, context.io));
 }
 
-export async function program(argv: readonly string[], io: ProgramIo = processIo()): Promise<number> {
-  const context: CommandContext = { io, version: CTX_VERSION, argv, exit: { code: 0 } };
+export async function program(argv: readonly string[], io: ProgramIo = createProcessIo()): Promise<number> {
+  const context: HubCommandContext = { io, version: CTX_VERSION, argv, exit: { code: 0 } };
   try {
     await buildProgram(context).parseAsync([...argv], { from: 'user' });
     return context.exit.code;
   } catch (error) {
-    return explainFailure(error, io);
+    return printError(error, io);
   }
 }
 

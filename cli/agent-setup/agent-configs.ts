@@ -1,7 +1,7 @@
 /** What each agent reads, and in which format. Another agent is another row. */
-import { type ConfigValue, ELEMENT } from './config-edit';
+import { type ConfigValue, ANY_ELEMENT } from './config-edit';
 
-export interface ConfigFile {
+export interface AgentConfigFile {
   /** JSON with comments, unless this says otherwise. A comment in `strict` JSON is refused, in `plain` JSON warned of. */
   readonly format?: 'strict' | 'plain' | 'toml' | 'yaml' | 'script';
   readonly values: readonly ConfigValue[];
@@ -13,7 +13,7 @@ export interface Agent {
   readonly title: string;
   /** Files and folders that show that it is used; `~/` is the user's home. Without any, `--install` leaves it out. */
   readonly signs: readonly string[];
-  readonly files: Readonly<Record<string, ConfigFile>>;
+  readonly files: Readonly<Record<string, AgentConfigFile>>;
   /** Where it looks for instructions: the first of these that exists. The last one is created. */
   readonly reads: readonly string[];
   /** Whether it runs hooks in the user's login shell, which may have another PATH. */
@@ -26,7 +26,7 @@ export interface Agent {
 const SERVER = { command: 'ctx', args: ['mcp'] };
 const PLAIN_HOOK = 'ctx agent --hook';
 /** Finds any of our hooks in a file, also with a path before it. */
-export const HOOK = /ctx\S* agent --hook/;
+export const HOOK_PATTERN = /ctx\S* agent --hook/;
 const PROMPT_HOOK = `${PLAIN_HOOK} --prompt`;
 
 /** Committed, so it is silent where `ctx` is missing. It never changes: agents ask to trust a changed text again. */
@@ -36,21 +36,21 @@ const server = (key = 'mcpServers', value: object = SERVER): ConfigValue => ({ p
 
 /** In the format of Claude Code, which others have copied. */
 const atStart = (event: string, more: object = {}): ConfigValue => ({
-  path: ['hooks', event, ELEMENT, 'hooks', ELEMENT],
+  path: ['hooks', event, ANY_ELEMENT, 'hooks', ANY_ELEMENT],
   value: { type: 'command', command: quiet(PLAIN_HOOK), ...more },
   earlier: { type: 'command', command: PLAIN_HOOK },
 });
 const onPrompt = (event: string, more: object): ConfigValue => ({
-  path: ['hooks', event, ELEMENT, 'hooks', ELEMENT],
+  path: ['hooks', event, ANY_ELEMENT, 'hooks', ANY_ELEMENT],
   value: { type: 'command', command: quiet(PROMPT_HOOK), ...more },
 });
 
 /** In the format of Cursor and of GitHub. */
-const flatHooks = (format: string, more: object = {}): ConfigFile => ({
+const flatHooks = (format: string, more: object = {}): AgentConfigFile => ({
   frame: { version: 1 },
   values: [
     {
-      path: ['hooks', 'sessionStart', ELEMENT],
+      path: ['hooks', 'sessionStart', ANY_ELEMENT],
       value: { ...more, command: quiet(`${PLAIN_HOOK} --format ${format}`) },
     },
   ],
@@ -113,7 +113,7 @@ const TABLE = {
         format: 'strict',
         values: [
           {
-            path: ['ctx', 'SessionStart', ELEMENT],
+            path: ['ctx', 'SessionStart', ANY_ELEMENT],
             value: { type: 'command', command: quiet(`${PLAIN_HOOK} --format antigravity`), timeout: 10 },
           },
         ],
@@ -178,7 +178,7 @@ const TABLE = {
         frame: { version: 'v1' },
         values: [
           {
-            path: ['hooks', ELEMENT],
+            path: ['hooks', ANY_ELEMENT],
             value: {
               name: 'ctx',
               trigger: 'SessionStart',

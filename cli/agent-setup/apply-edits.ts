@@ -5,12 +5,12 @@ import path from 'node:path';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
-import { errnoOf, fileError } from '../../core/machine/files/file-errors';
-import { readPlainFile } from '../../core/machine/files/regular-file';
-import { ctxHome, type Env, makePrivateDir, userHome } from '../../core/machine/files/platform';
-import { jsonIn } from '../../core/base/try-parse-json';
-import type { Edit } from './config-edit';
-import { editOf, type Target } from './target-files';
+import { getErrno, toFileError } from '../../core/machine/files/file-errors';
+import { readRegularFile } from '../../core/machine/files/regular-file';
+import { ctxHome, type Env, createPrivateDir, userHome } from '../../core/machine/files/platform';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import type { ConfigEdit } from './config-edit';
+import { createConfigEdit, type TargetFile } from './target-files';
 
 /**
  * What the files themselves do not tell: for a file with our server, the projects that it was written for. None, also
@@ -22,13 +22,13 @@ const ownersFile = (env: Env): string => ctxHome(env, 'agent-setup.json');
 
 async function readOwners(env: Env): Promise<z.infer<typeof OWNERS>> {
   const text = await fsp.readFile(ownersFile(env), 'utf8').catch(() => '');
-  return OWNERS.safeParse(jsonIn(text)).data ?? {}; // Without it, this is like a colleague's machine.
+  return OWNERS.safeParse(tryParseJson(text)).data ?? {}; // Without it, this is like a colleague's machine.
 }
 
 /** @param owners `undefined` forgets the place */
 async function noteOwners(place: string, owners: readonly string[] | undefined, env: Env): Promise<void> {
   const text = JSON.stringify({ ...(await readOwners(env)), [place]: owners });
-  if (text !== '{}') return makePrivateDir(ctxHome(env)).then(() => writeFileAtomic(ownersFile(env), text));
+  if (text !== '{}') return createPrivateDir(ctxHome(env)).then(() => writeFileAtomic(ownersFile(env), text));
   await fsp.rm(ownersFile(env), { force: true });
   await fsp.rmdir(ctxHome(env)).catch(() => undefined);
 }
@@ -56,13 +56,13 @@ async function realPlace(file: string): Promise<string> {
     return await fsp.realpath(file);
   } catch (error) {
     const parent = path.dirname(file);
-    if (errnoOf(error) !== 'ENOENT' || parent === file) throw fileError(error, 'read', file);
+    if (getErrno(error) !== 'ENOENT' || parent === file) throw toFileError(error, 'read', file);
     return path.join(await realPlace(parent), path.basename(file));
   }
 }
 
 /** A repository could otherwise make us write anywhere. @throws HubError `cannot_create` */
-async function placeOf({ file, inProject }: Target, root: string): Promise<string> {
+async function placeOf({ file, inProject }: TargetFile, root: string): Promise<string> {
   const place = await realPlace(file);
   const way = path.relative(await realPlace(root), place);
   if (!inProject || !(way.startsWith('..') || path.isAbsolute(way))) return place;
@@ -76,7 +76,7 @@ const BYTE_ORDER_MARK = '\u00EF\u00BB\u00BF';
 const UTF_16 = /^(?:\u00FF\u00FE|\u00FE\u00FF)/;
 
 /** The next text of the file, after the byte order mark, which stays at the start. @throws HubError `bad_data` */
-function edited(bytes: string | undefined, { put, take }: Edit, install: boolean): string | undefined {
+function edited(bytes: string | undefined, { put, take }: ConfigEdit, install: boolean): string | undefined {
   if (bytes !== undefined && UTF_16.test(bytes)) throw new HubError('bad_data', 'it is UTF-16 text. Save it as UTF-8');
   const mark = bytes?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : '';
   const before = bytes?.slice(mark.length);
@@ -84,8 +84,8 @@ function edited(bytes: string | undefined, { put, take }: Edit, install: boolean
   return text === undefined ? undefined : mark + text;
 }
 
-export interface Change {
-  readonly target: Target;
+export interface ConfigChange {
+  readonly target: TargetFile;
   /** `undefined` when the file does not exist. */
   readonly before: string | undefined;
   readonly after: string | undefined;
@@ -105,24 +105,29 @@ interface SetupRequest {
 const SERVER_STAYS = 'its server stays, because it was written by hand or for another project';
 
 /** Whose the server in a file is. @returns its next owners, and the edit for `--uninstall` if the server has to stay */
-async function claim(target: Target, place: string, before: string | undefined, { root, env, install }: SetupRequest) {
+async function claim(
+  target: TargetFile,
+  place: string,
+  before: string | undefined,
+  { root, env, install }: SetupRequest,
+) {
   const { config = { values: [] }, looksInstalled = false } = target;
   const servers = config.values.filter(({ value }) => 'args' in value);
   if (servers.length === 0) return undefined;
-  const alone = editOf({ ...config, values: servers });
+  const alone = createConfigEdit({ ...config, values: servers });
   if (edited(before, alone, false) === before) return { owners: install ? [root] : undefined };
   const owners = (await readOwners(env))[place] ?? (looksInstalled ? [root] : []);
   const isOwner = owners.includes(root);
   const others = owners.filter((each) => each !== root && fs.existsSync(each));
   if (install) return { owners: owners.length === 0 ? [] : [...others, root], isOwner };
   if (owners.length > 0 && others.length === 0) return { isOwner };
-  const onlyHooks = editOf({ ...config, values: config.values.filter((each) => !servers.includes(each)) });
+  const onlyHooks = createConfigEdit({ ...config, values: config.values.filter((each) => !servers.includes(each)) });
   return { owners: others.length === 0 ? undefined : others, isOwner, onlyHooks };
 }
 
-async function change(target: Target, place: string, request: SetupRequest): Promise<Change> {
+async function change(target: TargetFile, place: string, request: SetupRequest): Promise<ConfigChange> {
   const { install, dryRun, env } = request;
-  const { bytes, stats } = (await readPlainFile(place)) ?? {};
+  const { bytes, stats } = (await readRegularFile(place)) ?? {};
   // latin1 preserves every byte of a file in any encoding.
   const before = bytes?.toString('latin1');
   const dir = path.dirname(place);
@@ -140,14 +145,14 @@ async function change(target: Target, place: string, request: SetupRequest): Pro
     if (!dryRun && server !== undefined) await noteOwners(place, server.owners, env).catch(() => undefined);
     return { target, before, after, wasSetUp, doubt: why && `${target.file}: ${why}.` };
   } catch (error) {
-    if (!(error instanceof HubError) || error.code !== 'bad_data') throw fileError(error, 'write', target.file);
+    if (!(error instanceof HubError) || error.code !== 'bad_data') throw toFileError(error, 'write', target.file);
     throw new HubError('bad_data', `Cannot use ${target.file}: ${error.message}.`, { cause: error });
   }
 }
 
 /** Continues with the other files when one cannot be changed. @returns what became of each file, or why nothing did */
-export async function setUpAgents(targets: readonly Target[], request: SetupRequest) {
-  const files: Change[] = [];
+export async function applyAgentEdits(targets: readonly TargetFile[], request: SetupRequest) {
+  const files: ConfigChange[] = [];
   const problems: HubError[] = [];
   const seen = new Set<string>();
   for (const target of targets) {

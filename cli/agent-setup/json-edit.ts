@@ -5,24 +5,32 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { getNodeValue, parseTree, printParseErrorCode, type Node, type ParseError } from 'jsonc-parser';
-import { type ConfigFile, HOOK } from './agent-configs';
-import { type ConfigValue, type Edit, ELEMENT, eolOf, isOurs, refuse, type Step } from './config-edit';
+import { type AgentConfigFile, HOOK_PATTERN } from './agent-configs';
+import {
+  type ConfigValue,
+  type ConfigEdit,
+  ANY_ELEMENT,
+  detectEol,
+  isOurs,
+  failManualEdit,
+  type JsonPathStep,
+} from './config-edit';
 
-function wrapped([step, ...rest]: readonly Step[], value: unknown): unknown {
+function wrapped([step, ...rest]: readonly JsonPathStep[], value: unknown): unknown {
   if (step === undefined) return value;
-  return step === ELEMENT ? [wrapped(rest, value)] : { [step]: wrapped(rest, value) };
+  return step === ANY_ELEMENT ? [wrapped(rest, value)] : { [step]: wrapped(rest, value) };
 }
 
 /** Formats a value on one line, with spaces as people write it: `{ "a": ["b"] }`. */
-export function onOneLine(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(onOneLine).join(', ')}]`;
+export function formatInlineJson(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(formatInlineJson).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  const members = Object.entries(value).map(([key, each]) => `${JSON.stringify(key)}: ${onOneLine(each)}`);
+  const members = Object.entries(value).map(([key, each]) => `${JSON.stringify(key)}: ${formatInlineJson(each)}`);
   return `{ ${members.join(', ')} }`;
 }
 
 /** The text of a new file. */
-export function newJson({ frame, values }: ConfigFile): string {
+export function renderJsonConfig({ frame, values }: AgentConfigFile): string {
   const whole = values.map(({ path, value }) => wrapped(path, value) as Record<string, unknown>);
   const merged: Record<string, unknown> = { ...frame };
   for (const [name, value] of whole.flatMap((each) => Object.entries(each))) {
@@ -50,7 +58,7 @@ function parse(text: string): Node | undefined {
   // A file that is empty, or has only comments, counts as an empty object.
   if (root === undefined && skipBlank(text, 0) === text.length) return undefined;
   if (first === undefined) return root;
-  throw refuse(`it is not valid JSON: ${printParseErrorCode(first.error)} at ${placeIn(text, first.offset)}`);
+  throw failManualEdit(`it is not valid JSON: ${printParseErrorCode(first.error)} at ${placeIn(text, first.offset)}`);
 }
 
 function whyNotStrict(text: string): string | undefined {
@@ -69,9 +77,9 @@ interface Member {
 }
 
 /** The members that match a step. The last one comes first, because it counts when a name occurs twice. */
-function members(container: Node, step: Step): readonly Member[] {
+function members(container: Node, step: JsonPathStep): readonly Member[] {
   const children = container.children ?? [];
-  if (step === ELEMENT) return isList(container) ? children.map((item) => ({ item, value: item })) : [];
+  if (step === ANY_ELEMENT) return isList(container) ? children.map((item) => ({ item, value: item })) : [];
   return children
     .flatMap((item) => {
       const [name, value] = item.children ?? [];
@@ -81,7 +89,7 @@ function members(container: Node, step: Step): readonly Member[] {
 }
 
 /** The members on the path to our value, from the outermost to the innermost; `undefined` if it is not there. */
-function wayTo(node: Node, [step, ...rest]: readonly Step[], ours: ConfigValue): readonly Member[] | undefined {
+function wayTo(node: Node, [step, ...rest]: readonly JsonPathStep[], ours: ConfigValue): readonly Member[] | undefined {
   if (step === undefined) return isOurs(getNodeValue(node), ours.value) ? [] : undefined;
   for (const member of members(node, step)) {
     const way = wayTo(member.value, rest, ours);
@@ -115,7 +123,7 @@ function insertFirst(text: string, container: Node, item: string): string {
   if (lineEnd !== undefined) {
     const unit = /^[ \t]+/m.exec(text)?.[0] ?? '  ';
     const indentation = first === undefined ? indentationAt(text, open) + unit : indentationAt(text, first.offset);
-    return splice(text, lineEnd, lineEnd, `${eolOf(text)}${indentation}${item}${first === undefined ? '' : ','}`);
+    return splice(text, lineEnd, lineEnd, `${detectEol(text)}${indentation}${item}${first === undefined ? '' : ','}`);
   }
   if (first !== undefined) return splice(text, first.offset, first.offset, `${item}, `);
   return splice(text, open, open, isList(container) ? ` ${item}` : item);
@@ -150,11 +158,11 @@ function removeItem(text: string, container: Node, item: Node): string {
  * The index of the outermost member that contains only our value, or -1 if the whole file does. A group of hooks
  * without a hook counts as empty, even if it has other properties.
  */
-function emptiedFrom(root: Node, way: readonly Member[], path: readonly Step[]): number {
+function emptiedFrom(root: Node, way: readonly Member[], path: readonly JsonPathStep[]): number {
   let at = way.length - 1;
   while (at > 0) {
     const container = way[at - 1]?.value;
-    if (container?.children?.length !== 1 && path[at - 1] !== ELEMENT) break;
+    if (container?.children?.length !== 1 && path[at - 1] !== ANY_ELEMENT) break;
     at--;
   }
   return at === 0 && root.children?.length === 1 ? -1 : at;
@@ -164,25 +172,26 @@ function putValue(text: string, ours: ConfigValue): string {
   const { path, value } = ours;
   const root = parse(text);
   if (root === undefined) {
-    const eol = eolOf(text);
-    const whole = onOneLine(wrapped(path, value));
+    const eol = detectEol(text);
+    const whole = formatInlineJson(wrapped(path, value));
     if (text === '' || text.endsWith('\n')) return text + whole + (text === '' ? '' : eol);
     return text + eol + whole;
   }
   if (wayTo(root, path, ours) !== undefined) return text;
   let container = root;
   for (const [depth, step] of path.entries()) {
-    const wanted = step === ELEMENT ? 'array' : 'object';
+    const wanted = step === ANY_ELEMENT ? 'array' : 'object';
     const place = path.slice(0, depth).map(String).join('.');
-    if (container.type !== wanted) throw refuse(`${place === '' ? 'its content' : `"${place}"`} is not an ${wanted}`);
-    const [there] = step === ELEMENT ? [] : members(container, step);
+    if (container.type !== wanted)
+      throw failManualEdit(`${place === '' ? 'its content' : `"${place}"`} is not an ${wanted}`);
+    const [there] = step === ANY_ELEMENT ? [] : members(container, step);
     if (there === undefined) {
-      const inner = onOneLine(wrapped(path.slice(depth + 1), value));
-      return insertFirst(text, container, step === ELEMENT ? inner : `${JSON.stringify(step)}: ${inner}`);
+      const inner = formatInlineJson(wrapped(path.slice(depth + 1), value));
+      return insertFirst(text, container, step === ANY_ELEMENT ? inner : `${JSON.stringify(step)}: ${inner}`);
     }
     container = there.value;
   }
-  throw refuse(`its "${path.map(String).join('.')}" is not the one that ctx writes. Rename or remove it`);
+  throw failManualEdit(`its "${path.map(String).join('.')}" is not the one that ctx writes. Rename or remove it`);
 }
 
 /** @returns `undefined` when the text contained only the value */
@@ -205,15 +214,15 @@ function takeValue(text: string, ours: ConfigValue): string | undefined {
 }
 
 /** @returns `undefined` when only our values are left, and the members that a new file needs */
-function takeAll(before: string, file: ConfigFile): string | undefined {
-  if (before.replaceAll('\r\n', '\n') === newJson(file)) return undefined;
+function takeAll(before: string, file: AgentConfigFile): string | undefined {
+  if (before.replaceAll('\r\n', '\n') === renderJsonConfig(file)) return undefined;
   let text: string | undefined = before;
   for (const value of file.values.toReversed()) text = text === undefined ? undefined : takeValue(text, value);
   const root = text === undefined || text === before || file.frame === undefined ? undefined : parse(text);
   return root !== undefined && isDeepStrictEqual(getNodeValue(root), file.frame) ? undefined : text;
 }
 
-export function jsonEdit(file: ConfigFile): Edit {
+export function createJsonEdit(file: AgentConfigFile): ConfigEdit {
   const older = file.values.flatMap(({ path, earlier }) => (earlier === undefined ? [] : [{ path, value: earlier }]));
   const withoutOlder = (text: string | undefined): string | undefined =>
     text === undefined || older.length === 0 ? text : takeAll(text, { values: older });
@@ -221,14 +230,14 @@ export function jsonEdit(file: ConfigFile): Edit {
   return {
     put(before) {
       const fault = file.format === 'strict' ? whyNotStrict(before ?? '') : undefined;
-      if (fault !== undefined) throw refuse(fault);
+      if (fault !== undefined) throw failManualEdit(fault);
       const text = withoutOlder(before);
-      return text === undefined ? newJson(file) : file.values.reduce(putValue, text);
+      return text === undefined ? renderJsonConfig(file) : file.values.reduce(putValue, text);
     },
     take,
     doubt(text) {
-      if (HOOK.test(take(text) ?? '')) return 'it has a hook with a changed command, which ctx leaves alone';
-      return file.format === 'plain' && HOOK.test(text) ? whyNotStrict(text) : undefined;
+      if (HOOK_PATTERN.test(take(text) ?? '')) return 'it has a hook with a changed command, which ctx leaves alone';
+      return file.format === 'plain' && HOOK_PATTERN.test(text) ? whyNotStrict(text) : undefined;
     },
   };
 }

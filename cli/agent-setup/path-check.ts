@@ -11,7 +11,7 @@ const MAX_LAUNCHER_LENGTH = 4096;
 export const START_TIMEOUT_MS = 15_000;
 
 /** The command that `ctx` runs, and whether it is ours: another program can have the same name. */
-export function commandOnPath(env: Env) {
+export function findCtxOnPath(env: Env) {
   const file = findCommand('ctx', env);
   if (file === undefined) return undefined;
   try {
@@ -26,14 +26,14 @@ export function commandOnPath(env: Env) {
 const foldersOf = ({ PATH = '' }: Env): readonly string[] => PATH.split(path.delimiter).filter((dir) => dir !== '');
 
 /** What agents get: only the terminals of VS Code have the editor's own copy on their PATH. */
-export function agentsEnv(env: Env): Env {
+export function getAgentEnv(env: Env): Env {
   const own = ctxHome(env, 'bin') + path.sep;
   const folders = foldersOf(env).filter((dir) => !path.resolve(dir, '.').concat(path.sep).startsWith(own));
   return { ...env, PATH: folders.join(path.delimiter) };
 }
 
 /** Whether this user may write the file, or create one in the folder. */
-export function mayWrite(place: string): boolean {
+export function canWrite(place: string): boolean {
   const { W_OK, X_OK } = fs.constants;
   try {
     fs.accessSync(place, fs.statSync(place).isDirectory() ? W_OK | X_OK : W_OK);
@@ -43,7 +43,7 @@ export function mayWrite(place: string): boolean {
   }
 }
 
-export const quoted = (text: string): string =>
+export const shellQuote = (text: string): string =>
   /^[\w./+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
 /** How to make this `ctx` available to agents. */
@@ -58,18 +58,18 @@ function cure(env: Env): string {
   const home = userHome(env);
   const usual = [path.join(home, '.local/bin'), path.join(home, 'bin'), '/usr/local/bin'];
   const folders = foldersOf(env);
-  const folder = usual.find((dir) => folders.includes(dir) && mayWrite(dir));
+  const folder = usual.find((dir) => folders.includes(dir) && canWrite(dir));
   const links = [
     ...(program === launcher || findCommand('node', env) !== undefined ? [] : [[process.execPath, 'node'] as const]),
     [program, 'ctx'] as const,
   ];
   const place = folder ?? '/usr/local/bin';
   const sudo = folder === undefined ? 'sudo ' : '';
-  return `Run: ${links.map(([from, name]) => `${sudo}ln -s ${quoted(from)} ${quoted(path.join(place, name))}`).join(' && ')}`;
+  return `Run: ${links.map(([from, name]) => `${sudo}ln -s ${shellQuote(from)} ${shellQuote(path.join(place, name))}`).join(' && ')}`;
 }
 
 /** The profile of a login shell may set another PATH, without the folders that nvm adds for terminals. */
-function obstacleAtLogin({ title }: Agent, env: Env) {
+function findLoginShellProblem({ title }: Agent, env: Env) {
   const options = { env, encoding: 'utf8', timeout: START_TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
   const { status, stdout } = spawnSync(env['SHELL'] ?? '/bin/sh', ['-lc', 'echo; echo "PATH=$PATH"'], options);
   const PATH = status === 0 ? /^PATH=(.*)$/m.exec(stdout)?.[1] : undefined;
@@ -78,11 +78,11 @@ function obstacleAtLogin({ title }: Agent, env: Env) {
 }
 
 /** Why agents cannot start `ctx`, and the cure; `undefined` if they can. @param atLogin an agent with a login shell */
-export function obstacleOnPath(env: Env, atLogin: Agent | undefined) {
-  const outside = agentsEnv(env);
-  const command = commandOnPath(outside);
+export function findPathProblem(env: Env, atLogin: Agent | undefined) {
+  const outside = getAgentEnv(env);
+  const command = findCtxOnPath(outside);
   if (command?.isOurs === true)
-    return atLogin === undefined || isWindows ? undefined : obstacleAtLogin(atLogin, outside);
+    return atLogin === undefined || isWindows ? undefined : findLoginShellProblem(atLogin, outside);
   if (command !== undefined) {
     const next = 'Put the folder of this ctx first on your PATH.';
     return { what: `agents start another program called ctx: ${command.file}`, next };

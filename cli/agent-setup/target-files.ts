@@ -6,17 +6,17 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { type Env, isWindows, userHome } from '../../core/machine/files/platform';
-import { type Agent, type AgentName, AGENTS, CLIENT_NAMES, type ConfigFile, HOOK } from './agent-configs';
-import { appendBlock, cutBlock, type Edit, eolOf, refuse } from './config-edit';
-import { jsonEdit } from './json-edit';
-import { tomlEdit } from './toml-edit';
+import { type Agent, type AgentName, AGENTS, CLIENT_NAMES, type AgentConfigFile, HOOK_PATTERN } from './agent-configs';
+import { appendBlock, removeBlock, type ConfigEdit, detectEol, failManualEdit } from './config-edit';
+import { createJsonEdit } from './json-edit';
+import { createTomlEdit } from './toml-edit';
 
 const MARK = 'ctx:agent';
 const BEGIN = `<!-- ${MARK} begin -->`;
 const END = `<!-- ${MARK} end -->`;
 const MAIN = 'AGENTS.md';
 
-export const POINTER = [
+export const INSTRUCTION_LINES = [
   BEGIN,
   "This project's decisions, learnings, conventions and tasks are in `.context/`. Before you start work, read what",
   '`ctx agent --include-hub --budget 4000` prints. Before a design choice, and when something unexpected happens,',
@@ -41,33 +41,36 @@ function findBlock(text: string): readonly [start: number, end: number] | undefi
   // Otherwise the text between the marks might not be ours.
   const whole = start !== -1 && start < end && start === text.lastIndexOf(BEGIN) && end === text.lastIndexOf(END);
   if (whole) return [start, end + END.length];
-  throw refuse(
+  throw failManualEdit(
     `its ctx block is damaged. Repair it by hand: it needs one "${BEGIN}" and one "${END}" after it, or neither`,
   );
 }
 
 function take(text: string): string | undefined {
   const [start, end] = findBlock(text) ?? [];
-  return start === undefined || end === undefined ? text : cutBlock(text, start, end);
+  return start === undefined || end === undefined ? text : removeBlock(text, start, end);
 }
 
-const blockEdit = (lines: readonly string[]): Edit => ({
+const blockEdit = (lines: readonly string[]): ConfigEdit => ({
   put(text) {
     const [start, end] = findBlock(text ?? '') ?? [];
     if (text === undefined || start === undefined) return appendBlock(text, lines);
     // Replaces an older text in its place.
-    return text.slice(0, start) + lines.join(eolOf(text.slice(start, end))) + text.slice(end);
+    return text.slice(0, start) + lines.join(detectEol(text.slice(start, end))) + text.slice(end);
   },
   take,
 });
 
-export const pointer = blockEdit(POINTER);
+export const instructionEdit = blockEdit(INSTRUCTION_LINES);
 
 /** Of an earlier version, in a file that no agent needs. */
-const superfluous: Edit = { put: (text) => (text === undefined ? undefined : take(text)), take };
+const superfluous: ConfigEdit = { put: (text) => (text === undefined ? undefined : take(text)), take };
 
 /** Instead of removing a block, brings it up to date. */
-export const updating = ({ put }: Edit): Edit => ({ put, take: (text) => (text.includes(MARK) ? put(text) : text) });
+export const asUpdateEdit = ({ put }: ConfigEdit): ConfigEdit => ({
+  put,
+  take: (text) => (text.includes(MARK) ? put(text) : text),
+});
 
 /** Every file that may have the block. */
 const FILES = [...new Set([MAIN, 'CLAUDE.md', ...CLIENT_NAMES.flatMap((name) => AGENTS[name].reads)])];
@@ -128,39 +131,46 @@ function placeOf(name: string, root: string, env: Env): string {
 }
 
 /** The agents that this project or this user has. */
-export function findClients(root: string, env: Env): readonly AgentName[] {
+export function detectAgents(root: string, env: Env): readonly AgentName[] {
   return CLIENT_NAMES.filter((name) => AGENTS[name].signs.some((sign) => fs.existsSync(placeOf(sign, root, env))));
 }
 
 /** A file to edit. */
-export interface Target {
+export interface TargetFile {
   /** The agents that read the file. None: all of them. */
   readonly readers: readonly Agent[];
   readonly file: string;
   /** False for a file in the user's home, which applies to all projects. */
   readonly inProject: boolean;
-  readonly edit: Edit;
-  readonly config?: ConfigFile;
+  readonly edit: ConfigEdit;
+  readonly config?: AgentConfigFile;
   /** Whether the project shows that `--install` has set up its readers, perhaps on another machine. */
   readonly looksInstalled?: boolean;
 }
 
-export const editOf = (config: ConfigFile): Edit => (config.format === 'toml' ? tomlEdit(config) : jsonEdit(config));
+export const createConfigEdit = (config: AgentConfigFile): ConfigEdit =>
+  config.format === 'toml' ? createTomlEdit(config) : createJsonEdit(config);
 
 /** The configuration files of these agents. A file that several of them read is there once. */
-export function configTargets(clients: readonly AgentName[], root: string, env: Env): readonly Target[] {
+export function findConfigTargets(clients: readonly AgentName[], root: string, env: Env): readonly TargetFile[] {
   const agents = clients.map((name) => AGENTS[name]);
   const isReleased = FILES.some((name) => RELEASED.test(read(root, name)));
-  const hasHook = ({ files }: Agent): boolean => Object.keys(files).some((name) => HOOK.test(read(root, name)));
+  const hasHook = ({ files }: Agent): boolean => Object.keys(files).some((name) => HOOK_PATTERN.test(read(root, name)));
   return [...new Map(agents.flatMap(({ files }) => Object.entries(files)))].map(([name, config]) => {
     const readers = agents.filter(({ files }) => name in files);
     const place = { file: placeOf(name, root, env), inProject: !name.startsWith('~/') };
-    return { readers, ...place, edit: editOf(config), config, looksInstalled: isReleased || readers.some(hasHook) };
+    return {
+      readers,
+      ...place,
+      edit: createConfigEdit(config),
+      config,
+      looksInstalled: isReleased || readers.some(hasHook),
+    };
   });
 }
 
 /** The files with instructions that agents read. @param clients the agents that are used */
-export function instructionTargets(clients: readonly AgentName[], root: string, env: Env): readonly Target[] {
+export function findInstructionTargets(clients: readonly AgentName[], root: string, env: Env): readonly TargetFile[] {
   const files = new Set(clients.length === 0 ? [MAIN] : clients.map((client) => fileFor(client, root)));
   const hasOwn = ['CLAUDE.md', '.claude/CLAUDE.md'].some((name) => entryAt(root, name));
   const needsImport = hasOwn ? /begin -->\s+@AGENTS/.test(read(root, 'CLAUDE.md')) : hidesMain(root, userHome(env));
@@ -170,7 +180,7 @@ export function instructionTargets(clients: readonly AgentName[], root: string, 
     const isAlias = name !== MAIN && isMain(root, name);
     if (!isWanted && (isAlias || !read(root, name).includes(MARK))) return [];
     const reference = needsImport && name === 'CLAUDE.md' ? IMPORTING : REFERENCE;
-    const block = name !== MAIN && files.has(MAIN) ? blockEdit(reference) : pointer;
+    const block = name !== MAIN && files.has(MAIN) ? blockEdit(reference) : instructionEdit;
     const readers = clients.map((each) => AGENTS[each]).filter(({ reads }) => name !== MAIN && reads.includes(name));
     return [{ readers, file: path.join(root, name), inProject: true, edit: isWanted ? block : superfluous }];
   });

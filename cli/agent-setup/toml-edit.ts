@@ -1,8 +1,8 @@
 /** Appends a table with simple values to a TOML file. The parser only checks that nothing else has changed. */
 import { isDeepStrictEqual } from 'node:util';
 import { parse as parseToml, TomlError } from 'smol-toml';
-import type { ConfigFile } from './agent-configs';
-import { appendBlock, cutBlock, eolOf, isOurs, refuse, type Edit } from './config-edit';
+import type { AgentConfigFile } from './agent-configs';
+import { appendBlock, removeBlock, detectEol, isOurs, failManualEdit, type ConfigEdit } from './config-edit';
 
 type Table = Readonly<Record<string, unknown>>;
 
@@ -12,7 +12,7 @@ function parse(text: string): Table {
   } catch (error) {
     if (!(error instanceof TomlError)) throw error;
     const [why = ''] = error.message.split('\n');
-    throw refuse(`it is not valid TOML (line ${error.line}, column ${error.column}): ${why}`);
+    throw failManualEdit(`it is not valid TOML (line ${error.line}, column ${error.column}): ${why}`);
   }
 }
 
@@ -20,7 +20,7 @@ const isTable = (value: unknown): value is Table =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** The only table that we add, `[parent.name]`. */
-function tableOf({ values: [first] }: ConfigFile) {
+function tableOf({ values: [first] }: AgentConfigFile) {
   const [parent = '', name = ''] = first?.path.map(String) ?? [];
   const values = first?.value ?? {};
   // Strings, and lists of strings, have the same format in TOML and JSON.
@@ -29,7 +29,7 @@ function tableOf({ values: [first] }: ConfigFile) {
 }
 
 /** The text of a new file. */
-export const newToml = (config: ConfigFile): string => `${tableOf(config).lines.join('\n')}\n`;
+export const renderTomlConfig = (config: AgentConfigFile): string => `${tableOf(config).lines.join('\n')}\n`;
 
 /** Removes the table and its subtables. Empty lines and comments before the next table stay. */
 function cutTables(text: string, parent: string, name: string): string {
@@ -44,7 +44,7 @@ function cutTables(text: string, parent: string, name: string): string {
   return kept.join('');
 }
 
-export function tomlEdit(config: ConfigFile): Edit {
+export function createTomlEdit(config: AgentConfigFile): ConfigEdit {
   const { parent, name, values, lines } = tableOf(config);
 
   /** @returns the value of our table, and everything else */
@@ -69,21 +69,24 @@ export function tomlEdit(config: ConfigFile): Edit {
   function put(text: string | undefined): string {
     const { ours } = read(text ?? '');
     if (text !== undefined && isOurs(ours, values)) return text;
-    if (ours !== undefined) throw refuse(`its "${parent}.${name}" is not the one that ctx writes. Rename or remove it`);
+    if (ours !== undefined)
+      throw failManualEdit(`its "${parent}.${name}" is not the one that ctx writes. Rename or remove it`);
     const next = appendBlock(text, lines);
     if (differInOurs(text ?? '', next)) return next;
-    throw refuse(`ctx cannot add a table to "${parent}" as it is written there. Write each table as [${parent}.…]`);
+    throw failManualEdit(
+      `ctx cannot add a table to "${parent}" as it is written there. Write each table as [${parent}.…]`,
+    );
   }
 
   function take(text: string): string | undefined {
     if (!isOurs(read(text).ours, values)) return text;
-    const block = lines.join(eolOf(text));
+    const block = lines.join(detectEol(text));
     const start = text.indexOf(block);
-    const restored = start === -1 ? text : cutBlock(text, start, start + block.length);
+    const restored = start === -1 ? text : removeBlock(text, start, start + block.length);
     if (differInOurs(restored ?? '', text)) return restored;
     const rest = cutTables(text, parent, name);
     if (differInOurs(rest, text)) return rest.trim() === '' ? undefined : rest;
-    throw refuse(`ctx cannot remove "${parent}.${name}" as it is written there. Remove it by hand`);
+    throw failManualEdit(`ctx cannot remove "${parent}.${name}" as it is written there. Remove it by hand`);
   }
 
   return { put, take };

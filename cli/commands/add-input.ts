@@ -1,17 +1,17 @@
 /** Reads the text of a new entry from flags, a Markdown file, a JSON file or standard input. Flags take precedence. */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { textOfContent } from '../../core/markdown/draft';
+import { parseContent } from '../../core/markdown/draft';
 import type { Draft } from '../../core/markdown/model';
 import type { EntryType } from '../../core/entry/entry';
-import { typeFacts } from '../../core/entry/entry-types';
-import { HubError, messageOf } from '../../core/base/errors';
-import { fileError } from '../../core/machine/files/file-errors';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { HubError, getErrorMessage } from '../../core/base/errors';
+import { toFileError } from '../../core/machine/files/file-errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { type JsonFlag, shown } from '../common/output';
+import { type JsonFlag, sanitizeLine } from '../common/output';
 
 /** In commander's format: `--json-file` is `jsonFile`. The fields of each type have flags of their own. */
-export interface AddOptions extends JsonFlag {
+export interface AddFlags extends JsonFlag {
   readonly [field: string]: unknown;
   readonly section?: string;
   readonly priority?: string;
@@ -34,7 +34,7 @@ interface EntryInput extends Omit<Draft, 'type' | 'date'> {
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
-export async function readSource(source: string, io: ProgramIo): Promise<string> {
+export async function readFileOrStdin(source: string, io: ProgramIo): Promise<string> {
   if (source === '-') {
     if (io.stdinIsTty) throw new HubError('usage', 'Standard input is a terminal. Pipe the entry in, or name a file.');
     return io.readStdin();
@@ -44,7 +44,7 @@ export async function readSource(source: string, io: ProgramIo): Promise<string>
     return utf8.decode(await fsp.readFile(file));
   } catch (error) {
     if (error instanceof TypeError) throw new HubError('bad_data', `${file} is not UTF-8 text.`, { cause: error });
-    throw fileError(error, 'read', file);
+    throw toFileError(error, 'read', file);
   }
 }
 
@@ -53,7 +53,9 @@ function parseJson(text: string, source: string): object {
   try {
     value = JSON.parse(text.replace(/^\uFEFF/, ''));
   } catch (error) {
-    throw new HubError('bad_data', `${source} is not valid JSON: ${shown(messageOf(error))}`, { cause: error });
+    throw new HubError('bad_data', `${source} is not valid JSON: ${sanitizeLine(getErrorMessage(error))}`, {
+      cause: error,
+    });
   }
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value;
   throw new HubError('bad_data', `${source} must contain one JSON object, such as {"title": "…"}.`);
@@ -64,20 +66,20 @@ const LISTS = ['questions', 'about', 'replaces'];
 
 /** The properties have the names of the flags. Unknown ones are refused, so that a typing error loses no text. */
 function inputOfJson(type: EntryType, text: string, source: string): Partial<EntryInput> {
-  const names = [...typeFacts(type).fields, 'body', 'id', 'section', 'priority', ...LISTS];
+  const names = [...getTypeInfo(type).fields, 'body', 'id', 'section', 'priority', ...LISTS];
   const own: Record<string, string | readonly string[]> = {};
   const fields: Record<string, string> = {};
   for (const [name, value] of Object.entries(parseJson(text, source)) as [string, unknown][]) {
     if (name !== 'title' && !names.includes(name)) {
       const known = `Its fields are: title, ${names.join(', ')}.`;
-      throw new HubError('bad_data', `${source}: a ${type} has no field "${shown(name)}". ${known}`);
+      throw new HubError('bad_data', `${source}: a ${type} has no field "${sanitizeLine(name)}". ${known}`);
     }
     const isList = LISTS.includes(name);
     const texts = isList && Array.isArray(value) ? (value as unknown[]) : [value];
     if (!texts.every((each) => typeof each === 'string'))
       throw new HubError('bad_data', `${source}: "${name}" must be text.`);
     const [first = ''] = texts;
-    if (typeFacts(type).fields.includes(name)) fields[name] = first;
+    if (getTypeInfo(type).fields.includes(name)) fields[name] = first;
     else own[name] = isList ? texts : first;
   }
   return { ...own, fields };
@@ -86,7 +88,7 @@ function inputOfJson(type: EntryType, text: string, source: string): Partial<Ent
 async function readGiven(
   type: EntryType,
   title: string | undefined,
-  { file, jsonFile }: AddOptions,
+  { file, jsonFile }: AddFlags,
   io: ProgramIo,
 ): Promise<Partial<EntryInput>> {
   if (title === '-' && (file ?? jsonFile) !== undefined) {
@@ -94,22 +96,22 @@ async function readGiven(
     throw new HubError('usage', what);
   }
   if (jsonFile !== undefined)
-    return inputOfJson(type, await readSource(jsonFile, io), jsonFile === '-' ? 'Standard input' : jsonFile);
+    return inputOfJson(type, await readFileOrStdin(jsonFile, io), jsonFile === '-' ? 'Standard input' : jsonFile);
   const markdown = title === '-' ? '-' : file;
   if (markdown === undefined) return {};
-  const text = await readSource(markdown, io);
+  const text = await readFileOrStdin(markdown, io);
   // A Markdown file often starts with a heading.
-  if (title === undefined || title === '-') return textOfContent(type, text.replace(/^(\uFEFF?\s*)#{1,6}[ \t]+/, '$1'));
+  if (title === undefined || title === '-') return parseContent(type, text.replace(/^(\uFEFF?\s*)#{1,6}[ \t]+/, '$1'));
   // The title was given, so the whole file is the text after it.
-  return textOfContent(type, `${title}\n\n${text}`);
+  return parseContent(type, `${title}\n\n${text}`);
 }
 
-export async function readInput(type: EntryType, named: string | undefined, options: AddOptions, io: ProgramIo) {
+export async function readEntryInput(type: EntryType, named: string | undefined, options: AddFlags, io: ProgramIo) {
   const given = await readGiven(type, named, options, io);
   const title = named === undefined || named === '-' ? given.title : named;
   if (title === undefined) throw new HubError('usage', `A ${type} needs a title: ctx add ${type} "…" (see --help).`);
   const fields: Record<string, string> = { ...given.fields };
-  for (const name of typeFacts(type).fields) {
+  for (const name of getTypeInfo(type).fields) {
     const flag = options[name];
     if (typeof flag === 'string') fields[name] = flag;
   }

@@ -2,79 +2,83 @@
 import path from 'node:path';
 import { Option, type Command } from 'commander';
 import { v7 as uuid } from 'uuid';
-import { entriesLike } from '../../core/client/query/entry-search';
-import type { KnownEntry } from '../../core/client/query/load-entries';
+import { findSimilarEntries } from '../../core/client/query/entry-search';
+import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { addEntry } from '../../core/client/project/context-file';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
-import { checkDraft, cleanDraft, localDate } from '../../core/markdown/draft';
-import { withNotes } from '../../core/markdown/metadata-fields';
+import { checkDraft, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
+import { withMetadataFields } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import { CODE_FACTS, messageOf } from '../../core/base/errors';
-import { oneLine } from '../../core/entry/untrusted-text';
+import { ERROR_CODE_INFO, getErrorMessage } from '../../core/base/errors';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
-import { referenceTo } from '../../core/review/references';
-import { standingOf } from '../../core/entry/status';
-import { replaceOwn } from '../common/edit-local-entry';
-import { addCommand, jsonAnswer, shown, shownTitle } from '../common/output';
-import { type AddOptions, readInput } from './add-input';
-import { type CommandContext, projectOf } from './command-context';
-import { entryNamed, projectName } from './entry-lookup';
-import { reportShares, shareJson } from './share-report';
+import { formatReference } from '../../core/review/references';
+import { getEntryStatus } from '../../core/entry/status';
+import { supersedeLocalEntries } from '../common/edit-local-entry';
+import { addCommand, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
+import { type AddFlags, readEntryInput } from './add-input';
+import { type CommandContext, requireCurrentProject } from './command-context';
+import { resolveEntry, resolveProjectName } from './entry-lookup';
+import { reportShares, shareOutcomeToJson } from './share-report';
 
 /** An error here neither undoes the local write nor hides that it succeeded. @returns the exit code, and the answer */
-async function share({ id, entry: { type, content } }: AddedEntry, root: string, options: AddOptions, io: ProgramIo) {
+async function share({ id, entry: { type, content } }: AddedEntry, root: string, options: AddFlags, io: ProgramIo) {
   const entry = { id, type, content, timestamp: new Date().toISOString(), meta: { tool: 'ctx' } };
   try {
-    const { shareAdded } = await import('../common/hub-operations');
-    const outcome = await shareAdded(root, options.allowSecret === true ? { ...entry, allow_secret: true } : entry, io);
-    return { exit: reportShares([outcome], io, options.json), json: shareJson(outcome) };
+    const { shareAddedEntry } = await import('../common/hub-operations');
+    const outcome = await shareAddedEntry(
+      root,
+      options.allowSecret === true ? { ...entry, allow_secret: true } : entry,
+      io,
+    );
+    return { exit: reportShares([outcome], io, options.json), json: shareOutcomeToJson(outcome) };
   } catch (error) {
-    const reason = messageOf(error);
+    const reason = getErrorMessage(error);
     const next = `Run "ctx connection publish --id ${id}" later.`;
     io.stderr(`ctx: warning: saved locally, not shared: ${reason}\n${next}\n`);
-    return { exit: CODE_FACTS.not_shared.exit, json: { id, state: 'not_shared', reason } };
+    return { exit: ERROR_CODE_INFO.not_shared.exit, json: { id, state: 'not_shared', reason } };
   }
 }
 
 /** Says in own entries that the new one replaces them. @returns others that are similar to it */
 async function compareWithOthers(
   { id, entry: { title, content } }: AddedEntry,
-  replaced: readonly KnownEntry[],
+  replaced: readonly ProjectEntry[],
   paths: ProjectPaths,
   { io, exit }: CommandContext,
-): Promise<readonly KnownEntry[]> {
-  const project = await projectName(paths, { io });
-  exit.code = reportShares(await replaceOwn({ paths, project }, replaced, { id }, io), io);
-  const like = await entriesLike(paths, { id, title, content }, { project, env: io.env });
+): Promise<readonly ProjectEntry[]> {
+  const project = await resolveProjectName(paths, { io });
+  exit.code = reportShares(await supersedeLocalEntries({ paths, project }, replaced, { id }, io), io);
+  const like = await findSimilarEntries(paths, { id, title, content }, { project, env: io.env });
   return like.filter((each) => !replaced.some((old) => old.id === each.id));
 }
 
-function likeText(like: readonly KnownEntry[]): string {
+function likeText(like: readonly ProjectEntry[]): string {
   if (like.length === 0) return '';
   const lines = like.map(
-    ({ id, name = id, title, origin = 'this project' }) => `  ${name}  ${origin}  ${oneLine(title)}\n`,
+    ({ id, name = id, title, origin = 'this project' }) => `  ${name}  ${origin}  ${toSingleLine(title)}\n`,
   );
-  const own = like.some((entry) => entry.source === 'local' && standingOf(entry) !== 'past');
+  const own = like.some((entry) => entry.source === 'local' && getEntryStatus(entry) !== 'past');
   const hint = own ? 'If it replaces one of them: ctx review retire <id> --by <id of the new one>\n' : '';
   return `Similar entries (${like.length}):\n${lines.join('')}${hint}`;
 }
 
-async function add(type: EntryType, named: string | undefined, options: AddOptions, context: CommandContext) {
+async function add(type: EntryType, named: string | undefined, options: AddFlags, context: CommandContext) {
   const { io } = context;
-  const paths = projectOf(context);
-  const { questions, about, replaces, id: given, ...input } = await readInput(type, named, options, io);
-  const replaced = await Promise.all(replaces.map((each) => entryNamed(each, context)));
-  const references = replaced.map(referenceTo).join('; ');
+  const paths = requireCurrentProject(context);
+  const { questions, about, replaces, id: given, ...input } = await readEntryInput(type, named, options, io);
+  const replaced = await Promise.all(replaces.map((each) => resolveEntry(each, context)));
+  const references = replaced.map(formatReference).join('; ');
   const notes = { questions: questions.join(' '), about: about.join(', '), replaces: references };
-  const written = { ...input, type, id: given ?? uuid(), date: localDate(new Date()) };
-  const draft = cleanDraft(withNotes(written, notes));
+  const written = { ...input, type, id: given ?? uuid(), date: formatLocalDate(new Date()) };
+  const draft = cleanDraft(withMetadataFields(written, notes));
   checkDraft(draft, (field) => `--${field}`);
   const entry = await addEntry(paths, draft, { signal: io.signal });
   const { id, file, line, added } = entry;
-  const title = shownTitle(entry.entry.title);
+  const title = sanitizeTitle(entry.entry.title);
   const say = (text: string): void => (options.json === true ? undefined : io.stdout(text));
-  const where = shown(`${path.relative(io.cwd, file)}:${line}`);
+  const where = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
   say(`${added ? `Added ${type} to ${where}` : `Already in ${where}`}: ${title} (${id})\n`);
   const like = added ? await compareWithOthers(entry, replaced, paths, context) : [];
   say(likeText(like));
@@ -83,7 +87,7 @@ async function add(type: EntryType, named: string | undefined, options: AddOptio
   if (options.json !== true) return;
   const others = like.map((each) => ({ id: each.id, type: each.type, title: each.title, origin: each.origin ?? null }));
   const members = { id, type, title, file, line, added, like: others, ...(shared && { share: shared.json }) };
-  io.stdout(jsonAnswer('added', members));
+  io.stdout(formatJsonOutput('added', members));
 }
 
 interface TypeHelp {
@@ -164,7 +168,7 @@ function addOne(parent: Command, name: string, type: EntryType, context: Command
     .option('--allow-secret', 'with --share: share it even if it seems to contain a secret; the hub records this')
     .option('--json', 'print one line of JSON')
     .option('--no-input', 'for scripts; this command never asks anything')
-    .action((title: string | undefined, options: AddOptions) => add(type, title, options, context));
+    .action((title: string | undefined, options: AddFlags) => add(type, title, options, context));
 }
 
 export function addTo(program: Command, context: CommandContext): void {

@@ -7,26 +7,39 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
-import { fitting, fittingText, isCorrection, KEEP_CORRECTION, questionIn } from '../../core/agent/prompt-matching';
-import { MAX_NEWS, sessionStartText } from '../../core/agent/session-start';
-import { readerIn } from '../../core/client/query/reader-project';
-import { projectName } from '../../core/client/state/connection-file';
-import { known } from '../../core/client/query/load-entries';
+import {
+  findRelevantEntries,
+  formatRelevantEntries,
+  isCorrection,
+  CORRECTION_HINT,
+  extractQuery,
+} from '../../core/agent/prompt-matching';
+import { MAX_NEWS, formatSessionStart } from '../../core/agent/session-start';
+import { resolveReaderProject } from '../../core/client/query/reader-project';
+import { readProjectName } from '../../core/client/state/connection-file';
+import { queryEntries } from '../../core/client/query/load-entries';
 import { findProject, type ProjectPaths, requireProject } from '../../core/client/project/project-directory';
-import { readReceived } from '../../core/client/cache/project-cache';
-import { ENTRY_TYPES, entryKey, type EntryType, titleOf } from '../../core/entry/entry';
+import { readProjectCache } from '../../core/client/cache/project-cache';
+import { ENTRY_TYPES, entryKey, type EntryType, getTitle } from '../../core/entry/entry';
 import { cursorSchema } from '../../core/protocol/schemas';
-import { ctxHome, type Env, isWindows, makePrivateDir, replaceFile, userHome } from '../../core/machine/files/platform';
+import {
+  ctxHome,
+  type Env,
+  isWindows,
+  createPrivateDir,
+  replaceFile,
+  userHome,
+} from '../../core/machine/files/platform';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { candidatesFor, newsSince } from '../../core/machine/cache-db/queries';
-import { flagsIn, readingIn } from '../../core/machine/cache-db/entry-cache';
+import { selectSearchCandidates, selectEntriesSince } from '../../core/machine/cache-db/queries';
+import { selectFlags, selectSyncProgress } from '../../core/machine/cache-db/entry-cache';
 import type { ProgramIo } from '../../core/base/program-io';
-import { NO_OTHERS } from '../../core/search/search';
-import { standingOf } from '../../core/entry/status';
-import { fetchFirst } from '../common/sync-before-read';
-import { shown } from '../common/output';
-import { messageOf } from '../../core/base/errors';
-import { jsonIn } from '../../core/base/try-parse-json';
+import { EMPTY_CORPUS_STATS } from '../../core/search/search';
+import { getEntryStatus } from '../../core/entry/status';
+import { syncBeforeRead } from '../common/sync-before-read';
+import { sanitizeLine } from '../common/output';
+import { getErrorMessage } from '../../core/base/errors';
+import { tryParseJson } from '../../core/base/try-parse-json';
 
 export type HookFormat = 'claude' | 'copilot' | 'cursor' | 'antigravity' | 'cline' | 'text';
 
@@ -37,7 +50,7 @@ export interface HookOptions {
 }
 
 /** The agent's session waits for this command. */
-const PATIENCE_MS = 400;
+const TIMEOUT_MS = 400;
 /** An agent either writes its input at once or does not write any. On Windows, some pass it through a slow PowerShell. */
 const INPUT_DEADLINE_MS = isWindows ? 1_000 : 50;
 
@@ -95,9 +108,9 @@ function memoryOf(what: 'agent-sessions' | 'agent-prompts', root: string, env: E
   const file = ctxHome(env, what, `${sha256Hex(root).slice(0, 16)}.json`);
   return {
     /** @returns `undefined` when there is none: then everything is new, which is not a reason to fail */
-    read: (): Promise<unknown> => fsp.readFile(file, 'utf8').then(jsonIn, () => undefined),
+    read: (): Promise<unknown> => fsp.readFile(file, 'utf8').then(tryParseJson, () => undefined),
     async write(value: object): Promise<void> {
-      await makePrivateDir(ctxHome(env));
+      await createPrivateDir(ctxHome(env));
       await fsp.mkdir(path.dirname(file), { recursive: true });
       const aside = `${file}.${randomBytes(6).toString('hex')}.tmp`;
       await fsp.writeFile(aside, `${JSON.stringify(value)}\n`);
@@ -109,8 +122,8 @@ function memoryOf(what: 'agent-sessions' | 'agent-prompts', root: string, env: E
 /** The project's entries that hold, and that nobody has flagged: agents act on a title without reading on. */
 async function soundOwn(paths: ProjectPaths, types: readonly EntryType[], project: string, env: Env) {
   const wanted = { types, project, env, archived: false, places: false, note: () => undefined };
-  const { own } = await known(paths, wanted, () => []);
-  return own.filter((entry) => entry.flag === undefined && standingOf(entry) === 'holds');
+  const { own } = await queryEntries(paths, wanted, () => []);
+  return own.filter((entry) => entry.flag === undefined && getEntryStatus(entry) === 'holds');
 }
 
 /** Sessions that start within this time count as simultaneous, and all get the same news. */
@@ -127,15 +140,15 @@ async function sessionNews(goesOn: boolean, paths: ProjectPaths, io: ProgramIo, 
   const sinceMs = now.getTime() - Date.parse(last?.at ?? '');
   const isSame = goesOn || (sinceMs >= 0 && sinceMs < AT_ONCE_MS);
   const told = (isSame ? last?.from : last?.to) ?? undefined;
-  const project = await projectName(paths, io.env, note);
-  const received = await readReceived(await fetchFirst(paths, io, PATIENCE_MS), io.env, note, (sql, view) => ({
-    news: newsSince(sql, view, told, MAX_NEWS),
-    flags: flagsIn(sql),
-    head: readingIn(sql)?.cursor,
+  const project = await readProjectName(paths, io.env, note);
+  const received = await readProjectCache(await syncBeforeRead(paths, io, TIMEOUT_MS), io.env, note, (sql, view) => ({
+    news: selectEntriesSince(sql, view, told, MAX_NEWS),
+    flags: selectFlags(sql),
+    head: selectSyncProgress(sql)?.cursor,
   }));
   const to = received?.head;
   if (to !== undefined && !goesOn) await memory.write({ from: told ?? null, to, at: now.toISOString() }).catch(note);
-  return sessionStartText({
+  return formatSessionStart({
     project,
     decisions: await soundOwn(paths, ['decision'], project, io.env),
     news: received?.news.entries.filter((entry) => received.flags[entryKey(entry)] === undefined) ?? [],
@@ -150,29 +163,29 @@ const CANDIDATES = 20;
 type Note = (message: string) => void;
 
 /** Entries that hold, and that nobody has flagged, with the place where to read them. */
-async function candidates(question: ReturnType<typeof questionIn>, paths: ProjectPaths, env: Env, note: Note) {
-  const own = await soundOwn(paths, ENTRY_TYPES, await projectName(paths, env, note), env);
+async function candidates(question: ReturnType<typeof extractQuery>, paths: ProjectPaths, env: Env, note: Note) {
+  const own = await soundOwn(paths, ENTRY_TYPES, await readProjectName(paths, env, note), env);
   const mine = own.flatMap(({ id: key, title, content, file, line, state = 'open' }) =>
     state === 'open' ? [{ key, place: `${path.relative(paths.root, file)}:${line}`, title, content }] : [],
   );
-  const received = await readReceived(await readerIn(paths, env), env, note, (sql, view) => {
-    const { found, others } = candidatesFor(sql, question, { limit: CANDIDATES }, view);
-    const flags = flagsIn(sql);
+  const received = await readProjectCache(await resolveReaderProject(paths, env), env, note, (sql, view) => {
+    const { found, others } = selectSearchCandidates(sql, question, { limit: CANDIDATES }, view);
+    const flags = selectFlags(sql);
     const entries = found.flatMap(({ entry, newest, standing }) => {
       const { id: key, sequence, origin, type, content } = entry;
-      const holds = newest === undefined && standingOf({ ...entry, standing }) === 'holds';
+      const holds = newest === undefined && getEntryStatus({ ...entry, standing }) === 'holds';
       if (!holds || flags[entryKey(entry)] !== undefined) return [];
-      return [{ key, place: `${sequence}  ${type}  ${origin}`, title: titleOf(content), content }];
+      return [{ key, place: `${sequence}  ${type}  ${origin}`, title: getTitle(content), content }];
     });
     return { entries, others };
   });
-  return { entries: [...mine, ...(received?.entries ?? [])], others: received?.others ?? NO_OTHERS };
+  return { entries: [...mine, ...(received?.entries ?? [])], others: received?.others ?? EMPTY_CORPUS_STATS };
 }
 
 /** Stands among the keys once an agent was asked to keep what its user has corrected. */
 const CORRECTED = '';
 /** Conversations that are remembered for a project. */
-const MOST = 50;
+const MAX_CONVERSATIONS = 50;
 
 const conversations = z.array(z.object({ conversation: z.string(), keys: z.array(z.string()) }));
 
@@ -182,20 +195,20 @@ async function promptNews(input: ReturnType<typeof parseInput>, paths: ProjectPa
   const memory = memoryOf('agent-prompts', paths.root, env);
   const told = conversations.safeParse(await memory.read()).data ?? [];
   const before = told.find((each) => each.conversation === conversation)?.keys ?? [];
-  const question = questionIn(prompt);
+  const question = extractQuery(prompt);
   const { entries, others } = await candidates(question, paths, env, note);
-  const found = fitting(question, entries, others).filter(({ key }) => !before.includes(key));
+  const found = findRelevantEntries(question, entries, others).filter(({ key }) => !before.includes(key));
   const isNews = isCorrection(prompt) && !before.includes(CORRECTED);
   if (found.length === 0 && !isNews) return '';
   const keys = [...before, ...found.map(({ key }) => key), ...(isNews ? [CORRECTED] : [])];
   const rest = told.filter((each) => each.conversation !== conversation);
-  await memory.write([{ conversation, keys }, ...rest].slice(0, MOST));
-  const named = found.length === 0 ? '' : fittingText(found);
-  return named + (isNews ? KEEP_CORRECTION : '');
+  await memory.write([{ conversation, keys }, ...rest].slice(0, MAX_CONVERSATIONS));
+  const named = found.length === 0 ? '' : formatRelevantEntries(found);
+  return named + (isNews ? CORRECTION_HINT : '');
 }
 
-export async function answerHook(options: HookOptions, io: ProgramIo): Promise<void> {
-  const note = (error: unknown): void => io.stderr(`ctx: ${shown(messageOf(error))}\n`);
+export async function runHook(options: HookOptions, io: ProgramIo): Promise<void> {
+  const note = (error: unknown): void => io.stderr(`ctx: ${sanitizeLine(getErrorMessage(error))}\n`);
   let event = 'SessionStart';
   let text = '';
   try {

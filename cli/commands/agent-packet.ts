@@ -1,6 +1,6 @@
 /** Runs `ctx agent`: collects the known entries, selects those that fit the budget, and prints them. */
 import {
-  agentPacket,
+  buildAgentPacket,
   BYTES_PER_TOKEN,
   MIN_BUDGET_TOKENS,
   type Packet,
@@ -10,19 +10,24 @@ import {
   rankShared,
 } from '../../core/agent/context-packet';
 import { searchEntries } from '../../core/client/query/entry-search';
-import { knownEntries, type KnownEntry, ownEntries, type Wanted } from '../../core/client/query/load-entries';
-import { changesIn, diffSince } from '../../core/client/project/git';
+import {
+  loadEntries,
+  type ProjectEntry,
+  loadLocalEntries,
+  type EntryScope,
+} from '../../core/client/query/load-entries';
+import { readDiff, buildDiffArgs } from '../../core/client/project/git';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { isOpen } from '../../core/client/query/review';
+import { isActiveEntry } from '../../core/client/query/review';
 import { withoutQuestions } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, utf8Length } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { parseQuestion, type Question, searchAmong, topicOf } from '../../core/search/search';
-import { fetchFirst } from '../common/sync-before-read';
-import { answer, type JsonFlag, noticeTo, shown } from '../common/output';
-import { type CommandContext, projectOf } from './command-context';
-import { projectName } from './entry-lookup';
+import { parseQuery, type Query, searchInMemory, extractTopic } from '../../core/search/search';
+import { syncBeforeRead } from '../common/sync-before-read';
+import { printResult, type JsonFlag, createNoticePrinter, sanitizeLine } from '../common/output';
+import { type CommandContext, requireCurrentProject } from './command-context';
+import { resolveProjectName } from './entry-lookup';
 
 export interface PacketOptions extends JsonFlag {
   readonly budget: string;
@@ -32,7 +37,7 @@ export interface PacketOptions extends JsonFlag {
   readonly diff?: string | true;
 }
 
-const forPacket = (entry: KnownEntry): PacketEntry => ({ ...entry, content: withoutQuestions(entry.content) });
+const forPacket = (entry: ProjectEntry): PacketEntry => ({ ...entry, content: withoutQuestions(entry.content) });
 
 function membersOf({ text, local, shared, titles, leftOut }: Packet): object {
   const named = ({ id, type, title, content, date, origin, client, sequence, flag }: PacketEntry): object => ({
@@ -60,8 +65,8 @@ function membersOf({ text, local, shared, titles, leftOut }: Packet): object {
 type Known = Pick<PacketRequest, 'local' | 'shared' | 'forTask'>;
 
 /** Without a task: the newest entries of every type. */
-async function newest(paths: ProjectPaths, wanted: Wanted, includeHub: boolean): Promise<Known> {
-  const all = (await knownEntries(paths, wanted)).filter(isOpen);
+async function newest(paths: ProjectPaths, wanted: EntryScope, includeHub: boolean): Promise<Known> {
+  const all = (await loadEntries(paths, wanted)).filter(isActiveEntry);
   const own = all.filter(({ source }) => source === 'local').map(forPacket);
   const others = all.filter(({ source }) => source === 'hub').map(forPacket);
   const shared = includeHub ? rankShared(others, own, Date.now()) : undefined;
@@ -71,11 +76,11 @@ async function newest(paths: ProjectPaths, wanted: Wanted, includeHub: boolean):
 /** The maximum number of shared entries that are considered. */
 const MAX_FOUND = 100;
 
-async function helpful(paths: ProjectPaths, wanted: Wanted, question: Question): Promise<Known> {
+async function helpful(paths: ProjectPaths, wanted: EntryScope, question: Query): Promise<Known> {
   const { types, project, note } = wanted;
-  const read = await Promise.all(types.map((type) => ownEntries(paths, type, project, note)));
-  const own = read.flat().filter(isOpen);
-  const first = searchAmong(question, own).map(({ entry }) => entry);
+  const read = await Promise.all(types.map((type) => loadLocalEntries(paths, type, project, note)));
+  const own = read.flat().filter(isActiveEntry);
+  const first = searchInMemory(question, own).map(({ entry }) => entry);
   const rest = own.filter((each) => !first.includes(each)).map(forPacket);
   const scope = { ...wanted, archived: true, own: false, received: true };
   const found = await searchEntries(paths, question, scope, { limit: MAX_FOUND });
@@ -84,30 +89,30 @@ async function helpful(paths: ProjectPaths, wanted: Wanted, question: Question):
 }
 
 /** @returns `undefined` when there is no task @throws HubError `usage`, `config` */
-async function questionOf({ for: task, diff }: PacketOptions, io: ProgramIo): Promise<Question | undefined> {
+async function questionOf({ for: task, diff }: PacketOptions, io: ProgramIo): Promise<Query | undefined> {
   if (task?.trim() === '') throw new HubError('usage', '--for needs a task, in your own words.');
-  if (task !== undefined) return parseQuestion(task);
+  if (task !== undefined) return parseQuery(task);
   if (diff === undefined) return undefined;
   const ref = diff === true ? 'HEAD' : diff;
-  const { files, lines } = await changesIn(io.cwd, await diffSince(io.cwd, ref));
-  if (files.length > 0) return topicOf(files, lines.join('\n'));
-  io.stderr(`Nothing has changed since ${shown(ref)}. These are the newest entries.\n`);
+  const { files, lines } = await readDiff(io.cwd, await buildDiffArgs(io.cwd, ref));
+  if (files.length > 0) return extractTopic(files, lines.join('\n'));
+  io.stderr(`Nothing has changed since ${sanitizeLine(ref)}. These are the newest entries.\n`);
   return undefined;
 }
 
-export async function agent(options: PacketOptions, context: CommandContext): Promise<void> {
+export async function printAgentPacket(options: PacketOptions, context: CommandContext): Promise<void> {
   const { io } = context;
   const budget = Number(options.budget);
   if (!Number.isSafeInteger(budget) || budget < MIN_BUDGET_TOKENS)
     throw new HubError('usage', `--budget must be a whole number of tokens, at least ${MIN_BUDGET_TOKENS}.`);
   const question = await questionOf(options, io);
-  const paths = projectOf(context);
-  const project = await projectName(paths, context);
+  const paths = requireCurrentProject(context);
+  const project = await resolveProjectName(paths, context);
   const includeHub = options.includeHub === true || options.diff !== undefined;
-  const reader = includeHub || question !== undefined ? await fetchFirst(paths, io) : paths;
+  const reader = includeHub || question !== undefined ? await syncBeforeRead(paths, io) : paths;
   // Archived entries are older than a thousand newer ones, and can only supersede other archived entries.
-  const wanted = { types: ENTRY_TYPES, project, archived: false, reader, env: io.env, note: noticeTo(io) };
+  const wanted = { types: ENTRY_TYPES, project, archived: false, reader, env: io.env, note: createNoticePrinter(io) };
   const known = await (question === undefined ? newest(paths, wanted, includeHub) : helpful(paths, wanted, question));
-  const packet = agentPacket({ project, ...known, budgetBytes: budget * BYTES_PER_TOKEN });
-  answer(options, io, 'agent_packet', { project, budget, ...membersOf(packet) }, packet.text);
+  const packet = buildAgentPacket({ project, ...known, budgetBytes: budget * BYTES_PER_TOKEN });
+  printResult(options, io, 'agent_packet', { project, budget, ...membersOf(packet) }, packet.text);
 }

@@ -1,14 +1,20 @@
 /** Runs `ctx agent --install`, `--uninstall` and `--print`: selects the agents, and reports what is written where. */
 import path from 'node:path';
 import type { Env } from '../../core/machine/files/platform';
-import { type AgentName, AGENTS, CLIENT_NAMES, type ConfigFile } from '../agent-setup/agent-configs';
-import { obstacleOnPath } from '../agent-setup/path-check';
-import { newJson, onOneLine } from '../agent-setup/json-edit';
-import { setUpAgents, type Change } from '../agent-setup/apply-edits';
-import { newToml } from '../agent-setup/toml-edit';
-import { configTargets, findClients, instructionTargets, POINTER, updating } from '../agent-setup/target-files';
-import { changedLines, jsonAnswer, type JsonFlag, shown } from '../common/output';
-import { projectOf, type CommandContext } from './command-context';
+import { type AgentName, AGENTS, CLIENT_NAMES, type AgentConfigFile } from '../agent-setup/agent-configs';
+import { findPathProblem } from '../agent-setup/path-check';
+import { renderJsonConfig, formatInlineJson } from '../agent-setup/json-edit';
+import { applyAgentEdits, type ConfigChange } from '../agent-setup/apply-edits';
+import { renderTomlConfig } from '../agent-setup/toml-edit';
+import {
+  findConfigTargets,
+  detectAgents,
+  findInstructionTargets,
+  INSTRUCTION_LINES,
+  asUpdateEdit,
+} from '../agent-setup/target-files';
+import { formatLineDiff, formatJsonOutput, type JsonFlag, sanitizeLine } from '../common/output';
+import { requireCurrentProject, type CommandContext } from './command-context';
 
 export interface SetupOptions extends JsonFlag {
   readonly install?: boolean;
@@ -20,75 +26,78 @@ export interface SetupOptions extends JsonFlag {
 /** Files are edited with one character per byte. */
 const readable = (text = ''): string => Buffer.from(text, 'latin1').toString('utf8');
 
-function describe(change: Change, dryRun: boolean, cwd: string): string {
+function describe(change: ConfigChange, dryRun: boolean, cwd: string): string {
   const { target, before, after } = change;
   const verb = before === undefined ? 'create' : after === undefined ? 'remove' : 'change';
   const done = `${verb.charAt(0).toUpperCase()}${verb.slice(1)}d`;
-  const file = shown(target.inProject ? path.relative(cwd, target.file) : target.file);
+  const file = sanitizeLine(target.inProject ? path.relative(cwd, target.file) : target.file);
   const titles = target.readers.length === 0 ? 'all agents' : target.readers.map(({ title }) => title).join(', ');
   const readers = target.inProject ? titles : `${titles}, for all your projects`;
-  return `${dryRun ? `Would ${verb}` : done} ${file} (${readers})\n${dryRun ? changedLines(readable(before), readable(after)) : ''}`;
+  return `${dryRun ? `Would ${verb}` : done} ${file} (${readers})\n${dryRun ? formatLineDiff(readable(before), readable(after)) : ''}`;
 }
 
 /** Agents that read the same files go together. Instructions go with the last agent that reads them. */
 async function targetsToUndo(clients: readonly AgentName[], root: string, env: Env) {
-  const all = configTargets(CLIENT_NAMES, root, env);
+  const all = findConfigTargets(CLIENT_NAMES, root, env);
   const named = all.filter(({ readers }) => clients.some((name) => readers.includes(AGENTS[name])));
-  const { files } = await setUpAgents(all, { root, env, install: false, dryRun: true });
+  const { files } = await applyAgentEdits(all, { root, env, install: false, dryRun: true });
   const used = files.filter(({ wasSetUp }) => wasSetUp).map(({ target }) => target);
   if (named.length < all.length && !used.some((target) => named.includes(target))) return named;
   const others = used.flatMap((target) => (named.includes(target) ? [] : target.readers));
   const staying = CLIENT_NAMES.filter((name) => others.includes(AGENTS[name]));
-  if (staying.length === 0) return [...named, ...instructionTargets(clients, root, env)];
+  if (staying.length === 0) return [...named, ...findInstructionTargets(clients, root, env)];
   // A block that another agent reads stays, and gets the whole text if it has referred to one that goes.
-  return [...named, ...instructionTargets(staying, root, env).map((each) => ({ ...each, edit: updating(each.edit) }))];
+  return [
+    ...named,
+    ...findInstructionTargets(staying, root, env).map((each) => ({ ...each, edit: asUpdateEdit(each.edit) })),
+  ];
 }
 
-export async function setUp(options: SetupOptions, context: CommandContext): Promise<void> {
+export async function runAgentSetup(options: SetupOptions, context: CommandContext): Promise<void> {
   const { io } = context;
-  const { root } = projectOf(context);
+  const { root } = requireCurrentProject(context);
   const install = options.install === true;
   const dryRun = options.dryRun === true;
-  const found = findClients(root, io.env);
+  const found = detectAgents(root, io.env);
   const clients = options.client ?? (install ? found : CLIENT_NAMES);
   const readers = [...new Set([...clients, ...found])];
   const targets = install
-    ? [...configTargets(clients, root, io.env), ...instructionTargets(readers, root, io.env)]
+    ? [...findConfigTargets(clients, root, io.env), ...findInstructionTargets(readers, root, io.env)]
     : await targetsToUndo(clients, root, io.env);
-  const { files, problems } = await setUpAgents(targets, { root, env: io.env, install, dryRun });
+  const { files, problems } = await applyAgentEdits(targets, { root, env: io.env, install, dryRun });
   const changes = files.filter(({ before, after }) => before !== after);
-  for (const { message } of problems) io.stderr(`ctx: ${shown(message)}\n`);
-  for (const { doubt } of files) if (doubt !== undefined) io.stderr(`ctx: warning: ${shown(doubt)}\n`);
-  context.exit.code = problems[0]?.facts.exit ?? 0;
+  for (const { message } of problems) io.stderr(`ctx: ${sanitizeLine(message)}\n`);
+  for (const { doubt } of files) if (doubt !== undefined) io.stderr(`ctx: warning: ${sanitizeLine(doubt)}\n`);
+  context.exit.code = problems[0]?.codeInfo.exit ?? 0;
   const atLogin = clients.map((name) => AGENTS[name]).find(({ hasLoginShell }) => hasLoginShell);
-  const obstacle = install && clients.length > 0 ? obstacleOnPath(io.env, atLogin) : undefined;
+  const blocker = install && clients.length > 0 ? findPathProblem(io.env, atLogin) : undefined;
   if (options.json === true) {
     const changed = changes.map(({ target }) => target.file);
-    const next = obstacle?.next ?? null;
-    io.stdout(jsonAnswer('agent_setup', { installed: install, dry_run: dryRun, clients, changed, next }));
+    const next = blocker?.next ?? null;
+    io.stdout(formatJsonOutput('agent_setup', { installed: install, dry_run: dryRun, clients, changed, next }));
     return;
   }
   for (const change of changes) io.stdout(describe(change, dryRun, io.cwd));
   if (clients.length === 0) io.stderr(`No agent was found here. Name yours: --client ${CLIENT_NAMES.join(', ')}.\n`);
-  if (obstacle !== undefined) io.stderr(`ctx: warning: ${shown(obstacle.what)}. ${shown(obstacle.next)}\n`);
+  if (blocker !== undefined) io.stderr(`ctx: warning: ${sanitizeLine(blocker.what)}. ${sanitizeLine(blocker.next)}\n`);
   if (changes.length > 0 || problems.length > 0) return;
   io.stderr(install ? 'Everything is already set up.\n' : 'There was nothing to remove.\n');
 }
 
-function snippet(config: ConfigFile): string {
+function snippet(config: AgentConfigFile): string {
   const [{ path: steps, value } = { path: [], value: {} }] = config.values;
   const [parent, name] = steps.map(String);
-  if (config.format === 'toml') return newToml(config);
-  if (config.format === 'yaml') return `${parent}:\n  ${name}: ${onOneLine(value)}\n`;
-  return config.format === 'script' ? `#!/bin/sh\n${Object.values(value).join('\n')}\n` : newJson(config);
+  if (config.format === 'toml') return renderTomlConfig(config);
+  if (config.format === 'yaml') return `${parent}:\n  ${name}: ${formatInlineJson(value)}\n`;
+  return config.format === 'script' ? `#!/bin/sh\n${Object.values(value).join('\n')}\n` : renderJsonConfig(config);
 }
 
 /** What to put where, by hand, for an agent that `--install` may not know. */
-export function printSetup(name: AgentName, { io }: Pick<CommandContext, 'io'>): void {
+export function printAgentConfig(name: AgentName, { io }: Pick<CommandContext, 'io'>): void {
   const { title, files, reads, note } = AGENTS[name];
   const parts = [
     ...Object.entries(files).map(([file, config]) => [file, snippet(config)] as const),
-    [reads.at(-1) ?? 'AGENTS.md', `${POINTER.join('\n')}\n`] as const,
+    [reads.at(-1) ?? 'AGENTS.md', `${INSTRUCTION_LINES.join('\n')}\n`] as const,
   ];
   const texts = parts.map(([file, text]) => `\n## ${file}\n\n${text}`);
   io.stdout([`# ${title}\n`, ...texts, note === undefined ? '' : `\n${note}\n`].join(''));

@@ -31,17 +31,17 @@ Examples:
 
 async function run(options: AgentOptions, context: CommandContext): Promise<void> {
   if (options.install === true || options.uninstall === true)
-    return (await import('./agent-setup')).setUp(options, context);
+    return (await import('./agent-setup')).runAgentSetup(options, context);
   if (options.print !== undefined) {
-    (await import('./agent-setup')).printSetup(options.print, context);
+    (await import('./agent-setup')).printAgentConfig(options.print, context);
     return;
   }
   if (options.client !== undefined || options.dryRun === true)
     throw new HubError('usage', '--client and --dry-run go with --install or --uninstall.');
-  if (options.hook === true) return (await import('./agent-hook')).answerHook(options, context.io);
+  if (options.hook === true) return (await import('./agent-hook')).runHook(options, context.io);
   if (options.format !== undefined || options.prompt === true)
     throw new HubError('usage', '--format and --prompt go with --hook.');
-  return (await import('./agent-packet')).agent(options, context);
+  return (await import('./agent-packet')).printAgentPacket(options, context);
 }
 
 export function addTo(program: Command, context: CommandContext): void {

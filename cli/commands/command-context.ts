@@ -13,4 +13,5 @@ export interface CommandContext {
   readonly run: Program;
 }
 
-export const projectOf = ({ io }: Pick<CommandContext, 'io'>): ProjectPaths => requireProject(io.cwd, userHome(io.env));
+export const requireCurrentProject = ({ io }: Pick<CommandContext, 'io'>): ProjectPaths =>
+  requireProject(io.cwd, userHome(io.env));

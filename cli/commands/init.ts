@@ -3,14 +3,14 @@ import type { Command } from 'commander';
 import path from 'node:path';
 import { userHome } from '../../core/machine/files/platform';
 import { createContextFiles } from '../../core/client/project/context-file';
-import { findProject, newProjectRoot, projectPaths } from '../../core/client/project/project-directory';
-import { CODE_FACTS } from '../../core/base/errors';
+import { findProject, chooseProjectRoot, projectPaths } from '../../core/client/project/project-directory';
+import { ERROR_CODE_INFO } from '../../core/base/errors';
 import type { Program, ProgramIo } from '../../core/base/program-io';
 import { ENTRY_TYPES } from '../../core/entry/entry';
-import { entryLines } from '../common/entry-output';
-import { addCommand, answer, type JsonFlag, shown } from '../common/output';
+import { formatEntryLines } from '../common/entry-output';
+import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
-import { gather } from './entry-lookup';
+import { collectEntries } from './entry-lookup';
 
 interface Flags extends JsonFlag {
   readonly share?: boolean;
@@ -21,7 +21,7 @@ async function connect(run: Program, io: ProgramIo): Promise<number> {
   const register = (to: ProgramIo): Promise<number> => run(['register', '--no-input'], to);
   let refusal = '';
   const code = await register({ ...io, stderr: (text) => void (refusal += text) });
-  if (code !== CODE_FACTS.usage.exit) {
+  if (code !== ERROR_CODE_INFO.usage.exit) {
     io.stderr(refusal);
     return code;
   }
@@ -33,21 +33,23 @@ const SHOWN = 5;
 
 /** What others have shared: so the first command shows what a hub is for. */
 async function showNewest(io: ProgramIo): Promise<void> {
-  const found = await gather(ENTRY_TYPES, { hub: true }, false, { io });
+  const found = await collectEntries(ENTRY_TYPES, { hub: true }, false, { io });
   if (found.length === 0) return;
   const newest = found.toSorted((a, b) => (b.sequence ?? 0) - (a.sequence ?? 0)).slice(0, SHOWN);
-  io.stdout(`\nThe newest entries of other projects ("ctx search" finds all):\n${entryLines(newest, true).join('')}`);
+  io.stdout(
+    `\nThe newest entries of other projects ("ctx search" finds all):\n${formatEntryLines(newest, true).join('')}`,
+  );
 }
 
 async function init(folder: string | undefined, flags: Flags, { io, exit, run }: CommandContext): Promise<void> {
   const here =
     folder === undefined ? findProject(io.cwd, userHome(io.env)) : projectPaths(path.resolve(io.cwd, folder));
-  const paths = here ?? projectPaths(newProjectRoot(io.cwd));
+  const paths = here ?? projectPaths(chooseProjectRoot(io.cwd));
   const created = await createContextFiles(paths);
-  const text = created.map((file) => `Created ${shown(path.relative(io.cwd, file))}\n`).join('');
-  answer(flags, io, 'initialized', { project: paths.root, created }, text);
+  const text = created.map((file) => `Created ${sanitizeLine(path.relative(io.cwd, file))}\n`).join('');
+  printResult(flags, io, 'initialized', { project: paths.root, created }, text);
   if (flags.json !== true && created.length === 0)
-    io.stderr(`${shown(paths.contextDir)} already exists; its files stay as they are.\n`);
+    io.stderr(`${sanitizeLine(paths.contextDir)} already exists; its files stay as they are.\n`);
   const stdout = flags.json === true ? io.stderr : io.stdout;
   if (flags.share !== true) return;
   const there = { ...io, stdout, cwd: paths.root };

@@ -1,12 +1,12 @@
 /** `ctx join`: joins a hub with an invitation, once per machine. After that, projects connect without a secret. */
 import type { Command } from 'commander';
-import { follow, join, joinWith } from '../../core/client/setup/join';
+import { relocateHub, joinWithInvitation, joinWithToken } from '../../core/client/setup/join';
 import type { JoinedHub } from '../../core/client/state/joined-hubs';
 import { HubError } from '../../core/base/errors';
-import { parseAccess, parseInvitation } from '../../core/protocol/invitation';
+import { parseAccessString, parseInvitation } from '../../core/protocol/invitation';
 import { promptSecret } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
-import { addCommand, answer, type JsonFlag, shown } from '../common/output';
+import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 
 interface Flags extends JsonFlag {
@@ -26,19 +26,19 @@ async function textOf(words: readonly string[], flags: Flags, io: ProgramIo): Pr
   throw new HubError('usage', `Give the invitation: ${ways}. ${next}`);
 }
 
-export async function joinHub(words: readonly string[], flags: Flags, io: ProgramIo): Promise<void> {
+export async function runJoin(words: readonly string[], flags: Flags, io: ProgramIo): Promise<void> {
   const text = (await textOf(words, flags, io)).trim();
   // An invitation has a slash between the addresses and the code.
   const hasMoved = !text.replace(/^[a-z]+:\/\//i, '').includes('/');
-  const access = hasMoved ? undefined : parseAccess(text);
+  const access = hasMoved ? undefined : parseAccessString(text);
   const joining = (): Promise<JoinedHub> =>
-    access === undefined ? join(parseInvitation(text), io) : joinWith(access, io);
-  const { addresses, client, hub_id } = await (hasMoved ? follow(text, io) : joining());
+    access === undefined ? joinWithInvitation(parseInvitation(text), io) : joinWithToken(access, io);
+  const { addresses, client, hub_id } = await (hasMoved ? relocateHub(text, io) : joining());
   const [address = ''] = addresses;
   const said = hasMoved
-    ? `The hub is now at ${shown(address)}. All projects that you connected on this machine use this address.\n`
-    : `Joined the hub at ${shown(address)} as ${shown(client)}\n`;
-  answer(flags, io, 'joined', { address, client, hub: hub_id }, said);
+    ? `The hub is now at ${sanitizeLine(address)}. All projects that you connected on this machine use this address.\n`
+    : `Joined the hub at ${sanitizeLine(address)} as ${sanitizeLine(client)}\n`;
+  printResult(flags, io, 'joined', { address, client, hub: hub_id }, said);
   if (flags.json === true || hasMoved || access !== undefined) return;
   io.stderr('To connect a project, run in its folder: ctx connection register\n');
 }
@@ -58,5 +58,5 @@ export function addTo(program: Command, { io }: CommandContext): void {
     .argument('[line...]', 'the invitation; - = standard input')
     .option('--no-input', 'never ask')
     .option('--json', 'print one line of JSON')
-    .action((words: string[], flags: Flags) => joinHub(words, flags, io));
+    .action((words: string[], flags: Flags) => runJoin(words, flags, io));
 }

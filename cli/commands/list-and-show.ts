@@ -1,17 +1,24 @@
 /** `ctx list` and `ctx show`, on the local and received entries. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { projectToRead } from '../../core/client/query/reader-project';
-import type { KnownEntry } from '../../core/client/query/load-entries';
+import { requireReadableProject } from '../../core/client/query/reader-project';
+import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { resolveTitles } from '../../core/client/query/reference-titles';
-import { unseen } from '../../core/client/query/unread-entries';
+import { findUnreadEntries } from '../../core/client/query/unread-entries';
 import { ENTRY_TYPES, type EntryType, isEntryType } from '../../core/entry/entry';
-import { flagText, foreignEntry, replacedText } from '../../core/entry/untrusted-text';
+import { formatFlag, renderUntrustedEntry, formatReplacedBy } from '../../core/entry/untrusted-text';
 import { addSourceOptions, type BrowseOptions, parseType } from '../common/entry-options';
-import { entryLines, withStanding } from '../common/entry-output';
-import { addCommand, answer, jsonAnswer, type JsonFlag, shown, shownBlock } from '../common/output';
-import { projectOf, type CommandContext } from './command-context';
-import { gather, versionsNamed } from './entry-lookup';
+import { formatEntryLines, toEntryJson } from '../common/entry-output';
+import {
+  addCommand,
+  printResult,
+  formatJsonOutput,
+  type JsonFlag,
+  sanitizeLine,
+  sanitizeBlock,
+} from '../common/output';
+import { requireCurrentProject, type CommandContext } from './command-context';
+import { collectEntries, resolveEntryVersions } from './entry-lookup';
 
 type Context = Pick<CommandContext, 'io'>;
 
@@ -22,11 +29,11 @@ async function list(types: readonly EntryType[], options: BrowseOptions, { io }:
     io.stderr(text);
   };
   // The archive may contain very many old entries, so it is read only with `--all`.
-  const found = await gather(types, options, options.all === true, { io: { ...io, stderr } });
-  if (options.json === true) io.stdout(jsonAnswer('entries', { entries: found.map(withStanding) }));
+  const found = await collectEntries(types, options, options.all === true, { io: { ...io, stderr } });
+  if (options.json === true) io.stdout(formatJsonOutput('entries', { entries: found.map(toEntryJson) }));
   else {
-    io.stdout(entryLines(found, types.length > 1).join(''));
-    await unseen(projectOf({ io }), io.env, found, true);
+    io.stdout(formatEntryLines(found, types.length > 1).join(''));
+    await findUnreadEntries(requireCurrentProject({ io }), io.env, found, true);
   }
   // After a warning, there may be some, but not in a form that can be read.
   if (options.json !== true && found.length === 0 && warnings.length === 0)
@@ -34,22 +41,24 @@ async function list(types: readonly EntryType[], options: BrowseOptions, { io }:
 }
 
 /** One line for each fact that is not `undefined`. */
-function factLines(facts: Readonly<Record<string, string | undefined>>): string {
-  const lines = Object.entries(facts).map(([name, value]) => value && `${`${name}:`.padEnd(10)}${shown(value)}\n`);
+function factLines(info: Readonly<Record<string, string | undefined>>): string {
+  const lines = Object.entries(info).map(
+    ([name, value]) => value && `${`${name}:`.padEnd(10)}${sanitizeLine(value)}\n`,
+  );
   return lines.join('');
 }
 
-function entryText(entry: KnownEntry, asked: KnownEntry, cwd: string): string {
+function entryText(entry: ProjectEntry, asked: ProjectEntry, cwd: string): string {
   const { type, id, date, section, state, tags, content, flag, replaced_for, supersedes, superseded_by: newer } = entry;
-  const note = replaced_for && replacedText(replaced_for);
+  const note = replaced_for && formatReplacedBy(replaced_for);
   const file = `${path.relative(cwd, entry.file)}:${entry.line}`;
   if (entry.source === 'local') {
     const marks = tags.map((tag) => `#${tag}`).join(' ') || undefined;
-    const facts = { type, id, date, section, state, flag: flag && flagText(flag), note, tags: marks, file };
-    return `${factLines(facts)}\n${shownBlock(content)}\n`;
+    const info = { type, id, date, section, state, flag: flag && formatFlag(flag), note, tags: marks, file };
+    return `${factLines(info)}\n${sanitizeBlock(content)}\n`;
   }
   const { origin = '', client = '', sequence = 0 } = entry;
-  const facts = {
+  const info = {
     id,
     replaces: supersedes,
     replaced: newer && `by ${newer}`,
@@ -57,16 +66,19 @@ function entryText(entry: KnownEntry, asked: KnownEntry, cwd: string): string {
     note,
     file: entry.line === 0 ? undefined : file,
   };
-  return foreignEntry({ type, content, timestamp: date ?? '', origin, client, sequence, flag }) + factLines(facts);
+  return (
+    renderUntrustedEntry({ type, content, timestamp: date ?? '', origin, client, sequence, flag }) + factLines(info)
+  );
 }
 
 async function show(id: string, options: JsonFlag, { io }: Context): Promise<void> {
-  const { asked, newest, paths, wanted } = await versionsNamed(id, { io });
-  const members = { entry: withStanding(newest), ...(asked === newest ? {} : { asked: withStanding(asked) }) };
+  const { asked, newest, paths, wanted } = await resolveEntryVersions(id, { io });
+  const members = { entry: toEntryJson(newest), ...(asked === newest ? {} : { asked: toEntryJson(asked) }) };
   const titled = await resolveTitles([...new Set([newest, asked])], paths, wanted);
   const texts = titled.map((entry) => entryText(entry, asked, io.cwd));
-  answer(options, io, 'entry', members, texts.join('\n'));
-  if (options.json !== true) await unseen(await projectToRead(io.cwd, io.env), io.env, [newest, asked], true);
+  printResult(options, io, 'entry', members, texts.join('\n'));
+  if (options.json !== true)
+    await findUnreadEntries(await requireReadableProject(io.cwd, io.env), io.env, [newest, asked], true);
 }
 
 export function addTo(program: Command, context: CommandContext): void {

@@ -1,7 +1,7 @@
 /** `ctx mcp` and `ctx lsp`: servers that agents and editors start. Each is in a bundle of its own. */
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
-import { runLanguageServer, serveAgents } from '../common/bundles';
+import { runLanguageServer, runMcpServer } from '../common/bundles';
 import { addCommand } from '../common/output';
 import type { CommandContext } from './command-context';
 
@@ -35,7 +35,7 @@ export function addTo(program: Command, { io }: CommandContext): void {
     .option('--project <folder>', 'the project, if the agent neither starts this in it nor tells which it is')
     .action(async ({ project }: { readonly project?: string }) => {
       noteWaiting('agent');
-      await serveAgents(io, project);
+      await runMcpServer(io, project);
     });
   addCommand(program, 'lsp', 'language server for .context files, for editors other than VS Code', LSP_HELP)
     .option('--stdio', 'use standard input and output (required)')

@@ -1,9 +1,9 @@
 /** `ctx open`: opens the hub's page in a browser. */
 import type { Command } from 'commander';
-import { pageLink, signInLink } from '../../core/client/setup/web-ui-link';
-import { openPage } from '../../core/machine/terminal/browser';
+import { createWebUiLink, buildSignInLink } from '../../core/client/setup/web-ui-link';
+import { openInBrowser } from '../../core/machine/terminal/browser';
 import { addCommand } from '../common/output';
-import { type CommandContext, projectOf } from './command-context';
+import { type CommandContext, requireCurrentProject } from './command-context';
 
 const HELP = `
 The page shows what every project shares, to read and to search. It can read what this project's connection may read.
@@ -18,8 +18,8 @@ export function addTo(program: Command, { io }: CommandContext): void {
   addCommand(program, 'open', "open the hub's page in your browser, signed in", HELP)
     .option('--no-browser', 'only print the address and a code to sign in with')
     .action(async ({ browser }: { readonly browser: boolean }) => {
-      const page = await pageLink(projectOf({ io }), io.env, io.signal);
-      await openPage({ ...page, link: signInLink(page) }, browser, io);
+      const page = await createWebUiLink(requireCurrentProject({ io }), io.env, io.signal);
+      await openInBrowser({ ...page, link: buildSignInLink(page) }, browser, io);
       if (page.close === undefined) return;
       io.stderr('ctx: this machine relays the page; press Ctrl-C to end that.\n');
       await new Promise((resolve) => io.signal.addEventListener('abort', resolve, { once: true }));

@@ -34,7 +34,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
     .option('--answers <file>', 'with --questions: read them from a file (- = standard input)')
     .option('--limit <n>', 'maximum number of entries', '20')
     .option('--json', 'print one line of JSON')
-    .action(async (options: ReviewOptions) => (await import('./review-entries')).review(options, context));
+    .action(async (options: ReviewOptions) => (await import('./review-entries')).runReview(options, context));
   // `--json` may also stand before the verb, where it is an option of `review`.
   const flagsOf = (command: Command): JsonFlag => command.optsWithGlobals<JsonFlag>();
   const confirming = '\nExample:\n  $ ctx review confirm 0198a2';
@@ -42,8 +42,8 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
     .argument('<id...>', 'ids, or the beginnings of ids')
     .option('--json', 'print one line of JSON')
     .action(async (ids: readonly string[], _options: object, command: Command) => {
-      const { judge } = await import('./review-entries');
-      await judge(ids, undefined, flagsOf(command), context);
+      const { recordVerdicts } = await import('./review-entries');
+      await recordVerdicts(ids, undefined, flagsOf(command), context);
     });
   const retiring = '\nExample:\n  $ ctx review retire 0198a2 "The API has a new version" --by 0199c1';
   const about = 'say in its file, and to readers if it was shared, that an entry no longer holds';
@@ -53,7 +53,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
     .option('--by <id>', 'the entry that replaces it')
     .option('--json', 'print one line of JSON')
     .action(async (id: string, reason: string | undefined, options: { readonly by?: string }, command: Command) => {
-      const { judge } = await import('./review-entries');
-      await judge([id], { reason, ...options }, flagsOf(command), context);
+      const { recordVerdicts } = await import('./review-entries');
+      await recordVerdicts([id], { reason, ...options }, flagsOf(command), context);
     });
 }

@@ -1,18 +1,18 @@
 /** `ctx search`: searches the local and received entries. The question never leaves this machine. */
 import type { Command } from 'commander';
-import { projectToRead } from '../../core/client/query/reader-project';
+import { requireReadableProject } from '../../core/client/query/reader-project';
 import { searchEntries } from '../../core/client/query/entry-search';
-import { localDate } from '../../core/markdown/draft';
+import { formatLocalDate } from '../../core/markdown/draft';
 import { ENTRY_TYPES, isCalendarDay } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { oneLine } from '../../core/entry/untrusted-text';
-import { allWords, parseQuestion } from '../../core/search/search';
+import { toSingleLine } from '../../core/entry/untrusted-text';
+import { parseAllWordsQuery, parseQuery } from '../../core/search/search';
 import { addSourceOptions, type BrowseOptions, parseLimit, parseType } from '../common/entry-options';
-import { entryLines, withStanding } from '../common/entry-output';
-import { fetchFirst } from '../common/sync-before-read';
-import { addCommand, jsonAnswer, noticeTo, plural, shown } from '../common/output';
+import { formatEntryLines, toEntryJson } from '../common/entry-output';
+import { syncBeforeRead } from '../common/sync-before-read';
+import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
-import { projectName } from './entry-lookup';
+import { resolveProjectName } from './entry-lookup';
 
 interface SearchOptions extends BrowseOptions {
   readonly type?: string;
@@ -31,11 +31,11 @@ function parseSince(text: string): string {
   if (days !== undefined) {
     const day = new Date();
     day.setDate(day.getDate() - Number(days));
-    return localDate(day).slice(0, 'YYYY-MM-DD'.length);
+    return formatLocalDate(day).slice(0, 'YYYY-MM-DD'.length);
   }
   if (/^\d{4}-\d{2}-\d{2}$/.test(text) && isCalendarDay(text)) return text;
   const form = 'a date such as 2026-01-31, or 30d for the last 30 days';
-  throw new HubError('usage', `--since must be ${form}, not "${shown(text)}".`);
+  throw new HubError('usage', `--since must be ${form}, not "${sanitizeLine(text)}".`);
 }
 
 async function search(text: string, options: SearchOptions, context: CommandContext): Promise<void> {
@@ -44,8 +44,8 @@ async function search(text: string, options: SearchOptions, context: CommandCont
   if (text.trim() === '') throw new HubError('usage', 'Search for at least one word.');
   const limit = most === undefined ? (options.allWords === true ? Infinity : DEFAULT_LIMIT) : parseLimit(most);
   const types = type === undefined ? ENTRY_TYPES : [parseType(type)];
-  const paths = await projectToRead(io.cwd, io.env);
-  const project = await projectName(paths, context);
+  const paths = await requireReadableProject(io.cwd, io.env);
+  const project = await resolveProjectName(paths, context);
   const received = options.local !== true && wanted !== project;
   const scope = {
     project,
@@ -53,12 +53,12 @@ async function search(text: string, options: SearchOptions, context: CommandCont
     archived: true,
     places: options.json === true,
     received,
-    reader: received ? await fetchFirst(paths, io) : paths,
+    reader: received ? await syncBeforeRead(paths, io) : paths,
     own: options.hub !== true && (wanted === undefined || wanted === project),
     env: io.env,
-    note: noticeTo(io),
+    note: createNoticePrinter(io),
   };
-  const found = await searchEntries(paths, (options.allWords === true ? allWords : parseQuestion)(text), scope, {
+  const found = await searchEntries(paths, (options.allWords === true ? parseAllWordsQuery : parseQuery)(text), scope, {
     project: wanted === project ? undefined : wanted,
     since: since === undefined ? undefined : parseSince(since),
     superseded: options.all,
@@ -68,17 +68,19 @@ async function search(text: string, options: SearchOptions, context: CommandCont
   const hits = found.slice(0, limit);
   if (options.json === true) {
     const entries = hits.map(({ entry, score, line }) => {
-      return { ...withStanding(entry), score: Number(score.toFixed(3)), match: line };
+      return { ...toEntryJson(entry), score: Number(score.toFixed(3)), match: line };
     });
-    io.stdout(jsonAnswer('entries', { entries }));
+    io.stdout(formatJsonOutput('entries', { entries }));
     return;
   }
   const all = hits.map(({ entry }) => entry);
-  const lines = entryLines(all, types.length > 1);
-  io.stdout(hits.map(({ line }, at) => `${lines[at] ?? ''}${line === '' ? '' : `    ${oneLine(line)}\n`}`).join(''));
-  const where = wanted === undefined ? '' : ` in the project "${shown(wanted)}"`;
+  const lines = formatEntryLines(all, types.length > 1);
+  io.stdout(
+    hits.map(({ line }, at) => `${lines[at] ?? ''}${line === '' ? '' : `    ${toSingleLine(line)}\n`}`).join(''),
+  );
+  const where = wanted === undefined ? '' : ` in the project "${sanitizeLine(wanted)}"`;
   if (hits.length === 0) io.stderr(`Nothing found${where}. Try other words: synonyms, names of technologies.\n`);
-  else if (found.length > limit) io.stderr(`The best ${plural(limit, 'hit')}; --limit shows more.\n`);
+  else if (found.length > limit) io.stderr(`The best ${pluralize(limit, 'hit')}; --limit shows more.\n`);
 }
 
 const HELP = `

@@ -1,16 +1,16 @@
 /** The result of sharing, for programs, for people and as an exit code: 75 = saved here, but not shared yet. */
-import { projectName } from '../../core/client/state/connection-file';
+import { readProjectName } from '../../core/client/state/connection-file';
 import { findHubFolder } from '../../core/client/state/hub-folder';
-import { type LocalEntry, localEntries } from '../../core/client/project/local-entries';
+import { type LocalEntry, readLocalEntries } from '../../core/client/project/local-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { ShareOutcome } from '../../core/client/publish/share';
 import { readVersions } from '../../core/client/publish/entry-versions';
-import { sharedContent } from '../../core/markdown/parse';
-import { CODE_FACTS } from '../../core/base/errors';
+import { getSharedContent } from '../../core/markdown/parse';
+import { ERROR_CODE_INFO } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { ProgramIo } from '../../core/base/program-io';
 
-export function shareJson(outcome: ShareOutcome): object {
+export function shareOutcomeToJson(outcome: ShareOutcome): object {
   const { id, kind: state } = outcome;
   if (state === 'shared') return { id, state, sequence: outcome.sequence, duplicate: outcome.duplicate };
   const { code, message: reason } = state === 'pending' ? outcome.reason : outcome.error;
@@ -18,14 +18,14 @@ export function shareJson(outcome: ShareOutcome): object {
 }
 
 /** Says how readers get the new text of entries that were changed only here, unless they have it. */
-export async function hintAtPublishing(paths: ProjectPaths, changed: readonly string[], io: ProgramIo): Promise<void> {
+export async function printPublishHint(paths: ProjectPaths, changed: readonly string[], io: ProgramIo): Promise<void> {
   const folder = findHubFolder(paths, io.env);
   const versions = folder && (await readVersions(folder));
   const isOld = ({ id, entry }: LocalEntry): boolean => {
     const newest = versions?.get(id)?.at(-1);
-    return newest !== undefined && newest.redacted !== true && newest.sha256 !== sha256Hex(sharedContent(entry));
+    return newest !== undefined && newest.redacted !== true && newest.sha256 !== sha256Hex(getSharedContent(entry));
   };
-  const written = await localEntries(paths, await projectName(paths, io.env, () => undefined));
+  const written = await readLocalEntries(paths, await readProjectName(paths, io.env, () => undefined));
   if (!written.some((each) => changed.includes(each.id) && isOld(each))) return;
   io.stderr('Other projects still have what you shared before. To send them the change: ctx publish --changed\n');
 }
@@ -34,10 +34,10 @@ export async function hintAtPublishing(paths: ProjectPaths, changed: readonly st
 const GIVEN = /^(?!(?:[a-z]1-)?[0-9a-f-]{32,36}$)/;
 
 /** A refused entry determines the exit code, then a pending one. */
-export function shareExitCode(outcomes: readonly ShareOutcome[]): number {
+export function getShareExitCode(outcomes: readonly ShareOutcome[]): number {
   const refused = outcomes.find((outcome) => outcome.kind === 'refused');
-  if (refused !== undefined) return refused.error.facts.exit;
-  return outcomes.some(({ kind }) => kind === 'pending') ? CODE_FACTS.not_shared.exit : 0;
+  if (refused !== undefined) return refused.error.codeInfo.exit;
+  return outcomes.some(({ kind }) => kind === 'pending') ? ERROR_CODE_INFO.not_shared.exit : 0;
 }
 
 /** Entries that wait for the same reason share one warning. @returns the exit code */
@@ -59,5 +59,5 @@ export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, i
         `${what} in the outbox; "ctx connection publish" or "ctx connection listen" sends it later.\n`,
     );
   }
-  return shareExitCode(outcomes);
+  return getShareExitCode(outcomes);
 }

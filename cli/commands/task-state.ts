@@ -3,10 +3,10 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { setLocalTaskState } from '../../core/client/project/local-entries';
 import type { TaskState } from '../../core/markdown/model';
-import { answer, type JsonFlag, shown } from '../common/output';
-import { type CommandContext, projectOf } from './command-context';
-import { gather, projectName, withoutProject } from './entry-lookup';
-import { hintAtPublishing } from './share-report';
+import { printResult, type JsonFlag, sanitizeLine } from '../common/output';
+import { type CommandContext, requireCurrentProject } from './command-context';
+import { collectEntries, resolveProjectName, stripProjectPrefix } from './entry-lookup';
+import { printPublishHint } from './share-report';
 
 const HELP = `
 Name the task by its number on the hub, its id, the beginning of its id, or words of its title. A shell takes #5 for a comment, so
@@ -33,18 +33,18 @@ export function addTo(program: Command, context: CommandContext): void {
       .option('--json', 'print one line of JSON')
       .addHelpText('after', `${HELP}\n\nExample:\n  $ ctx task ${verb} "signing key"`)
       .action(async (words: readonly string[], flags: JsonFlag) => {
-        const paths = projectOf(context);
-        const by = { project: await projectName(paths, context), signal: io.signal };
-        const wanted = withoutProject(words.join(' '), by.project);
+        const paths = requireCurrentProject(context);
+        const by = { project: await resolveProjectName(paths, context), signal: io.signal };
+        const wanted = stripProjectPrefix(words.join(' '), by.project);
         const number = /^#?(\d{1,15})$/.exec(wanted.trim())?.[1];
-        const tasks = number === undefined ? [] : await gather(['task'], {}, false, context);
+        const tasks = number === undefined ? [] : await collectEntries(['task'], {}, false, context);
         const numbered = tasks.find(({ shared_as = [] }) => shared_as.includes(Number(number)));
         const task = await setLocalTaskState(paths, numbered ? numbered.id : wanted, state, by);
         const { id, title, file, line, changed } = task;
-        const where = shown(`${path.relative(io.cwd, file)}:${line}`);
-        const text = `${changed ? done : `Was already ${state}`}: ${shown(title)} (${where})\n`;
-        answer(flags, io, 'task_state', { id, title, state, file, line, changed }, text);
-        if (changed) await hintAtPublishing(paths, [id], io);
+        const where = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
+        const text = `${changed ? done : `Was already ${state}`}: ${sanitizeLine(title)} (${where})\n`;
+        printResult(flags, io, 'task_state', { id, title, state, file, line, changed }, text);
+        if (changed) await printPublishHint(paths, [id], io);
       });
   }
 }

@@ -9,7 +9,7 @@ function load(name: 'hub' | 'language-server' | 'mcp'): unknown {
 }
 
 /** Runs all `ctx hub …` commands, and names them for completion. */
-export const hubBundle = () =>
+export const loadHubBundle = () =>
   load('hub') as {
     readonly program: (argv: readonly string[], io?: ProgramIo) => Promise<number>;
     readonly commands: (io: ProgramIo) => Command;
@@ -22,7 +22,7 @@ export function runLanguageServer(): Promise<never> {
 }
 
 /** Runs the MCP server on this process's standard streams. It ends the process when the agent ends. */
-export function serveAgents(io?: ProgramIo, project?: string): Promise<never> {
+export function runMcpServer(io?: ProgramIo, project?: string): Promise<never> {
   (load('mcp') as { readonly serve: (io?: ProgramIo, project?: string) => void }).serve(io, project);
   return new Promise(() => undefined);
 }

@@ -10,10 +10,10 @@ const SHORT = new Map([
 ]);
 
 /** The words after `ctx connection` for which `name` is short. */
-export const wordsOf = (name: string): readonly string[] | undefined =>
+export const expandAlias = (name: string): readonly string[] | undefined =>
   SHORT.has(name) ? [name, ...(name === 'status' ? ['--brief'] : [])] : undefined;
 
 /** Only for the list of commands in --help. */
-export function describeShortCommands(program: Command): void {
+export function addAliasHelp(program: Command): void {
   for (const [name, description] of SHORT) program.command(name).description(description);
 }

@@ -1,50 +1,50 @@
 /** Changes an own entry in its file, as a person would. If the entry was shared, readers get the new version. */
-import { readingOf, type ReadText } from '../../core/markdown/add-drafts';
-import { hidingProblems } from '../../core/markdown/diagnose';
-import { localDate } from '../../core/markdown/draft';
-import { applySplice, lineEndOf } from '../../core/markdown/insert';
+import { parseText, type ParsedText } from '../../core/markdown/add-drafts';
+import { findHiddenTextProblems } from '../../core/markdown/diagnose';
+import { formatLocalDate } from '../../core/markdown/draft';
+import { applySplice, detectLineEnding } from '../../core/markdown/insert';
 import type { ContextEntry, Span, TaskState } from '../../core/markdown/model';
-import { indentOf, type Notes } from '../../core/markdown/metadata-fields';
-import { sharedContent } from '../../core/markdown/parse';
-import { hubFolder } from '../../core/client/state/hub-folder';
-import type { KnownEntry } from '../../core/client/query/load-entries';
+import { getBodyIndent, type MetadataFields } from '../../core/markdown/metadata-fields';
+import { getSharedContent } from '../../core/markdown/parse';
+import { ensureHubFolder } from '../../core/client/state/hub-folder';
+import type { ProjectEntry } from '../../core/client/query/load-entries';
 import {
-  asPublished,
+  toPublishedEntry,
   type ChangedEntry,
-  changeEntry,
-  entryWith,
-  localEntries,
-  localIdOf,
-  setLocalNotes,
+  updateLocalEntry,
+  requireLocalEntry,
+  readLocalEntries,
+  getLocalId,
+  setLocalMetadata,
   setLocalTaskState,
 } from '../../core/client/project/local-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { ShareOutcome } from '../../core/client/publish/share';
 import { readVersions } from '../../core/client/publish/entry-versions';
-import { HubError, onFault } from '../../core/base/errors';
-import { oneLine } from '../../core/entry/untrusted-text';
+import { HubError, onHubError } from '../../core/base/errors';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
-import { retired } from '../../core/review/verdicts';
-import { standingOf } from '../../core/entry/status';
+import { buildRetiredFields } from '../../core/review/verdicts';
+import { getEntryStatus } from '../../core/entry/status';
 
-export const today = (): string => localDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
+export const getToday = (): string => formatLocalDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
 
-export interface OwnPlace {
+export interface LocalEntryLocation {
   readonly paths: ProjectPaths;
   /** Name of the project. */
   readonly project: string;
 }
 
 /** What to change in an own entry. */
-export interface OwnEdit {
-  readonly notes?: Notes;
+export interface LocalEdit {
+  readonly notes?: MetadataFields;
   /** Of a task. */
   readonly state?: TaskState | undefined;
   /** Puts the text in the place of a part of the entry's text. */
   readonly correction?: { readonly part: string; readonly text: string } | undefined;
 }
 
-export interface OwnChange extends ChangedEntry {
+export interface LocalEditResult extends ChangedEntry {
   /** Whether readers in other projects get the change; `undefined` when the entry was never shared. */
   readonly outcome: ShareOutcome | undefined;
 }
@@ -63,56 +63,60 @@ function placeOf(part: string, text: string, { span }: ContextEntry): Span {
 }
 
 /** How often something in the file hides what is below it. */
-const hidden = ({ document, text, outline }: ReadText): number => hidingProblems(document, text, outline).length;
+const hidden = ({ document, text, outline }: ParsedText): number =>
+  findHiddenTextProblems(document, text, outline).length;
 
 /** @throws HubError `bad_data` when the text is not there once, or the file would have other entries then */
 const correctText = (
-  { paths, project }: OwnPlace,
-  { id, type }: KnownEntry,
-  correction: NonNullable<OwnEdit['correction']>,
+  { paths, project }: LocalEntryLocation,
+  { id, type }: ProjectEntry,
+  correction: NonNullable<LocalEdit['correction']>,
   signal: AbortSignal,
 ): Promise<ChangedEntry> =>
-  changeEntry(paths, type, { project, signal }, (entries, text) => {
-    const { entry } = entryWith(id, entries, paths.files[type]);
+  updateLocalEntry(paths, type, { project, signal }, (entries, text) => {
+    const { entry } = requireLocalEntry(id, entries, paths.files[type]);
     const span = placeOf(correction.part, text, entry);
-    const indent = indentOf(type, text, entry);
+    const indent = getBodyIndent(type, text, entry);
     const lines = correction.text.trim().split(/\r?\n/);
     const indented = lines.map((line, index) => (index === 0 || line === '' ? line : indent + line));
-    const next = applySplice(text, { span, text: indented.join(lineEndOf(text)) });
-    const after = readingOf(type, next);
+    const next = applySplice(text, { span, text: indented.join(detectLineEnding(text)) });
+    const after = parseText(type, next);
     const corrected = after.document.entries.find((each) => each.span.start === entry.span.start);
-    const isWhole = after.document.entries.length === entries.length && hidden(after) === hidden(readingOf(type, text));
+    const isWhole = after.document.entries.length === entries.length && hidden(after) === hidden(parseText(type, text));
     if (corrected === undefined || !isWhole || corrected.id !== entry.id) {
       throw new HubError('bad_data', 'With this text, the entry would end early or swallow the next one.');
     }
-    return { id: localIdOf(corrected, project), entry: corrected, next };
+    return { id: getLocalId(corrected, project), entry: corrected, next };
   });
 
 /** @param id of the entry now: without one in the file, it gets another one with each new title */
-async function shareChange({ paths, project }: OwnPlace, before: KnownEntry, id: string, io: ProgramIo) {
-  const newest = (await readVersions(hubFolder(paths, io.env))).get(before.id)?.at(-1);
-  const written = (await localEntries(paths, project)).find((each) => each.id === id);
+async function shareChange({ paths, project }: LocalEntryLocation, before: ProjectEntry, id: string, io: ProgramIo) {
+  const newest = (await readVersions(ensureHubFolder(paths, io.env))).get(before.id)?.at(-1);
+  const written = (await readLocalEntries(paths, project)).find((each) => each.id === id);
   // After a text was taken back, only its id shares another one.
   if (newest === undefined || newest.redacted === true || written === undefined) return undefined;
   const replaced = id === before.id ? {} : { supersedes: newest.id };
-  const entry = { ...asPublished(written, new Date()), ...replaced, meta: { tool: 'ctx' } };
-  return (await import('./hub-operations')).shareAdded(paths.root, entry, io, sharedContent(before));
+  const entry = { ...toPublishedEntry(written, new Date()), ...replaced, meta: { tool: 'ctx' } };
+  return (await import('./hub-operations')).shareAddedEntry(paths.root, entry, io, getSharedContent(before));
 }
 
 /** A confirmation takes back a retirement. Other words that make an entry past would contradict it. */
-function fitting(notes: Notes, { type, title, content }: KnownEntry): Notes {
-  if (notes.confirmed === undefined || standingOf({ type, content }) !== 'past') return notes;
+function fitting(notes: MetadataFields, { type, title, content }: ProjectEntry): MetadataFields {
+  if (notes.confirmed === undefined || getEntryStatus({ type, content }) !== 'past') return notes;
   if (content.includes('**Status**: Retired on ')) return { ...notes, status: type === 'decision' ? 'Accepted' : '' };
-  throw new HubError('bad_data', `"${oneLine(title)}" says that it is past. If it holds, change its status first.`);
+  throw new HubError(
+    'bad_data',
+    `"${toSingleLine(title)}" says that it is past. If it holds, change its status first.`,
+  );
 }
 
 /** What cannot be shared is written all the same. @throws HubError `usage` for an entry of another project */
-export async function changeOwn(
-  place: OwnPlace,
-  before: KnownEntry,
-  { notes = {}, state, correction }: OwnEdit,
+export async function editLocalEntry(
+  place: LocalEntryLocation,
+  before: ProjectEntry,
+  { notes = {}, state, correction }: LocalEdit,
   io: ProgramIo,
-): Promise<OwnChange> {
+): Promise<LocalEditResult> {
   const { paths, project } = place;
   const { id, type, source, origin = '', flag } = before;
   if (source !== 'local') {
@@ -124,7 +128,7 @@ export async function changeOwn(
   const named = corrected?.id ?? id;
   const moved = state && (await setLocalTaskState(paths, named, state, by));
   const fitted = corrected || moved ? notes : fitting(notes, before);
-  const noted = await setLocalNotes(paths, { id: named, type }, fitted, by);
+  const noted = await setLocalMetadata(paths, { id: named, type }, fitted, by);
   const changed = [corrected, moved, noted].some((each) => each?.changed === true);
   const tell = async (): Promise<ShareOutcome | undefined> => {
     if (changed) return shareChange(place, before, named, io);
@@ -132,23 +136,23 @@ export async function changeOwn(
     if (notes.confirmed !== undefined && flag !== undefined)
       await (
         await import('./hub-operations')
-      ).flagShared(paths.root, { origin: project, type, id }, 'unflagged', '', io);
+      ).flagSharedEntry(paths.root, { origin: project, type, id }, 'unflagged', '', io);
     return undefined;
   };
-  const outcome = await tell().catch(onFault((error) => ({ kind: 'refused', id: named, error }) as const));
+  const outcome = await tell().catch(onHubError((error) => ({ kind: 'refused', id: named, error }) as const));
   return { ...noted, changed, outcome };
 }
 
 /** Says in own entries that a new one replaces them. Those of others stay as they are. @returns what readers do not get */
-export async function replaceOwn(
-  place: OwnPlace,
-  replaced: readonly KnownEntry[],
+export async function supersedeLocalEntries(
+  place: LocalEntryLocation,
+  replaced: readonly ProjectEntry[],
   by: { readonly id: string },
   io: ProgramIo,
 ) {
   const refused = [];
   for (const entry of replaced.filter(({ source }) => source === 'local')) {
-    const { outcome } = await changeOwn(place, entry, { notes: retired(today(), '', by) }, io);
+    const { outcome } = await editLocalEntry(place, entry, { notes: buildRetiredFields(getToday(), '', by) }, io);
     if (outcome?.kind === 'refused') refused.push({ ...outcome, entry });
   }
   return refused;

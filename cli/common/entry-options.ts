@@ -2,7 +2,7 @@
 import { Option, type Command } from 'commander';
 import { ENTRY_TYPES, type EntryType, isEntryType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { type JsonFlag, shown } from './output';
+import { type JsonFlag, sanitizeLine } from './output';
 
 export interface BrowseOptions extends JsonFlag {
   readonly local?: boolean;
@@ -20,7 +20,7 @@ export function parseType(word: string, others = ''): EntryType {
 
 export function parseLimit(limit: string): number {
   if (/^[1-9]\d{0,8}$/.test(limit)) return Number(limit);
-  throw new HubError('usage', `--limit must be a whole number above 0, not "${shown(limit)}".`);
+  throw new HubError('usage', `--limit must be a whole number above 0, not "${sanitizeLine(limit)}".`);
 }
 
 export const addSourceOptions = (command: Command): Command =>

@@ -1,31 +1,31 @@
 /** What commands and agents do with the hub. This code is loaded only for projects that are connected. */
 import { EventEmitter, once } from 'node:events';
-import { hubFolder } from '../../core/client/state/hub-folder';
+import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import { flagEntry } from '../../core/client/retract/flag-and-retract';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { shareEntry } from '../../core/client/publish/share';
 import { SyncClient } from '../../core/client/cache/sync-client';
-import { currentVersion } from '../../core/client/changes/version-base';
+import { resolveCurrentVersion } from '../../core/client/changes/version-base';
 import type { EntryName, FlagChange, PublishedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { showProgress } from '../../core/machine/terminal/process-io';
-import { type ProgramIo, secondsText } from '../../core/base/program-io';
+import { type ProgramIo, formatSeconds } from '../../core/base/program-io';
 import type { SyncSnapshot } from '../../core/sync/sync-state';
-import { noticeTo } from './output';
+import { createNoticePrinter } from './output';
 
 /**
  * Shares an entry that is already written to the local file. Prints nothing; see `reportShares`.
  * @param before its text before the edit that is being shared
  */
-export async function shareAdded(projectDir: string, entry: PublishedEntry, io: ProgramIo, before?: string) {
+export async function shareAddedEntry(projectDir: string, entry: PublishedEntry, io: ProgramIo, before?: string) {
   // The entry may already be in the file, and may have changed since it was shared.
-  const version = await currentVersion(hubFolder(projectPaths(projectDir), io.env), entry, { before });
-  return shareEntry(projectDir, version, { env: io.env, signal: io.signal, onNotice: noticeTo(io) });
+  const version = await resolveCurrentVersion(ensureHubFolder(projectPaths(projectDir), io.env), entry, { before });
+  return shareEntry(projectDir, version, { env: io.env, signal: io.signal, onNotice: createNoticePrinter(io) });
 }
 
 /** Flags an entry. The project receives the flag, so that its lists show it at once. @throws HubError see `flagEntry` */
-export async function flagShared(
+export async function flagSharedEntry(
   projectDir: string,
   entry: EntryName,
   flag: FlagChange,
@@ -33,7 +33,7 @@ export async function flagShared(
   io: ProgramIo,
 ): Promise<void> {
   await flagEntry(projectDir, entry, flag, reason, io);
-  await receiveIfPossible(projectDir, io);
+  await trySync(projectDir, io);
 }
 
 /** The longest pause that a command accepts when the hub asks it to slow down. Nobody waits at a terminal for hours. */
@@ -53,7 +53,7 @@ type Quiet = Pick<ProgramIo, 'env' | 'stderr'>;
  * @param onProgress given by a command that only wants to answer: it leaves a hub that does not say goodbye
  * @param isReader whether to leave the outbox alone
  */
-export async function receive(
+export async function syncOnce(
   projectDir: string,
   io: Quiet & Pick<ProgramIo, 'stderrIsTty'>,
   signal: AbortSignal,
@@ -109,24 +109,24 @@ const BUSY = 4;
  * @param isReader whether to leave the outbox alone
  * @returns how the session ended, or what went wrong
  */
-export async function receiveIfPossible(
+export async function trySync(
   projectDir: string,
   { env, stderr }: Quiet,
-  patienceMs = REPLAY_MS,
+  timeoutMs = REPLAY_MS,
   isReader = false,
 ): Promise<{ readonly snapshot?: SyncSnapshot; readonly why?: string }> {
   const late = new AbortController();
-  let why = `The hub did not answer within ${secondsText(patienceMs)}.`;
+  let why = `The hub did not answer within ${formatSeconds(timeoutMs)}.`;
   const stop = (): void => late.abort(new HubError('timeout', why));
-  const all = setTimeout(stop, BUSY * patienceMs);
-  const silence = setTimeout(stop, patienceMs);
+  const all = setTimeout(stop, BUSY * timeoutMs);
+  const silence = setTimeout(stop, timeoutMs);
   const onProgress = ({ cursor, head }: SyncSnapshot): void => {
     silence.refresh();
     if (cursor !== undefined && head !== undefined && cursor.sequence < head.sequence)
       why = `Only the oldest were read so far: #${cursor.sequence} of #${head.sequence}. To read all: ctx sync.`;
   };
   try {
-    return await receive(projectDir, { env, stderr, stderrIsTty: false }, late.signal, onProgress, isReader);
+    return await syncOnce(projectDir, { env, stderr, stderrIsTty: false }, late.signal, onProgress, isReader);
   } catch (reason) {
     return { why: asHubError(reason).message };
   } finally {

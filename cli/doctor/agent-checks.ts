@@ -6,11 +6,11 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { type Env, isWindows } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
 import { type Agent, CLIENT_NAMES } from '../agent-setup/agent-configs';
-import { agentsEnv, obstacleOnPath, quoted, START_TIMEOUT_MS } from '../agent-setup/path-check';
-import { setUpAgents } from '../agent-setup/apply-edits';
-import { configTargets, type Target } from '../agent-setup/target-files';
-import { shown } from '../common/output';
-import { type Finding, ok, skipped, warning } from './check-result';
+import { getAgentEnv, findPathProblem, shellQuote, START_TIMEOUT_MS } from '../agent-setup/path-check';
+import { applyAgentEdits } from '../agent-setup/apply-edits';
+import { findConfigTargets, type TargetFile } from '../agent-setup/target-files';
+import { sanitizeLine } from '../common/output';
+import { type CheckResult, okResult, skippedResult, warningResult } from './check-result';
 
 const START = {
   jsonrpc: '2.0',
@@ -32,7 +32,7 @@ function commandOf(value: object, { hasLoginShell }: Agent, { SHELL = '/bin/sh' 
 }
 
 /** Our own commands, never those in the file: doctor must not run what a repository names. */
-const trialsOf = ({ readers, config }: Target, env: Env) =>
+const trialsOf = ({ readers, config }: TargetFile, env: Env) =>
   readers
     .flatMap((agent) => config?.values.map(({ value }) => ({ agent, command: commandOf(value, agent, env) })) ?? [])
     // That one is silent unless an entry fits, and started like the others.
@@ -56,25 +56,30 @@ async function answers([program = '', ...args]: readonly string[], cwd: string, 
 const named = (trials: readonly { readonly agent: Agent }[]): string =>
   [...new Set(trials.map(({ agent }) => agent.title))].join(', ');
 
-export async function checkAgents({ root }: ProjectPaths, { env }: ProgramIo): Promise<Finding> {
+export async function checkAgents({ root }: ProjectPaths, { env }: ProgramIo): Promise<CheckResult> {
   const request = { root, env, install: true, dryRun: true };
-  const { files, problems } = await setUpAgents(configTargets(CLIENT_NAMES, root, env), request);
+  const { files, problems } = await applyAgentEdits(findConfigTargets(CLIENT_NAMES, root, env), request);
   const faults = [
     // Links to a user's own collection of settings are no fault.
     ...problems.map(({ message }) => message).filter((message) => !message.includes('leads out of the project')),
     ...files.flatMap(({ before = '', doubt }) => (before.includes('ctx') ? (doubt ?? []) : [])),
   ];
-  if (faults.length > 0) return warning(faults.map(shown).join('\n'), 'Repair that, then run: ctx agent --install');
+  if (faults.length > 0)
+    return warningResult(faults.map(sanitizeLine).join('\n'), 'Repair that, then run: ctx agent --install');
   const trials = files.flatMap(({ target, wasSetUp }) => (wasSetUp ? trialsOf(target, env) : []));
   if (trials.length === 0)
-    return skipped('none is set up to search shared entries', 'Set them up: ctx agent --install');
+    return skippedResult('none is set up to search shared entries', 'Set them up: ctx agent --install');
   const commands = [...new Map(trials.map(({ command }) => [String(command), command])).values()];
-  const works = await Promise.all(commands.map((command) => answers(command, root, agentsEnv(env))));
+  const works = await Promise.all(commands.map((command) => answers(command, root, getAgentEnv(env))));
   const silent = trials.filter(({ command }) => !works[commands.map(String).indexOf(String(command))]);
   const [first] = silent;
-  if (first === undefined) return ok(`${named(trials)}: ctx starts and answers`);
-  const obstacle = obstacleOnPath(env, silent.find(({ agent }) => agent.hasLoginShell)?.agent);
-  if (obstacle !== undefined) return warning(`${named(silent)}: ${shown(obstacle.what)}`, shown(obstacle.next));
-  const aloud = first.command.map((word) => (isWindows ? word : quoted(word.replace(SILENCER, '')))).join(' ');
-  return warning(`${named(silent)}: no answer from ctx`, `Run this here, and see what it says: ${shown(aloud)}`);
+  if (first === undefined) return okResult(`${named(trials)}: ctx starts and answers`);
+  const blocker = findPathProblem(env, silent.find(({ agent }) => agent.hasLoginShell)?.agent);
+  if (blocker !== undefined)
+    return warningResult(`${named(silent)}: ${sanitizeLine(blocker.what)}`, sanitizeLine(blocker.next));
+  const aloud = first.command.map((word) => (isWindows ? word : shellQuote(word.replace(SILENCER, '')))).join(' ');
+  return warningResult(
+    `${named(silent)}: no answer from ctx`,
+    `Run this here, and see what it says: ${sanitizeLine(aloud)}`,
+  );
 }

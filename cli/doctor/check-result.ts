@@ -1,8 +1,8 @@
 /** What a check of `ctx doctor` has found. */
-import { CODE_FACTS, type ErrorCode, type HubError } from '../../core/base/errors';
-import { shown } from '../common/output';
+import { ERROR_CODE_INFO, type ErrorCode, type HubError } from '../../core/base/errors';
+import { sanitizeLine } from '../common/output';
 
-export interface Finding {
+export interface CheckResult {
   /** `warning`: it works, but perhaps not for long or not as intended; `skipped`: nothing could be checked. */
   readonly status: 'ok' | 'warning' | 'failed' | 'skipped';
   readonly message: string;
@@ -13,18 +13,18 @@ export interface Finding {
 }
 
 /** By the name of the check, in the order in which they depend on each other. */
-export type Findings = Readonly<Record<string, Finding>>;
+export type CheckResults = Readonly<Record<string, CheckResult>>;
 
-export const ok = (message: string): Finding => ({ status: 'ok', message });
-export const skipped = (message: string, next?: string): Finding => ({ status: 'skipped', message, next });
-export const warning = (message: string, next: string): Finding => ({ status: 'warning', message, next });
-export const failed = (message: string, next: string, code: ErrorCode): Finding => ({
+export const okResult = (message: string): CheckResult => ({ status: 'ok', message });
+export const skippedResult = (message: string, next?: string): CheckResult => ({ status: 'skipped', message, next });
+export const warningResult = (message: string, next: string): CheckResult => ({ status: 'warning', message, next });
+export const failedResult = (message: string, next: string, code: ErrorCode): CheckResult => ({
   status: 'failed',
   message,
   next,
-  exit: CODE_FACTS[code].exit,
+  exit: ERROR_CODE_INFO[code].exit,
 });
 
 /** For a check that could not read what it needs. */
-export const unreadable = ({ message, code }: HubError): Finding =>
-  failed(shown(message), 'Repair that file, then run "ctx doctor" again.', code);
+export const unreadableResult = ({ message, code }: HubError): CheckResult =>
+  failedResult(sanitizeLine(message), 'Repair that file, then run "ctx doctor" again.', code);

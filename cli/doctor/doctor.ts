@@ -2,12 +2,12 @@
 import type { Command } from 'commander';
 import { readConnection } from '../../core/client/state/connection-file';
 import { findProject } from '../../core/client/project/project-directory';
-import { HubError, onFault } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { userHome } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
-import { addCommand, answer, type JsonFlag, shown } from '../common/output';
+import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import { checkAgents } from './agent-checks';
-import { type Finding, type Findings, ok, skipped, unreadable } from './check-result';
+import { type CheckResult, type CheckResults, okResult, skippedResult, unreadableResult } from './check-result';
 import { checkConnection, checkHub, checkLocalHub } from './hub-checks';
 import {
   checkCommand,
@@ -20,11 +20,11 @@ import {
   checkVersion,
 } from './local-checks';
 
-const readable = (finding: Promise<Finding>): Promise<Finding> => finding.catch(onFault(unreadable));
+const readable = (finding: Promise<CheckResult>): Promise<CheckResult> => finding.catch(onHubError(unreadableResult));
 
-async function findingsOf(version: string, io: ProgramIo): Promise<Findings> {
+async function findingsOf(version: string, io: ProgramIo): Promise<CheckResults> {
   const paths = findProject(io.cwd, userHome(io.env));
-  const connection = paths && (await readConnection(paths, io.env).catch(onFault((fault) => fault)));
+  const connection = paths && (await readConnection(paths, io.env).catch(onHubError((fault) => fault)));
   const machine = {
     version: checkVersion(version),
     permissions: await checkUserFolder(io),
@@ -33,11 +33,11 @@ async function findingsOf(version: string, io: ProgramIo): Promise<Findings> {
     'key file': await checkKeyFile(io),
   };
   if (paths === undefined) {
-    const project = skipped(`no .context in ${shown(io.cwd)} or above it`, 'Create it: ctx init');
+    const project = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or above it`, 'Create it: ctx init');
     return { ...machine, project, command: checkCommand(io) };
   }
   const project = {
-    project: ok(shown(paths.root)),
+    project: okResult(sanitizeLine(paths.root)),
     'context files': await readable(checkContextFiles(paths)),
     git: await readable(checkGit(paths)),
   };
@@ -78,7 +78,7 @@ async function doctor(flags: JsonFlag, { io, version, exit }: Context): Promise<
     next: first?.next ?? null,
     checks: checks.map(({ name, status, message, next }) => ({ name, status, message, next: next ?? null })),
   };
-  answer(flags, io, 'doctor', members, `${lines.join('')}\n${verdict}\n`);
+  printResult(flags, io, 'doctor', members, `${lines.join('')}\n${verdict}\n`);
   exit.code = failure?.exit ?? 0;
 }
 

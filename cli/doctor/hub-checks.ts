@@ -1,68 +1,76 @@
 /** The checks of the connection to the hub, step by step, and of the difference between the clocks. */
 import path from 'node:path';
-import { clientIdOf, type Connection, earlierFolder } from '../../core/client/state/connection-file';
+import { getClientId, type Connection, findPreviousFolder } from '../../core/client/state/connection-file';
 import { STEP_ADVICE } from '../../core/client/transport/connect';
-import { type HubSession, inSession, openSession } from '../../core/client/transport/hub-session';
-import { addressesOf, keepAddresses } from '../../core/client/transport/address-failover';
+import { type HubSession, withSession, openSession } from '../../core/client/transport/hub-session';
+import { listAddresses, saveAdvertisedAddresses } from '../../core/client/transport/address-failover';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { cursorOf } from '../../core/client/cache/project-cache';
-import { CONNECT_STEPS, HubError, onFault } from '../../core/base/errors';
+import { readCursor } from '../../core/client/cache/project-cache';
+import { CONNECT_STEPS, HubError, onHubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
-import { findLocalHub, ownDataDir, statusRequest } from '../../core/machine/local-hub/control-client';
+import { findLocalHub, defaultDataDir, sendStatusRequest } from '../../core/machine/local-hub/control-client';
 import type { ProgramIo } from '../../core/base/program-io';
 import { parseStatus } from '../../core/protocol/responses';
-import { isSkewed, shown } from '../common/output';
-import { failed, type Finding, type Findings, ok, skipped, unreadable, warning } from './check-result';
+import { isClockSkewed, sanitizeLine } from '../common/output';
+import {
+  failedResult,
+  type CheckResult,
+  type CheckResults,
+  okResult,
+  skippedResult,
+  unreadableResult,
+  warningResult,
+} from './check-result';
 
 /** What happened. The advice has its own line. */
-const factOf = (error: HubError): string => shown(error.fact.replace(/\.$/, ''));
+const factOf = (error: HubError): string => sanitizeLine(error.fact.replace(/\.$/, ''));
 
 export async function checkConnection(
   connection: Connection | HubError | undefined,
   paths: ProjectPaths,
   { env }: ProgramIo,
-): Promise<Finding> {
+): Promise<CheckResult> {
   if (connection instanceof HubError)
-    return failed(factOf(connection), 'Register again: ctx connection register.', connection.code);
+    return failedResult(factOf(connection), 'Register again: ctx connection register.', connection.code);
   if (connection !== undefined)
-    return ok(`project ${connection.project} as ${connection.client} at ${shown(connection.hub_addr)}`);
-  const earlier = await earlierFolder(paths, env);
-  if (earlier === undefined) return skipped('not connected to a hub', 'Connect: ctx connection register');
-  const since = `since it was moved or copied from ${shown(earlier.place)}`;
-  return skipped(`not connected to a hub ${since}`, 'Keep the connection: ctx connection move');
+    return okResult(`project ${connection.project} as ${connection.client} at ${sanitizeLine(connection.hub_addr)}`);
+  const earlier = await findPreviousFolder(paths, env);
+  if (earlier === undefined) return skippedResult('not connected to a hub', 'Connect: ctx connection register');
+  const since = `since it was moved or copied from ${sanitizeLine(earlier.place)}`;
+  return skippedResult(`not connected to a hub ${since}`, 'Keep the connection: ctx connection move');
 }
 
 /** Checks the hub on this machine, if there is one. Its operator gets details that clients do not get. */
 export async function checkLocalHub(
   connection: Connection | HubError | undefined,
   { env }: ProgramIo,
-): Promise<Finding> {
-  const usual = await findLocalHub(ownDataDir(env));
+): Promise<CheckResult> {
+  const usual = await findLocalHub(defaultDataDir(env));
   const file = connection instanceof HubError ? undefined : connection?.admin_token_file;
   const hub = usual.kind === 'stopped' && file !== undefined ? await findLocalHub(path.dirname(file)) : usual;
-  if (hub.kind === 'stopped') return skipped('none is running');
+  if (hub.kind === 'stopped') return skippedResult('none is running');
   const next = 'Look at "ctx hub status" and the log of the hub.';
-  if (hub.kind !== 'running') return warning(`${shown(hub.file.address)} is not ready`, next);
-  const { address, engine, database, problems } = parseStatus((await statusRequest(hub.file)).body);
+  if (hub.kind !== 'running') return warningResult(`${sanitizeLine(hub.file.address)} is not ready`, next);
+  const { address, engine, database, problems } = parseStatus((await sendStatusRequest(hub.file)).body);
   const [problem] = problems;
-  if (problem !== undefined) return warning(shown(problem), next);
-  return ok(shown(`${address}, engine ${engine}${database === undefined ? '' : `, ${database}`}`));
+  if (problem !== undefined) return warningResult(sanitizeLine(problem), next);
+  return okResult(sanitizeLine(`${address}, engine ${engine}${database === undefined ? '' : `, ${database}`}`));
 }
 
 /** What a hub says of itself, and whether its log still has the last entry read here, which it knows by its digest. */
-export async function askHub(session: HubSession, cursor: Cursor | undefined) {
+export async function probeHub(session: HubSession, cursor: Cursor | undefined) {
   const { hello, address } = session;
-  const status = await session.status().catch(onFault((fault) => fault));
+  const status = await session.status().catch(onHubError((fault) => fault));
   if (hello.access?.pending === true) return { hello, address, status, history: 'unknown' as const };
   const same = { hello, address, status, history: 'same' as const };
   if (cursor === undefined) return same;
   return session.syncPage({ cursor, to: cursor }).then(
     () => same,
-    onFault((fault) => ({ ...same, history: fault })),
+    onHubError((fault) => ({ ...same, history: fault })),
   );
 }
 
-export type HubFacts = Awaited<ReturnType<typeof askHub>>;
+export type HubProbe = Awaited<ReturnType<typeof probeHub>>;
 
 interface Reached {
   readonly session: HubSession;
@@ -74,8 +82,8 @@ interface Reached {
 async function reach(connection: Connection, { signal }: ProgramIo): Promise<Reached | HubError> {
   const { token, trust, hub_id: hubId } = connection;
   const unreached: HubError[] = [];
-  const tries = addressesOf(connection).map((address) =>
-    openSession({ address, token, trust, hubId, signal }).catch(onFault((fault) => fault)),
+  const tries = listAddresses(connection).map((address) =>
+    openSession({ address, token, trust, hubId, signal }).catch(onHubError((fault) => fault)),
   );
   for (const [at, attempt] of tries.entries()) {
     const session = await attempt;
@@ -89,67 +97,73 @@ async function reach(connection: Connection, { signal }: ProgramIo): Promise<Rea
 }
 
 /** The steps before the failed one succeeded. Those after it were not tried. */
-function failedSteps(error: HubError): Findings {
+function failedSteps(error: HubError): CheckResults {
   const at = CONNECT_STEPS.indexOf(error.step ?? 'protocol');
   const steps = CONNECT_STEPS.map((step, index) => {
-    if (index !== at) return [step, index < at ? ok('worked') : skipped('not tried')] as const;
-    return [step, failed(factOf(error), error.advice ?? STEP_ADVICE[step], error.code)] as const;
+    if (index !== at) return [step, index < at ? okResult('worked') : skippedResult('not tried')] as const;
+    return [step, failedResult(factOf(error), error.advice ?? STEP_ADVICE[step], error.code)] as const;
   });
-  const none = skipped('no hub to ask');
+  const none = skippedResult('no hub to ask');
   return { ...Object.fromEntries(steps), role: none, history: none, clock: none };
 }
 
-function workedSteps({ session: { address, hello }, unreached: [silent] }: Reached): Findings {
+function workedSteps({ session: { address, hello }, unreached: [silent] }: Reached): CheckResults {
   const what = silent && `another address of this hub does not answer: ${factOf(silent)}`;
   return {
-    address: what === undefined ? ok(address) : warning(what, STEP_ADVICE[silent?.step ?? 'tcp']),
-    dns: ok('the name was resolved'),
-    tcp: ok('connected'),
-    tls: ok('it is the right hub'),
-    http: ok('a hub answered'),
-    auth: ok('the token is accepted'),
-    protocol: ok(`hub ${shown(hello.hub)} uses protocol version ${hello.versions.join(', ')}`),
+    address: what === undefined ? okResult(address) : warningResult(what, STEP_ADVICE[silent?.step ?? 'tcp']),
+    dns: okResult('the name was resolved'),
+    tcp: okResult('connected'),
+    tls: okResult('it is the right hub'),
+    http: okResult('a hub answered'),
+    auth: okResult('the token is accepted'),
+    protocol: okResult(`hub ${sanitizeLine(hello.hub)} uses protocol version ${hello.versions.join(', ')}`),
   };
 }
 
-function checkRole({ hello: { role }, status }: HubFacts): Finding {
+function checkRole({ hello: { role }, status }: HubProbe): CheckResult {
   if (status instanceof HubError)
-    return warning(`${role}; it did not report its status: ${shown(status.message)}`, 'Try again.');
+    return warningResult(`${role}; it did not report its status: ${sanitizeLine(status.message)}`, 'Try again.');
   const [[problem], [trouble] = [], version] = [status.problems, status.troubles, status.version];
-  if (problem === undefined) return ok(`${role}, version ${shown(version)}`);
+  if (problem === undefined) return okResult(`${role}, version ${sanitizeLine(version)}`);
   if (trouble === undefined)
-    return warning(`the hub reports: ${shown(problem)}`, 'Ask its operator to run "ctx hub status".');
-  return warning(`the hub reports: ${shown(trouble.what)}`, `Tell its operator: ${shown(trouble.next)}`);
+    return warningResult(`the hub reports: ${sanitizeLine(problem)}`, 'Ask its operator to run "ctx hub status".');
+  return warningResult(
+    `the hub reports: ${sanitizeLine(trouble.what)}`,
+    `Tell its operator: ${sanitizeLine(trouble.next)}`,
+  );
 }
 
-function checkHistory({ hello, history }: HubFacts, connection: Connection, cursor: Cursor | undefined): Finding {
+function checkHistory({ hello, history }: HubProbe, connection: Connection, cursor: Cursor | undefined): CheckResult {
   const head = `#${hello.head.sequence}`;
   if (history === 'unknown') {
-    const operator = `The hub's operator can approve it, on the hub's machine: ctx hub client approve ${clientIdOf(connection)}`;
-    return warning("this client waits for the operator's approval: it can publish, but not read", operator);
+    const operator = `The hub's operator can approve it, on the hub's machine: ctx hub client approve ${getClientId(connection)}`;
+    return warningResult("this client waits for the operator's approval: it can publish, but not read", operator);
   }
-  if (cursor === undefined) return ok(`nothing read yet; the hub is at ${head}`);
-  if (history === 'same') return ok(`read up to #${cursor.sequence}; the hub is at ${head}`);
+  if (cursor === undefined) return okResult(`nothing read yet; the hub is at ${head}`);
+  if (history === 'same') return okResult(`read up to #${cursor.sequence}; the hub is at ${head}`);
   const restored = `the hub was restored: it is at ${head}, this project had read up to #${cursor.sequence}`;
-  return warning(history.code === 'diverged' ? restored : shown(history.message), 'Read it again: ctx connection sync');
+  return warningResult(
+    history.code === 'diverged' ? restored : sanitizeLine(history.message),
+    'Read it again: ctx connection sync',
+  );
 }
 
-function checkClock({ clockOffsetMs }: HubSession): Finding {
+function checkClock({ clockOffsetMs }: HubSession): CheckResult {
   const seconds = Math.round(Math.abs(clockOffsetMs) / 1_000);
   const what = `this machine's clock is ${seconds} s ${clockOffsetMs > 0 ? 'behind' : 'ahead of'} the hub's`;
-  if (!isSkewed(clockOffsetMs)) return ok(what);
-  return warning(what, 'Set both clocks with NTP. Nothing is lost, but readers see that the times differ.');
+  if (!isClockSkewed(clockOffsetMs)) return okResult(what);
+  return warningResult(what, 'Set both clocks with NTP. Nothing is lost, but readers see that the times differ.');
 }
 
-export async function checkHub(connection: Connection, paths: ProjectPaths, io: ProgramIo): Promise<Findings> {
+export async function checkHub(connection: Connection, paths: ProjectPaths, io: ProgramIo): Promise<CheckResults> {
   const reached = await reach(connection, io);
   if (reached instanceof HubError) return failedSteps(reached);
-  await keepAddresses(paths, io.env, connection, reached.session);
-  return inSession(Promise.resolve(reached.session), async (session) => {
-    const cursor = await cursorOf(paths, io.env).catch(onFault((fault) => fault));
+  await saveAdvertisedAddresses(paths, io.env, connection, reached.session);
+  return withSession(Promise.resolve(reached.session), async (session) => {
+    const cursor = await readCursor(paths, io.env).catch(onHubError((fault) => fault));
     const isKnown = !(cursor instanceof HubError);
-    const facts = await askHub(session, isKnown ? cursor : undefined);
-    const history = isKnown ? checkHistory(facts, connection, cursor) : unreadable(cursor);
-    return { ...workedSteps(reached), role: checkRole(facts), history, clock: checkClock(session) };
+    const info = await probeHub(session, isKnown ? cursor : undefined);
+    const history = isKnown ? checkHistory(info, connection, cursor) : unreadableResult(cursor);
+    return { ...workedSteps(reached), role: checkRole(info), history, clock: checkClock(session) };
   });
 }

@@ -2,66 +2,74 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { projectName } from '../../core/client/state/connection-file';
+import { readProjectName } from '../../core/client/state/connection-file';
 import { findHubFolder } from '../../core/client/state/hub-folder';
-import { KEY_BYTES, keyFile } from '../../core/client/state/signed-file';
+import { KEY_BYTES, userKeyPath } from '../../core/client/state/signed-file';
 import { Outbox } from '../../core/client/publish/outbox';
-import { ownChanges } from '../../core/client/changes/local-changes';
+import { findLocalChanges } from '../../core/client/changes/local-changes';
 import { readContextFile } from '../../core/client/project/context-file';
-import { trackedFile } from '../../core/client/project/git';
+import { findTrackedFile } from '../../core/client/project/git';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { lineNumberAt } from '../../core/markdown/blocks';
 import { diagnose } from '../../core/markdown/diagnose';
 import { ENTRY_TYPES } from '../../core/entry/entry';
-import { typeFacts } from '../../core/entry/entry-types';
+import { getTypeInfo } from '../../core/entry/entry-types';
 import { ctxHome, isMarkedReadOnly, isOpenToOthers } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
-import { commandOnPath, mayWrite } from '../agent-setup/path-check';
-import { plural, shown } from '../common/output';
-import { failed, type Finding, ok, skipped, warning } from './check-result';
+import { findCtxOnPath, canWrite } from '../agent-setup/path-check';
+import { pluralize, sanitizeLine } from '../common/output';
+import { failedResult, type CheckResult, okResult, skippedResult, warningResult } from './check-result';
 
 /** With less space than this, a hub or an outbox will soon be full. */
 const LITTLE_SPACE_BYTES = 100 * 1024 * 1024;
 const NO_SPACE_BYTES = 1024 * 1024;
 const MIN_NODE = [20, 18] as const;
 
-export function checkVersion(version: string): Finding {
+export function checkVersion(version: string): CheckResult {
   const { node } = process.versions;
   const [major = 0, minor = 0] = node.split('.').map(Number);
-  const what = `ctx ${shown(version)} on Node ${node}`;
-  if (major > MIN_NODE[0] || (major === MIN_NODE[0] && minor >= MIN_NODE[1])) return ok(what);
-  return failed(`${what} is too old`, `Install Node ${MIN_NODE.join('.')} or newer.`, 'config');
+  const what = `ctx ${sanitizeLine(version)} on Node ${node}`;
+  if (major > MIN_NODE[0] || (major === MIN_NODE[0] && minor >= MIN_NODE[1])) return okResult(what);
+  return failedResult(`${what} is too old`, `Install Node ${MIN_NODE.join('.')} or newer.`, 'config');
 }
 
-export async function checkUserFolder({ env }: ProgramIo): Promise<Finding> {
+export async function checkUserFolder({ env }: ProgramIo): Promise<CheckResult> {
   const home = ctxHome(env);
-  const name = shown(home);
+  const name = sanitizeLine(home);
   const stats = await fsp.stat(home).catch(() => undefined);
   if (stats === undefined) {
-    if (mayWrite(path.dirname(home))) return ok(`${name} will be created when it is needed`);
+    if (canWrite(path.dirname(home))) return okResult(`${name} will be created when it is needed`);
     const next = 'Create it, or name another folder with CTX_HOME.';
-    return failed(`${name} does not exist and cannot be created`, next, 'cannot_create');
+    return failedResult(`${name} does not exist and cannot be created`, next, 'cannot_create');
   }
-  if (!stats.isDirectory()) return failed(`${name} is not a folder`, 'Move it away.', 'cannot_create');
-  if (!mayWrite(home))
-    return failed(
+  if (!stats.isDirectory()) return failedResult(`${name} is not a folder`, 'Move it away.', 'cannot_create');
+  if (!canWrite(home))
+    return failedResult(
       `${name} cannot be written by this user`,
       `Check its owner and mode: ls -ld ${name}`,
       'cannot_create',
     );
   // Root may write anywhere, so the mode counts as well.
-  if (!isOpenToOthers(stats.mode)) return ok(`only this user can open ${name}`);
-  return warning(`${name} is open to other users of this machine`, `Restrict access: chmod 700 ${name}`);
+  if (!isOpenToOthers(stats.mode)) return okResult(`only this user can open ${name}`);
+  return warningResult(`${name} is open to other users of this machine`, `Restrict access: chmod 700 ${name}`);
 }
 
-export async function checkKeyFile({ env }: ProgramIo): Promise<Finding> {
-  const name = shown(keyFile(env));
-  const stats = await fsp.lstat(keyFile(env)).catch(() => undefined);
-  if (stats === undefined) return ok('none yet; the first registration creates it');
+export async function checkKeyFile({ env }: ProgramIo): Promise<CheckResult> {
+  const name = sanitizeLine(userKeyPath(env));
+  const stats = await fsp.lstat(userKeyPath(env)).catch(() => undefined);
+  if (stats === undefined) return okResult('none yet; the first registration creates it');
   if (!stats.isFile() || stats.size !== KEY_BYTES)
-    return failed(`${name} is not a key of ${KEY_BYTES} bytes`, 'Register again: ctx connection register.', 'config');
-  if (!isOpenToOthers(stats.mode)) return ok(name);
-  return failed(`${name} can be read by other users of this machine`, `Restrict access: chmod 600 ${name}`, 'config');
+    return failedResult(
+      `${name} is not a key of ${KEY_BYTES} bytes`,
+      'Register again: ctx connection register.',
+      'config',
+    );
+  if (!isOpenToOthers(stats.mode)) return okResult(name);
+  return failedResult(
+    `${name} can be read by other users of this machine`,
+    `Restrict access: chmod 600 ${name}`,
+    'config',
+  );
 }
 
 /** In the nearest existing folder. */
@@ -72,37 +80,37 @@ async function spaceAt(dir: string): Promise<{ readonly place: string; readonly 
   return { place, bytes: stats === undefined ? Infinity : stats.bavail * stats.bsize };
 }
 
-export async function checkDisk({ env, cwd }: ProgramIo): Promise<Finding> {
+export async function checkDisk({ env, cwd }: ProgramIo): Promise<CheckResult> {
   const [here, home] = [await spaceAt(cwd), await spaceAt(ctxHome(env))];
   const { place, bytes } = home.bytes < here.bytes ? home : here;
-  if (bytes === Infinity) return skipped('the free space is not known');
-  const what = `${Math.floor(bytes / 1024 / 1024)} MiB free at ${shown(place)}`;
-  if (bytes < NO_SPACE_BYTES) return failed(what, 'Free some space.', 'disk_full');
-  return bytes < LITTLE_SPACE_BYTES ? warning(what, 'Free some space soon.') : ok(what);
+  if (bytes === Infinity) return skippedResult('the free space is not known');
+  const what = `${Math.floor(bytes / 1024 / 1024)} MiB free at ${sanitizeLine(place)}`;
+  if (bytes < NO_SPACE_BYTES) return failedResult(what, 'Free some space.', 'disk_full');
+  return bytes < LITTLE_SPACE_BYTES ? warningResult(what, 'Free some space soon.') : okResult(what);
 }
 
 /** If another program is named `ctx`, the user can run `ctx-hub`. */
-export function checkCommand({ env }: ProgramIo): Finding {
-  const command = commandOnPath(env);
-  if (command === undefined) return skipped('no ctx on PATH');
-  if (command.isOurs) return ok(shown(command.file));
+export function checkCommand({ env }: ProgramIo): CheckResult {
+  const command = findCtxOnPath(env);
+  if (command === undefined) return skippedResult('no ctx on PATH');
+  if (command.isOurs) return okResult(sanitizeLine(command.file));
   const next = 'Type "ctx-hub" instead of "ctx", or put the folder of this ctx first.';
-  return warning(`"ctx" runs another program, which comes first on PATH: ${shown(command.file)}`, next);
+  return warningResult(`"ctx" runs another program, which comes first on PATH: ${sanitizeLine(command.file)}`, next);
 }
 
-async function writeProblem(file: string): Promise<Finding | undefined> {
-  const name = shown(file);
-  const fail = (why: string, next: string): Finding => failed(`${name} ${why}`, next, 'cannot_create');
+async function writeProblem(file: string): Promise<CheckResult | undefined> {
+  const name = sanitizeLine(file);
+  const fail = (why: string, next: string): CheckResult => failedResult(`${name} ${why}`, next, 'cannot_create');
   const stats = await fsp.lstat(file).catch(() => undefined);
   if (stats === undefined) return undefined;
   if (stats.isSymbolicLink()) return fail('is a symbolic link', 'Replace it with the real file.');
   if (isMarkedReadOnly(stats.mode)) return fail('is marked read-only', `Make it writable: chmod u+w ${name}`);
-  return mayWrite(file) ? undefined : fail('cannot be written by this user', 'Check its owner and mode.');
+  return canWrite(file) ? undefined : fail('cannot be written by this user', 'Check its owner and mode.');
 }
 
 const MAX_PROBLEMS = 10;
 
-export async function checkContextFiles(paths: ProjectPaths): Promise<Finding> {
+export async function checkContextFiles(paths: ProjectPaths): Promise<CheckResult> {
   for (const file of [paths.contextDir, paths.hubDir, ...Object.values(paths.files)]) {
     const problem = await writeProblem(file);
     if (problem !== undefined) return problem;
@@ -114,48 +122,50 @@ export async function checkContextFiles(paths: ProjectPaths): Promise<Finding> {
     if (read === undefined) continue;
     entries += read.document.entries.length;
     for (const { span, message } of diagnose(read.document, read.text, read.outline))
-      problems.push(`\n${shown(`${typeFacts(type).file}:${lineNumberAt(read.text, span.start)}: ${message}`)}`);
+      problems.push(
+        `\n${sanitizeLine(`${getTypeInfo(type).file}:${lineNumberAt(read.text, span.start)}: ${message}`)}`,
+      );
   }
-  const what = plural(entries, 'entry', 'entries');
-  if (problems.length === 0) return ok(what);
-  return warning(
-    `${what}, ${plural(problems.length, 'problem')}:${problems.slice(0, MAX_PROBLEMS).join('')}`,
+  const what = pluralize(entries, 'entry', 'entries');
+  if (problems.length === 0) return okResult(what);
+  return warningResult(
+    `${what}, ${pluralize(problems.length, 'problem')}:${problems.slice(0, MAX_PROBLEMS).join('')}`,
     problems.length > MAX_PROBLEMS
       ? 'Correct these, and run this again. The editor underlines them all.'
       : 'Correct them in these lines.',
   );
 }
 
-export async function checkGit(paths: ProjectPaths): Promise<Finding> {
-  const tracked = await trackedFile(paths);
-  if (tracked === undefined) return ok('tracks nothing in .context/hub');
+export async function checkGit(paths: ProjectPaths): Promise<CheckResult> {
+  const tracked = await findTrackedFile(paths);
+  if (tracked === undefined) return okResult('tracks nothing in .context/hub');
   const next = 'Run: git rm -r --cached .context/hub, and commit that.';
-  return failed(`tracks ${shown(tracked)}, so ctx writes nothing there`, next, 'config');
+  return failedResult(`tracks ${sanitizeLine(tracked)}, so ctx writes nothing there`, next, 'config');
 }
 
-export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Promise<Finding> {
+export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Promise<CheckResult> {
   const folder = findHubFolder(paths, env);
-  if (folder === undefined) return ok('empty');
+  if (folder === undefined) return okResult('empty');
   const outbox = new Outbox(folder);
   const waiting = await outbox.count();
   const rejected = await outbox.rejected();
   const [first] = rejected;
   if (first !== undefined) {
     const { entry, error } = first;
-    const what = `${plural(rejected.length, 'entry was', 'entries were')} refused by the hub; ${entry.id}: ${shown(error.message)}`;
-    return warning(what, `Correct it, then run: ctx connection publish --id ${entry.id}`);
+    const what = `${pluralize(rejected.length, 'entry was', 'entries were')} refused by the hub; ${entry.id}: ${sanitizeLine(error.message)}`;
+    return warningResult(what, `Correct it, then run: ctx connection publish --id ${entry.id}`);
   }
-  const foreign = (await outbox.foreign()).length;
+  const foreign = (await outbox.unverified()).length;
   if (foreign > 0) {
-    const what = `${shown(folder.outbox.file)} contains ${plural(foreign, 'line')} that ctx did not write here for you`;
-    return warning(what, 'ctx does not send them, and moves them away when you share the next entry.');
+    const what = `${sanitizeLine(folder.outbox.file)} contains ${pluralize(foreign, 'line')} that ctx did not write here for you`;
+    return warningResult(what, 'ctx does not send them, and moves them away when you share the next entry.');
   }
   if (waiting > 0)
-    return warning(
-      `${plural(waiting, 'entry waits', 'entries wait')} to be shared`,
+    return warningResult(
+      `${pluralize(waiting, 'entry waits', 'entries wait')} to be shared`,
       'Send them: ctx connection publish',
     );
-  const project = await projectName(paths, env, () => undefined);
-  const { length: unshared } = (await ownChanges(folder, project, new Date())).unshared;
-  return ok(unshared === 0 ? 'empty' : `empty; ${plural(unshared, 'entry was', 'entries were')} never shared`);
+  const project = await readProjectName(paths, env, () => undefined);
+  const { length: unshared } = (await findLocalChanges(folder, project, new Date())).unshared;
+  return okResult(unshared === 0 ? 'empty' : `empty; ${pluralize(unshared, 'entry was', 'entries were')} never shared`);
 }

@@ -7,11 +7,11 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { addEntries, type ChangeOptions, readContextFile } from '../../core/client/project/context-file';
+import { addEntries, type UpdateFileOptions, readContextFile } from '../../core/client/project/context-file';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
 import { lineNumberAt } from '../../core/markdown/blocks';
-import { compare, fieldKey } from '../../core/markdown/fields';
+import { compareStrings, fieldKey } from '../../core/markdown/fields';
 import type { ContextEntry, Draft } from '../../core/markdown/model';
 import { parseContext } from '../../core/markdown/parse';
 import { renderDraft } from '../../core/markdown/render';
@@ -20,22 +20,22 @@ import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { isIndexFile } from '../../core/import/source-locations';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
-import { readPlainFile } from '../../core/machine/files/regular-file';
+import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
-import { jsonIn } from '../../core/base/try-parse-json';
-import type { LeftOut, Read, Remark, Wanted } from './read-sources';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import type { SkippedSource, ParsedSources, ImportNotice, ReadSourcesOptions } from './read-sources';
 import type { SourceFile } from './source-files';
 
-export interface ImportedEntry extends Wanted {
+export interface ImportedEntry extends ReadSourcesOptions {
   readonly added: AddedEntry;
 }
 
-export interface Imported {
+export interface ImportResult {
   readonly entries: readonly ImportedEntry[];
-  readonly left: readonly LeftOut[];
-  readonly remarks: readonly Remark[];
+  readonly left: readonly SkippedSource[];
+  readonly remarks: readonly ImportNotice[];
   /** Those of them that an earlier import has told, or that need nobody's attention. */
-  readonly old: ReadonlySet<LeftOut | Remark>;
+  readonly old: ReadonlySet<SkippedSource | ImportNotice>;
 }
 
 /** With the content as it was written, as the first 32 hex digits of its hash. */
@@ -46,12 +46,12 @@ const listFile = ({ contextDir }: ProjectPaths): string => path.join(contextDir,
 
 /** Lines that a merge has broken count as forgotten. */
 function parsed(text: string): readonly (readonly [id: string, ImportedLine])[] {
-  const line = lineSchema.safeParse(jsonIn(text)).data;
+  const line = lineSchema.safeParse(tryParseJson(text)).data;
   return line === undefined ? [] : [[line.id, line]];
 }
 
 /** Gives drafts the ids of their earlier entries if their file was renamed: the old one is gone, the title the same. */
-function afterRenames({ root }: ProjectPaths, entries: readonly ContextEntry[], all: readonly Wanted[]) {
+function afterRenames({ root }: ProjectPaths, entries: readonly ContextEntry[], all: readonly ReadSourcesOptions[]) {
   const ids = new Set(entries.map(({ id }) => id));
   const orphans = entries.filter(({ fields }) => {
     const source = fields.find(({ name }) => fieldKey(name) === 'source')?.value;
@@ -78,18 +78,18 @@ const contentOf = (draft: Draft): string => parseContext(draft.type, renderDraft
 
 interface Run {
   readonly paths: ProjectPaths;
-  readonly options: ChangeOptions;
+  readonly options: UpdateFileOptions;
   /** Files that a person has named, which bring back what was deleted here. */
   readonly named: ReadonlySet<string>;
   readonly known: ReadonlyMap<string, ImportedLine>;
   /** What the next import has to know. */
   readonly lines: Map<string, ImportedLine>;
   readonly entries: ImportedEntry[];
-  readonly left: LeftOut[];
-  readonly old: Set<LeftOut | Remark>;
+  readonly left: SkippedSource[];
+  readonly old: Set<SkippedSource | ImportNotice>;
 }
 
-async function importType(type: EntryType, wanted: readonly Wanted[], run: Run): Promise<void> {
+async function importType(type: EntryType, wanted: readonly ReadSourcesOptions[], run: Run): Promise<void> {
   const { paths, options, named, known, lines, entries, left, old } = run;
   const all = wanted.filter(({ draft }) => draft.type === type);
   if (all.length === 0) return;
@@ -106,7 +106,7 @@ async function importType(type: EntryType, wanted: readonly Wanted[], run: Run):
   const ids = new Set(before.map(({ id }) => id));
   // Somebody may have taken only the id of an entry away: then it is there.
   const contents = new Set(before.map(({ content }) => content));
-  const isDeleted = ({ source, draft }: Wanted): boolean =>
+  const isDeleted = ({ source, draft }: ReadSourcesOptions): boolean =>
     !named.has(source) && known.has(draft.id) && !ids.has(draft.id) && !contents.has(contentOf(draft));
   const deleted = new Set(all.filter(isDeleted));
   for (const { source, draft } of deleted) {
@@ -117,7 +117,7 @@ async function importType(type: EntryType, wanted: readonly Wanted[], run: Run):
   const own = all.filter((each) => !deleted.has(each));
   if (own.length === 0) return;
   // The oldest come first, because each entry is inserted above the previous ones.
-  const sorted = [...afterRenames(paths, before, own)].sort((a, b) => compare(a.draft.date, b.draft.date));
+  const sorted = [...afterRenames(paths, before, own)].sort((a, b) => compareStrings(a.draft.date, b.draft.date));
   const mayReplace = (id: string, content: string): boolean => known.get(id)?.sha256 === hashOf(content);
   const drafts = sorted.map(({ draft }) => draft);
   const outcomes = await addEntries(paths, type, drafts, { ...options, matchContent: true, mayReplace });
@@ -143,7 +143,11 @@ async function importType(type: EntryType, wanted: readonly Wanted[], run: Run):
 }
 
 /** Names the entries whose source does not say this any more. @param read the sources of this import */
-async function checkGone(read: ReadonlySet<string>, remarks: Remark[], { paths, known, lines }: Run): Promise<void> {
+async function checkGone(
+  read: ReadonlySet<string>,
+  remarks: ImportNotice[],
+  { paths, known, lines }: Run,
+): Promise<void> {
   for (const type of known.size === 0 ? [] : ENTRY_TYPES) {
     const file = await readContextFile(paths, type);
     for (const { id = '', title, span } of file?.document.entries ?? []) {
@@ -164,12 +168,12 @@ async function checkGone(read: ReadonlySet<string>, remarks: Remark[], { paths, 
 export async function importSources(
   paths: ProjectPaths,
   files: readonly SourceFile[],
-  read: Read,
-  options: ChangeOptions,
-): Promise<Imported> {
+  read: ParsedSources,
+  options: UpdateFileOptions,
+): Promise<ImportResult> {
   const { wanted } = read;
   const [left, remarks] = [[...read.left], [...read.remarks]];
-  const list = (await readPlainFile(listFile(paths)))?.bytes.toString('utf8') ?? '';
+  const list = (await readRegularFile(listFile(paths)))?.bytes.toString('utf8') ?? '';
   const known = new Map(list.split('\n').flatMap(parsed));
   const told = [...left, ...remarks];
   const named = new Set(files.filter(({ isNamed }) => isNamed).map(({ source }) => source));
@@ -184,7 +188,7 @@ export async function importSources(
   for (const type of ENTRY_TYPES) await importType(type, wanted, run);
   await checkGone(new Set(files.map(({ source }) => source)), remarks, run);
   const { entries, lines, old } = run;
-  const sorted = [...lines.values()].sort((a, b) => compare(a.source, b.source) || compare(a.id, b.id));
+  const sorted = [...lines.values()].sort((a, b) => compareStrings(a.source, b.source) || compareStrings(a.id, b.id));
   const text = sorted.map((line) => `${JSON.stringify(line)}\n`).join('');
   if (text !== list && !options.dryRun) await writeFileAtomic(listFile(paths), text);
   const seen = new Set([...entries, ...known.values()].map(({ source }) => source));

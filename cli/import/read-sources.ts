@@ -2,26 +2,26 @@
 import path from 'node:path';
 import { unescape } from 'node:querystring';
 import { stripVTControlCharacters } from 'node:util';
-import { firstDays } from '../../core/client/project/git-history';
+import { readFirstCommitDates } from '../../core/client/project/git-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { scanBlocks } from '../../core/markdown/blocks';
-import { codeSpans } from '../../core/markdown/code-spans';
-import { checkFits, cleanDraft } from '../../core/markdown/draft';
-import { derivedId, type Draft } from '../../core/markdown/model';
+import { findCodeSpans } from '../../core/markdown/code-spans';
+import { checkDraftStructure, cleanDraft } from '../../core/markdown/draft';
+import { deriveId, type Draft } from '../../core/markdown/model';
 import { isInside } from '../../core/markdown/outline';
 import { HubError } from '../../core/base/errors';
-import { oneLine } from '../../core/entry/untrusted-text';
-import type { FoundEntry } from '../../core/import/parsed-entries';
-import { isReadable } from '../../core/import/source-locations';
-import { readForeignFile } from '../../core/import/parse-file';
+import { toSingleLine } from '../../core/entry/untrusted-text';
+import type { ParsedEntry } from '../../core/import/parsed-entries';
+import { isImportable } from '../../core/import/source-locations';
+import { parseImportFile } from '../../core/import/parse-file';
 import { MAX_CONTENT_BYTES } from '../../core/base/limits';
 import { asHubError } from '../../core/machine/files/file-errors';
-import { readPlainFile } from '../../core/machine/files/regular-file';
+import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
-import { pointer } from '../agent-setup/target-files';
-import { committedAs, type SourceFile } from './source-files';
+import { instructionEdit } from '../agent-setup/target-files';
+import { getCommittedPath, type SourceFile } from './source-files';
 
-export interface LeftOut {
+export interface SkippedSource {
   readonly source: string;
   readonly reason: string;
   /** Whether it was named, or should have been imported. Other pages beside records, such as a README, are no fault. */
@@ -29,22 +29,22 @@ export interface LeftOut {
 }
 
 /** Something to know about what was imported. */
-export interface Remark {
+export interface ImportNotice {
   readonly source: string;
   readonly text: string;
   /** Whether a person should look. Otherwise the same remark about many files is one. */
   readonly isDoubt: boolean;
 }
 
-export interface Wanted {
+export interface ReadSourcesOptions {
   readonly source: string;
   readonly draft: Draft;
 }
 
-export interface Read {
-  readonly wanted: Wanted[];
-  readonly left: LeftOut[];
-  readonly remarks: Remark[];
+export interface ParsedSources {
+  readonly wanted: ReadSourcesOptions[];
+  readonly left: SkippedSource[];
+  readonly remarks: ImportNotice[];
 }
 
 /** UTF-16 begins with a mark, which Windows programs write. Older encodings have none, and nobody can tell them. */
@@ -60,11 +60,11 @@ function decode(bytes: Buffer): string {
 }
 
 async function textOf(file: string): Promise<string> {
-  const bytes = (await readPlainFile(file))?.bytes ?? Buffer.alloc(0);
+  const bytes = (await readRegularFile(file))?.bytes ?? Buffer.alloc(0);
   if (bytes.length > MAX_CONTENT_BYTES)
     throw new HubError('too_large', `It is larger than ${MAX_CONTENT_BYTES} bytes.`);
   // The block of `ctx agent --install` is not a convention of the project.
-  return pointer.take(decode(bytes)) ?? '';
+  return instructionEdit.take(decode(bytes)) ?? '';
 }
 
 // Links to files of the repository lead nowhere in `.context`, and in other projects even less.
@@ -84,7 +84,7 @@ function linksAsPaths(source: string, whole: string): (text: string) => string {
   const defined = new Map([...whole.matchAll(DEFINITION)].map(([, name = '', to = '']) => [name.toLowerCase(), to]));
   return (text) => {
     const said = text.replaceAll(DEFINITION, (line, _, to: string) => (pathOf(to, source) === undefined ? line : ''));
-    const code = [scanBlocks(said).filter(({ kind }) => kind === 'code'), codeSpans(said)];
+    const code = [scanBlocks(said).filter(({ kind }) => kind === 'code'), findCodeSpans(said)];
     return said.replaceAll(
       LINK,
       (link, label: string, to: string | undefined, name: string | undefined, at: number) => {
@@ -99,21 +99,21 @@ function linksAsPaths(source: string, whole: string): (text: string) => string {
 
 interface Found {
   readonly source: string;
-  readonly entry: FoundEntry;
+  readonly entry: ParsedEntry;
 }
 
-const quote = (text: string): string => `"${oneLine(text, 60)}"`;
+const quote = (text: string): string => `"${toSingleLine(text, 60)}"`;
 
-async function readSource({ file, isNamed, source }: SourceFile, { left, remarks }: Read): Promise<Found[]> {
+async function readSource({ file, isNamed, source }: SourceFile, { left, remarks }: ParsedSources): Promise<Found[]> {
   const leave = (reason: string, isFault = false): number => left.push({ source, reason, isFault });
   // `.cursorrules` has no ending.
-  if (!isNamed && path.extname(file) !== '' && !isReadable(file)) {
+  if (!isNamed && path.extname(file) !== '' && !isImportable(file)) {
     leave(`Not imported: ctx reads Markdown, AsciiDoc and reStructuredText, but not ${path.extname(file)}.`);
     return [];
   }
   try {
     const text = await textOf(file);
-    const found = readForeignFile(source, text);
+    const found = parseImportFile(source, text);
     for (const { what, text: said, isMachinery } of found.left) {
       if (isMachinery === true) remarks.push({ source, text: `${what} left out`, isDoubt: false });
       else leave(`Not imported: ${what} (${quote(said)}).`, isNamed && found.entries.length === 0);
@@ -133,10 +133,11 @@ async function readSource({ file, isNamed, source }: SourceFile, { left, remarks
 }
 
 /** Tells the day of each entry, and notes where that is a guess. */
-async function calendarOf(found: readonly Found[], { root }: ProjectPaths, now: string, remarks: Remark[]) {
+async function calendarOf(found: readonly Found[], { root }: ProjectPaths, now: string, remarks: ImportNotice[]) {
   const undated = found.filter(({ entry }) => entry.type === 'decision' && entry.date === undefined);
   const files = [...new Set(undated.map(({ source }) => source))].filter((source) => !source.startsWith('../'));
-  const commits = files.length === 0 ? new Map<string, string>() : await firstDays(root, files.map(committedAs));
+  const commits =
+    files.length === 0 ? new Map<string, string>() : await readFirstCommitDates(root, files.map(getCommittedPath));
   // Dates of other files often tell whether the day or the month comes first.
   const orders = new Set(found.flatMap(({ entry }) => entry.date?.order ?? []));
   return ({ source, entry: { type, date } }: Found): string => {
@@ -146,7 +147,7 @@ async function calendarOf(found: readonly Found[], { root }: ProjectPaths, now: 
       remarks.push({ source, text, isDoubt: true });
     }
     if (date !== undefined || type !== 'decision') return date?.day ?? now;
-    const day = commits.get(committedAs(source));
+    const day = commits.get(getCommittedPath(source));
     const text = `no date in it, so it has that of ${day === undefined ? 'today' : 'its first commit'}`;
     remarks.push({ source, text, isDoubt: day === undefined });
     return day ?? now;
@@ -159,10 +160,10 @@ function draftOf({ source, entry }: Found, date: string): Draft {
   // An id from outside belongs to another project.
   const isInside = !source.startsWith('../');
   // Without the project's name, which may change before the next import.
-  const id = (isInside ? entry.id : undefined) ?? derivedId('import', type, `${source}\n${key}`, sha256);
+  const id = (isInside ? entry.id : undefined) ?? deriveId('import', type, `${source}\n${key}`, sha256);
   const traced = type === 'decision' && entry.isOwnForm !== true ? { ...fields, source } : fields;
   const draft = cleanDraft({ type, id, title, date, fields: traced, body, section });
-  checkFits(draft);
+  checkDraftStructure(draft);
   return draft;
 }
 
@@ -171,8 +172,8 @@ export async function readSources(
   paths: ProjectPaths,
   files: readonly SourceFile[],
   { now, signal }: { readonly now: string; readonly signal: AbortSignal },
-): Promise<Read> {
-  const read: Read = { wanted: [], left: [], remarks: [] };
+): Promise<ParsedSources> {
+  const read: ParsedSources = { wanted: [], left: [], remarks: [] };
   const found: Found[] = [];
   for (const source of files) {
     signal.throwIfAborted();

@@ -1,15 +1,15 @@
 /** Finds the files that `ctx import` reads: those that a person names, or those in the usual places. */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { filesInGit } from '../../core/client/project/git-history';
+import { listGitFiles } from '../../core/client/project/git-history';
 import { readContextFile } from '../../core/client/project/context-file';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { hidingProblems } from '../../core/markdown/diagnose';
-import { compare } from '../../core/markdown/fields';
+import { findHiddenTextProblems } from '../../core/markdown/diagnose';
+import { compareStrings } from '../../core/markdown/fields';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { isKnownPlace, isOtherText, isReadable } from '../../core/import/source-locations';
-import { cannot, errnoOf, fileError } from '../../core/machine/files/file-errors';
+import { isDefaultLocation, isUnsupportedFormat, isImportable } from '../../core/import/source-locations';
+import { rethrowFileError, getErrno, toFileError } from '../../core/machine/files/file-errors';
 
 interface FoundFile {
   readonly file: string;
@@ -26,16 +26,16 @@ export interface SourceFile extends FoundFile {
 }
 
 /** All files in a folder and its subfolders, with `/` between folders. */
-async function filesIn(root: string, skipped: RegExp, most = Infinity, folder = ''): Promise<string[]> {
+async function filesIn(root: string, skipped: RegExp, limit = Infinity, folder = ''): Promise<string[]> {
   const items = await fsp.readdir(path.join(root, folder), { withFileTypes: true }).catch((error: unknown) => {
-    if (folder !== '' && ['EACCES', 'ENOENT', 'EPERM'].includes(errnoOf(error) ?? '')) return [];
-    throw fileError(error, 'read', path.join(root, folder));
+    if (folder !== '' && ['EACCES', 'ENOENT', 'EPERM'].includes(getErrno(error) ?? '')) return [];
+    throw toFileError(error, 'read', path.join(root, folder));
   });
   const files: string[] = [];
-  for (const item of items.sort((a, b) => compare(a.name, b.name))) {
+  for (const item of items.sort((a, b) => compareStrings(a.name, b.name))) {
     const name = folder === '' ? item.name : `${folder}/${item.name}`;
     if (!item.isDirectory()) files.push(name);
-    else if (most > 0 && !skipped.test(item.name)) files.push(...(await filesIn(root, skipped, most - 1, name)));
+    else if (limit > 0 && !skipped.test(item.name)) files.push(...(await filesIn(root, skipped, limit - 1, name)));
   }
   return files;
 }
@@ -47,11 +47,11 @@ async function behindLinks(named: string, root: string): Promise<string> {
 }
 
 async function filesOf(named: string, root: string): Promise<readonly FoundFile[]> {
-  const stats = await fsp.stat(named).catch(cannot('read', named));
+  const stats = await fsp.stat(named).catch(rethrowFileError('read', named));
   if (!stats.isDirectory()) return [{ file: await behindLinks(named, root), isNamed: true }];
   const all = await filesIn(named, /^(?:\..*|node_modules)$/);
-  if (!all.some(isReadable)) throw new HubError('bad_data', `${named} contains no Markdown files.`);
-  const files = all.filter((file) => isReadable(file) || isOtherText(file));
+  if (!all.some(isImportable)) throw new HubError('bad_data', `${named} contains no Markdown files.`);
+  const files = all.filter((file) => isImportable(file) || isUnsupportedFormat(file));
   return files.map((file) => ({ file: path.join(named, file), isNamed: false }));
 }
 
@@ -61,14 +61,14 @@ const SKIPPED = /^(?:node_modules|\.git|\.context|\.?venv|target|dist|build|vend
 
 /** The files in the usual places of the project. */
 async function knownFiles({ root, files }: ProjectPaths): Promise<readonly FoundFile[]> {
-  const all = (await filesInGit(root)) ?? (await filesIn(root, SKIPPED, MAX_DEPTH));
+  const all = (await listGitFiles(root)) ?? (await filesIn(root, SKIPPED, MAX_DEPTH));
   const own = Object.values(files);
   const found: FoundFile[] = own.map((file) => ({ file, isNamed: false }));
   const places = [
     ...own.map(besides),
     ...all
-      .filter(isKnownPlace)
-      .sort(compare)
+      .filter(isDefaultLocation)
+      .sort(compareStrings)
       .map((name) => path.join(root, name)),
   ];
   for (const named of places) {
@@ -84,13 +84,13 @@ const BY_HAND = '-by-hand.md';
 const besides = (file: string): string => file.replace(/\.md$/, BY_HAND);
 
 /** Where git knows the text that moves there. */
-export const committedAs = (source: string): string => source.replace(BY_HAND, '.md');
+export const getCommittedPath = (source: string): string => source.replace(BY_HAND, '.md');
 
 /** Whether nobody reads one of the project's own files, because somebody wrote it by hand in another form. */
 async function isByHand(paths: ProjectPaths, type: EntryType): Promise<boolean> {
   const read = await readContextFile(paths, type);
   if (read === undefined || read.document.entries.length > 0) return false;
-  return hidingProblems(read.document, read.text, read.outline).some(({ code }) => code === 'not-read');
+  return findHiddenTextProblems(read.document, read.text, read.outline).some(({ code }) => code === 'not-read');
 }
 
 /**
@@ -98,7 +98,7 @@ async function isByHand(paths: ProjectPaths, type: EntryType): Promise<boolean> 
  * @param named files and folders; without any, those in the usual places
  * @throws HubError when a path does not exist, or a named file is already in `.context`
  */
-export async function sourceFiles(paths: ProjectPaths, named: readonly string[], cwd: string) {
+export async function findSourceFiles(paths: ProjectPaths, named: readonly string[], cwd: string) {
   const all = named.length === 0 ? [...(await knownFiles(paths))] : [];
   for (const name of named) all.push(...(await filesOf(path.resolve(cwd, name), paths.root)));
   const found = new Map<string, SourceFile>();

@@ -2,13 +2,13 @@
 // Before the SDK, which the bundle would otherwise let use zod before that is set up.
 import '../../core/protocol/schemas';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
-import { processIo } from '../../core/machine/terminal/process-io';
+import { createProcessIo } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
-import { teamKnowledgeServer } from './tools';
+import { createMcpServer } from './tools';
 
-export function serve(io: ProgramIo = processIo(), project?: string): void {
+export function serve(io: ProgramIo = createProcessIo(), project?: string): void {
   // A killed client sends no signal. Only the end of standard input shows that it is gone.
   for (const end of ['end', 'close'] as const) process.stdin.once(end, () => process.exit(0));
   io.signal.addEventListener('abort', () => process.exit(0));
-  serveStdio(() => teamKnowledgeServer(io, project), { onerror: (error) => io.stderr(`ctx mcp: ${error.message}\n`) });
+  serveStdio(() => createMcpServer(io, project), { onerror: (error) => io.stderr(`ctx mcp: ${error.message}\n`) });
 }

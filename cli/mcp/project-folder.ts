@@ -3,9 +3,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { McpServer } from '@modelcontextprotocol/server';
-import { projectToRead } from '../../core/client/query/reader-project';
+import { requireReadableProject } from '../../core/client/query/reader-project';
 import { findProject } from '../../core/client/project/project-directory';
-import { HubError, onFault } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { userHome } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
 
@@ -42,7 +42,7 @@ function rootsOf({ server }: McpServer): () => Promise<readonly string[]> {
 }
 
 /** @param given the folder of `--project` @returns finds the agent's project, or else where this process was started */
-export function agentsFolder(
+export function createProjectResolver(
   server: McpServer,
   { cwd, env }: Pick<ProgramIo, 'cwd' | 'env'>,
   given: string | undefined,
@@ -60,7 +60,7 @@ export function agentsFolder(
     const roots = (await askRoots()).flatMap(folderOfUri);
     const folder = [...roots, ...foldersIn(env['WORKSPACE_FOLDER_PATHS'])].find(isProject) ?? cwd;
     // On a machine that has joined a hub, agents also read outside of projects.
-    if (await projectToRead(folder, env).catch(onFault(() => undefined, 'config'))) return folder;
+    if (await requireReadableProject(folder, env).catch(onHubError(() => undefined, 'config'))) return folder;
     throw new HubError('config', `${cwd} is in no project. Give the path of yours in the argument "folder".`);
   };
 }

@@ -3,66 +3,66 @@ import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/server';
 import { v7 as uuid } from 'uuid';
 import * as z from 'zod';
-import { typeFacts } from '../../core/entry/entry-types';
-import { checkDraft, cleanDraft, localDate } from '../../core/markdown/draft';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { checkDraft, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { entriesOf, listOf, NOTHING_FOUND, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
+import { formatFullEntries, formatHitList, NOTHING_FOUND, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
 import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
-import { Knowledge } from '../../core/client/query/knowledge-base';
+import { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { addEntry } from '../../core/client/project/context-file';
 import type { ProgramIo } from '../../core/base/program-io';
-import { withNotes } from '../../core/markdown/metadata-fields';
+import { withMetadataFields } from '../../core/markdown/metadata-fields';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
-import { entriesLike } from '../../core/client/query/entry-search';
-import { oneLine } from '../../core/entry/untrusted-text';
-import { referenceTo } from '../../core/review/references';
-import { confirmed, retired } from '../../core/review/verdicts';
-import { parseQuestion } from '../../core/search/search';
-import { changeOwn, type OwnPlace, replaceOwn, today } from '../common/edit-local-entry';
-import { fetchAlways, freshness } from '../common/sync-before-read';
-import { agentsFolder } from './project-folder';
+import { findSimilarEntries } from '../../core/client/query/entry-search';
+import { toSingleLine } from '../../core/entry/untrusted-text';
+import { formatReference } from '../../core/review/references';
+import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
+import { parseQuery } from '../../core/search/search';
+import { editLocalEntry, type LocalEntryLocation, supersedeLocalEntries, getToday } from '../common/edit-local-entry';
+import { createBackgroundSync, describeCacheAge } from '../common/sync-before-read';
+import { createProjectResolver } from './project-folder';
 import { DAY_MS } from '../../core/base/units';
 import {
-  QUESTIONS,
-  refusalOf,
-  review,
+  QUESTIONS_INPUT,
+  describeRejection,
+  runReviewTool,
   REVIEW_INPUT,
   REVIEW_TOOL,
-  toldChange,
-  update,
+  describeUpdate,
+  runUpdateTool,
   UPDATE_INPUT,
   UPDATE_TOOL,
 } from './review-tools';
-import { type Asked, requireEntry, toolsOf } from './register-tool';
+import { type ToolArgs, requireEntry, createToolRegistrar } from './register-tool';
 
 declare const CTX_VERSION: string;
 
-const FIELDS = [...new Set(ENTRY_TYPES.flatMap((each) => typeFacts(each).fields))];
-const needs = ENTRY_TYPES.filter((each) => typeFacts(each).required.length > 0).map(
-  (each) => `a ${each} needs ${typeFacts(each).required.join(', ')}`,
+const FIELDS = [...new Set(ENTRY_TYPES.flatMap((each) => getTypeInfo(each).fields))];
+const needs = ENTRY_TYPES.filter((each) => getTypeInfo(each).required.length > 0).map(
+  (each) => `a ${each} needs ${getTypeInfo(each).required.join(', ')}`,
 );
 
 const daysAgo = (days: number): string => new Date(Date.now() - days * DAY_MS).toISOString().slice(0, 10);
 
 async function search(
-  { query, type, project, since, limit, folder }: Asked<typeof SEARCH_INPUT>,
-  knowledge: Knowledge,
+  { query, type, project, since, limit, folder }: ToolArgs<typeof SEARCH_INPUT>,
+  knowledge: KnowledgeBase,
 ) {
   const filter = { types: type && [type], project, since, limit };
-  const hits = await knowledge.search(parseQuestion(query), filter, folder);
-  const fresh = freshness(await knowledge.receivedAt(folder));
-  if (hits.length > 0) return `${listOf(hits, 'best first')}\n\n${fresh}`;
+  const hits = await knowledge.search(parseQuery(query), filter, folder);
+  const fresh = describeCacheAge(await knowledge.receivedAt(folder));
+  if (hits.length > 0) return `${formatHitList(hits, 'best first')}\n\n${fresh}`;
   return `${NOTHING_FOUND} ${fresh}`;
 }
 
-async function read({ ids, folder }: Asked<typeof READ_INPUT>, knowledge: Knowledge): Promise<string> {
+async function read({ ids, folder }: ToolArgs<typeof READ_INPUT>, knowledge: KnowledgeBase): Promise<string> {
   const named = await knowledge.entries(ids, folder);
   const found = named.flatMap((entry) => entry ?? []);
   const missing = ids.filter((_, at) => named[at] === undefined);
   if (found.length === 0) throw new HubError('bad_data', NO_SUCH_ENTRY);
-  return entriesOf(await knowledge.withTitles(found, folder), missing);
+  return formatFullEntries(await knowledge.withTitles(found, folder), missing);
 }
 
 const RECENT_TOOL = {
@@ -77,17 +77,20 @@ const RECENT_INPUT = {
   type: SEARCH_INPUT.type,
 };
 
-async function recent({ days, type, folder }: Asked<typeof RECENT_INPUT>, knowledge: Knowledge): Promise<string> {
+async function recent(
+  { days, type, folder }: ToolArgs<typeof RECENT_INPUT>,
+  knowledge: KnowledgeBase,
+): Promise<string> {
   const entries = await knowledge.newest(folder);
   const since = daysAgo(days);
   const found = entries
     .filter((entry) => (entry.date ?? '') >= since && entry.superseded_by === undefined)
     .filter((entry) => type === undefined || entry.type === type)
     .toSorted((a, b) => (b.date ?? '').localeCompare(a.date ?? '') || (b.sequence ?? 0) - (a.sequence ?? 0));
-  const fresh = freshness(await knowledge.receivedAt(folder));
+  const fresh = describeCacheAge(await knowledge.receivedAt(folder));
   if (found.length === 0) return `Nothing new in ${days} days. ${fresh}`;
   const hits = found.map((entry) => ({ entry, line: '' }));
-  return `${listOf(hits, 'newest first')}\n\n${fresh}`;
+  return `${formatHitList(hits, 'newest first')}\n\n${fresh}`;
 }
 
 const ADD_TOOL = {
@@ -103,7 +106,7 @@ const ADD_INPUT = {
   title: z.string().min(1).max(500).describe('a summary in one line'),
   ...Object.fromEntries(FIELDS.map((name) => [name, field])),
   section: field.describe('for a convention or task: the heading to add it under'),
-  questions: QUESTIONS.default([]).describe(
+  questions: QUESTIONS_INPUT.default([]).describe(
     'two short questions that it answers, in other words than its text: how somebody who needs it would ask',
   ),
   about: z.array(z.string().min(1).max(300)).max(20).default([]).describe('paths of the files that it is about'),
@@ -114,31 +117,32 @@ const ADD_INPUT = {
 /** The nearest own entries, because the new one may replace one of them. */
 async function similar(
   { id, entry: { title, content } }: AddedEntry,
-  { paths, project }: OwnPlace,
+  { paths, project }: LocalEntryLocation,
   io: ProgramIo,
 ): Promise<string> {
-  const like = await entriesLike(paths, { id, title, content }, { project, env: io.env });
+  const like = await findSimilarEntries(paths, { id, title, content }, { project, env: io.env });
   const own = like.filter(({ source }) => source === 'local');
   if (own.length === 0) return '';
-  const named = own.map((entry) => `${entry.name ?? entry.id} "${oneLine(entry.title)}"`).join(', ');
+  const named = own.map((entry) => `${entry.name ?? entry.id} "${toSingleLine(entry.title)}"`).join(', ');
   return ` Similar: ${named}. If it replaces one of them, say so with update_team_entry (replaced_by: ${id}).`;
 }
 
 /** Writes the entry to the local file first. The result of sharing does not affect it. */
-async function add(asked: Asked<typeof ADD_INPUT>, knowledge: Knowledge, io: ProgramIo): Promise<string> {
+async function add(asked: ToolArgs<typeof ADD_INPUT>, knowledge: KnowledgeBase, io: ProgramIo): Promise<string> {
   const place = await knowledge.place(asked.folder);
   const now = new Date();
   const fields = Object.entries(asked).filter(([name]) => FIELDS.includes(name)) as [string, string][];
   const { type, title, section } = asked;
   const replaced = await Promise.all(asked.replaces.map((id) => requireEntry(knowledge, id, asked.folder)));
-  const replaces = replaced.map(referenceTo).join('; ');
+  const replaces = replaced.map(formatReference).join('; ');
   const notes = { questions: asked.questions.join(' '), about: asked.about.join(', '), replaces };
-  const written = { type, id: uuid(), title, date: localDate(now), fields: Object.fromEntries(fields), section };
-  const draft = cleanDraft(withNotes(written, notes));
+  const written = { type, id: uuid(), title, date: formatLocalDate(now), fields: Object.fromEntries(fields), section };
+  const draft = cleanDraft(withMetadataFields(written, notes));
   checkDraft(draft);
   const added = await addEntry(place.paths, draft, { signal: io.signal });
-  const untold = (await replaceOwn(place, replaced, { id: added.id }, io)).map(
-    ({ error, entry }) => ` Readers of ${entry.id} do not learn that it is replaced: ${refusalOf(error, entry)}`,
+  const untold = (await supersedeLocalEntries(place, replaced, { id: added.id }, io)).map(
+    ({ error, entry }) =>
+      ` Readers of ${entry.id} do not learn that it is replaced: ${describeRejection(error, entry)}`,
   );
   const where = `Written to ${added.file}:${added.line} as ${added.id}.${untold.join('')}`;
   const saved = replaced.length > 0 ? where : where + (await similar(added, place, io));
@@ -150,16 +154,16 @@ async function add(asked: Asked<typeof ADD_INPUT>, knowledge: Knowledge, io: Pro
     timestamp: now.toISOString(),
     meta: { tool: 'mcp' },
   };
-  const { shareAdded } = await import('../common/hub-operations');
-  const outcome = await shareAdded(place.paths.root, entry, io)
+  const { shareAddedEntry } = await import('../common/hub-operations');
+  const outcome = await shareAddedEntry(place.paths.root, entry, io)
     // Whatever failed, the entry is written: an agent that does not learn this adds it again.
     .catch((error: unknown) => ({ kind: 'refused', error: asHubError(error) }) as const);
   if (outcome.kind === 'shared') return `${saved} Shared with the team.`;
   if (outcome.kind === 'pending') {
-    const { facts, message } = outcome.reason;
-    return `${saved} ${facts.retry ? 'The hub cannot be reached now: ctx shares it later.' : `Not shared yet: ${message}`}`;
+    const { codeInfo, message } = outcome.reason;
+    return `${saved} ${codeInfo.retry ? 'The hub cannot be reached now: ctx shares it later.' : `Not shared yet: ${message}`}`;
   }
-  return `${saved} Not shared: ${refusalOf(outcome.error, entry)}`;
+  return `${saved} Not shared: ${describeRejection(outcome.error, entry)}`;
 }
 
 const FLAG_TOOL = {
@@ -176,41 +180,41 @@ const FLAG_INPUT = {
   reason: z.string().min(1).max(200).describe('what is wrong, and what holds instead, in one line'),
 };
 
-async function flag(asked: Asked<typeof FLAG_INPUT>, knowledge: Knowledge, io: ProgramIo): Promise<string> {
+async function flag(asked: ToolArgs<typeof FLAG_INPUT>, knowledge: KnowledgeBase, io: ProgramIo): Promise<string> {
   const entry = await requireEntry(knowledge, asked.id, asked.folder);
   const { origin, type, id } = entry;
   const place = await knowledge.place(asked.folder);
   const reason = asked.flag === 'harmful' ? `harmful: ${asked.reason}` : asked.reason;
   if (origin === undefined) {
-    const notes = asked.flag === 'none' ? confirmed(today()) : retired(today(), reason);
-    return toldChange(entry, await changeOwn(place, entry, { notes }, io), place);
+    const notes = asked.flag === 'none' ? buildConfirmedFields(getToday()) : buildRetiredFields(getToday(), reason);
+    return describeUpdate(entry, await editLocalEntry(place, entry, { notes }, io), place);
   }
   const kind = asked.flag === 'none' ? 'unflagged' : asked.flag === 'harmful' ? 'wrong' : asked.flag;
-  const { flagShared } = await import('../common/hub-operations');
-  await flagShared(place.paths.root, { origin, type, id }, kind, reason, io);
+  const { flagSharedEntry } = await import('../common/hub-operations');
+  await flagSharedEntry(place.paths.root, { origin, type, id }, kind, reason, io);
   if (asked.flag === 'none') return 'The flag is taken back for everybody.';
   return `Marked as ${kind} for everybody who can read it.`;
 }
 
 /** @param project the folder of `--project` */
-export function teamKnowledgeServer(io: ProgramIo, project?: string): McpServer {
-  const knowledge = new Knowledge({
+export function createMcpServer(io: ProgramIo, project?: string): McpServer {
+  const knowledge = new KnowledgeBase({
     cwd: project === undefined ? io.cwd : path.resolve(io.cwd, project),
     env: io.env,
     note: (message) => io.stderr(`ctx: warning: ${message}\n`),
-    fetch: fetchAlways(io),
+    fetch: createBackgroundSync(io),
   });
   const server = new McpServer(
     { name: 'ctx', title: 'ctx Hub', version: CTX_VERSION },
     { instructions: 'What this project and its team decided and learned. Search it before you choose a design.' },
   );
-  const offer = toolsOf(server, agentsFolder(server, io, project), knowledge, io);
+  const offer = createToolRegistrar(server, createProjectResolver(server, io, project), knowledge, io);
   offer('search_team_knowledge', SEARCH_TOOL, SEARCH_INPUT, search);
   offer('get_team_entries', READ_TOOL, READ_INPUT, read);
   offer('recent_team_knowledge', RECENT_TOOL, RECENT_INPUT, recent);
   offer('add_team_entry', ADD_TOOL, ADD_INPUT, add);
   offer('flag_team_entry', FLAG_TOOL, FLAG_INPUT, flag);
-  offer('review_team_knowledge', REVIEW_TOOL, REVIEW_INPUT, review);
-  offer('update_team_entry', UPDATE_TOOL, UPDATE_INPUT, update);
+  offer('review_team_knowledge', REVIEW_TOOL, REVIEW_INPUT, runReviewTool);
+  offer('update_team_entry', UPDATE_TOOL, UPDATE_INPUT, runUpdateTool);
   return server;
 }

@@ -2,11 +2,11 @@
  * Selects the entries that an AI agent reads about a project, within a budget. The project's own entries come first.
  * Those of other projects follow, fenced as data and with their origin. Pure.
  */
-import { ENTRY_TYPES, typeFacts } from '../entry/entry-types';
+import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { scanBlocks } from '../markdown/blocks';
-import { compare } from '../markdown/fields';
+import { compareStrings } from '../markdown/fields';
 import { type EntryType, utf8Length } from '../entry/entry';
-import { fenced, foreignEntry, oneLine, visibleText } from '../entry/untrusted-text';
+import { wrapInFence, renderUntrustedEntry, toSingleLine, escapeInvisible } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
 import type { Searchable } from '../search/search';
 
@@ -39,23 +39,23 @@ const UNASKED: Telling = { part: 0.25, whole: Infinity, titles: 0 };
 const FOR_TASK: Telling = { part: 0.7, whole: 5, titles: 40 };
 
 /** Highest weight first. */
-const TURNS = ENTRY_TYPES.toSorted((a, b) => typeFacts(b).weight - typeFacts(a).weight);
+const TURNS = ENTRY_TYPES.toSorted((a, b) => getTypeInfo(b).weight - getTypeInfo(a).weight);
 
 /** An unclosed fence or comment would swallow the text after the entry, so a fence encloses the whole entry. */
 function closed(text: string): string {
   const open = scanBlocks(text).some((block) => (block.kind === 'code' || block.kind === 'html') && !block.closed);
-  return open ? fenced(text, 'markdown') : text;
+  return open ? wrapInFence(text, 'markdown') : text;
 }
 
 function renderLocal(entry: PacketEntry): string {
-  const body = visibleText(entry.content.slice(entry.title.length)).trim();
+  const body = escapeInvisible(entry.content.slice(entry.title.length)).trim();
   const day = entry.date === undefined ? '' : `[${entry.date.slice(0, 10)}] `;
-  const title = `### ${day}${visibleText(entry.title)}`;
+  const title = `### ${day}${escapeInvisible(entry.title)}`;
   return body === '' ? `${title}\n\n` : `${title}\n\n${closed(body)}\n\n`;
 }
 
 function renderShared({ type, content, date = '', origin = '', client = '', sequence = 0, flag }: PacketEntry): string {
-  return foreignEntry({ type, content, timestamp: date, origin, client, sequence, flag });
+  return renderUntrustedEntry({ type, content, timestamp: date, origin, client, sequence, flag });
 }
 
 const head = (project: string): string =>
@@ -104,26 +104,26 @@ export interface Packet {
 const TITLES_HEAD = '## Everything found, best first\n\n`ctx show <id>` shows the whole entry.\n\n';
 
 function titleLine({ entry: { id, name = id, type, origin = '', date = '', title, flag } }: ScoredEntry): string {
-  const facts = [name, type, origin, date.slice(0, 10), ...(flag === undefined ? [] : [flag.kind]), oneLine(title)];
-  return `${facts.join(' · ')}\n`;
+  const info = [name, type, origin, date.slice(0, 10), ...(flag === undefined ? [] : [flag.kind]), toSingleLine(title)];
+  return `${info.join(' · ')}\n`;
 }
 
 function titlesPart(found: readonly ScoredEntry[]): string {
   if (found.length === 0) return '';
-  return `${TITLES_HEAD}${fenced(found.map(titleLine).join('').slice(0, -1))}\n\n`;
+  return `${TITLES_HEAD}${wrapInFence(found.map(titleLine).join('').slice(0, -1))}\n\n`;
 }
 
 /** Takes items, best first, and skips those that no longer fit. @returns the items, and the room that is left */
 function fill<T>(
   ranked: readonly T[],
   room: number,
-  most: number,
+  limit: number,
   cost: (each: T, taken: readonly T[]) => number,
 ): [T[], number] {
   const taken: T[] = [];
   let left = room;
   for (const each of ranked) {
-    if (taken.length >= most) break;
+    if (taken.length >= limit) break;
     const bytes = cost(each, taken);
     if (bytes > left) continue;
     taken.push(each);
@@ -132,7 +132,7 @@ function fill<T>(
   return [taken, left];
 }
 
-const heading = (type: EntryType): string => `## ${type === 'task' ? 'Open tasks' : typeFacts(type).plural}\n\n`;
+const heading = (type: EntryType): string => `## ${type === 'task' ? 'Open tasks' : getTypeInfo(type).plural}\n\n`;
 
 function localCost(entry: PacketEntry, taken: readonly PacketEntry[]): number {
   const isFirst = !taken.some(({ type }) => type === entry.type);
@@ -163,7 +163,7 @@ function sharedPart(
   return { whole, titles, text };
 }
 
-export function agentPacket({ project, local, shared = [], forTask, budgetBytes }: PacketRequest): Packet {
+export function buildAgentPacket({ project, local, shared = [], forTask, budgetBytes }: PacketRequest): Packet {
   const room = budgetBytes - utf8Length(head(project)) - FOOT_BYTES;
   const telling = forTask ? FOR_TASK : UNASKED;
   const texts = new Map<ScoredEntry, string>();
@@ -192,7 +192,7 @@ const HALF_LIFE_DAYS = 30;
 const RELATED_WEIGHT = 1.5;
 
 /** Newest first. Entries without a date come last, in the order of the file. */
-const newestFirst = (a: PacketEntry, b: PacketEntry): number => compare(b.date ?? '', a.date ?? '');
+const newestFirst = (a: PacketEntry, b: PacketEntry): number => compareStrings(b.date ?? '', a.date ?? '');
 
 /** Ranks own entries, best first. */
 export function rankLocal(entries: readonly PacketEntry[]): PacketEntry[] {
@@ -238,7 +238,7 @@ export function rankShared(
   return entries
     .map((entry) => {
       const weight = named.has(entry.origin ?? '') ? RELATED_WEIGHT : 1;
-      return { entry, score: typeFacts(entry.type).weight * ageFactor(entry, nowMs) * weight };
+      return { entry, score: getTypeInfo(entry.type).weight * ageFactor(entry, nowMs) * weight };
     })
     .toSorted((a, b) => b.score - a.score || (b.entry.sequence ?? 0) - (a.entry.sequence ?? 0))
     .map((scored) => {

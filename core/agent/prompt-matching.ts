@@ -1,12 +1,20 @@
 /** Chooses the entries that clearly fit what somebody asks an agent for, and names them in a few words. Pure. */
 import { utf8Length } from '../entry/entry';
-import { fenced, oneLine } from '../entry/untrusted-text';
-import { type Others, parseQuestion, partsOf, type Question, termsOf, weightOf, wordsOf } from '../search/search';
+import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
+import {
+  type CorpusStats,
+  parseQuery,
+  splitSearchFields,
+  type Query,
+  toSearchTerms,
+  computeTermWeight,
+  splitWords,
+} from '../search/search';
 
 /** A prompt can contain a whole log. What somebody wants is at its beginning. */
 const READ_CHARACTERS = 2_000;
 const MAX_TERMS = 40;
-const MOST = 3;
+const MAX_MATCHES = 3;
 /** 150 tokens, if a tokenizer makes one token of three bytes. */
 const MAX_BYTES = 450;
 const TITLE_LENGTH = 70;
@@ -15,7 +23,7 @@ const HEAD =
 
 /** What somebody wants done, and the code at hand. These words are in most prompts, and say nothing about the subject. */
 const AT_HAND: ReadonlySet<string> = new Set(
-  parseQuestion(
+  parseQuery(
     `write add fix explain convert replace translate show look change create rename remove move split sort run draw delete
     update check tell find function file code line class module script variable field button component list array test
     method parameter type error message work commit import constant comment`,
@@ -23,8 +31,8 @@ const AT_HAND: ReadonlySet<string> = new Set(
 );
 
 /** The words to look for. */
-export function questionIn(prompt: string): Question {
-  const terms = parseQuestion(prompt.slice(0, READ_CHARACTERS)).terms.filter((term) => !AT_HAND.has(term));
+export function extractQuery(prompt: string): Query {
+  const terms = parseQuery(prompt.slice(0, READ_CHARACTERS)).terms.filter((term) => !AT_HAND.has(term));
   return { terms: terms.slice(0, MAX_TERMS), phrases: [] };
 }
 
@@ -42,20 +50,21 @@ const MIN_WORDS = 2;
  * @param others how rare the question's terms are among all entries
  * @returns the best first; none unless they clearly fit
  */
-export function fitting<E extends { readonly content: string }>(
-  { terms }: Question,
+export function findRelevantEntries<E extends { readonly content: string }>(
+  { terms }: Query,
   entries: readonly E[],
-  others: Others,
+  others: CorpusStats,
 ): E[] {
-  const termsIn = (text: string): ReadonlySet<string> => new Set(wordsOf(text).flatMap((word) => termsOf(word)));
+  const termsIn = (text: string): ReadonlySet<string> =>
+    new Set(splitWords(text).flatMap((word) => toSearchTerms(word)));
   const read = entries.map((entry) => {
-    const [telling, rest] = partsOf(entry.content);
+    const [telling, rest] = splitSearchFields(entry.content);
     return { entry, telling: termsIn(telling), rest: termsIn(rest) };
   });
   const all = Math.max(others.entries, entries.length);
   const weights = terms.map((term, at) => {
     const here = read.filter(({ telling, rest }) => telling.has(term) || rest.has(term)).length;
-    return weightOf(Math.max(others.holding[at] ?? 0, here), all);
+    return computeTermWeight(Math.max(others.holding[at] ?? 0, here), all);
   });
   const asked = weights.reduce((sum, weight) => sum + weight, 0);
   return read
@@ -66,15 +75,15 @@ export function fitting<E extends { readonly content: string }>(
     })
     .filter(({ sum, words }) => sum >= MIN_WEIGHT && sum >= MIN_PART * asked && words >= MIN_WORDS)
     .toSorted((a, b) => b.sum - a.sum)
-    .slice(0, MOST)
+    .slice(0, MAX_MATCHES)
     .map(({ entry }) => entry);
 }
 
 /** Longer titles are cut, so that the text stays short. @param entries whose `place` says where to read them */
-export function fittingText(entries: readonly { readonly place: string; readonly title: string }[]): string {
+export function formatRelevantEntries(entries: readonly { readonly place: string; readonly title: string }[]): string {
   for (let length = TITLE_LENGTH; ; length -= 5) {
-    const lines = entries.map(({ place, title }) => `${place}  ${oneLine(title, length)}`);
-    const text = `${HEAD}\n${fenced(lines.join('\n'))}\n`;
+    const lines = entries.map(({ place, title }) => `${place}  ${toSingleLine(title, length)}`);
+    const text = `${HEAD}\n${wrapInFence(lines.join('\n'))}\n`;
     if (length <= 10 || utf8Length(text) <= MAX_BYTES) return text;
   }
 }
@@ -98,5 +107,5 @@ const CORRECTION = new RegExp(
 export const isCorrection = (prompt: string): boolean =>
   CORRECTION.test(prompt.slice(0, READ_CHARACTERS).trim().replaceAll('\u2019', "'"));
 
-export const KEEP_CORRECTION = `If this corrects something that other work here will meet again, write down at most one entry when you are done: \
+export const CORRECTION_HINT = `If this corrects something that other work here will meet again, write down at most one entry when you are done: \
 \`add_team_entry\`, with two questions that it answers, not shared. Otherwise write nothing.\n`;

@@ -29,7 +29,7 @@ export const READ_TOOL = {
 export const READ_INPUT = { ids: z.array(z.string().min(1).max(200)).min(1).max(20) };
 
 /** Without `$schema`, because VS Code 1.103 loads that from the web, and omits the tool if it cannot. */
-export function inputOf<Shape extends z.ZodRawShape>(shape: Shape): Pick<z.ZodObject<Shape>, '~standard'> {
+export function toInputSchema<Shape extends z.ZodRawShape>(shape: Shape): Pick<z.ZodObject<Shape>, '~standard'> {
   const { jsonSchema, validate, vendor } = z.object(shape)['~standard'];
   const input: typeof jsonSchema.input = (options) =>
     Object.fromEntries(Object.entries(jsonSchema.input(options)).filter(([name]) => name !== '$schema'));

@@ -5,8 +5,15 @@
 import { utf8Length } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { withoutQuestions } from '../markdown/metadata-fields';
-import { fenced, fencedEntry, flagText, foreignEntry, oneLine, replacedText } from '../entry/untrusted-text';
-import { doubtIn, standingOf } from '../entry/status';
+import {
+  wrapInFence,
+  renderFencedEntry,
+  formatFlag,
+  renderUntrustedEntry,
+  toSingleLine,
+  formatReplacedBy,
+} from '../entry/untrusted-text';
+import { getStaleNote, getEntryStatus } from '../entry/status';
 import type { PacketEntry } from './context-packet';
 
 interface AnswerEntry extends PacketEntry {
@@ -29,7 +36,7 @@ export const NOTHING_FOUND = 'Nothing found. Try once more with synonyms and nam
 export const NO_SUCH_ENTRY = 'No entry has one of these ids. search_team_knowledge returns ids.';
 
 /** Errors of operation are answers too, so that the agent can act on them. Their messages never name a destructive command. */
-export async function toolAnswer(work: () => Promise<string>) {
+export async function toToolResult(work: () => Promise<string>) {
   try {
     return { content: [{ type: 'text' as const, text: await work() }] };
   } catch (error) {
@@ -39,7 +46,7 @@ export async function toolAnswer(work: () => Promise<string>) {
 }
 
 /** As many of the parts as fit. */
-function fitting(parts: readonly string[]): readonly string[] {
+function fitToBudget(parts: readonly string[]): readonly string[] {
   let room = MAX_ENTRIES_BYTES;
   const end = parts.findIndex((part) => (room -= utf8Length(part)) < 0);
   return end === -1 ? parts : parts.slice(0, end);
@@ -47,36 +54,36 @@ function fitting(parts: readonly string[]): readonly string[] {
 
 function summary(entry: AnswerEntry, line: string): string {
   const { id, name = id, type, origin = 'this project', date, title, superseded_by: newer, flag, replaced_for } = entry;
-  const standing = standingOf(entry);
-  const doubt = doubtIn(entry.content);
-  const facts = [
+  const status = getEntryStatus(entry);
+  const doubt = getStaleNote(entry.content);
+  const info = [
     name,
     type,
     origin,
     date?.slice(0, 10) ?? 'no date',
     ...(newer === undefined ? [] : [`newer: ${newer}`]),
-    ...(standing === 'holds' || newer !== undefined ? [] : [standing]),
-    ...(doubt === undefined ? [] : [`not confirmed: ${oneLine(doubt)}`]),
-    ...(flag === undefined ? [] : [flagText(flag)]),
-    ...(replaced_for === undefined ? [] : [replacedText(replaced_for)]),
+    ...(status === 'holds' || newer !== undefined ? [] : [status]),
+    ...(doubt === undefined ? [] : [`not confirmed: ${toSingleLine(doubt)}`]),
+    ...(flag === undefined ? [] : [formatFlag(flag)]),
+    ...(replaced_for === undefined ? [] : [formatReplacedBy(replaced_for)]),
   ];
-  const below = line === '' ? '' : `\n  ${oneLine(line, MAX_LINE_LENGTH)}`;
-  return `${facts.join(' · ')}\n  ${oneLine(title)}${below}\n`;
+  const below = line === '' ? '' : `\n  ${toSingleLine(line, MAX_LINE_LENGTH)}`;
+  return `${info.join(' · ')}\n  ${toSingleLine(title)}${below}\n`;
 }
 
 /** @param what describes the list, such as `best first` */
-export function listOf(
+export function formatHitList(
   hits: readonly { readonly entry: AnswerEntry; readonly line: string }[],
   what: string,
   tell = TELL,
 ): string {
-  const parts = fitting(hits.map(({ entry, line }) => summary(entry, line)));
+  const parts = fitToBudget(hits.map(({ entry, line }) => summary(entry, line)));
   const left = hits.length - parts.length;
   const more = left === 0 ? '' : ` ${left} more did not fit: narrow the search.`;
   return [
     `${parts.length} ${parts.length === 1 ? 'entry' : 'entries'}, ${what}.${more} get_team_entries returns them in full, by id. ${DATA}${tell}`,
     '',
-    fenced(parts.join('\n').trimEnd()),
+    wrapInFence(parts.join('\n').trimEnd()),
   ].join('\n');
 }
 
@@ -84,18 +91,18 @@ function whole(entry: AnswerEntry, maxBytes: number): string {
   const { id, name = id, type, sequence, origin, client, flag, date = 'no date' } = entry;
   const content = withoutQuestions(entry.content);
   if (sequence === undefined || origin === undefined || client === undefined)
-    return fencedEntry(`This project's ${type} · ${date.slice(0, 10)}`, content, name, maxBytes);
-  return foreignEntry({ type, content, sequence, origin, client, flag, timestamp: date }, maxBytes);
+    return renderFencedEntry(`This project's ${type} · ${date.slice(0, 10)}`, content, name, maxBytes);
+  return renderUntrustedEntry({ type, content, sequence, origin, client, flag, timestamp: date }, maxBytes);
 }
 
-export function entriesOf(entries: readonly AnswerEntry[], missing: readonly string[], tell = TELL): string {
+export function formatFullEntries(entries: readonly AnswerEntry[], missing: readonly string[], tell = TELL): string {
   const each = Math.floor(MAX_ENTRIES_BYTES / Math.max(1, entries.length)) - 300;
   const outdated = entries.flatMap(({ id, superseded_by: newer }) =>
     newer === undefined
       ? []
-      : [`Entry ${oneLine(id, 40)} is outdated: its newest version is ${oneLine(newer, 40)}.`, ''],
+      : [`Entry ${toSingleLine(id, 40)} is outdated: its newest version is ${toSingleLine(newer, 40)}.`, ''],
   );
   const unknown =
-    missing.length === 0 ? [] : [`No entry has the id ${missing.map((id) => oneLine(id, 40)).join(', ')}.`, ''];
+    missing.length === 0 ? [] : [`No entry has the id ${missing.map((id) => toSingleLine(id, 40)).join(', ')}.`, ''];
   return [DATA + tell, '', ...unknown, ...outdated, ...entries.map((entry) => whole(entry, each))].join('\n').trimEnd();
 }

@@ -43,7 +43,7 @@ export type WireCode = (typeof WIRE_CODES)[number];
 type LocalCode = (typeof LOCAL_CODES)[number];
 export type ErrorCode = WireCode | LocalCode;
 
-export interface CodeFacts {
+export interface ErrorCodeInfo {
   /** Exit code of a `ctx` command that ends with this error (sysexits.h numbers). */
   readonly exit: number;
   /** WebSocket close code (RFC 6455 7.4.2: 4000–4999 are private) when the error ends a session. */
@@ -54,34 +54,39 @@ export interface CodeFacts {
   readonly retry: boolean;
 }
 
-const facts = (exit: number, close: number, http: number, retry: boolean): CodeFacts => ({ exit, close, http, retry });
+const info = (exit: number, close: number, http: number, retry: boolean): ErrorCodeInfo => ({
+  exit,
+  close,
+  http,
+  retry,
+});
 
-export const CODE_FACTS: Readonly<Record<ErrorCode, CodeFacts>> = {
-  unauthenticated: facts(77, 4401, 401, false),
-  forbidden: facts(77, 4403, 403, false),
-  invalid: facts(65, 4400, 400, false),
-  too_large: facts(65, 1009, 413, false),
-  rate_limited: facts(69, 4429, 429, true),
-  id_conflict: facts(65, 4409, 409, false),
-  secret_found: facts(65, 4400, 400, false),
-  origin_mismatch: facts(77, 4403, 403, false),
-  no_leader: facts(69, 4503, 503, true),
-  disk_full: facts(74, 4507, 507, true),
-  store_failed: facts(74, 4500, 500, false),
-  diverged: facts(65, 4410, 409, false),
-  unsupported_version: facts(76, 4426, 426, false),
-  going_away: facts(69, 1001, 503, true),
-  timeout: facts(69, 4408, 504, true),
-  internal: facts(70, 1011, 500, false),
-  usage: facts(64, 4400, 400, false),
-  bad_data: facts(65, 4400, 400, false),
-  unreachable: facts(69, 1001, 503, true),
-  wrong_hub: facts(77, 1011, 500, true),
-  cannot_create: facts(73, 1011, 500, false),
-  io_failed: facts(74, 1011, 500, false),
-  not_shared: facts(75, 1011, 503, true),
-  config: facts(78, 1011, 500, false),
-  locked: facts(73, 1011, 409, false),
+export const ERROR_CODE_INFO: Readonly<Record<ErrorCode, ErrorCodeInfo>> = {
+  unauthenticated: info(77, 4401, 401, false),
+  forbidden: info(77, 4403, 403, false),
+  invalid: info(65, 4400, 400, false),
+  too_large: info(65, 1009, 413, false),
+  rate_limited: info(69, 4429, 429, true),
+  id_conflict: info(65, 4409, 409, false),
+  secret_found: info(65, 4400, 400, false),
+  origin_mismatch: info(77, 4403, 403, false),
+  no_leader: info(69, 4503, 503, true),
+  disk_full: info(74, 4507, 507, true),
+  store_failed: info(74, 4500, 500, false),
+  diverged: info(65, 4410, 409, false),
+  unsupported_version: info(76, 4426, 426, false),
+  going_away: info(69, 1001, 503, true),
+  timeout: info(69, 4408, 504, true),
+  internal: info(70, 1011, 500, false),
+  usage: info(64, 4400, 400, false),
+  bad_data: info(65, 4400, 400, false),
+  unreachable: info(69, 1001, 503, true),
+  wrong_hub: info(77, 1011, 500, true),
+  cannot_create: info(73, 1011, 500, false),
+  io_failed: info(74, 1011, 500, false),
+  not_shared: info(75, 1011, 503, true),
+  config: info(78, 1011, 500, false),
+  locked: info(73, 1011, 409, false),
 };
 
 /** The steps of connecting to a hub, in order. An error names the step that failed. */
@@ -122,16 +127,16 @@ export class HubError extends Error {
     this.step = options.step;
   }
 
-  get facts(): CodeFacts {
-    return CODE_FACTS[this.code];
+  get codeInfo(): ErrorCodeInfo {
+    return ERROR_CODE_INFO[this.code];
   }
 }
 
 /** The text of whatever was thrown. */
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** For `catch`: handles operating faults, or only those with these codes. Everything else is thrown again. */
-export const onFault =
+export const onHubError =
   <T>(handle: (fault: HubError) => T, ...codes: readonly ErrorCode[]) =>
   (error: unknown): T => {
     if (error instanceof HubError && (codes.length === 0 || codes.includes(error.code))) return handle(error);

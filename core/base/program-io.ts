@@ -29,6 +29,6 @@ export interface Clock {
 export type Random = () => number;
 
 /** A duration for people to read. */
-export function secondsText(ms: number): string {
+export function formatSeconds(ms: number): string {
   return ms < 1_000 ? `${Math.max(0, Math.round(ms))} ms` : `${Math.round(ms / 100) / 10} s`;
 }

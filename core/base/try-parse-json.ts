@@ -1,5 +1,5 @@
 /** For text that may be damaged, or from another program. @returns `undefined` when it is not JSON */
-export function jsonIn(text: string): unknown {
+export function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -5,7 +5,8 @@ export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 
 /** `2026-12-17 18:02 UTC` */
-export const timeText = (time: string): string => `${time.slice(0, 16).replace('T', ' ')} UTC`;
+export const formatUtcTime = (time: string): string => `${time.slice(0, 16).replace('T', ' ')} UTC`;
 
 /** `1 entry`, `2 entries` */
-export const plural = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
+export const pluralize = (count: number, one: string, many = `${one}s`): string =>
+  `${count} ${count === 1 ? one : many}`;

@@ -1,7 +1,7 @@
 /** Creates the parser of every command line. Its messages make invisible characters in user input visible. */
 import { Command } from 'commander';
 import { HubError } from '../base/errors';
-import { visibleText } from '../entry/untrusted-text';
+import { escapeInvisible } from '../entry/untrusted-text';
 import type { ProgramIo } from '../base/program-io';
 
 /** After a mistake, each command refers to its own help, unless it has a hint of its own. */
@@ -26,14 +26,14 @@ class HelpfulCommand extends Command {
 }
 
 /** @param name as shown in its help, `ctx` or `ctx hub` */
-export function newProgram(name: string, description: string, io: Pick<ProgramIo, 'stdout' | 'stderr'>): Command {
+export function createProgram(name: string, description: string, io: Pick<ProgramIo, 'stdout' | 'stderr'>): Command {
   return new HelpfulCommand(name)
     .description(description)
     .exitOverride()
     .configureOutput({
       writeOut: io.stdout,
       writeErr: io.stderr,
-      outputError: (text, write) => write(visibleText(text.replace(/^error: /, 'ctx: '))),
+      outputError: (text, write) => write(escapeInvisible(text.replace(/^error: /, 'ctx: '))),
     })
     .helpCommand(false);
 }
@@ -48,14 +48,20 @@ export interface JsonFlag {
 }
 
 /** Every `--json` answer has this form, on one line of ASCII: terminals and readers of lines may misread the rest. */
-export function jsonAnswer(kind: string, members: object): string {
+export function formatJsonOutput(kind: string, members: object): string {
   const code = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return `${JSON.stringify({ schemaVersion: 1, kind, ...members }).replaceAll(/[\u007f-\uffff]/g, code)}\n`;
 }
 
 /** Prints a result: as text, or with `--json` as one line of JSON. */
-export function answer({ json }: JsonFlag, io: Pick<ProgramIo, 'stdout'>, kind: string, members: object, text: string) {
-  io.stdout(json === true ? jsonAnswer(kind, members) : text);
+export function printResult(
+  { json }: JsonFlag,
+  io: Pick<ProgramIo, 'stdout'>,
+  kind: string,
+  members: object,
+  text: string,
+) {
+  io.stdout(json === true ? formatJsonOutput(kind, members) : text);
 }
 
 const EXIT_USAGE = 64;
@@ -64,10 +70,10 @@ const EXIT_INTERNAL = 70;
 const EXIT_INTERRUPTED = 130;
 
 /** Prints what went wrong to standard error. @returns the exit code */
-export function explainFailure(error: unknown, io: ProgramIo): number {
+export function printError(error: unknown, io: ProgramIo): number {
   if (error instanceof HubError) {
-    io.stderr(`ctx: ${visibleText(error.message)}\n`);
-    return error.facts.exit;
+    io.stderr(`ctx: ${escapeInvisible(error.message)}\n`);
+    return error.codeInfo.exit;
   }
   const { code, exitCode } = (error ?? {}) as { readonly code?: unknown; readonly exitCode?: unknown };
   // The parser has already printed its message about wrong arguments, or the help.

@@ -4,7 +4,7 @@
  * (extension/common/field-prompts.ts) and outline (extension/language/features.ts). Code without words for a type does not
  * compile.
  */
-interface TypeFacts {
+interface EntryTypeInfo {
   /** For headings and labels. */
   readonly name: string;
   readonly plural: string;
@@ -68,13 +68,13 @@ const TYPES = {
     weight: 0.3,
     icon: 'checklist',
   },
-} as const satisfies Readonly<Record<string, TypeFacts>>;
+} as const satisfies Readonly<Record<string, EntryTypeInfo>>;
 
 export type EntryType = keyof typeof TYPES;
 export const ENTRY_TYPES = Object.keys(TYPES) as readonly EntryType[];
 
-export const typeFacts = (type: EntryType): TypeFacts => TYPES[type];
+export const getTypeInfo = (type: EntryType): EntryTypeInfo => TYPES[type];
 
-export function byType<T>(of: (type: EntryType) => T): Readonly<Record<EntryType, T>> {
+export function mapEntryTypes<T>(of: (type: EntryType) => T): Readonly<Record<EntryType, T>> {
   return Object.fromEntries(ENTRY_TYPES.map((type) => [type, of(type)])) as Record<EntryType, T>;
 }

@@ -3,7 +3,7 @@
  * check these rules before they send an entry, and hubs before they store it.
  */
 import { ENTRY_TYPES, type EntryType } from './entry-types';
-import { HubError, messageOf } from '../base/errors';
+import { HubError, getErrorMessage } from '../base/errors';
 import {
   MAX_CLIENT_LENGTH,
   MAX_CONTENT_BYTES,
@@ -11,7 +11,7 @@ import {
   MAX_META_VALUE_BYTES,
   MAX_PROJECT_LENGTH,
 } from '../base/limits';
-import { jsonIn } from '../base/try-parse-json';
+import { tryParseJson } from '../base/try-parse-json';
 
 export { ENTRY_TYPES, type EntryType };
 
@@ -134,7 +134,7 @@ export function isProjectName(value: string): boolean {
 }
 
 /** Only with characters that the names of projects and clients may have. */
-export const plainName = (text: string, length: number): string =>
+export const sanitizeName = (text: string, length: number): string =>
   text
     .normalize('NFKD')
     .replaceAll(/\p{Mark}/gu, '')
@@ -146,8 +146,8 @@ export const plainName = (text: string, length: number): string =>
     .replace(/(?<![^a-z0-9])[^a-z0-9]+$/, '');
 
 /** Makes a valid project name from the name of a folder, or from the project's name in another system. */
-export function projectNameFrom(text: string): string {
-  const name = plainName(text, MAX_PROJECT_LENGTH);
+export function toProjectName(text: string): string {
+  const name = sanitizeName(text, MAX_PROJECT_LENGTH);
   return isProjectName(name) ? name : 'project';
 }
 
@@ -181,7 +181,7 @@ export function normalizeContent(text: string): string {
     .trimEnd();
 }
 
-export function titleOf(content: string): string {
+export function getTitle(content: string): string {
   const end = content.indexOf('\n');
   return end === -1 ? content : content.slice(0, end);
 }
@@ -257,7 +257,7 @@ function entryOf(line: Record<string, unknown>, origin: string, where: string): 
     if (!isEntryType(type)) throw new HubError('bad_data', `"${String(type)}" is not an entry type.`);
     checkPublishedEntry(entry);
   } catch (error) {
-    const why = messageOf(error);
+    const why = getErrorMessage(error);
     throw new HubError('bad_data', `${where} is not an entry that can be published: ${why}`, { cause: error });
   }
   return entry;
@@ -268,13 +268,13 @@ function entryOf(line: Record<string, unknown>, origin: string, where: string): 
  * @param origin the project that would publish the entries
  * @returns the entries, except those that a later line removes from the outbox
  */
-export function entryLines(text: string, file: string, origin: string): readonly EntryLine[] {
+export function parseEntryLines(text: string, file: string, origin: string): readonly EntryLine[] {
   const found = new Map<string, EntryLine>();
   for (const [index, line] of text.split('\n').entries()) {
     if (line.trim() === '') continue;
     const where = `${file}, line ${index + 1},`;
     try {
-      const value = jsonIn(line);
+      const value = tryParseJson(line);
       if (value === undefined) throw new HubError('bad_data', `${where} is not valid JSON.`);
       if (!isObject(value)) throw new HubError('bad_data', `${where} is not an entry.`);
       if (typeof value['settled'] === 'string') found.delete(value['settled']);

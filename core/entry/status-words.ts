@@ -7,10 +7,10 @@
  * @param phrases separated by commas or lines
  * @returns a pattern for any of them. It reads each first letter once, because there are many.
  */
-export function anyOf(phrases: string): string {
+export function buildPhrasePattern(phrases: string): string {
   const byLetter = new Map<string, string[]>();
   // `ü` also matches `u` and `ue`.
-  const spelled = plain(phrases.replaceAll(/[äöü]/g, (letter) => `${plain(letter)}e?`));
+  const spelled = foldText(phrases.replaceAll(/[äöü]/g, (letter) => `${foldText(letter)}e?`));
   for (const phrase of spelled.split(/[,\n]/)) {
     const text = phrase.trim();
     const rests = byLetter.get(text.charAt(0));
@@ -24,7 +24,7 @@ export function anyOf(phrases: string): string {
 }
 
 /** Lower case and without the accents of Latin letters. */
-export function plain(text: string): string {
+export function foldText(text: string): string {
   return text
     .toLowerCase()
     .normalize('NFKD')
@@ -37,7 +37,7 @@ export function plain(text: string): string {
 }
 
 /** Says that the entry held, or would have, and does not any more. "Replaced" alone may have an object. */
-export const PAST = `
+export const OBSOLETE_WORDS = `
   superseded, superceded, superseeded, supersceded, replaced(?= by), replaced(?= with), replaced~, replaced(?= in), obsolete, obsoleted, outdated,
   out of date, out-of-date, outmoded, invalid, invalidated, void, voided, rejected, refused, declined, denied, withdrawn, retracted, abandoned,
   cancelled, canceled, dropped, discarded, dismissed, reverted, reversed, revoked, rescinded, repealed, removed, retired, archived, expired,
@@ -73,7 +73,7 @@ export const PAST = `
   niewazn*, nieobowiazując*, usunięt*, zaniechan*, zdezaktualizowan*, niezaakceptowan*, nieprzyjęt*, skasowan*, stracił*, zniesion*, cofnięt*, wycofan*, zamknięt*, wyłączon*,
   nieaktywn*, usunięt*, zakonczon*, zawetowan*, niezgodn*, odwołan*, przedawnion*, zastąpił*, bezprzedmiotow*, nieuzywan*, wyparta, wyparty`;
 
-export const PROPOSED = `
+export const PROPOSED_WORDS = `
   proposed, proposal, propose~, propsed, suggested, suggestion, draft*, wip, work in progress, in progress, pending, open, rfc, request for comment*,
   in review, under review, in discussion, under discussion, under consideration, under evaluation, being discussed, discussing, discussion,
   for review, for discussion, for comment*, to be decided, to be discussed, to be confirmed, to be approved, tbd, tbc,
@@ -107,7 +107,7 @@ export const PROPOSED = `
   planowan*, sugerowan*, zgłoszon*, do uzgodnienia, do potwierdzenia, do rozwazenia, w recenzji, brudnopis, zawieszon*, do weryfikacji, w ocenie, pomysł`;
 
 /** Only what a "not" may come before, or what may follow another status. An unknown word holds as well. */
-export const HOLDS = `
+export const CURRENT_WORDS = `
   accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, decided, ratified,
   confirmed, final, finalized, done, merged, endorsed, enacted, used, in use, applicable, chosen, relevant, resolved, passed, reinstated, used, followed, binding, supported, needed, required, maintained, recommended,
   accurate, true, correct, pursued, selected, up to date, signed off, live, official, taken, applied, enforced, ok, good, wanted, doable, viable, possible, feasible
@@ -121,20 +121,20 @@ export const HOLDS = `
   geaccepteerd*, aanvaard*, goedgekeurd*, aangenomen, besloten, actief, actueel, van kracht, geldig*, vastgesteld*, van toepassing, akkoord, in gebruik, gebruikt, nodig, relevant, aanbevolen, gekozen, bekrachtigd, ingevoerd, bindend, haalbaar
   zaakceptowan*, przyjęt*, zatwierdzon*, obowiązuj*, aktywn*, aktualn*, wazn*, wdrozon*, uchwalon*, potwierdzon*, w uzyciu, uzywan*, stosowan*, potrzebn*, zalecan*, wybran*, akceptowan*, uzgodnion*`;
 
-export const NOT_YET = `awaiting, waiting for, up for, needs more, seeking, looking for, nog te, non encore, not yet, noch nicht, pas encore, aun no, todavia no, ainda nao, ancora non, non ancora, nog niet, jeszcze nie,
+export const NOT_YET_WORDS = `awaiting, waiting for, up for, needs more, seeking, looking for, nog te, non encore, not yet, noch nicht, pas encore, aun no, todavia no, ainda nao, ancora non, non ancora, nog niet, jeszcze nie,
   yet to be, awaits, not final, not decided, not finished, not complete, not ready, wartet, noch offen, noch in, noch zu, aguardando,
   in attesa, in afwachting, en attente, jeszcze, w trakcie, oczekuj*`;
 
-export const NO_LONGER = `no longer~, ausser kraft, deixou de, stracil*,
+export const NO_LONGER_WORDS = `no longer~, ausser kraft, deixou de, stracil*,
   nicht mehr, nicht länger, gilt nicht mehr, gilt nicht länger, plus en,
   plus valable*, plus valide*, plus applicable*, plus utilise*, plus d'actualite, n'est plus, ne s'applique plus, n'a plus, ya no, ja nao, nao mais,
   nao e mais, nao esta mais, nao se aplica, non piu, non e piu, non si applica, niet meer, niet langer, geldt niet meer, geldt niet langer,
   juz nie, nie obowiązuj*, does not apply, doesn't apply, does not hold, does no longer apply, gilt nicht, no se aplica, no aplica`;
 
-export const NOT = 'not, never, nicht, nie, non, no, nao, niet, pas, wurde nicht, wird nicht';
+export const NEGATION_WORDS = 'not, never, nicht, nie, non, no, nao, niet, pas, wurde nicht, wird nicht';
 
 /** What may come before the word: the decision itself, verbs, and words of time. */
-export const LEAD = `
+export const LEADING_WORDS = `
   this, the, it, we, adr, rfc, tep, decision, record, document, proposal, entry, rule, convention, learning, status, state, has, have, had, been, is,
   was, were, be, got, became, now, then, later, currently, since, since then, meanwhile, subsequently, finally, eventually, formally, officially,
   fully, completely, entirely, already, but, and, also, as of, on, in, from, back to, again, still, marked as, marked, considered, explicitly, recently, a, an
@@ -148,7 +148,7 @@ export const LEAD = `
   ta, ten, decyzja, zasada, jest, zostala, zostalo, zostal, byla, potem, pozniej, nastepnie, teraz, obecnie, ale, i, juz, calkowicie, od`;
 
 /** What may follow the word. Any other word makes it an attribute: "rejected requests are logged". */
-export const FOLLOWS = `
+export const TRAILING_WORDS = `
   by, in, on, at, since, as, with, for, from, due, because, after, before, until, to, see, use, per, via, and, but, or, now, then, later, again, once,
   when, already, without, under, during, following, pending, if, while, it, this, anymore, any more, together, along, except, out, instead,
   unanimously, adr*, rfc*, pr, tep*, soon, today, yesterday, approval, review, please, v
@@ -162,7 +162,7 @@ export const FOLLOWS = `
   przez, w, we, od, na, z, ze, dnia, po, ze wzgledu, bo, i, ale, zob*, patrz, dla, przed, bez, powodu, do`;
 
 /** The same in Japanese and Chinese, separated by spaces. */
-export const PAST_CJK = String.raw`
+export const OBSOLETE_WORDS_CJK = String.raw`
   却下 廃止 非推奨 撤回 取り下げ 取下げ 不採用 不採択 不承認 無効 破棄 失効 置換 置き換え 置換え 使用停止 停止 無効化
   使われていない 使用されていません 使用されていない 使用しない 承認され(?:ず|ませんでした|なかった) 不要 旧 失敗 削除 解除
   引退 打ち切り 差し替え 旧版 否決 中止 廃案 取り消し 取消 見送り 棄却 終了 陳腐化 期限切れ 古い アーカイブ 拒绝 拒絕 否决
@@ -170,12 +170,12 @@ export const PAST_CJK = String.raw`
   放棄 下线 驳回 駁回 归档 歸檔 废除 不再\S+ 未采纳 未採納 未通过 未通過 不采纳 不通过 未被采纳 不适用 不推荐(?:使用)?
   终止 移除 停止使用 不采用 不採用 未批准 不批准 未获批准 未获通过 废除 关闭 無效 已死 失敗 失败 不用`;
 
-export const PROPOSED_CJK = String.raw`
+export const PROPOSED_WORDS_CJK = String.raw`
   未承認 未決定 未决定 未確定 未定 承認待ち 確認待ち 待ち 作成 作業 準備 調整 継続審議 仮 案 素案 未完 提案 検討 草案
   ドラフト 下書き 原案 レビュー 議論 審議 保留 協議 たたき台 予定 待\S+ 进行 進行 草拟 初稿 未决 未定稿 暂定 提议 提議
   草稿 讨论 討論 待定 待讨论 待討論 待批准 待审核 待审批 待审 待审议 待确认 待决定 评审 評審 审核 審核 审议 审查 尚未\S+
   还未\S+ 征求意见 徵求意見 搁置 擱置 拟议 计划 起草 暂缓 考虑`;
 
-export const HOLDS_CJK = `
+export const CURRENT_WORDS_CJK = `
   承認 採用 採択 決定 有効 合意 受理 実装 確定 可決 接受 采纳 採納 通过 通過 批准 生效 有效 决定 確認 确认 实施 實施
   执行 采用 現行 现行 运行 運用 適用 使用 定稿 施行 稼働`;

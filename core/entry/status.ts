@@ -6,26 +6,26 @@
 import type { EntryType } from './entry-types';
 import { lazy } from '../base/lazy';
 import * as words from './status-words';
-import { anyOf, plain } from './status-words';
+import { buildPhrasePattern, foldText } from './status-words';
 
-export type Standing = 'holds' | 'proposed' | 'past';
+export type EntryStatus = 'holds' | 'proposed' | 'past';
 
-const word = (phrases: string): string => `${anyOf(phrases)}(?![a-z'])`;
+const word = (phrases: string): string => `${buildPhrasePattern(phrases)}(?![a-z'])`;
 /** Only then is the word about the entry itself, and not an attribute of something else. */
-const ALONE = String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${word(words.FOLLOWS)}))`;
+const ALONE = String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${word(words.TRAILING_WORDS)}))`;
 const starting = (phrases: string): RegExp => new RegExp(`^${word(phrases)}${ALONE}`);
 
-const LATIN = lazy((): readonly (readonly [RegExp, Standing])[] => [
-  [new RegExp(`^${word(words.NOT_YET)}`), 'proposed'],
-  [new RegExp(`^${word(words.NO_LONGER)}`), 'past'],
-  [new RegExp(`^${word(words.NOT)} *${word(words.HOLDS)}${ALONE}`), 'past'],
-  [new RegExp(`^${word(words.NOT)} *${word(words.PAST)}${ALONE}`), 'holds'],
-  [starting(words.PAST), 'past'],
-  [starting(words.PROPOSED), 'proposed'],
-  [starting(words.HOLDS), 'holds'],
+const LATIN = lazy((): readonly (readonly [RegExp, EntryStatus])[] => [
+  [new RegExp(`^${word(words.NOT_YET_WORDS)}`), 'proposed'],
+  [new RegExp(`^${word(words.NO_LONGER_WORDS)}`), 'past'],
+  [new RegExp(`^${word(words.NEGATION_WORDS)} *${word(words.CURRENT_WORDS)}${ALONE}`), 'past'],
+  [new RegExp(`^${word(words.NEGATION_WORDS)} *${word(words.OBSOLETE_WORDS)}${ALONE}`), 'holds'],
+  [starting(words.OBSOLETE_WORDS), 'past'],
+  [starting(words.PROPOSED_WORDS), 'proposed'],
+  [starting(words.CURRENT_WORDS), 'holds'],
   // The participle comes last: "durch 12 ersetzt".
-  [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${word(words.PAST)} *$`), 'past'],
-  [new RegExp(`^no longer (?:${word(words.HOLDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`), 'past'],
+  [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${word(words.OBSOLETE_WORDS)} *$`), 'past'],
+  [new RegExp(`^no longer (?:${word(words.CURRENT_WORDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`), 'past'],
   [
     /^(?:we|this|it|not|do|gilt|geldt|wird|wordt).* (?:any ?more|any longer|nicht (?:mehr|langer)|niet (?:meer|langer))$/u,
     'past',
@@ -33,9 +33,9 @@ const LATIN = lazy((): readonly (readonly [RegExp, Standing])[] => [
   [/^(?:see|use) (?:adr|rfc)?[- #]*\d+ instead/, 'past'],
   [/^.{1,40} (?:supersedes|replaces|obsoletes) (?:this|it)(?![a-z])/, 'past'],
 ]);
-const LEADING = new RegExp(`^(?:${word(words.LEAD)}|l'|[\\d.]+(?= )) *`);
+const LEADING = new RegExp(`^(?:${word(words.LEADING_WORDS)}|l'|[\\d.]+(?= )) *`);
 
-function latin(clause: string): Standing | undefined {
+function latin(clause: string): EntryStatus | undefined {
   for (let rest = clause; rest !== '';) {
     const found = LATIN().find(([pattern]) => pattern.test(rest));
     if (found !== undefined) return found[1];
@@ -55,17 +55,17 @@ const END = String.raw`(?:済み?|とする|とした|(?:さ|ら|え)?れ(?:た|
 const cjk = (phrases: string): RegExp =>
   new RegExp(`^${SELF} *${BY} *${TIME} *(?:${phrases.trim().split(/\s+/).join('|')}) *${END}$`, 'u');
 
-const CJK: readonly (readonly [RegExp, Standing])[] = [
-  [cjk(words.PROPOSED_CJK), 'proposed'],
-  [cjk(words.PAST_CJK), 'past'],
+const CJK: readonly (readonly [RegExp, EntryStatus])[] = [
+  [cjk(words.PROPOSED_WORDS_CJK), 'proposed'],
+  [cjk(words.OBSOLETE_WORDS_CJK), 'past'],
   // Without an object, somebody else is the subject: "by 12 replaced".
   [/^(?:已|[^被由]*[被由].*)?(?:取代|替代|替换|替換|代替|覆盖)(?:了|(?:为|為) ?\S+)?$/u, 'past'],
-  [cjk(words.HOLDS_CJK), 'holds'],
+  [cjk(words.CURRENT_WORDS_CJK), 'holds'],
 ];
 
 const IS_CJK = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}]/u;
 
-function ofClause(clause: string): Standing | undefined {
+function ofClause(clause: string): EntryStatus | undefined {
   const [bare = ''] = /[\p{L}\p{N}](?:.*[\p{L}\p{N}])?/su.exec(clause) ?? [];
   return IS_CJK.test(bare) ? CJK.find(([pattern]) => pattern.test(bare))?.[1] : latin(bare);
 }
@@ -78,11 +78,11 @@ const REMOVES =
   /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu;
 
 /** The last word counts, but nobody accepts an entry and calls it a draft in the same breath. */
-function ofStage(stage: string): Standing | undefined {
+function ofStage(stage: string): EntryStatus | undefined {
   for (const part of stage.split(/[::](?=\s)/)) {
     const found = part.split(BETWEEN_CLAUSES).flatMap((clause) => ofClause(clause) ?? []);
     // What follows a colon is the reason.
-    if (found.length > 0) return found.findLast((standing) => standing !== 'proposed') ?? found.at(-1);
+    if (found.length > 0) return found.findLast((status) => status !== 'proposed') ?? found.at(-1);
     if (REMOVES.test(part)) return undefined;
   }
   return undefined;
@@ -97,55 +97,55 @@ function stepIn(line: string) {
   const day = parts.map((part) => part.padStart(2, '0')).join('');
   const stages = line.replace(new RegExp(DATE, 'gu'), ' ').split(ARROW);
   const found = stages.map(ofStage);
-  const standing = found.findLast((each) => each !== undefined);
+  const status = found.findLast((each) => each !== undefined);
   // All choices of a template that nobody has filled in.
   const isTemplate = stages.length === 1 && /[|/].*[|/]/.test(line) && !/\d/.test(line);
   const choices = isTemplate ? new Set(line.split(/[|/]/).map(ofClause)) : undefined;
-  return standing === undefined || (choices?.has('proposed') === true && choices.has('past'))
+  return status === undefined || (choices?.has('proposed') === true && choices.has('past'))
     ? []
-    : [{ day, standing }];
+    : [{ day, standing: status }];
 }
 
-const EMOJI: readonly (readonly [RegExp, Standing])[] = [
+const EMOJI: readonly (readonly [RegExp, EntryStatus])[] = [
   [/[❌🚫⛔🗑🪦☠✖🔴👎]/u, 'past'],
   [/[🚧📝🤔💬⏳⌛🟡✏🗳❓]/u, 'proposed'],
 ];
 
-const MOST_READ = 2_000;
-const MOST_KNOWN = 1_000;
+const MAX_SCAN_LENGTH = 2_000;
+const MAX_CACHED = 1_000;
 
 /** Statuses and names of fields repeat, and are read again with every search. */
 function remembered<T>(work: (text: string) => T): (text: string) => T {
   const known = new Map<string, { readonly result: T }>();
   return (text) => {
     const found = known.get(text) ?? { result: work(text) };
-    if (known.size >= MOST_KNOWN) known.clear();
+    if (known.size >= MAX_CACHED) known.clear();
     known.set(text, found);
     return found.result;
   };
 }
 
-const ofWords = remembered((text) => (text === '' ? undefined : ofClause(plain(text))));
+const ofWords = remembered((text) => (text === '' ? undefined : ofClause(foldText(text))));
 const ofStatus = remembered(readStatus);
 
 /** @param status in any form, such as a dated list @returns `undefined` when no word of it says anything */
-const standingOfStatus = (status: string): Standing | undefined => ofStatus(status.slice(0, MOST_READ));
+const classifyStatusText = (status: string): EntryStatus | undefined => ofStatus(status.slice(0, MAX_SCAN_LENGTH));
 
 const STRUCK = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;
 const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
 
-function readStatus(status: string): Standing | undefined {
+function readStatus(status: string): EntryStatus | undefined {
   // What ctx writes. The patterns for all other words take long to make.
   if (status === 'Accepted') return 'holds';
   const drawn = status.replaceAll(BADGE, (_, words: string) => words.replaceAll('%20', ' '));
   const written = drawn.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ');
   const left = written.replaceAll(STRUCK, ' ');
-  if (left !== written && !/[\p{L}\p{N}]/u.test(left)) return ofClause(plain(written)) === 'past' ? 'holds' : 'past';
+  if (left !== written && !/[\p{L}\p{N}]/u.test(left)) return ofClause(foldText(written)) === 'past' ? 'holds' : 'past';
   const ticked = /\[x\]/i.test(left)
     ? [...left.matchAll(/\[x\]([^[\n]*)/gi)].map(([, text = '']) => text).join('\n')
     : left;
   const bare = ticked.replaceAll(/\]\([^()\s]*\)/g, ']').replaceAll(/^[ \t]*>+|[*_`]+|&\w+;/gm, ' ');
-  const steps = plain(bare)
+  const steps = foldText(bare)
     .split(/[\n;;]|<br ?\/? ?/)
     .map((line) => line.replaceAll(/(?<=\p{L})[-_]+(?=\p{L})|\s+/gu, ' ').trim())
     .flatMap(stepIn);
@@ -176,15 +176,15 @@ function isInFence(text: string): boolean {
 }
 
 /** What the fields say: a status, or one such as `**Superseded by**: 12`. */
-function ofFields(text: string): Standing | undefined {
+function ofFields(text: string): EntryStatus | undefined {
   const fields = [...text.matchAll(FIELD)];
-  let status: Standing | undefined;
+  let status: EntryStatus | undefined;
   for (const [at, { 0: start, 1: name = '', index }] of fields.entries()) {
     const isStatus = IS_STATUS.test(name);
     if ((!isStatus && !(NAMES_SUCCESSOR.test(name) && ofWords(name) === 'past')) || isInFence(text.slice(0, index)))
       continue;
     const value = text.slice(index + start.length, fields[at + 1]?.index).trim();
-    if (isStatus) status ??= standingOfStatus(value);
+    if (isStatus) status ??= classifyStatusText(value);
     else if (!NO_VALUE.test((value.split('\n', 1)[0] ?? '').replaceAll(/\W/g, ''))) return 'past';
   }
   return status;
@@ -199,12 +199,12 @@ const MAX_TITLE = 500;
 const MAX_NOTICE = 100;
 
 /** `[Superseded] Use moment.js`, `Deprecated: …`, `… (obsolete)`, `~~Use moment.js~~`. */
-function ofTitle(title: string): Standing | undefined {
+function ofTitle(title: string): EntryStatus | undefined {
   if (title.length > MAX_TITLE) return undefined;
   if (/^\W*~~[^~]+~~\W*$/u.test(title)) return 'past';
   const marks = IS_RULE.test(title) ? IN_BRACKETS : [...IN_BRACKETS, BEFORE_COLON];
   const said = marks.flatMap((mark) => ofWords(mark.exec(title)?.[1] ?? '') ?? []);
-  return said.find((standing) => standing !== 'holds');
+  return said.find((status) => status !== 'holds');
 }
 
 const LABEL =
@@ -224,7 +224,7 @@ function isPastNotice(line: string, title: string): boolean {
     .replaceAll(/[*_`]+/g, '')
     .replace(LABEL, '')
     .split(BETWEEN_CLAUSES, 1);
-  return ofClause(plain(said)) === 'past';
+  return ofClause(foldText(said)) === 'past';
 }
 
 /** What an entry says about itself. A newer version makes an older one past, whatever that says. */
@@ -234,16 +234,17 @@ interface Said {
   readonly superseded_by?: string | undefined;
   readonly type?: EntryType | undefined;
   /** As it was worked out when the entry came in. */
-  readonly standing?: Standing | undefined;
+  readonly standing?: EntryStatus | undefined;
 }
 
 /** What its project says while the code that an entry names is gone. */
-export const doubtIn = (content: string): string | undefined => /^\*\*Not confirmed\*\*: (.+)$/m.exec(content)?.[1];
+export const getStaleNote = (content: string): string | undefined =>
+  /^\*\*Not confirmed\*\*: (.+)$/m.exec(content)?.[1];
 
 /** As the state of a task is shared. A decision that is done holds. */
 const SETTLED_TASK = /^\*\*Status\*\*: (?:Done|Skipped)$/m;
 
-export function standingOf({ content, superseded_by, type, standing }: Said): Standing {
+export function getEntryStatus({ content, superseded_by, type, standing }: Said): EntryStatus {
   if (superseded_by !== undefined) return 'past';
   if (standing !== undefined) return standing;
   if (type === 'task' && SETTLED_TASK.test(content)) return 'past';

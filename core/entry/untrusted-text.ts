@@ -1,7 +1,7 @@
 /** Prepares untrusted text for people and agents: invisible characters become visible, and nothing else changes. */
-import { typeFacts } from './entry-types';
+import { getTypeInfo } from './entry-types';
 import { type Flag, type StoredEntry, utf8Length } from './entry';
-import { doubtIn } from './status';
+import { getStaleNote } from './status';
 
 /** Places where scripts and emoji need invisible characters. Each pattern checks only a few neighbouring characters. */
 const BELONGS = [
@@ -39,7 +39,7 @@ function codeOf(char: string): string {
 }
 
 /** Shows invisible characters as codes; line feeds and tabs stay. */
-export function visibleText(text: string): string {
+export function escapeInvisible(text: string): string {
   return !UNUSUAL.test(text) ? text : text.replaceAll(SHOWN, (found) => (found.length > 2 ? found : codeOf(found)));
 }
 
@@ -56,13 +56,13 @@ export function withoutAnyInvisible(text: string): string {
 }
 
 /** Returns one line: shows line feeds and tabs as codes too. */
-export const visibleLine = (text: string): string => visibleText(text).replaceAll(/[\n\t]/g, codeOf);
+export const escapeLine = (text: string): string => escapeInvisible(text).replaceAll(/[\n\t]/g, codeOf);
 
 /**
  * The only form in which people and agents see text of other projects: our own heading, then all foreign text in a
  * fence, without invisible characters. Pure; linear in the length of the text.
  */
-export type ForeignEntry = Pick<StoredEntry, 'type' | 'sequence' | 'origin' | 'client' | 'timestamp' | 'content'> & {
+export type UntrustedEntry = Pick<StoredEntry, 'type' | 'sequence' | 'origin' | 'client' | 'timestamp' | 'content'> & {
   readonly flag?: Flag | undefined;
 };
 
@@ -75,14 +75,14 @@ const KIB = 1024;
 
 /** The start of a visible text, without half a character or a trailing joiner at its end. */
 const beginning = (text: string, length: number): string =>
-  visibleText(text.slice(0, length).replace(/\u200D?[\uD800-\uDBFF]?$/, ''));
+  escapeInvisible(text.slice(0, length).replace(/\u200D?[\uD800-\uDBFF]?$/, ''));
 
 /** One visible line for a list, which shows type, project and age in separate fields. */
-export function oneLine(text: string, maxLength = MAX_TITLE_LENGTH): string {
+export function toSingleLine(text: string, maxLength = MAX_TITLE_LENGTH): string {
   const whole = text.trim();
   // A title can be a megabyte long.
   const start = whole.slice(0, 10 * maxLength);
-  const line = visibleLine(start.replaceAll(/\s+/g, ' '));
+  const line = escapeLine(start.replaceAll(/\s+/g, ' '));
   const fits = line.length <= maxLength && start.length === whole.length;
   return fits ? line : `${beginning(line, maxLength - 1)}…`;
 }
@@ -92,28 +92,28 @@ const CODE = /`([^`\n]{1,200})`/g;
 const EMPHASIS = /(?<![\w*/])(\*{1,3})(?![\s*/])([^*\n]{0,200}[^\s*/])\1(?![\w*/])/g;
 
 /** A title without the marks of Markdown, which lists do not render. */
-export const plainTitle = (title: string, maxLength?: number): string =>
-  oneLine(title.replaceAll(CODE, '$1').replaceAll(EMPHASIS, '$2'), maxLength);
+export const toPlainTitle = (title: string, maxLength?: number): string =>
+  toSingleLine(title.replaceAll(CODE, '$1').replaceAll(EMPHASIS, '$2'), maxLength);
 
 /** `Decision 12 · shop · ada@laptop · 2026-12-17`. Characters that are not allowed in names are replaced. */
-function provenance(entry: ForeignEntry): string {
+function provenance(entry: UntrustedEntry): string {
   const names = [entry.origin, entry.client].map((name) => `\`${name.replaceAll(/[^a-z0-9._@-]/g, '-')}\``);
   const day = /^\d{4}-\d{2}-\d{2}/.exec(entry.timestamp)?.[0] ?? 'no date';
   const doubts = [
-    ...(doubtIn(entry.content) === undefined ? [] : ['not confirmed']),
+    ...(getStaleNote(entry.content) === undefined ? [] : ['not confirmed']),
     ...(entry.flag === undefined ? [] : [entry.flag.kind]),
   ];
-  return [`${typeFacts(entry.type).name} ${entry.sequence}`, ...names, day, ...doubts].join(' · ');
+  return [`${getTypeInfo(entry.type).name} ${entry.sequence}`, ...names, day, ...doubts].join(' · ');
 }
 
 /** A Markdown fence that is longer than any run of backticks in the text, so that the text cannot end it. */
-export function fenceFor(text: string): string {
+export function chooseFence(text: string): string {
   const runs = text.match(/`+/g) ?? [];
   return '`'.repeat(runs.reduce((longest, run) => Math.max(longest, run.length + 1), MIN_FENCE_LENGTH));
 }
 
-export function fenced(text: string, language = 'text'): string {
-  const fence = fenceFor(text);
+export function wrapInFence(text: string, language = 'text'): string {
+  const fence = chooseFence(text);
   return `${fence}${language}\n${text}\n${fence}`;
 }
 
@@ -123,25 +123,25 @@ const kibBeyond = (text: string, shown: string): number => Math.ceil((utf8Length
  * Renders any entry as Markdown, with an empty line at the end.
  * @param id for `ctx show`, which shows the whole text if it is longer than `maxBytes` in UTF-8
  */
-export function fencedEntry(heading: string, content: string, id: string | number, maxBytes?: number): string {
-  const text = visibleText(content);
+export function renderFencedEntry(heading: string, content: string, id: string | number, maxBytes?: number): string {
+  const text = escapeInvisible(content);
   // A UTF-16 code unit has at most three bytes in UTF-8.
   const fits = maxBytes === undefined || text.length * 3 <= maxBytes || utf8Length(text) <= maxBytes;
   const shown = fits ? text : beginning(text, new TextEncoder().encodeInto(text, new Uint8Array(maxBytes)).read);
   const more = fits ? [] : [`${kibBeyond(text, shown)} KiB more: \`ctx show ${id}\``, ''];
-  return [`## ${heading}`, '', fenced(shown), '', ...more, ''].join('\n');
+  return [`## ${heading}`, '', wrapInFence(shown), '', ...more, ''].join('\n');
 }
 
 /** It changes neither the entry's rank nor its standing: otherwise every project could put others' entries away. */
-export const replacedText = (by: readonly { readonly project: string; readonly date: string }[] = []): string =>
+export const formatReplacedBy = (by: readonly { readonly project: string; readonly date: string }[] = []): string =>
   by.map(({ project, date }) => `${project} has replaced this for itself on ${date}`).join('; ');
 
 /** One line, to be shown inside a fence, because the reason is untrusted text. */
-export const flagText = ({ kind, client, reason }: Flag): string =>
-  `${kind}, says ${client}${reason === '' ? '' : `: ${oneLine(reason, MAX_REASON_LENGTH)}`}`;
+export const formatFlag = ({ kind, client, reason }: Flag): string =>
+  `${kind}, says ${client}${reason === '' ? '' : `: ${toSingleLine(reason, MAX_REASON_LENGTH)}`}`;
 
-export function foreignEntry(entry: ForeignEntry, maxBytes?: number): string {
+export function renderUntrustedEntry(entry: UntrustedEntry, maxBytes?: number): string {
   const { flag, content, sequence } = entry;
-  const text = flag === undefined ? content : `${flagText(flag)}\n\n${content}`;
-  return fencedEntry(provenance(entry), text, sequence, maxBytes);
+  const text = flag === undefined ? content : `${formatFlag(flag)}\n\n${content}`;
+  return renderFencedEntry(provenance(entry), text, sequence, maxBytes);
 }

@@ -14,7 +14,7 @@ interface Version {
  * @param versions of one project, in the order of the log
  * @returns by the id of any version, also of one that is only named
  */
-export function chainsOf<V extends Version>(versions: Iterable<V>): ReadonlyMap<string, readonly V[]> {
+export function buildVersionChains<V extends Version>(versions: Iterable<V>): ReadonlyMap<string, readonly V[]> {
   const chains = new Map<string, V[]>();
   const ordered = [...versions];
   for (const version of ordered) {
@@ -37,7 +37,7 @@ export function chainsOf<V extends Version>(versions: Iterable<V>): ReadonlyMap<
  * @param room total size of the items that may stay
  * @returns the items that stay: the newest of each project
  */
-export function fairShare<T extends { readonly origin: string }>(
+export function selectFairShare<T extends { readonly origin: string }>(
   newestFirst: readonly T[],
   room: number,
   sizeOf: (item: T) => number = () => 1,

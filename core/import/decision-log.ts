@@ -2,18 +2,18 @@
 import { scanBlocks } from '../markdown/blocks';
 import { findDate, type FoundDate } from '../markdown/dates';
 import { isAboutFile } from '../markdown/outline';
-import { endWithoutSeparator } from '../markdown/parse';
+import { findContentEnd } from '../markdown/parse';
 import { groupBy } from '../base/group-by';
-import { isOwnName, partOf } from './field-names';
-import type { FoundEntries, FoundEntry, LeftText } from './parsed-entries';
-import { labelledIn } from './labels';
-import { alikeSections, grouped, unitsOf } from './decision-sections';
+import { isStandardFieldName, classifyFieldName } from './field-names';
+import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';
+import { findLabeledParts } from './labels';
+import { findParallelSections, groupDecisionParts, findDecisionSections } from './decision-sections';
 import { LINK_TO_FILE, withDecisionHeadings } from './inferred-headings';
 import { isDecisionsTitle, isLogTitle } from './source-locations';
-import { decisionOf, isTemplate, ownParts, partsOfRecord, type RecordParts } from './decision-record';
-import { type Section, sectionTree } from './section-tree';
-import { isLogTable, readLogTable, tablesIn } from './tables';
-import { isOnlyNumber, leadOf, withoutNumber } from './titles';
+import { recordToDecision, isTemplate, countStandardFields, splitRecord, type RecordParts } from './decision-record';
+import { type Section, buildSectionTree } from './section-tree';
+import { isLogTable, readLogTable, findTables } from './tables';
+import { isOnlyNumber, extractLead, withoutNumber } from './titles';
 
 /** `D-001 — `, `ADR 7: `, `[DEC-12] ` */
 const LABEL = /^\[?([A-Z][A-Za-z]{0,11})[-_ #]?(\d{1,5})\]?(?:[ \t]*[.:)–—-]+[ \t]*|[ \t]+)(?=\S)/;
@@ -23,7 +23,7 @@ const COUNTED = /^\W*\d+(?:[.):-]|\W+\p{L})/u;
 
 /** `- Use Redis, because …` */
 function itemsOf(text: string) {
-  const entries: FoundEntry[] = [];
+  const entries: ParsedEntry[] = [];
   let rest = '';
   let at = 0;
   const blocks = scanBlocks(text);
@@ -31,7 +31,7 @@ function itemsOf(text: string) {
     if (item.kind !== 'item' || item.depth > 0) continue;
     const written = text.slice(item.contentStart, item.end).trim();
     const decision = written.replaceAll(/^ {1,4}/gm, '');
-    const title = leadOf(decision);
+    const title = extractLead(decision);
     if (title === undefined || LINK_TO_FILE.test(decision)) continue;
     rest += text.slice(at, item.start);
     at = item.end;
@@ -41,12 +41,12 @@ function itemsOf(text: string) {
 }
 
 /** A decision that is only its title needs no field. */
-function withoutTitle({ decision = '', ...others }: FoundEntry['fields'], title: string): FoundEntry['fields'] {
+function withoutTitle({ decision = '', ...others }: ParsedEntry['fields'], title: string): ParsedEntry['fields'] {
   return decision === '' || decision.replace(/[.:]$/, '') === title ? others : { ...others, decision };
 }
 
 /** Takes the labels away that all titles have: `D-001`, `D-002`. */
-function withoutLabels(entries: readonly FoundEntry[]): readonly FoundEntry[] {
+function withoutLabels(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
   const labels = groupBy(entries, ({ title }) => LABEL.exec(title)?.[1]);
   return entries.map((entry) => {
     const [whole = '', label, number = ''] = LABEL.exec(entry.title) ?? [];
@@ -69,15 +69,16 @@ function withoutDate(title: string): string {
 /** Below the heading "Decision" of a log, the other parts often have only labels. */
 function withLabels(record: RecordParts): RecordParts {
   const parts = record.parts.flatMap((part) => {
-    const { values, rest } = partOf(part.name) === 'decision' ? labelledIn(part.text) : { values: [], rest: '' };
-    return values.some(({ name }) => isOwnName(name)) ? [{ name: part.name, text: rest }, ...values] : [part];
+    const { values, rest } =
+      classifyFieldName(part.name) === 'decision' ? findLabeledParts(part.text) : { values: [], rest: '' };
+    return values.some(({ name }) => isStandardFieldName(name)) ? [{ name: part.name, text: rest }, ...values] : [part];
   });
   return { ...record, parts };
 }
 
 class LogReader {
-  readonly entries: FoundEntry[] = [];
-  readonly left: LeftText[] = [];
+  readonly entries: ParsedEntry[] = [];
+  readonly left: SkippedText[] = [];
   /** The only section of the highest level: its title is that of the file. */
   private only: Section | undefined;
 
@@ -104,7 +105,7 @@ class LogReader {
   /** @returns what is no decision */
   private readText(section: Section, date: FoundDate | undefined, isBeside: boolean): string {
     const { title, text, sections } = section;
-    const { tables, rest } = tablesIn(text);
+    const { tables, rest } = findTables(text);
     const logs = tables.filter(isLogTable);
     for (const { entries, left } of logs.map(readLogTable)) {
       this.entries.push(...entries);
@@ -112,7 +113,7 @@ class LogReader {
     }
     if (logs.length < tables.length) return text.trim();
     if (!this.isNamed || sections.length > 0 || rest === '') return rest;
-    const isMeant = this.units.size === 0 || findDate(title) !== undefined || (isBeside && !isOwnName(title));
+    const isMeant = this.units.size === 0 || findDate(title) !== undefined || (isBeside && !isStandardFieldName(title));
     const items = itemsOf(rest);
     // Above a list, a title without a number is often that of a theme.
     const isWhole = items.entries.length === 0 || (section !== this.only && (COUNTED.test(title) || items.isBelowText));
@@ -125,15 +126,15 @@ class LogReader {
   }
 
   private take({ title: heading, whole }: Section, above: FoundDate | undefined): void {
-    const record = withLabels(partsOfRecord(whole.slice(0, endWithoutSeparator(whole, 0, whole.length))));
+    const record = withLabels(splitRecord(whole.slice(0, findContentEnd(whole, 0, whole.length))));
     if (isTemplate('', record)) {
       this.left.push({ what: `the template "${heading}"`, text: whole });
       return;
     }
-    const found = decisionOf(record, []);
+    const found = recordToDecision(record, []);
     const date = found.date ?? above;
     if (heading === '') {
-      const title = leadOf(found.fields['decision'] ?? '') ?? found.title;
+      const title = extractLead(found.fields['decision'] ?? '') ?? found.title;
       this.entries.push({ ...found, key: title, title, fields: withoutTitle(found.fields, title), date });
     } else {
       const title = isOnlyNumber(heading) ? found.title : withoutDate(heading);
@@ -144,12 +145,14 @@ class LogReader {
 }
 
 /** @param isNamed whether the file's name says that it contains decisions @param isNumbered or that it is one */
-export function readDecisionLog(text: string, isNamed: boolean, isNumbered = false): FoundEntries | undefined {
-  const hasParts = ownParts(partsOfRecord(text)) > 0;
-  const root = grouped(sectionTree(hasParts && (!isNamed || isNumbered) ? text : withDecisionHeadings(text)));
-  const known = unitsOf(root);
+export function readDecisionLog(text: string, isNamed: boolean, isNumbered = false): ParsedEntries | undefined {
+  const hasParts = countStandardFields(splitRecord(text)) > 0;
+  const root = groupDecisionParts(
+    buildSectionTree(hasParts && (!isNamed || isNumbered) ? text : withDecisionHeadings(text)),
+  );
+  const known = findDecisionSections(root);
   if (known.length === 0 && hasParts) return undefined;
-  const reader = new LogReader(new Set(known.length === 0 && isNamed ? alikeSections(root) : known), isNamed);
+  const reader = new LogReader(new Set(known.length === 0 && isNamed ? findParallelSections(root) : known), isNamed);
   reader.read(root);
   const entries = withoutLabels(reader.entries).map((entry) => ({ ...entry, title: withoutNumber(entry.title) }));
   return entries.length === 0 ? undefined : { entries, left: reader.left };
@@ -164,8 +167,8 @@ const chapterIn = ({ sections }: Section): Section | undefined => {
 };
 
 /** Reads the chapter about decisions in a longer text, such as chapter 9 of arc42. */
-export function readDecisionChapter(text: string): FoundEntries | undefined {
-  const chapter = chapterIn(sectionTree(text));
+export function readDecisionChapter(text: string): ParsedEntries | undefined {
+  const chapter = chapterIn(buildSectionTree(text));
   const log = chapter && readDecisionLog(chapter.whole, true);
   if (log === undefined) return undefined;
   const others = text.replace(chapter?.whole ?? '', () => '').trim();

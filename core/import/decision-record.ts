@@ -1,13 +1,19 @@
 /** Converts one decision (ADR, MADR, Nygard, Y-statement) to our fields. Other sections keep their names. Pure. */
 import type { HeadingBlock } from '../markdown/blocks';
-import { datedText, findDate, isOnlyDate } from '../markdown/dates';
-import { capitalized, draftField, isPlaceholder } from '../markdown/fields';
-import { isKindOfConsequence, isOwnName, isSummary, partOf, plainName } from './field-names';
-import type { FoundEntry } from './parsed-entries';
-import { labelledIn, type Part } from './labels';
+import { parseDatedText, findDate, isOnlyDate } from '../markdown/dates';
+import { capitalize, toDraftFieldName, isPlaceholder } from '../markdown/fields';
+import {
+  isKindOfConsequence,
+  isStandardFieldName,
+  isSummary,
+  classifyFieldName,
+  normalizeFieldName,
+} from './field-names';
+import type { ParsedEntry } from './parsed-entries';
+import { findLabeledParts, type LabeledPart } from './labels';
 import { isLogTitle, isNumbered } from './source-locations';
-import { headingsOf } from './section-tree';
-import { isOnlyNumber, leadOf, titleOfFile, withoutNumber } from './titles';
+import { findHeadings } from './section-tree';
+import { isOnlyNumber, extractLead, fileNameToTitle, withoutNumber } from './titles';
 
 /** MADR gives decision and reason in one sentence: `Chosen option: "X", because Y`. */
 const CHOSEN =
@@ -24,7 +30,7 @@ function splitReason(fields: Record<string, string>): void {
   if (reason === '') return;
   fields['decision'] = sentence.slice(0, because.index).trimEnd().replace(/,$/, '');
   // A reason that begins with a list stays a list.
-  fields['rationale'] = /^(?:[-*+]|\d+[.)])\s/.test(reason) ? reason : `${capitalized(word)} ${reason}`;
+  fields['rationale'] = /^(?:[-*+]|\d+[.)])\s/.test(reason) ? reason : `${capitalize(word)} ${reason}`;
 }
 
 /** For sections whose name cannot become `**Name**: …`. */
@@ -33,17 +39,17 @@ const OTHER = 'notes';
 /** `2. Risks & Costs:` becomes `Risks & Costs`. @returns also whether the name says everything that the heading says */
 function fieldFor(heading: string) {
   if (isKindOfConsequence(heading)) return { field: 'consequence', isSaid: false };
-  if (isOwnName(heading)) return { field: partOf(heading) ?? OTHER, isSaid: true };
+  if (isStandardFieldName(heading)) return { field: classifyFieldName(heading) ?? OTHER, isSaid: true };
   const words = heading
     .replaceAll(/[*`:]/g, '')
     .replaceAll(/[_\s]+/g, ' ')
     .trim();
   const name = words.replace(/^\d{1,3}[.) ]\s*/, '');
   const canBeField = /^\p{L}[\p{L}\p{M}\p{N} &-]{0,40}$/u.test(name);
-  return { field: canBeField ? draftField(name) : OTHER, isSaid: canBeField };
+  return { field: canBeField ? toDraftFieldName(name) : OTHER, isSaid: canBeField };
 }
 
-function fieldsOf(parts: readonly Part[]): Record<string, string> {
+function fieldsOf(parts: readonly LabeledPart[]): Record<string, string> {
   const fields: Record<string, string> = {};
   for (const { name, text } of parts) {
     // `Issue: #12` and `Impact: high` say something else than the sections with these names.
@@ -53,7 +59,7 @@ function fieldsOf(parts: readonly Part[]): Record<string, string> {
     const before = fields[field];
     if (text.trim() !== '') fields[field] = before === undefined ? value : `${before}\n\n${value}`;
   }
-  if (fields['status'] !== undefined) fields['status'] = capitalized(fields['status']);
+  if (fields['status'] !== undefined) fields['status'] = capitalize(fields['status']);
   splitReason(fields);
   return fields;
 }
@@ -66,7 +72,7 @@ const textOf = (text: string, { textStart, textEnd }: HeadingBlock): string => t
  * starting with the first that has its own field: MADR puts the consequences below the outcome.
  */
 function sectionsOf(headings: readonly HeadingBlock[], text: string): readonly HeadingBlock[] {
-  const own = new Set(headings.filter((each) => isOwnName(textOf(text, each))));
+  const own = new Set(headings.filter((each) => isStandardFieldName(textOf(text, each))));
   const highest = [...(own.size === 0 ? headings : own)].reduce((least, each) => Math.min(least, each.level), Infinity);
   const level = Math.max(2, highest);
   let isOpen = false;
@@ -86,17 +92,17 @@ function sectionsOf(headings: readonly HeadingBlock[], text: string): readonly H
 export interface RecordParts {
   readonly title: string | undefined;
   /** Settings, values above the first section, and sections, in this order. */
-  readonly parts: readonly Part[];
+  readonly parts: readonly LabeledPart[];
   readonly body: string;
 }
 
-export function partsOfRecord(text: string, settings: readonly Part[] = []): RecordParts {
-  const headings = headingsOf(text);
+export function splitRecord(text: string, settings: readonly LabeledPart[] = []): RecordParts {
+  const headings = findHeadings(text);
   const [first] = headings;
   const name = first === undefined ? '' : textOf(text, first);
-  const title = isOwnName(name) || isSummary(name) ? undefined : first;
+  const title = isStandardFieldName(name) || isSummary(name) ? undefined : first;
   const sections = sectionsOf(title === undefined ? headings : headings.slice(1), text);
-  const { values, rest } = labelledIn(text.slice(title?.end ?? 0, sections[0]?.start));
+  const { values, rest } = findLabeledParts(text.slice(title?.end ?? 0, sections[0]?.start));
   const above = title === undefined ? '' : text.slice(0, title.start).trim();
   const texts = sections.map((each, at) => ({
     name: textOf(text, each),
@@ -115,7 +121,8 @@ const shortLines = (body: string): readonly string[] =>
 
 /** @param names of the file and its folder, which may have the date @returns also the part that says nothing else */
 function dateOf({ title = '', parts, body }: RecordParts, names: readonly string[]) {
-  const named = (wanted: string): readonly Part[] => parts.filter(({ name }) => partOf(name) === wanted);
+  const named = (wanted: string): readonly LabeledPart[] =>
+    parts.filter(({ name }) => classifyFieldName(name) === wanted);
   for (const part of ['date', 'status', 'history'].flatMap(named)) {
     const date = findDate(part.text);
     if (date !== undefined) return { date, part: isOnlyDate(part.text, date) ? part : undefined };
@@ -128,34 +135,36 @@ function dateOf({ title = '', parts, body }: RecordParts, names: readonly string
 const Y_STATEMENT = /\bin the context of\b[\s\S]*\b(?:decided|chose|choose)\b/i;
 
 /** Front matter for the navigation of a web site. */
-export const isNavigation = ({ name }: Part): boolean =>
+export const isNavigation = ({ name }: LabeledPart): boolean =>
   /^(?:layout|(?:grand_)?parent|nav_order|has_children|permalink|sidebar_\w+|slug)$/.test(name);
 
-export function decisionOf(record: RecordParts, names: readonly string[]): FoundEntry {
+export function recordToDecision(record: RecordParts, names: readonly string[]): ParsedEntry {
   const { title = '', parts, body } = record;
   const [file = ''] = names;
   const { date, part: datePart } = dateOf(record, names);
-  const titled = parts.find(({ name }) => partOf(name) === 'title');
+  const titled = parts.find(({ name }) => classifyFieldName(name) === 'title');
   const isTitle = title !== '' && !hasNoTitle(title) && !isOnlyNumber(title);
   const hasTitle = isTitle && (isNumbered(file) || !isLogTitle(title));
   // Front matter often repeats the title.
-  const isSaid = titled !== undefined && (!hasTitle || plainName(title).includes(plainName(titled.text)));
+  const isSaid =
+    titled !== undefined && (!hasTitle || normalizeFieldName(title).includes(normalizeFieldName(titled.text)));
   const fields = fieldsOf(
     parts.filter((part) => part !== datePart && !(isSaid && part === titled) && !isNavigation(part)),
   );
   const isStatement = fields['decision'] === undefined && Y_STATEMENT.test(body);
   // `[2025-05-02 09:12] - Use Redis`, perhaps as a list item.
-  const dated = datedText((fields['decision'] ?? '').replace(/^[-*+][ \t]+/, ''));
+  const dated = parseDatedText((fields['decision'] ?? '').replace(/^[-*+][ \t]+/, ''));
   const led = date === undefined && dated?.isApart === true ? dated : undefined;
   if (led !== undefined) fields['decision'] = led.said;
   const titleElsewhere = (): string => {
     const named = titled?.text.trim();
     // RFCs have names such as `feature_flags`.
-    if (named !== undefined) return /^[a-z\d]+(?:_[a-z\d]+)+$/i.test(named) ? titleOfFile(named) : withoutNumber(named);
+    if (named !== undefined)
+      return /^[a-z\d]+(?:_[a-z\d]+)+$/i.test(named) ? fileNameToTitle(named) : withoutNumber(named);
     // A log with one decision has only the title of the log.
     const isNameless = file === '' || isLogTitle(title) || isOnlyNumber(title);
-    const lead = isNameless ? leadOf((fields['decision'] ?? '').replace(/^[-*+\s]+/, '')) : undefined;
-    return lead ?? titleOfFile(file);
+    const lead = isNameless ? extractLead((fields['decision'] ?? '').replace(/^[-*+\s]+/, '')) : undefined;
+    return lead ?? fileNameToTitle(file);
   };
   return {
     type: 'decision',
@@ -168,8 +177,8 @@ export function decisionOf(record: RecordParts, names: readonly string[]): Found
 }
 
 /** How many of the standard fields a decision has in its own words. */
-export const ownParts = ({ parts }: RecordParts): number =>
-  new Set(parts.filter(({ name }) => isOwnName(name)).map(({ name }) => fieldFor(name).field)).size;
+export const countStandardFields = ({ parts }: RecordParts): number =>
+  new Set(parts.filter(({ name }) => isStandardFieldName(name)).map(({ name }) => fieldFor(name).field)).size;
 
 const LABELS =
   /^(?:\d+|[a-z]{2}|adrs?|madr|nygard|architect\w+|decisions?|records?|short|bare|minimal|full|long|simple|the|my)$/;
@@ -177,10 +186,11 @@ const TEMPLATE = /^(?:template|vorlage|modele|plantilla|modelo|modello|sjabloon|
 const NO_TITLE =
   /^(?:(?:short|adr|decision|number|nnnn?|xxxx?) )*(?:title|titel|titre|titulo|titolo|tytul|タイトル|标题)(?: of .*)?$/;
 
-const hasNoTitle = (title: string): boolean => NO_TITLE.test(plainName(title)) || isPlaceholder(withoutNumber(title));
+const hasNoTitle = (title: string): boolean =>
+  NO_TITLE.test(normalizeFieldName(title)) || isPlaceholder(withoutNumber(title));
 
 export function isTemplateName(fileName: string): boolean {
-  const words = plainName(fileName.replace(/\.\w+$/, '')).split(' ');
+  const words = normalizeFieldName(fileName.replace(/\.\w+$/, '')).split(' ');
   const [first = '', ...more] = words.filter((word) => !LABELS.test(word));
   return more.length === 0 && TEMPLATE.test(first);
 }
@@ -188,8 +198,8 @@ export function isTemplateName(fileName: string): boolean {
 /** A form to fill in: it says so in its name, or has neither a number nor a title. */
 export function isTemplate(fileName: string, { title: heading, parts }: RecordParts): boolean {
   if (isTemplateName(fileName)) return true;
-  const title = heading ?? parts.find(({ name }) => partOf(name) === 'title')?.text ?? '';
-  const own = parts.filter(({ name }) => isOwnName(name));
+  const title = heading ?? parts.find(({ name }) => classifyFieldName(name) === 'title')?.text ?? '';
+  const own = parts.filter(({ name }) => isStandardFieldName(name));
   if (own.length > 1 && own.every(({ text }) => isPlaceholder(text))) return true;
   return title !== '' && hasNoTitle(title) && (!isNumbered(fileName) || own.some(({ text }) => isPlaceholder(text)));
 }

@@ -1,13 +1,13 @@
 /** Finds the sections of a text that are one decision each, whatever the level of their headings. Pure. */
-import { isOwnName, partOf } from './field-names';
-import { labelledIn } from './labels';
+import { isStandardFieldName, classifyFieldName } from './field-names';
+import { findLabeledParts } from './labels';
 import { isLogTitle } from './source-locations';
 import type { Section } from './section-tree';
 
 /** The standard parts that a section has directly, as labels or as headings below it. */
 function partsOf({ text, sections }: Section): ReadonlySet<string> {
-  const named = [...labelledIn(text).values.map(({ name }) => name), ...sections.map(({ title }) => title)];
-  return new Set(named.filter(isOwnName).map((name) => partOf(name) ?? 'consequence'));
+  const named = [...findLabeledParts(text).values.map(({ name }) => name), ...sections.map(({ title }) => title)];
+  return new Set(named.filter(isStandardFieldName).map((name) => classifyFieldName(name) ?? 'consequence'));
 }
 
 /** `Decision: use Redis` */
@@ -17,21 +17,21 @@ const NAMED_DECISION =
 /** Without parts that nobody has filled in, as the empty form at the top of a log. What is below them stays. */
 const filled = (sections: readonly Section[]): readonly Section[] =>
   sections.flatMap((each) => {
-    const isForm = each.text.trim() !== '' || (each.sections.length === 0 && isOwnName(each.title));
+    const isForm = each.text.trim() !== '' || (each.sections.length === 0 && isStandardFieldName(each.title));
     return isForm && !/[\p{L}\p{N}]/u.test(each.text) ? filled(each.sections) : [each];
   });
 
 /** Gives each decision a section, in a log that has only headings for their parts: Decision, Rationale, Decision, … */
-export function grouped(section: Section): Section {
+export function groupDecisionParts(section: Section): Section {
   const sections = filled(section.sections);
-  const start = sections.findIndex(({ title }) => isOwnName(title) || NAMED_DECISION.test(title));
-  const firstPart = partOf(sections[start]?.title ?? '');
+  const start = sections.findIndex(({ title }) => isStandardFieldName(title) || NAMED_DECISION.test(title));
+  const firstPart = classifyFieldName(sections[start]?.title ?? '');
   const begins = ({ title }: Section): boolean =>
-    NAMED_DECISION.test(title) || (isOwnName(title) && partOf(title) === firstPart);
+    NAMED_DECISION.test(title) || (isStandardFieldName(title) && classifyFieldName(title) === firstPart);
   const isFlat =
-    sections.some(({ title }) => isOwnName(title)) &&
+    sections.some(({ title }) => isStandardFieldName(title)) &&
     (sections.filter(begins).length > 1 || sections.some(({ title }) => NAMED_DECISION.test(title)));
-  if (!isFlat) return { ...section, sections: sections.map(grouped) };
+  if (!isFlat) return { ...section, sections: sections.map(groupDecisionParts) };
   const units: Section[] = [];
   for (const each of sections.slice(start)) {
     const last = units.at(-1);
@@ -48,20 +48,20 @@ function unitsBelow(section: Section, depth = 0): readonly Section[] {
   const own = partsOf(section);
   if (own.size >= 2 || depth > 6) return [section];
   const below = section.sections
-    .filter(({ title }) => !isOwnName(title))
+    .filter(({ title }) => !isStandardFieldName(title))
     .flatMap((each) => unitsBelow(each, depth + 1));
   return own.size === 1 && below.length < 2 ? [section] : below;
 }
 
 /** In any language: sections beside one another whose parts have the same names. */
-export function alikeSections({ sections }: Section): readonly Section[] {
+export function findParallelSections({ sections }: Section): readonly Section[] {
   const names = sections.flatMap((each) => [...new Set(each.sections.map(({ title }) => title))]);
   const isAlike = new Set(names).size < names.length;
-  return isAlike ? sections.filter((each) => each.sections.length > 0) : sections.flatMap(alikeSections);
+  return isAlike ? sections.filter((each) => each.sections.length > 0) : sections.flatMap(findParallelSections);
 }
 
 /** @returns nothing when the text is at most one decision */
-export function unitsOf(root: Section): readonly Section[] {
+export function findDecisionSections(root: Section): readonly Section[] {
   const units = unitsBelow(root);
   const [only] = units;
   const [first] = root.sections;

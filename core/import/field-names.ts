@@ -1,8 +1,8 @@
 /** What people call the parts of a decision, in ten languages, and our field for each. Pure. */
-import { typeFacts } from '../entry/entry-types';
+import { getTypeInfo } from '../entry/entry-types';
 
 /** As one would compare them by ear: without accents, signs, numbers in front and upper case. */
-export function plainName(name: string): string {
+export function normalizeFieldName(name: string): string {
   const words = name.normalize('NFKD').replaceAll(/\p{M}/gu, '').toLowerCase();
   return words
     .replaceAll('&', ' and ')
@@ -11,7 +11,7 @@ export function plainName(name: string): string {
     .replace(/^(?:\d+ )+(?=\D)/, '');
 }
 
-const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/[|\n]+/).map(plainName));
+const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/[|\n]+/).map(normalizeFieldName));
 
 /** `date` and `updated` have no field of their own: they become the entry's date. */
 const NAMES: Readonly<Record<string, ReadonlySet<string>>> = {
@@ -50,7 +50,7 @@ const SUMMARY = setOf(`summary|abstract|tl dr|tldr|overview|introduction|zusamme
   resumo|sommario|riassunto|samenvatting|streszczenie|概要|摘要`);
 
 /** Whether it is the first section of a longer text, and never a title: many RFCs begin with one. */
-export const isSummary = (name: string): boolean => SUMMARY.has(plainName(name));
+export const isSummary = (name: string): boolean => SUMMARY.has(normalizeFieldName(name));
 
 /** `Context and Problem Statement`, `Kontext und Problemstellung`, `背景と課題`. */
 const JOINED = /^(\S+) (?:and|und|et|y|e|en|i) .+$/;
@@ -64,10 +64,10 @@ const MAX_NAME = 80;
 const known = new Map<string, string | undefined>();
 
 /** The part of a decision that a heading or label names. Two of them have no field: see {@link NAMES}. */
-export function partOf(name: string): string | undefined {
+export function classifyFieldName(name: string): string | undefined {
   if (name.length > MAX_NAME) return undefined;
   if (known.has(name)) return known.get(name);
-  const plain = plainName(name);
+  const plain = normalizeFieldName(name);
   const part =
     PARTS.get(plain) ?? PARTS.get(JOINED.exec(plain)?.[1] ?? '') ?? PARTS.get(NO_SPACES.exec(plain)?.[0] ?? '');
   if (known.size > 1_000) known.clear();
@@ -77,12 +77,12 @@ export function partOf(name: string): string | undefined {
 
 /** `Positive Consequences`, `Conséquences négatives`: the heading says more than the field. */
 export function isKindOfConsequence(name: string): boolean {
-  const words = name.length > MAX_NAME || !/\P{L}/u.test(name) ? [] : plainName(name).split(' ');
+  const words = name.length > MAX_NAME || !/\P{L}/u.test(name) ? [] : normalizeFieldName(name).split(' ');
   return words.length > 1 && words.length <= 3 && words.some((word) => NAMES['consequence']?.has(word));
 }
 
 /** Whether it names one of the standard fields of a decision. */
-export function isOwnName(name: string): boolean {
-  const fields: readonly string[] = typeFacts('decision').fields;
-  return fields.includes(partOf(name) ?? '') || isKindOfConsequence(name);
+export function isStandardFieldName(name: string): boolean {
+  const fields: readonly string[] = getTypeInfo('decision').fields;
+  return fields.includes(classifyFieldName(name) ?? '') || isKindOfConsequence(name);
 }

@@ -1,7 +1,7 @@
 /** Reads the settings at the beginning of a Markdown file, as web sites, MADR, Cursor and Copilot write them. Pure. */
 import { parse as parseYaml } from 'yaml';
 import { HubError } from '../base/errors';
-import type { Part } from './labels';
+import type { LabeledPart } from './labels';
 
 const FRONT_MATTER = /^\s*(---|\+\+\+)[ \t]*\n([\s\S]*?)\n\1[ \t]*(?:\n|$)/;
 
@@ -29,7 +29,7 @@ function valuesIn(source: string, isToml: boolean): unknown {
 }
 
 /** @returns the settings, a list in words, and the text below @throws HubError `bad_data` when it is neither YAML nor simple lines */
-export function readFrontMatter(text: string): { readonly settings: readonly Part[]; readonly text: string } {
+export function readFrontMatter(text: string): { readonly settings: readonly LabeledPart[]; readonly text: string } {
   const [whole = '', mark, source] = FRONT_MATTER.exec(text) ?? [];
   // Text between two rules is no front matter.
   const isSettings = source?.split('\n').some((line) => /^[\w"' -]+[:=]/.test(line));

@@ -1,15 +1,15 @@
 /** Reads instructions for people and agents (AGENTS.md, CLAUDE.md, rules of Cursor and others) as conventions. Pure. */
-import { type Block, type ItemBlock, scanBlocks } from '../markdown/blocks';
-import { textOfContent } from '../markdown/draft';
+import { type MarkdownBlock, type ItemBlock, scanBlocks } from '../markdown/blocks';
+import { parseContent } from '../markdown/draft';
 import { applySplices } from '../markdown/insert';
-import { namesRules } from '../markdown/unparsed-text';
+import { introducesRules } from '../markdown/unparsed-text';
 import { isIndexSection } from '../markdown/outline';
 import { parseContext } from '../markdown/parse';
-import type { FoundEntries, FoundEntry, LeftText } from './parsed-entries';
-import { isTableRule, type Part } from './labels';
-import { folderOfRules, isGuide, isRuleFile } from './source-locations';
-import { linesIn, type Section, sectionTree } from './section-tree';
-import { leadOf } from './titles';
+import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';
+import { isTableRule, type LabeledPart } from './labels';
+import { getRulesScope, isGuide, isRuleFile } from './source-locations';
+import { splitTextLines, type Section, buildSectionTree } from './section-tree';
+import { extractLead } from './titles';
 
 const MAX_RULE = 300;
 
@@ -52,13 +52,13 @@ const RULES = /gotcha|pitfall|mistake|avoid|princip|prinzip|fehler|fallstrick/i;
 const LEADS = /[:\uFF1A][*_]{0,3}\s*$/;
 
 /** `Follow these rules:`, and no text that says some of them. */
-const isIntroduction = (text: string): boolean => namesRules(text) && !/[.!?][*_)"']*\s|\u3002/.test(text);
+const isIntroduction = (text: string): boolean => introducesRules(text) && !/[.!?][*_)"']*\s|\u3002/.test(text);
 
 /** What to write before each item; nothing if the list belongs to the text above. @param theme the headings above */
 function leadInto(items: readonly string[], isNumbered: boolean, above: string, theme: string): string | undefined {
   const isLed = LEADS.test(above);
   const about = isLed ? `${theme} ${above}` : theme;
-  if (isNumbered && (STEPS.test(about) || (isLed && !namesRules(about) && !RULES.test(about)))) return undefined;
+  if (isNumbered && (STEPS.test(about) || (isLed && !introducesRules(about) && !RULES.test(about)))) return undefined;
   // One word says nothing by itself. Chinese and Japanese have no spaces.
   const isSaid = items.every((item) => /\S\s+\S|\p{Lo}{4}/u.test(item));
   if (!isSaid && (isNumbered || above !== '')) return undefined;
@@ -67,11 +67,11 @@ function leadInto(items: readonly string[], isNumbered: boolean, above: string, 
   return lead && `${lead}: `;
 }
 
-const isItem = (block: Block | undefined): block is ItemBlock => block?.kind === 'item' && block.depth === 0;
+const isItem = (block: MarkdownBlock | undefined): block is ItemBlock => block?.kind === 'item' && block.depth === 0;
 
 /** The blocks of a text, with the items of a list together. */
-function groupsOf(text: string): readonly (readonly [Block, ...Block[]])[] {
-  const groups: [Block, ...Block[]][] = [];
+function groupsOf(text: string): readonly (readonly [MarkdownBlock, ...MarkdownBlock[]])[] {
+  const groups: [MarkdownBlock, ...MarkdownBlock[]][] = [];
   let end = 0;
   for (const block of scanBlocks(text)) {
     if (block.start < end || block.kind === 'rule') continue;
@@ -136,13 +136,14 @@ function withHeadings(text: string): string {
 }
 
 /** Whether a setting says which files the rules are for. */
-export const isScope = ({ name }: Part): boolean => /^(?:globs?|apply_?to|paths?|file_?match_?pattern)$/i.test(name);
+export const isScope = ({ name }: LabeledPart): boolean =>
+  /^(?:globs?|apply_?to|paths?|file_?match_?pattern)$/i.test(name);
 
 /** `src/*.{ts,tsx}, *.md`: commas in braces separate nothing. */
 const patternsIn = (text: string): readonly string[] => text.match(/(?:[^,{}]|\{(?:[^{}]|\{[^{}]*\})*\})+/g) ?? [];
 
 /** Which files the rules are for, as a line below each rule. */
-function scopeOf(settings: readonly Part[], folder: string | undefined): string | undefined {
+function scopeOf(settings: readonly LabeledPart[], folder: string | undefined): string | undefined {
   const patterns = settings
     .filter(isScope)
     .flatMap(({ text }) => patternsIn(text))
@@ -166,14 +167,19 @@ const isContents = (text: string): boolean =>
  * @param text with LF line ends, without front matter and comments
  * @param fileName the title of a text that has none
  */
-export function readGuidelines(text: string, settings: readonly Part[], file: string, fileName: string): FoundEntries {
-  const entries: FoundEntry[] = [];
-  const left: LeftText[] = [];
+export function readGuidelines(
+  text: string,
+  settings: readonly LabeledPart[],
+  file: string,
+  fileName: string,
+): ParsedEntries {
+  const entries: ParsedEntry[] = [];
+  const left: SkippedText[] = [];
   const titles = new Set<string>();
-  const scope = scopeOf(settings, folderOfRules(file));
+  const scope = scopeOf(settings, getRulesScope(file));
 
-  const add = (key: string, entry: Pick<FoundEntry, 'id' | 'title' | 'body' | 'section'>): void => {
-    const title = entry.title === '' ? (leadOf(entry.body ?? '') ?? fileName) : entry.title;
+  const add = (key: string, entry: Pick<ParsedEntry, 'id' | 'title' | 'body' | 'section'>): void => {
+    const title = entry.title === '' ? (extractLead(entry.body ?? '') ?? fileName) : entry.title;
     // A title that was found in the text stays there too, unless it is all.
     const said = entry.body?.replace(/[.:]$/, '') === title ? undefined : entry.body;
     const body = [said, scope].filter((part) => part !== undefined).join('\n\n') || undefined;
@@ -195,7 +201,7 @@ export function readGuidelines(text: string, settings: readonly Part[], file: st
       const whole = texts.map((each) => each.whole).join('\n\n');
       const line = paragraph.replaceAll(/\s+/g, ' ').trim();
       const isRule = paragraph !== '' && paragraph.length <= MAX_RULE && !LEADS.test(paragraph);
-      const told = THEME.test(title) ? (isRule ? line : leadOf(line)) : undefined;
+      const told = THEME.test(title) ? (isRule ? line : extractLead(line)) : undefined;
       const more = isRule && told !== undefined ? whole.slice(paragraph.length).replace(/^\s*\n/, '') : whole;
       const named = told === undefined ? title : `${title}: ${told}`;
       add(title, { title: named, body: more === '' ? undefined : more, section: parent });
@@ -204,7 +210,7 @@ export function readGuidelines(text: string, settings: readonly Part[], file: st
     const name = isIndexSection(title) ? `${title} rules` : title;
     const section = title === '' ? parent : isRepeated && parent !== undefined ? `${parent}: ${title}` : name;
     for (const { content, id } of parseContext('convention', `${rules ?? ''}${list}`).entries) {
-      const { title: item, body } = textOfContent('convention', content);
+      const { title: item, body } = parseContent('convention', content);
       add(`${title}\n${item}`, { id, title: item, body, section });
     }
   };
@@ -217,15 +223,15 @@ export function readGuidelines(text: string, settings: readonly Part[], file: st
     for (const each of sections) read(each, title === '' ? parent : title);
   };
 
-  const lines = linesIn(text).map(({ text: line, isCode }) => {
+  const lines = splitTextLines(text).map(({ text: line, isCode }) => {
     if (isCode || !INCLUDE.test(line)) return line;
     left.push({ what: `the reference to ${line.slice(1).trim()}`, text: line });
     return '';
   });
   const clean = lines.join('\n');
-  const plain = sectionTree(clean);
+  const plain = buildSectionTree(clean);
   const headed = plain.sections.length === 0 ? withHeadings(clean) : clean;
-  const root = headed === clean ? plain : sectionTree(headed);
+  const root = headed === clean ? plain : buildSectionTree(headed);
   const [first] = root.sections;
   // The only heading of the highest level is the file's title, and the text below it an introduction.
   const titled = root.sections.length === 1 && first !== undefined && first.sections.length > 0 ? first : undefined;

@@ -1,8 +1,8 @@
 /** Gives a text the headings that its author meant, but did not write, so that its sections can be read. Pure. */
-import { datedText, type DatedText, findDate } from '../markdown/dates';
-import { partOf } from './field-names';
-import { linesIn } from './section-tree';
-import { leadOf } from './titles';
+import { parseDatedText, type DatedText, findDate } from '../markdown/dates';
+import { classifyFieldName } from './field-names';
+import { splitTextLines } from './section-tree';
+import { extractLead } from './titles';
 
 const HEADING = /^(#{1,6})[ \t]+(\S.*)$/;
 const MARKER = /^(?:[-*+]|\d{1,3}[.)])[ \t]+(?:\[[ xX]\][ \t]+)?/;
@@ -19,14 +19,15 @@ interface Line {
 }
 
 const read = (text: string): readonly Line[] =>
-  linesIn(text).map(({ text: line, isCode }) => {
+  splitTextLines(text).map(({ text: line, isCode }) => {
     // Most lines begin with white space or a small letter, and need no other look.
     if (isCode || !/^[^\s\p{Ll}]/u.test(line)) return { text: line, marker: '' };
     const [, marks, title = ''] = HEADING.exec(line) ?? [];
-    if (marks !== undefined) return { text: line, marker: '', heading: { level: marks.length, part: partOf(title) } };
+    if (marks !== undefined)
+      return { text: line, marker: '', heading: { level: marks.length, part: classifyFieldName(title) } };
     const [marker = ''] = MARKER.exec(line) ?? [];
     const said = line.slice(marker.length);
-    const found = line.startsWith('#') || LINK_TO_FILE.test(said) ? undefined : datedText(said);
+    const found = line.startsWith('#') || LINK_TO_FILE.test(said) ? undefined : parseDatedText(said);
     const isMeant = found !== undefined && (found.isApart || marker !== '') && !NO_DECISION.test(found.said);
     return { text: line, marker, dated: isMeant ? found : undefined };
   });
@@ -69,7 +70,7 @@ export function withDecisionHeadings(text: string): string {
         indent = marker.length;
         const said = dated?.said ?? line.slice(indent);
         const day = dated === undefined ? '' : `${dated.date.text}: `;
-        if (isBeside) found.push('', `${'#'.repeat(heading.level)} ${day}${leadOf(said) ?? said}`, '', said);
+        if (isBeside) found.push('', `${'#'.repeat(heading.level)} ${day}${extractLead(said) ?? said}`, '', said);
         else found.push('', `${'#'.repeat(level)} Decision`, '', `${day}${said}`);
       } else found.push(line.slice(Math.min(indent, line.search(/\S|$/))));
     }
@@ -83,7 +84,7 @@ export function withPartHeadings(text: string): string {
   const isAlone = ({ text: line }: Line, at: number): boolean =>
     [lines[at - 1], lines[at + 1]].every((each) => each === undefined || each.text.trim() === '') &&
     /^\p{L}[^.:|]{2,40}$/u.test(line) &&
-    partOf(line) !== undefined;
+    classifyFieldName(line) !== undefined;
   if (lines.some(({ heading }) => heading?.part !== undefined) || lines.filter(isAlone).length < 3) return text;
   let level = 1;
   return lines

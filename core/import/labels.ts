@@ -1,8 +1,8 @@
 /** Finds values that have a label and no heading: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. Pure. */
-import { partOf } from './field-names';
-import { linesIn } from './section-tree';
+import { classifyFieldName } from './field-names';
+import { splitTextLines } from './section-tree';
 
-export interface Part {
+export interface LabeledPart {
   /** As written. */
   readonly name: string;
   readonly text: string;
@@ -11,7 +11,7 @@ export interface Part {
 export const isTableRule = (line: string): boolean => line.includes('-') && /^[ \t|:-]+$/.test(line);
 
 /** A cell may contain `\|`, code and line breaks. */
-export function cellsOf(line: string): readonly string[] {
+export function splitTableRow(line: string): readonly string[] {
   const row = line
     .trim()
     .replace(/^\|/, '')
@@ -25,7 +25,7 @@ export function cellsOf(line: string): readonly string[] {
   );
 }
 
-interface Label extends Part {
+interface Label extends LabeledPart {
   readonly isBold: boolean;
 }
 
@@ -38,20 +38,21 @@ const ROW_RULE = /^\|[-:| \t]+\|[ \t]*$/;
 function labelIn(line: string): Label | undefined {
   const [, , bold, dot, boldText = ''] = BOLD.exec(line) ?? [];
   // `**Decision.** Use Redis` has a label, and `**Use Redis.** It is fast` has none.
-  if (bold !== undefined && (dot === undefined || partOf(bold) !== undefined))
+  if (bold !== undefined && (dot === undefined || classifyFieldName(bold) !== undefined))
     return { name: bold.trim(), text: boldText.trim(), isBold: true };
   const [, name, text = ''] = PLAIN.exec(line) ?? ROW.exec(line) ?? [];
   return name === undefined ? undefined : { name: name.trim(), text: text.trim(), isBold: false };
 }
 
 /** A table with one row has its labels above it. */
-function rowBelow(lines: readonly string[]): readonly Part[] {
+function rowBelow(lines: readonly string[]): readonly LabeledPart[] {
   const [above = '', rule = '', row = ''] = lines;
-  const [names, cells] = [cellsOf(above), cellsOf(row)];
-  const isRow = lines.length === 3 && ROW_RULE.test(rule) && names.some((name) => partOf(name) !== undefined);
+  const [names, cells] = [splitTableRow(above), splitTableRow(row)];
+  const isRow =
+    lines.length === 3 && ROW_RULE.test(rule) && names.some((name) => classifyFieldName(name) !== undefined);
   // A decision log may have one row too.
-  const isLog = names.some((name) => partOf(name) === 'decision') || /\]\([^):]*\)/.test(row);
-  if (!isRow || isLog || partOf(cells[0] ?? '') !== undefined) return [];
+  const isLog = names.some((name) => classifyFieldName(name) === 'decision') || /\]\([^):]*\)/.test(row);
+  if (!isRow || isLog || classifyFieldName(cells[0] ?? '') !== undefined) return [];
   return names.map((name, at) => ({ name: name.replaceAll('*', ''), text: cells[at] ?? '' }));
 }
 
@@ -63,7 +64,7 @@ interface Paragraph {
 function paragraphsOf(text: string): readonly Paragraph[] {
   const found: Paragraph[] = [];
   let open: Paragraph | undefined;
-  for (const { text: line, isCode } of linesIn(text)) {
+  for (const { text: line, isCode } of splitTextLines(text)) {
     if (line.trim() === '' && !isCode) open = undefined;
     else if (open?.isCode === isCode) open.lines.push(line);
     else {
@@ -74,13 +75,14 @@ function paragraphsOf(text: string): readonly Paragraph[] {
   return found;
 }
 
-interface Open extends Part {
+interface Open extends LabeledPart {
   readonly more: string[];
 }
 
 /** Names of people, days and states take one paragraph; a reason may have several. */
 const goesOn = ({ name, text, more }: Open): boolean =>
-  (text === '' && more.length === 0) || !['status', 'date', 'updated', 'title', undefined].includes(partOf(name));
+  (text === '' && more.length === 0) ||
+  !['status', 'date', 'updated', 'title', undefined].includes(classifyFieldName(name));
 
 /** The first line, and the others without the indentation that all of them have. */
 function wholeOf({ text, more }: Open): string {
@@ -90,7 +92,7 @@ function wholeOf({ text, more }: Open): string {
 }
 
 /** Where not every line of a paragraph has a label, only bold ones and names of parts of decisions count. */
-export function labelledIn(text: string): { readonly values: readonly Part[]; readonly rest: string } {
+export function findLabeledParts(text: string): { readonly values: readonly LabeledPart[]; readonly rest: string } {
   const values: Open[] = [];
   const rest: string[] = [];
   let open: Open | undefined;
@@ -107,7 +109,7 @@ export function labelledIn(text: string): { readonly values: readonly Part[]; re
     for (const [at, line] of lines.entries()) {
       const label = labels[at];
       if (label === 'rule' && isList) continue;
-      if (typeof label === 'object' && (isList || label.isBold || partOf(label.name) !== undefined)) {
+      if (typeof label === 'object' && (isList || label.isBold || classifyFieldName(label.name) !== undefined)) {
         open = { ...label, more: [] };
         values.push(open);
         target = open.more;

@@ -56,7 +56,7 @@ function fromReStructuredText(lines: readonly string[]): readonly string[] {
 }
 
 /** @param name of the file, whose ending says which markup it is */
-export function asMarkdown(name: string, text: string): string {
+export function convertToMarkdown(name: string, text: string): string {
   const lines = text.split('\n');
   if (/\.(?:adoc|asciidoc|asc)$/i.test(name)) return fromAsciiDoc(lines).join('\n');
   if (/\.(?:rst|rest)$/i.test(name)) return fromReStructuredText(lines).join('\n');

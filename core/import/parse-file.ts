@@ -1,34 +1,41 @@
 /** Recognizes a file in another form by its name and text, and reads its entries. Pure. */
 import { withPlainSpaces } from '../markdown/blocks';
 import { withoutComments } from '../markdown/comments';
-import { textOfContent } from '../markdown/draft';
+import { parseContent } from '../markdown/draft';
 import { toLf } from '../markdown/fields';
 import { parseContext } from '../markdown/parse';
 import type { EntryType } from '../entry/entry';
 import { readDecisionChapter, readDecisionLog } from './decision-log';
-import { isOwnName } from './field-names';
-import type { FoundEntries, FoundEntry, LeftText } from './parsed-entries';
+import { isStandardFieldName } from './field-names';
+import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';
 import { readFrontMatter } from './front-matter';
 import { isScope, readGuidelines } from './guidelines';
-import type { Part } from './labels';
-import { asMarkdown } from './markup-to-markdown';
+import type { LabeledPart } from './labels';
+import { convertToMarkdown } from './markup-to-markdown';
 import { withPartHeadings } from './inferred-headings';
-import { isGuidelines, isIndexFile, isNumbered, namesDecisions } from './source-locations';
-import { decisionOf, isNavigation, isTemplate, isTemplateName, ownParts, partsOfRecord } from './decision-record';
+import { isGuidelines, isIndexFile, isNumbered, isDecisionsName } from './source-locations';
+import {
+  recordToDecision,
+  isNavigation,
+  isTemplate,
+  isTemplateName,
+  countStandardFields,
+  splitRecord,
+} from './decision-record';
 
-const NONE: FoundEntries = { entries: [], left: [] };
+const NONE: ParsedEntries = { entries: [], left: [] };
 
-const hiddenIn = (comments: readonly string[]): readonly LeftText[] =>
+const hiddenIn = (comments: readonly string[]): readonly SkippedText[] =>
   comments.length === 0 ? [] : [{ what: 'comments', text: comments.join('\n'), isMachinery: true }];
 
 /** Reads `## [date] Title` entries, as `ctx` writes them. */
-function readContextEntries(type: EntryType, text: string): FoundEntries {
+function readContextEntries(type: EntryType, text: string): ParsedEntries {
   const found = parseContext(type, text).entries;
   // Others have dates without brackets, or none: a decision log.
   const isOwn = type === 'learning' || found.some(({ span }) => /^#+[ \t]+\[\d/.test(text.slice(span.start)));
   if (!isOwn) return NONE;
-  const entries = found.map(({ id, title, date, content }): FoundEntry => {
-    const { fields, body } = textOfContent(type, content);
+  const entries = found.map(({ id, title, date, content }): ParsedEntry => {
+    const { fields, body } = parseContent(type, content);
     const own = { type, key: `[${date ?? ''}] ${title}`, id, title, fields, body, isOwnForm: true };
     return { ...own, date: date === undefined ? undefined : { day: date, text: date } };
   });
@@ -41,28 +48,28 @@ function readContextEntries(type: EntryType, text: string): FoundEntries {
 }
 
 /** Front matter that is about the file, not about a decision. */
-function settingsLeft(settings: readonly Part[]): readonly LeftText[] {
+function settingsLeft(settings: readonly LabeledPart[]): readonly SkippedText[] {
   const text = settings.map((each) => `${each.name}: ${each.text}`).join('\n');
   return text === '' ? [] : [{ what: 'settings of other programs', text, isMachinery: true }];
 }
 
-function readDecisions(written: string, settings: readonly Part[], name: string, folder: string): FoundEntries {
+function readDecisions(written: string, settings: readonly LabeledPart[], name: string, folder: string): ParsedEntries {
   // Rust's RFCs give each section an anchor: `[summary]: #summary`.
   const text = withPartHeadings(written.replaceAll(/^\[[\w -]+\]: #\S*$/gm, ''));
-  const record = partsOfRecord(text, settings);
+  const record = splitRecord(text, settings);
   if (record.title === undefined && record.parts.length === 0 && record.body === '') return NONE;
   const isIndex = isIndexFile(name);
   const isOfFolder = isIndex && isNumbered(`${folder}-`);
-  const isNamed = !isIndex && namesDecisions(name);
+  const isNamed = !isIndex && isDecisionsName(name);
   const isOne = isOfFolder || (isNumbered(name) && !isNamed) || isTemplateName(name);
   const log = isOne ? undefined : readDecisionLog(text, isNamed, isNumbered(name));
   if (log === undefined && isTemplate(isOfFolder ? folder : name, record))
     return { entries: [], left: [{ what: 'a template', text }] };
   const isRecord = isIndex
-    ? isOfFolder || ownParts(record) > 2
-    : isNumbered(name) || record.parts.some((part) => isOwnName(part.name));
+    ? isOfFolder || countStandardFields(record) > 2
+    : isNumbered(name) || record.parts.some((part) => isStandardFieldName(part.name));
   if (log === undefined && isRecord) {
-    const entry = decisionOf(record, isOfFolder ? [folder] : [name, folder]);
+    const entry = recordToDecision(record, isOfFolder ? [folder] : [name, folder]);
     return { entries: [entry], left: settingsLeft(settings.filter(isNavigation)) };
   }
   const found = log ?? (isIndex ? undefined : readDecisionChapter(text));
@@ -74,7 +81,7 @@ const tidy = (text: string): string =>
   withPlainSpaces(toLf(text.replace(/^\uFEFF/, '')).replaceAll(/[\u2028\u2029]/g, '\n'));
 
 /** Two entries of a file may say the same. */
-function withOwnKeys(entries: readonly FoundEntry[]): readonly FoundEntry[] {
+function withOwnKeys(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
   const counts = new Map<string, number>();
   return entries.map((entry) => {
     const count = (counts.get(entry.key) ?? 0) + 1;
@@ -84,13 +91,13 @@ function withOwnKeys(entries: readonly FoundEntry[]): readonly FoundEntry[] {
 }
 
 /** @param file its path with `/` tells the form @throws HubError `bad_data` when it cannot be parsed */
-export function readForeignFile(file: string, text: string): FoundEntries {
+export function parseImportFile(file: string, text: string): ParsedEntries {
   // Notion puts an id behind each name.
   const [name = '', folder = ''] = file
     .split('/')
     .map((part) => part.replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, ''))
     .reverse();
-  const plain = asMarkdown(name, tidy(text));
+  const plain = convertToMarkdown(name, tidy(text));
   const own = readContextEntries(/learning/i.test(`${folder}/${name}`) ? 'learning' : 'decision', plain);
   if (own.entries.length > 0) return own;
   const { settings, text: main } = readFrontMatter(plain);

@@ -3,7 +3,7 @@ import type { FoundDate } from '../markdown/dates';
 import type { Draft } from '../markdown/model';
 
 /** May lack an id, a date and a section. */
-export interface FoundEntry extends Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'section'> {
+export interface ParsedEntry extends Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'section'> {
   /** Identifies the entry within its file, unless that part of the file changes. */
   readonly key: string;
   /** Only if the file contains it. */
@@ -14,14 +14,14 @@ export interface FoundEntry extends Pick<Draft, 'type' | 'title' | 'fields' | 'b
 }
 
 /** Text that did not become an entry. */
-export interface LeftText {
+export interface SkippedText {
   readonly what: string;
   readonly text: string;
   /** Comments and settings of other programs, which no reader sees and nobody misses. */
   readonly isMachinery?: boolean;
 }
 
-export interface FoundEntries {
-  readonly entries: readonly FoundEntry[];
-  readonly left: readonly LeftText[];
+export interface ParsedEntries {
+  readonly entries: readonly ParsedEntry[];
+  readonly left: readonly SkippedText[];
 }

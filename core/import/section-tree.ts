@@ -1,10 +1,10 @@
 /** The lines of a Markdown text, and its sections as a tree, whatever level of heading people use. Pure; linear. */
-import { type Block, type HeadingBlock, linesOf, scanBlocks } from '../markdown/blocks';
-import { endsOf, isInside } from '../markdown/outline';
+import { type MarkdownBlock, type HeadingBlock, findLineSpans, scanBlocks } from '../markdown/blocks';
+import { findSectionEnds, isInside } from '../markdown/outline';
 
-export function linesIn(text: string) {
+export function splitTextLines(text: string) {
   const code = scanBlocks(text).filter(({ kind }) => kind === 'code');
-  return [...linesOf(text)].map(([start, end]) => ({
+  return [...findLineSpans(text)].map(([start, end]) => ({
     text: text.slice(start, end),
     isCode: isInside(start, code) || isInside(end - 1, code),
   }));
@@ -21,18 +21,18 @@ export interface Section {
 }
 
 /** `---` directly below a paragraph makes it a heading, but was mostly meant as a rule between two parts. */
-function isHeading(block: Block, text: string): block is HeadingBlock {
+function isHeading(block: MarkdownBlock, text: string): block is HeadingBlock {
   if (block.kind !== 'heading' || block.depth > 0) return false;
   const title = text.slice(block.textStart, block.textEnd);
   return !block.setext || block.level === 1 || !/\n|[.:;,]$|^\W*\*\*|: /.test(title);
 }
 
-export const headingsOf = (text: string): readonly HeadingBlock[] =>
+export const findHeadings = (text: string): readonly HeadingBlock[] =>
   scanBlocks(text).filter((block): block is HeadingBlock => isHeading(block, text));
 
-export function sectionTree(text: string): Section {
-  const headings = headingsOf(text);
-  const ends = endsOf(headings, text.length);
+export function buildSectionTree(text: string): Section {
+  const headings = findHeadings(text);
+  const ends = findSectionEnds(headings, text.length);
   let next = 0;
   const sectionsTo = (end: number): readonly Section[] => {
     const found: Section[] = [];

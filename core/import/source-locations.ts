@@ -1,5 +1,5 @@
 /** Where people keep decisions and instructions, by the names of files and folders. Pure. */
-import { plainName } from './field-names';
+import { normalizeFieldName } from './field-names';
 
 const INSTRUCTIONS = 'agents?|claude|gemini|qwen|warp|copilot-instructions';
 const GUIDES =
@@ -25,7 +25,7 @@ const RULE = new RegExp(`(?:^|/)(?:${RULES})$`, 'i');
 export const isRuleFile = (file: string): boolean => RULE.test(file);
 
 /** The folder whose files the instructions of a subfolder are for. */
-export const folderOfRules = (file: string): string | undefined =>
+export const getRulesScope = (file: string): string | undefined =>
   /^([^.].*?)\/(?:\..+|(?:agents?|claude|gemini|qwen)\.md)$/i.exec(file)?.[1];
 
 /** A numbered or dated name is that of a decision record, even if its sections have other names. */
@@ -34,28 +34,28 @@ export const isNumbered = (name: string): boolean => /^(?:(?:adr|rfc|tep|dr|deci
 const DECISIONS =
   /decision|(?:^|[/_ .-])adrs?(?:[/_ .-]|$)|entscheid|décision|decisi[oó]n|decis[oõ]es|beslissing|decyzj|決定|决策/i;
 
-export const namesDecisions = (name: string): boolean => DECISIONS.test(name);
+export const isDecisionsName = (name: string): boolean => DECISIONS.test(name);
 
 const LOG =
   /(?:^| )(?:decisions|logs?|records|adrs?|entscheidungen|decisiones|decisoes|decisioni|beslissingen|decyzje)$|^(?:決定|决策|决定)/;
 
 /** Whether a title is that of a log, and of no decision. */
 export function isLogTitle(title: string): boolean {
-  const plain = plainName(title);
+  const plain = normalizeFieldName(title);
   return LOG.test(plain) && !/^(?:record|use|keep|write|adopt)\b/.test(plain);
 }
 
 /** Whether the title of a chapter says that it has decisions below it. */
 export const isDecisionsTitle = (title: string): boolean =>
-  namesDecisions(title) && (isLogTitle(title) || plainName(title).endsWith('entscheidungen'));
+  isDecisionsName(title) && (isLogTitle(title) || normalizeFieldName(title).endsWith('entscheidungen'));
 
 export const isIndexFile = (name: string): boolean => /^(?:readme|index|summary|toc|contents)\.\w+$/i.test(name);
 
-export const isReadable = (file: string): boolean =>
+export const isImportable = (file: string): boolean =>
   /\.(?:md|markdown|mdown|mkd|mdx|mdc|adoc|asciidoc|asc|rst|rest)$/i.test(file);
 
 /** Texts in other formats, which a person would miss. */
-export const isOtherText = (file: string): boolean =>
+export const isUnsupportedFormat = (file: string): boolean =>
   /\.(?:txt|rtf|docx?|odt|pdf|html?|org|textile|wiki|pages)$/i.test(file);
 
 /** Folders and files of `architecture-decisions/`, `docs/adr/`, `adr-007-x.md`, `arc42.md`, `DECISIONS.md`, `decisionLog.md`, `09_architecture_decisions.md`. */
@@ -67,7 +67,7 @@ const NOT_OWN =
   /(?:^|\/)(?:node_modules|vendor|third[-_]party|fixtures?|test-?data|samples?|templates?|dist|build|\.context)\//i;
 
 /** Whether to look into a file that nobody has named. */
-export function isKnownPlace(file: string): boolean {
+export function isDefaultLocation(file: string): boolean {
   if (NOT_OWN.test(file)) return false;
-  return MEANT_FOR_AGENTS.test(file) || (isReadable(file) && KEPT_DECISIONS.test(file));
+  return MEANT_FOR_AGENTS.test(file) || (isImportable(file) && KEPT_DECISIONS.test(file));
 }

@@ -1,27 +1,27 @@
 /** Finds the tables of a Markdown text, and reads those in which every row is a decision. Pure. */
 import { isPlaceholder } from '../markdown/fields';
-import { partOf, plainName } from './field-names';
-import type { FoundEntries } from './parsed-entries';
-import { decisionOf } from './decision-record';
-import { linesIn } from './section-tree';
-import { cellsOf, isTableRule } from './labels';
+import { classifyFieldName, normalizeFieldName } from './field-names';
+import type { ParsedEntries } from './parsed-entries';
+import { recordToDecision } from './decision-record';
+import { splitTextLines } from './section-tree';
+import { splitTableRow, isTableRule } from './labels';
 
 interface Table {
   readonly names: readonly string[];
   readonly rows: (readonly string[])[];
 }
 
-export function tablesIn(text: string): { readonly tables: readonly Table[]; readonly rest: string } {
+export function findTables(text: string): { readonly tables: readonly Table[]; readonly rest: string } {
   const tables: Table[] = [];
   const rest: string[] = [];
   let open: Table | undefined;
-  for (const { text: line, isCode } of linesIn(text)) {
+  for (const { text: line, isCode } of splitTextLines(text)) {
     const isRow = line.includes('|') && !isCode;
     const above = rest.at(-1);
-    if (open !== undefined && isRow) open.rows.push(cellsOf(line));
+    if (open !== undefined && isRow) open.rows.push(splitTableRow(line));
     else if (isRow && isTableRule(line) && above?.includes('|') === true) {
       rest.pop();
-      open = { names: cellsOf(above), rows: [] };
+      open = { names: splitTableRow(above), rows: [] };
       tables.push(open);
     } else {
       open = undefined;
@@ -34,7 +34,8 @@ export function tablesIn(text: string): { readonly tables: readonly Table[]; rea
 const TITLE = /^(?:topic|subject|name|summary|record|what|thema|betreff|sujet|tema|asunto|assunto|onderwerp|temat)$/;
 
 /** The part of a decision in a column, or `title`. */
-const columnOf = (name: string): string | undefined => (TITLE.test(plainName(name)) ? 'title' : partOf(name));
+const columnOf = (name: string): string | undefined =>
+  TITLE.test(normalizeFieldName(name)) ? 'title' : classifyFieldName(name);
 
 /** A table of decisions has a column for them, and more than a list of links to records. */
 export function isLogTable({ names, rows }: Table): boolean {
@@ -46,9 +47,9 @@ export function isLogTable({ names, rows }: Table): boolean {
 
 /** A column that only counts the rows. */
 const isCount = (name: string, text: string): boolean =>
-  /^(?:no|nr|id|num|number)?$/.test(plainName(name)) && /^[a-z]{0,8}[- #]?\d+\.?$/i.test(text);
+  /^(?:no|nr|id|num|number)?$/.test(normalizeFieldName(name)) && /^[a-z]{0,8}[- #]?\d+\.?$/i.test(text);
 
-export function readLogTable({ names, rows }: Table): FoundEntries {
+export function readLogTable({ names, rows }: Table): ParsedEntries {
   const columns = names.map(columnOf);
   const titleAt = columns.indexOf(columns.includes('title') ? 'title' : 'decision');
   const left: string[] = [];
@@ -64,7 +65,7 @@ export function readLogTable({ names, rows }: Table): FoundEntries {
     const parts = others.filter(({ name, text }, at) => at !== titleAt && text !== '' && !isCount(name, text));
     // Where it linked to is not lost.
     const body = [...(said === cell ? [] : [cell]), ...cells.slice(names.length)].join('\n');
-    return [{ ...decisionOf({ title, parts, body }, []), key: title }];
+    return [{ ...recordToDecision({ title, parts, body }, []), key: title }];
   });
   return { entries, left: left.length === 0 ? [] : [{ what: 'rows without a title', text: left.join('\n') }] };
 }

@@ -1,5 +1,5 @@
 /** Titles of decisions: without numbers, from the name of a file, or from a text that has none. Pure. */
-import { capitalized } from '../markdown/fields';
+import { capitalize } from '../markdown/fields';
 
 /** `12. Title`, `ADR-0012: Title` and `0012 - Title` become `Title`. */
 export function withoutNumber(title: string): string {
@@ -13,9 +13,9 @@ export const isOnlyNumber = (title: string): boolean =>
   /^[^\p{L}\p{N}]*[a-z]{0,8}[-_ #]?\d+[^\p{L}\p{N}]*$/iu.test(title);
 
 /** `0007-use-utc.md` and `2024-01-31-use-utc.md` become "Use utc". */
-export function titleOfFile(name: string): string {
+export function fileNameToTitle(name: string): string {
   const words = name.replace(/\.[a-z]+$/i, '').replace(/^(?:adr-?)?(?:\d{4}-?\d\d-?\d\d|\d+)[-_ ]+/i, '');
-  return capitalized(words.replaceAll(/[-_]+/g, ' ').trim());
+  return capitalize(words.replaceAll(/[-_]+/g, ' ').trim());
 }
 
 const LEAD =
@@ -23,7 +23,7 @@ const LEAD =
 const MAX_LENGTH = 100;
 
 /** The first sentence, or what is bold in front; nothing for a table or code. */
-export function leadOf(text: string): string | undefined {
+export function extractLead(text: string): string | undefined {
   const said = text.replace(/^\s*(?:[-*+]|\d+[.)])?\s+/, '').trim();
   const [, bold, sentence] = LEAD.exec(said) ?? [];
   const [line = ''] = said.split('\n', 1);

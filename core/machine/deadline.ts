@@ -1,7 +1,7 @@
 /** Work that may take only so long, or that somebody may no longer want. */
 
 /** Rejects when the signal is aborted. The work then goes on for nobody, and `undo` is called, as after any failure. */
-export async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>, undo?: () => unknown): Promise<T> {
+export async function raceAbort<T>(signal: AbortSignal, work: Promise<T>, undo?: () => unknown): Promise<T> {
   let abort = (): void => undefined;
   const aborted = new Promise<never>((_resolve, reject) => {
     abort = () => reject(signal.reason as Error);
@@ -19,7 +19,7 @@ export async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>, un
 }
 
 /** Aborts the work's signal after this time, with `late()` as the reason, or together with `signal`. */
-export async function within<T>(
+export async function withTimeout<T>(
   ms: number,
   late: () => Error,
   signal: AbortSignal | undefined,

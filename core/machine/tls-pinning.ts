@@ -6,12 +6,12 @@ import tls from 'node:tls';
 import { HubError } from '../base/errors';
 import type { HubAddress } from '../protocol/hub-address';
 import { CERTIFICATE_AUTHORITY, type Trust } from '../protocol/token';
-import { unlessAborted } from './deadline';
+import { raceAbort } from './deadline';
 
 export const MIN_TLS_VERSION = 'TLSv1.2'; // Older versions are insecure (RFC 8996).
 
 /** For connections that trust a key. Otherwise Node reads all authorities that it knows, which takes 50 ms. */
-export const NO_AUTHORITIES: { readonly ca: string[] } = { ca: [] };
+export const EMPTY_CA_OPTIONS: { readonly ca: string[] } = { ca: [] };
 
 /**
  * VS Code replaces `http.request` for its extensions with one that drops a given connection and opens its own, without
@@ -19,16 +19,16 @@ export const NO_AUTHORITIES: { readonly ca: string[] } = { ca: [] };
  */
 export const NEVER_OPENED = 'given-connection';
 
-export function trustOfKey(publicKey: KeyObject): Trust {
+export function computeKeyPin(publicKey: KeyObject): Trust {
   return createHash('sha256')
     .update(publicKey.export({ type: 'spki', format: 'der' }))
     .digest('base64url');
 }
 
 /** The trust for the key that the other side has proved to own, without checking its certificate. Empty without TLS. */
-export function presentedTrust(socket: Duplex): Trust {
+export function getPeerKeyPin(socket: Duplex): Trust {
   const key = socket instanceof tls.TLSSocket ? socket.getPeerX509Certificate()?.publicKey : undefined;
-  return key === undefined ? '' : trustOfKey(key);
+  return key === undefined ? '' : computeKeyPin(key);
 }
 
 /** Newer versions of Node can also use the authorities that this machine trusts, as browsers do. */
@@ -64,7 +64,7 @@ function proofOfHub(socket: tls.TLSSocket, address: HubAddress, trust: Trust | u
     });
     socket.once('close', () => reject(new Error('the hub closed the connection')));
     socket.once('secureConnect', () => {
-      const isProven = trust === undefined || trust === CERTIFICATE_AUTHORITY || presentedTrust(socket) === trust;
+      const isProven = trust === undefined || trust === CERTIFICATE_AUTHORITY || getPeerKeyPin(socket) === trust;
       if (isProven) resolve();
       else reject(notTheHub(address, trust, 'it has another key'));
     });
@@ -88,11 +88,11 @@ export async function openTls(
     ...(socket === undefined ? {} : { socket }),
     // A hub uses the certificate for its name only if the client asks for a name. Otherwise it uses its own key.
     ...(byName && net.isIP(host) === 0 ? { servername: host } : {}),
-    ...(byName ? authorities() : NO_AUTHORITIES),
+    ...(byName ? authorities() : EMPTY_CA_OPTIONS),
     minVersion: MIN_TLS_VERSION,
     ALPNProtocols: ['http/1.1'],
     rejectUnauthorized: byName,
   });
-  await unlessAborted(signal, proofOfHub(secured, address, trust), () => secured.destroy());
+  await raceAbort(signal, proofOfHub(secured, address, trust), () => secured.destroy());
   return secured;
 }

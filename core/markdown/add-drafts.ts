@@ -1,24 +1,24 @@
 /** Adds drafts to the text of their file in one pass, without duplicates, and returns a result for each. Pure. */
 import { checkContent, type EntryType } from '../entry/entry';
 import { HubError } from '../base/errors';
-import { lineCounter } from './blocks';
-import { titleAsRead } from './draft';
-import { applySplices, insertEntries, lineEndOf } from './insert';
+import { createLineCounter } from './blocks';
+import { getParsedTitle } from './draft';
+import { applySplices, insertEntries, detectLineEnding } from './insert';
 import type { ContextDocument, ContextEntry, Draft, Splice } from './model';
-import { type Outline, outlineOf } from './outline';
-import { documentOf } from './parse';
+import { type Outline, buildOutline } from './outline';
+import { buildDocument } from './parse';
 import { renderDraft } from './render';
 
-export interface ReadText {
+export interface ParsedText {
   /** Includes the byte order mark, if there is one. */
   readonly text: string;
   readonly outline: Outline;
   readonly document: ContextDocument;
 }
 
-export function readingOf(type: EntryType, text: string): ReadText {
-  const outline = outlineOf(text);
-  return { text, outline, document: documentOf(type, text, outline) };
+export function parseText(type: EntryType, text: string): ParsedText {
+  const outline = buildOutline(text);
+  return { text, outline, document: buildDocument(type, text, outline) };
 }
 
 export interface AddedEntry {
@@ -46,16 +46,16 @@ interface Target {
 
 /** Reads the changed text again: a draft must not change other entries. @throws HubError `invalid` */
 function changed(
-  before: ReadText,
+  before: ParsedText,
   splices: readonly Splice[],
   drafts: readonly Draft[],
   count: number,
   { type, file }: Target,
-): ReadText {
-  const after = readingOf(type, applySplices(before.text, splices));
+): ParsedText {
+  const after = parseText(type, applySplices(before.text, splices));
   const { entries } = after.document;
   const titles = new Map(entries.map(({ id, title }) => [id, title]));
-  const odd = drafts.find((draft) => entries.length !== count || titles.get(draft.id) !== titleAsRead(draft));
+  const odd = drafts.find((draft) => entries.length !== count || titles.get(draft.id) !== getParsedTitle(draft));
   if (odd === undefined) return after;
   throw new HubError(
     'invalid',
@@ -65,7 +65,7 @@ function changed(
 }
 
 /** @throws HubError `bad_data` (unclosed comment), `invalid` */
-function withDrafts(before: ReadText, drafts: readonly Draft[], target: Target): ReadText {
+function withDrafts(before: ParsedText, drafts: readonly Draft[], target: Target): ParsedText {
   if (drafts.length === 0) return before;
   let splices: readonly Splice[];
   try {
@@ -77,13 +77,13 @@ function withDrafts(before: ReadText, drafts: readonly Draft[], target: Target):
   return changed(before, splices, drafts, before.document.entries.length + drafts.length, target);
 }
 
-function withReplaced(before: ReadText, drafts: readonly Draft[], target: Target): ReadText {
+function withReplaced(before: ParsedText, drafts: readonly Draft[], target: Target): ParsedText {
   if (drafts.length === 0) return before;
   const { text, document } = before;
   const spans = new Map(document.entries.map(({ id, span }) => [id, span]));
   const splices = drafts.flatMap((draft) => {
     const span = spans.get(draft.id);
-    return span === undefined ? [] : [{ span, text: renderDraft(draft).replaceAll('\n', lineEndOf(text)) }];
+    return span === undefined ? [] : [{ span, text: renderDraft(draft).replaceAll('\n', detectLineEnding(text)) }];
   });
   return changed(before, splices, drafts, document.entries.length, target);
 }
@@ -99,7 +99,7 @@ function attempt<T>(work: () => T): T | HubError {
 
 /** The content as it will be read back. @throws HubError `invalid`, `too_large` */
 function contentOf(draft: Draft, target: Target): string {
-  const [entry] = withDrafts(readingOf(target.type, ''), [draft], target).document.entries;
+  const [entry] = withDrafts(parseText(target.type, ''), [draft], target).document.entries;
   const content = entry?.content ?? '';
   checkContent(content);
   return content;
@@ -111,7 +111,7 @@ interface CheckedDraft {
   readonly content: string | HubError;
 }
 
-function newDrafts({ document }: ReadText, drafts: readonly CheckedDraft[], { matchContent }: Target): Draft[] {
+function newDrafts({ document }: ParsedText, drafts: readonly CheckedDraft[], { matchContent }: Target): Draft[] {
   const ids = new Set(document.entries.map(({ id }) => id));
   const contents = new Set<string | HubError>(matchContent ? document.entries.map(({ content }) => content) : []);
   return drafts.flatMap(({ draft, content }) => {
@@ -122,7 +122,7 @@ function newDrafts({ document }: ReadText, drafts: readonly CheckedDraft[], { ma
   });
 }
 
-function replacingDrafts({ document }: ReadText, drafts: readonly CheckedDraft[], { mayReplace }: Target): Draft[] {
+function replacingDrafts({ document }: ParsedText, drafts: readonly CheckedDraft[], { mayReplace }: Target): Draft[] {
   const contents = new Map(document.entries.map(({ id, content }) => [id, content]));
   return drafts.flatMap(({ draft, content }) => {
     const earlier = contents.get(draft.id);
@@ -135,7 +135,7 @@ function replacingDrafts({ document }: ReadText, drafts: readonly CheckedDraft[]
  * Repeated headings of a source have numbered ids, which move on when somebody adds one above. So a draft belongs to the
  * entry that has its text, and none takes the place of an entry to which another draft belongs.
  */
-function byText({ document: { entries } }: ReadText, drafts: readonly CheckedDraft[]): readonly CheckedDraft[] {
+function byText({ document: { entries } }: ParsedText, drafts: readonly CheckedDraft[]): readonly CheckedDraft[] {
   const ids = new Set(entries.map(({ id }) => id));
   const owners = new Map<string | HubError, string | undefined>(entries.map(({ id, content }) => [content, id]));
   const taken = new Set(drafts.map(({ content }) => owners.get(content)));
@@ -166,7 +166,7 @@ interface Addition {
 }
 
 /** @param drafts cleaned and checked (draft.ts) */
-export function addDrafts(before: ReadText, drafts: readonly Draft[], target: Target): Addition {
+export function addDrafts(before: ParsedText, drafts: readonly Draft[], target: Target): Addition {
   const { file, matchContent } = target;
   const read = drafts.map((draft) => ({ draft, content: attempt(() => contentOf(draft, target)) }));
   const checked = target.mayReplace === undefined ? read : byText(before, read);
@@ -177,7 +177,7 @@ export function addDrafts(before: ReadText, drafts: readonly Draft[], target: Ta
   const after = attempt(() => withDrafts(current, fresh, target));
   const now = after instanceof HubError ? current : after;
 
-  const lineOf = lineCounter(now.text);
+  const lineOf = createLineCounter(now.text);
   // The first of several equal ones wins.
   const there = now.document.entries.map((entry) => ({ entry, file, line: lineOf(entry.span.start) })).reverse();
   const byId = new Map(there.map((each) => [each.entry.id, each]));

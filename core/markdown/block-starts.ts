@@ -67,10 +67,10 @@ export class LineCursor {
   }
 }
 
-export const ATX = /^(#{1,6})(?:[ \t]+|$)/;
+export const ATX_HEADING = /^(#{1,6})(?:[ \t]+|$)/;
 export const ATX_CLOSING = /(?:^|(?<![ \t])[ \t]+)#+[ \t]*$/;
-export const SETEXT = /^(?:(=+)|-+)[ \t]*$/;
-export const RULE = /^(?:(?:\*[ \t]*){3,}|(?:_[ \t]*){3,}|(?:-[ \t]*){3,})$/;
+export const SETEXT_UNDERLINE = /^(?:(=+)|-+)[ \t]*$/;
+export const THEMATIC_BREAK = /^(?:(?:\*[ \t]*){3,}|(?:_[ \t]*){3,}|(?:-[ \t]*){3,})$/;
 export const OPENING_FENCE = /^(?:`{3,}(?=[^`]*$)|~{3,})/;
 export const CLOSING_FENCE = /^(?:`{3,}|~{3,})[ \t]*$/;
 export const LIST_MARKER = /^(?:[*+-]|(\d{1,9})[.)])(?=[ \t]|$)/;
@@ -82,18 +82,18 @@ const BLOCK_NAMES =
   'track|ul';
 const ATTRIBUTE = '[ \\t]+[A-Za-z_:][\\w.:-]*(?:[ \\t]*=[ \\t]*(?:[^\\s"\'=<>`]+|\'[^\']*\'|"[^"]*"))?';
 
-export const COMMENT = /^<!--/;
+export const HTML_COMMENT = /^<!--/;
 /** A single unknown tag, which cannot interrupt a paragraph. */
-export const ONE_TAG = new RegExp(
+export const SINGLE_HTML_TAG = new RegExp(
   `^(?:<[A-Za-z][A-Za-z0-9-]*(?:${ATTRIBUTE})*[ \\t]*/?>|</[A-Za-z][A-Za-z0-9-]*[ \\t]*>)[ \\t]*$`,
 );
 /** CommonMark's kinds of raw HTML: how one starts, and what its last line contains. Those without end at a blank line. */
-export const HTML: readonly (readonly [start: RegExp, end?: RegExp])[] = [
+export const HTML_BLOCKS: readonly (readonly [start: RegExp, end?: RegExp])[] = [
   [/^<(?:script|pre|style|textarea)(?:[ \t>]|$)/i, /<\/(?:script|pre|style|textarea)>/i],
-  [COMMENT, /-->/],
+  [HTML_COMMENT, /-->/],
   [/^<\?/, /\?>/],
   [/^<![A-Za-z]/, />/],
   [/^<!\[CDATA\[/, /\]\]>/],
   [new RegExp(`^</?(?:${BLOCK_NAMES})(?:[ \\t]|/?>|$)`, 'i')],
-  [ONE_TAG],
+  [SINGLE_HTML_TAG],
 ];

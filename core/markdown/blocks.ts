@@ -3,18 +3,18 @@
  * builds no tree and does not parse inline text. Pure and linear.
  */
 import {
-  ATX,
+  ATX_HEADING,
   ATX_CLOSING,
   CLOSING_FENCE,
   CODE_INDENT,
-  COMMENT,
-  HTML,
+  HTML_COMMENT,
+  HTML_BLOCKS,
   LineCursor,
   LIST_MARKER,
-  ONE_TAG,
+  SINGLE_HTML_TAG,
   OPENING_FENCE,
-  RULE,
-  SETEXT,
+  THEMATIC_BREAK,
+  SETEXT_UNDERLINE,
 } from './block-starts';
 
 interface Place {
@@ -48,9 +48,9 @@ type Opaque =
   | { readonly kind: 'code'; readonly fenced: boolean; readonly closed: boolean }
   | { readonly kind: 'html'; readonly comment: boolean; readonly closed: boolean };
 
-type Facts = Heading | Item | Opaque | { readonly kind: 'rule' } | { readonly kind: 'paragraph' };
+type BlockInfo = Heading | Item | Opaque | { readonly kind: 'rule' } | { readonly kind: 'paragraph' };
 
-export type Block = Place & Facts;
+export type MarkdownBlock = Place & BlockInfo;
 export type HeadingBlock = Place & Heading;
 export type ItemBlock = Place & Item;
 /** Markdown inside them has no meaning. */
@@ -80,7 +80,7 @@ const MAX_NESTING = 20;
 const isLetter = (code: number): boolean => code >= 0x80 || ((code | 0x20) >= 0x61 && (code | 0x20) <= 0x7a);
 
 class BlockScanner {
-  readonly blocks: Block[] = [];
+  readonly blocks: MarkdownBlock[] = [];
   private readonly line: LineCursor;
   private readonly containers: Container[] = [];
   private leaf: Leaf | undefined;
@@ -173,7 +173,7 @@ class BlockScanner {
 
   private openLeaf(rest: string): boolean {
     const { next } = this.line;
-    const [opening = '', marks] = ATX.exec(rest) ?? [];
+    const [opening = '', marks] = ATX_HEADING.exec(rest) ?? [];
     const [fence] = OPENING_FENCE.exec(rest) ?? [];
     if (marks !== undefined) {
       const text = rest.slice(opening.length).replace(ATX_CLOSING, '').trimEnd();
@@ -184,7 +184,7 @@ class BlockScanner {
         this.line.indent < CODE_INDENT && line.startsWith(fence) && CLOSING_FENCE.test(line);
       this.leaf = { block: this.add({ kind: 'code', fenced: true, closed: false }), isLast };
     } else if (!this.openHtml(rest) && !this.endSetext(rest)) {
-      if (!RULE.test(rest)) return false;
+      if (!THEMATIC_BREAK.test(rest)) return false;
       this.add({ kind: 'rule' });
     }
     return true;
@@ -192,10 +192,10 @@ class BlockScanner {
 
   private openHtml(rest: string): boolean {
     if (!rest.startsWith('<')) return false;
-    const found = HTML.find(([start]) => start.test(rest) && !(start === ONE_TAG && this.isBelowText));
+    const found = HTML_BLOCKS.find(([start]) => start.test(rest) && !(start === SINGLE_HTML_TAG && this.isBelowText));
     if (found === undefined) return false;
     const [start, end] = found;
-    const comment = start === COMMENT;
+    const comment = start === HTML_COMMENT;
     // The end mark may overlap the opening mark only in `<!-->` and `<!--->`, which are whole comments in CommonMark.
     const isEnded = end?.test(comment ? rest.slice(2) : rest) === true;
     const block = this.add({ kind: 'html', comment, closed: isEnded || end === undefined });
@@ -207,7 +207,7 @@ class BlockScanner {
   private endSetext(rest: string): boolean {
     const above = this.allMatched ? this.leaf?.block : undefined;
     const isBelow = above?.kind === 'paragraph' && above.depth === this.matched;
-    const underline = isBelow ? SETEXT.exec(rest) : null;
+    const underline = isBelow ? SETEXT_UNDERLINE.exec(rest) : null;
     if (above === undefined || underline === null) return false;
     const { start, end } = above;
     this.blocks.splice(this.blocks.lastIndexOf(above), 1);
@@ -230,8 +230,8 @@ class BlockScanner {
     const empty = line.blank;
     const space = empty || line.indent > CODE_INDENT ? 1 : line.indent;
     line.skipColumns(space);
-    const facts = { ordered: number !== undefined, contentStart: line.at, indent: offset + marker.length + space };
-    this.enter({ item: this.add({ kind: 'item', ...facts }, next), empty });
+    const info = { ordered: number !== undefined, contentStart: line.at, indent: offset + marker.length + space };
+    this.enter({ item: this.add({ kind: 'item', ...info }, next), empty });
     return true;
   }
 
@@ -247,12 +247,12 @@ class BlockScanner {
     } else this.leaf = { block: this.add({ kind: 'paragraph' }) };
   }
 
-  private add<T extends Facts>(facts: T, start = this.line.next): T & Place {
+  private add<T extends BlockInfo>(info: T, start = this.line.next): T & Place {
     this.closeUnmatched();
     this.leaf = undefined;
     this.fillInnermost();
     // Copying facts of so many forms would take six times as long.
-    const block = Object.assign(facts, { start, end: this.line.end, depth: this.matched });
+    const block = Object.assign(info, { start, end: this.line.end, depth: this.matched });
     this.blocks.push(block);
     this.extendItems();
     return block;
@@ -287,7 +287,11 @@ class BlockScanner {
 }
 
 /** Start and end of each line, without its line end. CRLF, LF and a lone CR end a line. */
-export function* linesOf(text: string, from = 0, to = text.length): Generator<readonly [start: number, end: number]> {
+export function* findLineSpans(
+  text: string,
+  from = 0,
+  to = text.length,
+): Generator<readonly [start: number, end: number]> {
   const lineEnd = /\r\n?|\n/g;
   let start = from;
   while (start < to) {
@@ -313,9 +317,9 @@ export const withPlainSpaces = (text: string): string =>
       );
 
 /** All blocks in order of their start; a list item comes before its contents. */
-export function scanBlocks(text: string): readonly Block[] {
+export function scanBlocks(text: string): readonly MarkdownBlock[] {
   const scanner = new BlockScanner(text);
-  for (const [start, end] of linesOf(text, text.startsWith('\uFEFF') ? 1 : 0)) scanner.scanLine(start, end);
+  for (const [start, end] of findLineSpans(text, text.startsWith('\uFEFF') ? 1 : 0)) scanner.scanLine(start, end);
   return scanner.blocks;
 }
 
@@ -324,7 +328,7 @@ export const lineNumberAt = (text: string, at: number): number =>
   (text.slice(0, at).match(/\r\n?|\n/g)?.length ?? 0) + 1;
 
 /** Finds the line numbers of ascending offsets in one pass. */
-export function lineCounter(text: string): (at: number) => number {
+export function createLineCounter(text: string): (at: number) => number {
   let counted = 0;
   let line = 1;
   return (at) => {

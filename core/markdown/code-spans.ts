@@ -1,7 +1,7 @@
 /** Finds `code` within a paragraph. Pure; linear, even with unmatched backticks. */
 import type { Span } from './model';
 
-export function codeSpans(text: string): readonly Span[] {
+export function findCodeSpans(text: string): readonly Span[] {
   const runs = [...text.matchAll(/`+/g)];
   const nextOfLength = new Map<number, RegExpExecArray>();
   const closers = new Map<RegExpExecArray, RegExpExecArray | undefined>();

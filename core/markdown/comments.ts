@@ -1,6 +1,6 @@
 /** Finds comments in a Markdown text, and the id of an entry in one. Pure; linear. */
 import { scanBlocks } from './blocks';
-import { codeSpans } from './code-spans';
+import { findCodeSpans } from './code-spans';
 import type { Span } from './model';
 import { isInside } from './outline';
 
@@ -9,7 +9,7 @@ function codeIn(text: string): readonly Span[] {
     if (block.kind === 'code') return [block];
     if (block.kind !== 'paragraph' && block.kind !== 'heading') return [];
     const { start } = block;
-    const spans = codeSpans(text.slice(start, block.end));
+    const spans = findCodeSpans(text.slice(start, block.end));
     return spans.map((span) => ({ start: start + span.start, end: start + span.end }));
   });
 }
@@ -47,7 +47,7 @@ export interface IdComment {
   readonly span: Span;
 }
 
-export function idComment(line: string, offset = 0): IdComment | undefined {
+export function parseIdComment(line: string, offset = 0): IdComment | undefined {
   const match = line.includes('ctx:id=') ? ID_COMMENT.exec(line) : null;
   if (match === null) return undefined;
   return { id: match[1] ?? '', span: { start: offset + match.index, end: offset + line.length } };

@@ -123,7 +123,7 @@ export interface DatedText {
 const WEEKDAY = /^(?:(?:mon|tue|wed|thu|fri|sat|sun|mo|di|mi|do|fr|sa|so|lu|ma|me|je|ve)\p{L}{0,8})?$/iu;
 
 /** Reads `[2025-05-02 09:12] - Use Redis` and `2025-05-02: Use Redis`. */
-export function datedText(text: string): DatedText | undefined {
+export function parseDatedText(text: string): DatedText | undefined {
   const start = text.slice(0, 40);
   const date = /\d/.test(start) ? findDate(start) : undefined;
   const at = date === undefined ? -1 : text.indexOf(date.text);

@@ -1,14 +1,14 @@
 /** Parses, cleans and checks the input of a person or agent, to make a {@link Draft} for a file. Pure. */
 import { type EntryType, isEntryId, normalizeContent } from '../entry/entry';
-import { typeFacts } from '../entry/entry-types';
+import { getTypeInfo } from '../entry/entry-types';
 import { HubError } from '../base/errors';
-import { type ForeignEntry, withoutInvisible } from '../entry/untrusted-text';
+import { type UntrustedEntry, withoutInvisible } from '../entry/untrusted-text';
 import { MAX_ID_LENGTH } from '../base/limits';
 import { scanBlocks } from './blocks';
 import { withoutComments } from './comments';
-import { draftField, fieldKey, fieldsIn, isPlaceholder, toLf } from './fields';
+import { toDraftFieldName, fieldKey, findFields, isPlaceholder, toLf } from './fields';
 import type { Draft } from './model';
-import { isOpaque, markerOf } from './outline';
+import { isOpaque, parseRegionMarker } from './outline';
 import { hasHeadingEntries } from './parse';
 import { separateTags } from './tags';
 
@@ -22,18 +22,18 @@ const onOneLine = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 const unlessEmpty = (text: string): string | undefined => (text === '' ? undefined : text);
 
 /** Parses an entry in its published form (PROTOCOL.md, "Content"): title, blank line, fields or body. */
-export function textOfContent(
+export function parseContent(
   type: EntryType,
   content: string,
 ): Pick<Draft, 'title' | 'fields'> & { readonly body: string | undefined } {
   const text = cleaned(content);
   const [title = ''] = text.split('\n', 1);
   const opaque = scanBlocks(text).filter(isOpaque);
-  const found = hasHeadingEntries(type) ? fieldsIn(text, { start: title.length, end: text.length }, opaque) : [];
+  const found = hasHeadingEntries(type) ? findFields(text, { start: title.length, end: text.length }, opaque) : [];
   const body = normalizeContent(text.slice(title.length, found[0]?.span.start ?? text.length));
   const fields: Record<string, string> = {};
   for (const { name, value } of found) {
-    const key = draftField(name);
+    const key = toDraftFieldName(name);
     fields[key] = fields[key] === undefined ? value : `${fields[key]}\n\n${value}`;
   }
   return { title: onOneLine(title), fields, body: unlessEmpty(body) };
@@ -50,7 +50,7 @@ function withoutRules(text: string): string {
 export function cleanDraft(draft: Draft): Draft {
   const { title, fields, body = '', section = '' } = draft;
   const filled = Object.entries(fields)
-    .map(([name, value]) => [draftField(name), withoutRules(cleaned(value).trim())] as const)
+    .map(([name, value]) => [toDraftFieldName(name), withoutRules(cleaned(value).trim())] as const)
     .filter(([, value]) => value !== '');
   return {
     ...draft,
@@ -62,7 +62,7 @@ export function cleanDraft(draft: Draft): Draft {
 }
 
 /** The title as it is read back from the file: without a task's `#tags`. */
-export function titleAsRead({ type, title }: Pick<Draft, 'type' | 'title'>): string {
+export function getParsedTitle({ type, title }: Pick<Draft, 'type' | 'title'>): string {
   return type === 'task' ? onOneLine(separateTags(title).text) : title;
 }
 
@@ -81,7 +81,7 @@ function checkText(what: string, text: string, type: EntryType): void {
       const line = text.slice(heading.start, heading.end);
       throw invalid(`The ${what} contains the heading "${line}", which would end the entry. Use ### or deeper.`);
     }
-    const marker = blocks.find((block) => markerOf(block, text) !== undefined);
+    const marker = blocks.find((block) => parseRegionMarker(block, text) !== undefined);
     if (marker !== undefined) {
       const line = text.slice(marker.start, marker.end);
       throw invalid(
@@ -97,8 +97,8 @@ function checkText(what: string, text: string, type: EntryType): void {
 
 function checkComplete(draft: Draft, label: FieldLabel): void {
   const { type, title, fields, section } = draft;
-  if (isPlaceholder(titleAsRead(draft))) throw invalid(`A ${type} needs a meaningful title, not "${title}".`);
-  const missing = typeFacts(type).required.filter((field) => fields[field] === undefined);
+  if (isPlaceholder(getParsedTitle(draft))) throw invalid(`A ${type} needs a meaningful title, not "${title}".`);
+  const missing = getTypeInfo(type).required.filter((field) => fields[field] === undefined);
   if (missing.length > 0) {
     throw invalid(`A ${type} needs ${missing.map(label).join(', ')}. Write a sentence for each.`);
   }
@@ -115,7 +115,7 @@ const isFieldName = (field: string): boolean => /^\p{L}[\p{L}\p{M}\p{N} _'’/&(
 const inWords: FieldLabel = (field) => `field "${field}"`;
 
 /** Checks that a clean draft cannot break its file. Entries of others may lack fields. @throws HubError `invalid` */
-export function checkFits(draft: Draft, label = inWords): void {
+export function checkDraftStructure(draft: Draft, label = inWords): void {
   const { type, title, fields, body, priority } = draft;
   if (!isEntryId(draft.id)) {
     throw invalid(`${label('id')} must be 1 to ${MAX_ID_LENGTH} characters of A-Z a-z 0-9 . _ : -`);
@@ -123,7 +123,7 @@ export function checkFits(draft: Draft, label = inWords): void {
   if (title === '') throw invalid(`A ${type} needs a title.`);
   for (const [field, value] of Object.entries(fields)) {
     if (!hasHeadingEntries(type) || !isFieldName(field)) {
-      const known = typeFacts(type).fields.map(label).join(', ') || 'none';
+      const known = getTypeInfo(type).fields.map(label).join(', ') || 'none';
       throw invalid(`A ${type} has no ${label(field)}. It has: ${known}.`);
     }
     checkText(label(field), value, type);
@@ -142,13 +142,13 @@ export function checkFits(draft: Draft, label = inWords): void {
 /** Checks that a clean draft fits into its file, and is complete. @throws HubError `invalid` */
 export function checkDraft(draft: Draft, label = inWords): void {
   checkComplete(draft, label);
-  checkFits(draft, label);
+  checkDraftStructure(draft, label);
 }
 
 const two = (value: number): string => String(value).padStart(2, '0');
 
 /** Local time, `YYYY-MM-DD-HHMMSS`. */
-export function localDate(now: Date): string {
+export function formatLocalDate(now: Date): string {
   const day = `${now.getFullYear()}-${two(now.getMonth() + 1)}-${two(now.getDate())}`;
   return `${day}-${two(now.getHours())}${two(now.getMinutes())}${two(now.getSeconds())}`;
 }
@@ -163,9 +163,9 @@ const asPlain = (text: string): string =>
   withoutComments(text).text.replaceAll(DEFINED_COMMENT, '').replaceAll('<!--', '<! --');
 
 /** @throws HubError `invalid` when it would break the structure of the file */
-export function copiedEntry(entry: ForeignEntry, own: Pick<Draft, 'id' | 'date'>): Draft {
+export function copyEntryToDraft(entry: UntrustedEntry, own: Pick<Draft, 'id' | 'date'>): Draft {
   const { type, content, origin, client, sequence, timestamp } = entry;
-  const { title, fields, body = '' } = textOfContent(type, asPlain(withoutInvisible(content)));
+  const { title, fields, body = '' } = parseContent(type, asPlain(withoutInvisible(content)));
   const from = `${origin} #${sequence} (${client.replace(/@.*/, '')}, ${timestamp.slice(0, 10)})`;
   // The entry may claim to be from somebody else.
   const others = Object.entries(fields).filter(([name]) => fieldKey(name) !== FROM);
@@ -173,6 +173,6 @@ export function copiedEntry(entry: ForeignEntry, own: Pick<Draft, 'id' | 'date'>
     ? { fields: { ...Object.fromEntries(others), [FROM]: from }, body }
     : { fields, body: `**Copied from**: ${from}\n\n${body}` };
   const draft = cleanDraft({ type, title, ...own, ...text });
-  checkFits(draft, (field) => field);
+  checkDraftStructure(draft, (field) => field);
   return draft;
 }

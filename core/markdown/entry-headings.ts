@@ -1,10 +1,10 @@
 /** Finds headings of decisions and learnings: `## [2024-03-04] Title`, and what people write instead. Linear. */
 import { type EntryType, isCalendarDay } from '../entry/entry';
-import { typeFacts } from '../entry/entry-types';
+import { getTypeInfo } from '../entry/entry-types';
 import type { HeadingBlock } from './blocks';
 import { findDate } from './dates';
 import { fieldKey } from './fields';
-import { endsOf, headingText, isInside, type Outline } from './outline';
+import { findSectionEnds, headingText, isInside, type Outline } from './outline';
 
 /** In brackets, as ctx writes it, or in front of the title. */
 const DATED = /^(?:\[(\d{4}-\d{1,2}-\d{1,2}(?:-\w+)?)\][ \t]+|(\d{4}-\d\d-\d\d)(?:[ \t]*[:–—-]+)?[ \t]+)(?=\S)/;
@@ -17,7 +17,7 @@ const DAY = /^\[?(\d{4}-\d\d-\d\d)\]?(?:[ \t]*\(.*\))?$/;
 export const isEntryDate = (date: string): boolean => DATE.test(date) && isCalendarDay(date);
 
 /** The date at the beginning of a heading, even if that day does not exist. */
-export function headingDate(title: string): string | undefined {
+export function parseHeadingDate(title: string): string | undefined {
   const [, bracketed, bare] = DATED.exec(title) ?? [];
   return bracketed ?? bare;
 }
@@ -56,10 +56,10 @@ function labelsBelow(text: string, heading: HeadingBlock, end: number, outline: 
  * A heading of level 2 with a date is always an entry. Any other one is an entry if it is not within another, and has a
  * date or an entry's fields directly below it.
  */
-export function entryHeadings(text: string, type: EntryType, outline: Outline): readonly EntryHeading[] {
-  const { fields } = typeFacts(type);
+export function findEntryHeadings(text: string, type: EntryType, outline: Outline): readonly EntryHeading[] {
+  const { fields } = getTypeInfo(type);
   const { headings, managed } = outline;
-  const ends = endsOf(headings, text.length);
+  const ends = findSectionEnds(headings, text.length);
   const found: EntryHeading[] = [];
   let openEnd = 0;
   let day: { readonly written: string; readonly level: number; readonly end: number } | undefined;

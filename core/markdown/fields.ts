@@ -1,14 +1,14 @@
 /** Finds the `**Name**: value` paragraphs of decisions and learnings, and recognizes placeholders. */
-import { ENTRY_TYPES, typeFacts } from '../entry/entry-types';
-import { linesOf } from './blocks';
+import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
+import { findLineSpans } from './blocks';
 import type { ContextField, Span } from './model';
 
-export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 export const toLf = (text: string): string => text.replaceAll(/\r\n?/g, '\n');
 
 /** For sorting by code units, which gives the same order on every machine. */
-export const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+export const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 export const withoutAccents = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '');
 
@@ -19,20 +19,20 @@ export function fieldKey(name: string): string {
 }
 
 /** The name of a field in a draft: `context` for ours, and as written if it has other capitals. */
-export function draftField(name: string): string {
+export function toDraftFieldName(name: string): string {
   const key = fieldKey(name);
-  const written = capitalized(name.trim());
-  const isOurs = ENTRY_TYPES.some((type) => typeFacts(type).fields.includes(key));
-  return isOurs || written === capitalized(written.toLowerCase()) ? key : written;
+  const written = capitalize(name.trim());
+  const isOurs = ENTRY_TYPES.some((type) => getTypeInfo(type).fields.includes(key));
+  return isOurs || written === capitalize(written.toLowerCase()) ? key : written;
 }
 
 const FIELD = /^\*\*([^*\s](?:[^*\n]{0,60}[^*\s])?)(?:\*\*[ \t]*:|:[ \t]*\*\*)[ \t]*/;
 
 /** Each ends where the next one begins. @param opaque code and raw HTML, in order; their lines are not fields */
-export function fieldsIn(text: string, span: Span, opaque: readonly Span[]): ContextField[] {
+export function findFields(text: string, span: Span, opaque: readonly Span[]): ContextField[] {
   const starts: { readonly name: string; readonly at: number; readonly valueAt: number }[] = [];
   let next = 0;
-  for (const [start, end] of linesOf(text, span.start, span.end)) {
+  for (const [start, end] of findLineSpans(text, span.start, span.end)) {
     while ((opaque[next]?.end ?? Infinity) < start) next++;
     if ((opaque[next]?.start ?? Infinity) <= start || !text.startsWith('**', start)) continue;
     const [label = '', name] = FIELD.exec(text.slice(start, end)) ?? [];

@@ -2,23 +2,32 @@
  * Finds the places for new entries in a file that people wrote, in one pass. Each place is one splice, and every other
  * byte stays (PROTOCOL.md). Pure.
  */
-import { typeFacts } from '../entry/entry-types';
+import { getTypeInfo } from '../entry/entry-types';
 import type { EntryType } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
-import { type Block, type HeadingBlock, type ItemBlock, lineNumberAt } from './blocks';
-import { conflictsIn } from './conflict-markers';
-import { entryHeadings } from './entry-headings';
-import { compare } from './fields';
+import { type MarkdownBlock, type HeadingBlock, type ItemBlock, lineNumberAt } from './blocks';
+import { findConflicts } from './conflict-markers';
+import { findEntryHeadings } from './entry-headings';
+import { compareStrings } from './fields';
 import type { ContextEntry, Draft, Splice, TaskState } from './model';
-import { firstFrom, headingText, isIndexSection, isInside, isOpaque, type Outline, outlineOf, within } from './outline';
-import { endWithoutSeparator, hasHeadingEntries } from './parse';
+import {
+  findFirstIndexFrom,
+  headingText,
+  isIndexSection,
+  isInside,
+  isOpaque,
+  type Outline,
+  buildOutline,
+  filterWithinSpan,
+} from './outline';
+import { findContentEnd, hasHeadingEntries } from './parse';
 import { renderDraft } from './render';
 
 /** For conventions and tasks without a section. */
 const DEFAULT_SECTION = 'General';
 
-export const lineEndOf = (text: string): string => /\r\n|\n|\r/.exec(text)?.[0] ?? '\n';
+export const detectLineEnding = (text: string): string => /\r\n|\n|\r/.exec(text)?.[0] ?? '\n';
 
 /** @param splices in any order, without overlaps; those at the same place keep their order */
 export function applySplices(text: string, splices: readonly Splice[]): string {
@@ -34,7 +43,7 @@ export function applySplices(text: string, splices: readonly Splice[]): string {
 export const applySplice = (text: string, splice: Splice): string => applySplices(text, [splice]);
 
 function insertion(text: string, at: number, inserted: string): Splice {
-  return { span: { start: at, end: at }, text: inserted.replaceAll('\n', lineEndOf(text)) };
+  return { span: { start: at, end: at }, text: inserted.replaceAll('\n', detectLineEnding(text)) };
 }
 
 /** The line ends that are missing for a blank line before `at`. */
@@ -46,7 +55,7 @@ function gapBefore(text: string, at: number): string {
 }
 
 /** An unclosed fence or comment would swallow an entry at the end of the file. @throws HubError `bad_data` */
-function checkEndIsOpen(text: string, blocks: readonly Block[]): void {
+function checkEndIsOpen(text: string, blocks: readonly MarkdownBlock[]): void {
   const open = blocks.find((block) => isOpaque(block) && !block.closed && block.depth === 0);
   if (open === undefined) return;
   const what = open.kind === 'code' ? 'code fence' : 'HTML comment or tag';
@@ -55,7 +64,7 @@ function checkEndIsOpen(text: string, blocks: readonly Block[]): void {
 }
 
 /** Appends to the file, and ends it with a newline only if it had one. */
-function appendAtEnd(text: string, rendered: string, blocks: readonly Block[]): Splice {
+function appendAtEnd(text: string, rendered: string, blocks: readonly MarkdownBlock[]): Splice {
   checkEndIsOpen(text, blocks);
   const ended = text === '' || /[\r\n]$/.test(text);
   return insertion(text, text.length, gapBefore(text, text.length) + rendered + (ended ? '\n' : ''));
@@ -71,15 +80,15 @@ const SEPARATOR = '\n\n---\n\n';
 function insertBelow(text: string, entry: HeadingBlock, rendered: string, { headings, blocks }: Outline): Splice {
   const next = headings.find(({ level, start }) => level <= 2 && start > entry.start)?.start;
   if (next === undefined) checkEndIsOpen(text, blocks);
-  const end = endWithoutSeparator(text, entry.end, next ?? text.length);
+  const end = findContentEnd(text, entry.end, next ?? text.length);
   return insertion(text, Math.max(end, entry.end), SEPARATOR + rendered);
 }
 
 function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
-  const entries = entryHeadings(text, type, outline).filter(({ heading }) => heading.level === 2);
+  const entries = findEntryHeadings(text, type, outline).filter(({ heading }) => heading.level === 2);
   const last = entries.at(-1)?.heading;
   // Entries are in order of their dates, newest first. Of those with the same date, the one added last comes first.
-  const newestFirst = drafts.toSorted((a, b) => compare(a.date, b.date)).reverse();
+  const newestFirst = drafts.toSorted((a, b) => compareStrings(a.date, b.date)).reverse();
   let at = 0;
   const places = groupBy(newestFirst, (draft) => {
     for (let next = entries[at]; next !== undefined; next = entries[++at]) {
@@ -101,7 +110,7 @@ const titleKey = (title: string): string => title.trim().toLowerCase();
 
 /** The heading of each section by its title: one of the usual level if there is one, otherwise the first. */
 function sectionsByTitle(text: string, type: EntryType, headings: readonly HeadingBlock[]): Map<string, HeadingBlock> {
-  const { sectionLevel } = typeFacts(type);
+  const { sectionLevel } = getTypeInfo(type);
   const sections = new Map<string, HeadingBlock>();
   for (const heading of headings.filter(({ level }) => level > 1)) {
     const key = titleKey(headingText(text, heading));
@@ -129,7 +138,7 @@ function insertIntoSection(
   end: number,
   { blocks, managed }: Outline,
 ): Splice {
-  const below = within(blocks, { start: heading.start + 1, end });
+  const below = filterWithinSpan(blocks, { start: heading.start + 1, end });
   const own = below.filter(({ start, depth }) => depth === 0 && !isInside(start, managed));
   const items = own.filter((block): block is ItemBlock => block.kind === 'item' && !block.ordered);
   const last = items.at(-1);
@@ -151,7 +160,7 @@ function insertSections(
   sections: readonly (readonly Draft[])[],
   outline: Outline,
 ): Splice {
-  const marks = '#'.repeat(typeFacts(type).sectionLevel);
+  const marks = '#'.repeat(getTypeInfo(type).sectionLevel);
   const rendered = sections
     .map((drafts) => `${marks} ${drafts[0]?.section ?? DEFAULT_SECTION}\n\n${listOf(drafts)}`)
     .join('\n\n');
@@ -173,7 +182,7 @@ function insertBullets(text: string, type: EntryType, drafts: readonly Draft[], 
     const heading = known.get(title);
     if (heading === undefined) missing.push(own);
     else {
-      const end = headings[firstFrom(headings, heading.start + 1)]?.start ?? text.length;
+      const end = headings[findFirstIndexFrom(headings, heading.start + 1)]?.start ?? text.length;
       splices.push(insertIntoSection(text, own, heading, end, outline));
     }
   }
@@ -187,18 +196,18 @@ export function insertEntries(
   text: string,
   type: EntryType,
   drafts: readonly Draft[],
-  outline: Outline = outlineOf(text),
+  outline: Outline = buildOutline(text),
 ): Splice[] {
   const isHeading = hasHeadingEntries(type);
   const splices = isHeading
     ? insertHeadingEntries(text, type, drafts, outline)
     : insertBullets(text, type, drafts, outline);
-  const conflicts = conflictsIn(text);
+  const conflicts = findConflicts(text);
   // An entry between git's conflict markers would be lost with the side that a person drops, so it goes above them.
   return splices.map((splice) => {
     const conflict = conflicts.find(({ start, end }) => start < splice.span.start && splice.span.start < end);
     if (conflict === undefined) return splice;
-    const entry = splice.text.slice(0, endWithoutSeparator(splice.text, 0, splice.text.length));
+    const entry = splice.text.slice(0, findContentEnd(splice.text, 0, splice.text.length));
     return insertion(text, conflict.start, entry.replace(/^\s*(?:---\s)?\s*/, '') + (isHeading ? SEPARATOR : '\n'));
   });
 }

@@ -3,11 +3,11 @@
  * both sides added stay whole, and so do changes of neighbouring entries. Pure.
  */
 import type { EntryType } from '../entry/entry';
-import { linesOf } from './blocks';
-import { headingDate } from './entry-headings';
+import { findLineSpans } from './blocks';
+import { parseHeadingDate } from './entry-headings';
 import { toLf } from './fields';
 import type { Span } from './model';
-import { hasHeadingEntries, headingOf, parseContext } from './parse';
+import { hasHeadingEntries, getEntryHeading, parseContext } from './parse';
 
 interface Merged {
   readonly text: string;
@@ -40,7 +40,7 @@ function piecesOf(type: EntryType, text: string): readonly Piece[] {
   };
   /** Between the entries, each line is a piece of its own, such as a row of an index that both sides extend. */
   const cutLines = (from: number, to: number): void => {
-    for (const [start, end] of linesOf(text, from, to)) {
+    for (const [start, end] of findLineSpans(text, from, to)) {
       const line = text.slice(start, end);
       if (line.trim() !== '' && !/^\s*---\s*$/.test(line)) cut(`text ${line}`, { start, end }, false);
     }
@@ -48,7 +48,7 @@ function piecesOf(type: EntryType, text: string): readonly Piece[] {
   let at = 0;
   for (const entry of parseContext(type, text).entries) {
     cutLines(at, entry.span.start);
-    cut(entry.id === undefined ? `heading ${headingOf(entry)}` : `id ${entry.id}`, entry.span, true);
+    cut(entry.id === undefined ? `heading ${getEntryHeading(entry)}` : `id ${entry.id}`, entry.span, true);
     at = entry.span.end;
   }
   cutLines(at, text.length);
@@ -78,7 +78,7 @@ function mergeTask(base: string, ours: string, theirs: string): string | undefin
   return state === undefined ? undefined : text?.replace(BOX, `$1${state}`);
 }
 
-const dateOf = ({ text }: Piece): string => headingDate(text.replace(/^#+ /, '')) ?? '';
+const dateOf = ({ text }: Piece): string => parseHeadingDate(text.replace(/^#+ /, '')) ?? '';
 
 /** Puts a new piece where it was in its own version: after the same neighbour, and among equals the newest first. */
 function insert(pieces: Piece[], piece: Piece, after: string | undefined, isNew: (piece: Piece) => boolean): void {

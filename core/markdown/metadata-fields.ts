@@ -4,14 +4,14 @@
  * so every version of ctx keeps and shows them. Pure.
  */
 import type { EntryType } from '../entry/entry';
-import { capitalized, fieldKey, toLf } from './fields';
-import { lineEndOf } from './insert';
+import { capitalize, fieldKey, toLf } from './fields';
+import { detectLineEnding } from './insert';
 import type { ContextEntry, Draft, Splice } from './model';
 import { hasHeadingEntries } from './parse';
 
 const NOTES = ['questions', 'about', 'replaces', 'confirmed', 'not confirmed', 'status'] as const;
 type NoteName = (typeof NOTES)[number];
-export type Notes = Readonly<Partial<Record<NoteName, string>>>;
+export type MetadataFields = Readonly<Partial<Record<NoteName, string>>>;
 
 /** The paragraph `**Name**: …`, up to the next field or blank line. */
 const paragraph = (name: string): string =>
@@ -21,7 +21,7 @@ const PARAGRAPHS = Object.fromEntries(NOTES.map((name) => [name, new RegExp(para
 >;
 
 /** The value of the field in an entry's content, if there is one. */
-export const noteIn = (content: string, name: NoteName): string | undefined =>
+export const getMetadataField = (content: string, name: NoteName): string | undefined =>
   PARAGRAPHS[name].exec(content)?.[1]?.trim();
 
 const QUESTIONS = new RegExp(String.raw`(?:\r?\n)*${paragraph('questions')}`, 'gim');
@@ -30,7 +30,7 @@ const QUESTIONS = new RegExp(String.raw`(?:\r?\n)*${paragraph('questions')}`, 'g
 export const withoutQuestions = (content: string): string =>
   /\*\*questions/i.test(content) ? content.replaceAll(QUESTIONS, '') : content;
 
-export const withoutNote = (content: string, name: NoteName): string =>
+export const withoutMetadataField = (content: string, name: NoteName): string =>
   content
     .replace(PARAGRAPHS[name], '')
     .replaceAll(/\n{3,}/g, '\n\n')
@@ -38,12 +38,12 @@ export const withoutNote = (content: string, name: NoteName): string =>
 
 /** For a text that is in no file. */
 export const withStatus = (content: string, status: string): string =>
-  `${withoutNote(content, 'status')}\n\n**Status**: ${status}`;
+  `${withoutMetadataField(content, 'status')}\n\n**Status**: ${status}`;
 
-const rendered = (name: string, value: string): string => `**${capitalized(name)}**: ${toLf(value).trim()}`;
+const rendered = (name: string, value: string): string => `**${capitalize(name)}**: ${toLf(value).trim()}`;
 
 /** List items have no fields, so their notes are paragraphs of the text below the title. */
-export function withNotes(draft: Draft, notes: Notes): Draft {
+export function withMetadataFields(draft: Draft, notes: MetadataFields): Draft {
   const given = Object.entries(notes).filter(([, value]) => value.trim() !== '');
   if (hasHeadingEntries(draft.type)) return { ...draft, fields: { ...draft.fields, ...Object.fromEntries(given) } };
   const paragraphs = [draft.body ?? '', ...given.map(([name, value]) => rendered(name, value))];
@@ -52,7 +52,7 @@ export function withNotes(draft: Draft, notes: Notes): Draft {
 }
 
 /** Of the text below an entry's first line. */
-export function indentOf(type: EntryType, text: string, { span }: ContextEntry): string {
+export function getBodyIndent(type: EntryType, text: string, { span }: ContextEntry): string {
   if (hasHeadingEntries(type)) return '';
   const before =
     text
@@ -63,9 +63,9 @@ export function indentOf(type: EntryType, text: string, { span }: ContextEntry):
 }
 
 /** An empty note is removed. Everything else stays, also further lines of a status. */
-export function setNotes(text: string, entry: ContextEntry, notes: Notes): Splice[] {
+export function setMetadataFields(text: string, entry: ContextEntry, notes: MetadataFields): Splice[] {
   const { type, span, fields } = entry;
-  const indent = indentOf(type, text, entry);
+  const indent = getBodyIndent(type, text, entry);
   const splices: Splice[] = [];
   let below = '';
   for (const [name, value] of Object.entries(notes) as [NoteName, string][]) {
@@ -88,5 +88,5 @@ export function setNotes(text: string, entry: ContextEntry, notes: Notes): Splic
     splices.push({ span: { start, end }, text: indent + rendered(name, value) + history });
   }
   if (below !== '') splices.push({ span: { start: span.end, end: span.end }, text: below });
-  return splices.map((each) => ({ ...each, text: each.text.replaceAll(/\r?\n/g, lineEndOf(text)) }));
+  return splices.map((each) => ({ ...each, text: each.text.replaceAll(/\r?\n/g, detectLineEnding(text)) }));
 }

@@ -100,9 +100,9 @@ export const isDerivedId = (id: string): boolean => /^h1-[0-9a-f]{32}$/.test(id)
 /**
  * The id of an entry without a `ctx:id` comment. It is the same on every machine with the same file (PROTOCOL.md,
  * "Project directory").
- * @param heading see `headingOf` in parse.ts
+ * @param heading see `getEntryHeading` in parse.ts
  */
-export const derivedId = (project: string, type: EntryType, heading: string, sha256: Sha256): string =>
+export const deriveId = (project: string, type: EntryType, heading: string, sha256: Sha256): string =>
   hashId('h1-', ['ctx-derived-id.v1', project, type, heading.normalize('NFC')], sha256);
 
 /**
@@ -110,7 +110,7 @@ export const derivedId = (project: string, type: EntryType, heading: string, sha
  * people who work on the same repository publish the change as one entry. A return to an earlier text is a new version
  * too.
  */
-export const revisionId = (
+export const deriveRevisionId = (
   { supersedes, type, content }: { readonly supersedes: string; readonly type: EntryType; readonly content: string },
   sha256: Sha256,
 ): string => hashId('r1-', ['ctx-revision-id.v1', supersedes, type, content], sha256);

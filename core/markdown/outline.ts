@@ -1,6 +1,6 @@
 /** The parts of a file that are needed to find entries: top-level headings and items, sections, regions to ignore. */
 import {
-  type Block,
+  type MarkdownBlock,
   type HeadingBlock,
   NO_BREAK_SPACES,
   type OpaqueBlock,
@@ -11,7 +11,7 @@ import { withoutAccents } from './fields';
 import type { ContextSection, Span } from './model';
 
 export interface Outline {
-  readonly blocks: readonly Block[];
+  readonly blocks: readonly MarkdownBlock[];
   /** Top-level `#` headings. Underlined ones count as text, because `---` separates entries. */
   readonly headings: readonly HeadingBlock[];
   readonly opaque: readonly OpaqueBlock[];
@@ -22,17 +22,20 @@ export interface Outline {
 const MARKER = /^<!--\s*([\w:.-]+):(START|END)\b/i;
 
 /** Reads a comment that begins or ends a region of another tool. */
-export function markerOf(block: Block, text: string): { readonly name: string; readonly isStart: boolean } | undefined {
+export function parseRegionMarker(
+  block: MarkdownBlock,
+  text: string,
+): { readonly name: string; readonly isStart: boolean } | undefined {
   if (block.kind !== 'html' || !block.comment || block.depth > 0) return undefined;
   const [, name, end] = MARKER.exec(text.slice(block.start, block.end)) ?? [];
   return name === undefined ? undefined : { name: name.toLowerCase(), isStart: end?.toUpperCase() === 'START' };
 }
 
-function managedRegions(blocks: readonly Block[], text: string): Span[] {
+function managedRegions(blocks: readonly MarkdownBlock[], text: string): Span[] {
   const regions: Span[] = [];
   let open: { readonly name: string; readonly start: number } | undefined;
   for (const block of blocks) {
-    const marker = markerOf(block, text);
+    const marker = parseRegionMarker(block, text);
     if (marker?.isStart === true) open ??= { name: marker.name, start: block.start };
     else if (marker !== undefined && open?.name === marker.name) {
       regions.push({ start: open.start, end: block.end });
@@ -42,13 +45,13 @@ function managedRegions(blocks: readonly Block[], text: string): Span[] {
   return regions;
 }
 
-export const isOpaque = (block: Block): block is OpaqueBlock => block.kind === 'code' || block.kind === 'html';
+export const isOpaque = (block: MarkdownBlock): block is OpaqueBlock => block.kind === 'code' || block.kind === 'html';
 
 /** Whether it is a top-level `#` heading. */
-const isHeading = (block: Block): block is HeadingBlock =>
+const isHeading = (block: MarkdownBlock): block is HeadingBlock =>
   block.kind === 'heading' && !block.setext && block.depth === 0;
 
-export function outlineOf(text: string): Outline {
+export function buildOutline(text: string): Outline {
   const blocks = scanBlocks(withPlainSpaces(text));
   return {
     blocks,
@@ -59,7 +62,7 @@ export function outlineOf(text: string): Outline {
 }
 
 /** Index of the first block that begins at `at` or later; `blocks` are in order. */
-export function firstFrom(blocks: readonly Span[], at: number): number {
+export function findFirstIndexFrom(blocks: readonly Span[], at: number): number {
   let low = 0;
   let high = blocks.length;
   while (low < high) {
@@ -71,12 +74,12 @@ export function firstFrom(blocks: readonly Span[], at: number): number {
 }
 
 /** Those that begin within a span. */
-export const within = <T extends Span>(blocks: readonly T[], { start, end }: Span): readonly T[] =>
-  blocks.slice(firstFrom(blocks, start), firstFrom(blocks, end));
+export const filterWithinSpan = <T extends Span>(blocks: readonly T[], { start, end }: Span): readonly T[] =>
+  blocks.slice(findFirstIndexFrom(blocks, start), findFirstIndexFrom(blocks, end));
 
 /** @param spans in order, without overlaps */
 export function isInside(at: number, spans: readonly Span[]): boolean {
-  const before = spans[firstFrom(spans, at + 1) - 1];
+  const before = spans[findFirstIndexFrom(spans, at + 1) - 1];
   return before !== undefined && at < before.end;
 }
 
@@ -99,7 +102,7 @@ export function headingText(text: string, { textStart, textEnd }: HeadingBlock):
 }
 
 /** For each heading, where the next one of its level or above begins. */
-export function endsOf(headings: readonly HeadingBlock[], end: number): readonly number[] {
+export function findSectionEnds(headings: readonly HeadingBlock[], end: number): readonly number[] {
   const ends = new Array<number>(headings.length).fill(end);
   const open: number[] = [];
   for (const [at, { level, start }] of headings.entries()) {
@@ -110,12 +113,12 @@ export function endsOf(headings: readonly HeadingBlock[], end: number): readonly
 }
 
 /** Sections below the file's title, without the headings of entries. */
-export function sectionsOf(
+export function buildSections(
   text: string,
   headings: readonly HeadingBlock[],
   isEntry: (heading: HeadingBlock) => boolean,
 ): ContextSection[] {
-  const ends = endsOf(headings, text.length);
+  const ends = findSectionEnds(headings, text.length);
   return headings.flatMap((heading, at): ContextSection[] => {
     const { level, start, textStart, textEnd } = heading;
     if (level === 1 || isEntry(heading)) return [];

@@ -1,39 +1,48 @@
 /** Parses a `.context` file: its entries and sections, with offsets. Never fails: anything else is text. */
-import { typeFacts } from '../entry/entry-types';
+import { getTypeInfo } from '../entry/entry-types';
 import { type EntryType, normalizeContent } from '../entry/entry';
-import { type Block, type HeadingBlock, type ItemBlock, linesOf, type OpaqueBlock } from './blocks';
-import { idComment, type IdComment } from './comments';
-import { conflictsIn } from './conflict-markers';
-import { type EntryHeading, entryHeadings, isEntryDate } from './entry-headings';
-import { fieldsIn, toLf } from './fields';
+import { type MarkdownBlock, type HeadingBlock, type ItemBlock, findLineSpans, type OpaqueBlock } from './blocks';
+import { parseIdComment, type IdComment } from './comments';
+import { findConflicts } from './conflict-markers';
+import { type EntryHeading, findEntryHeadings, isEntryDate } from './entry-headings';
+import { findFields, toLf } from './fields';
 import type { ContextDocument, ContextEntry, Span, TaskState } from './model';
-import { headingText, isIndexSection, isInside, type Outline, outlineOf, sectionsOf, within } from './outline';
+import {
+  headingText,
+  isIndexSection,
+  isInside,
+  type Outline,
+  buildOutline,
+  buildSections,
+  filterWithinSpan,
+} from './outline';
 import { separateTags, type Untagged } from './tags';
 
-export const hasHeadingEntries = (type: EntryType): boolean => typeFacts(type).form === 'heading';
+export const hasHeadingEntries = (type: EntryType): boolean => getTypeInfo(type).form === 'heading';
 
-export const parseContext = (type: EntryType, text: string): ContextDocument => documentOf(type, text, outlineOf(text));
+export const parseContext = (type: EntryType, text: string): ContextDocument =>
+  buildDocument(type, text, buildOutline(text));
 
-export function documentOf(type: EntryType, text: string, outline: Outline): ContextDocument {
+export function buildDocument(type: EntryType, text: string, outline: Outline): ContextDocument {
   const isHeading = hasHeadingEntries(type);
-  const headings = isHeading ? entryHeadings(text, type, outline) : [];
+  const headings = isHeading ? findEntryHeadings(text, type, outline) : [];
   const own = new Set(headings.map(({ heading }) => heading));
   const isNoSection = (heading: HeadingBlock): boolean =>
     own.has(heading) || (isHeading && isInside(heading.start, outline.managed));
   return {
     type,
     entries: isHeading ? headings.map((each) => headingEntry(text, type, each, outline)) : items(text, type, outline),
-    sections: sectionsOf(text, outline.headings, isNoSection),
-    conflicts: conflictsIn(text),
+    sections: buildSections(text, outline.headings, isNoSection),
+    conflicts: findConflicts(text),
   };
 }
 
 /** The heading of an entry in its file, which determines the derived id. */
-export const headingOf = ({ title, date }: Pick<ContextEntry, 'title' | 'date'>): string =>
+export const getEntryHeading = ({ title, date }: Pick<ContextEntry, 'title' | 'date'>): string =>
   date === undefined ? title : `[${date}] ${title}`;
 
 /** With the state of a task that is no longer open, because a reader must see that. */
-export function sharedContent({
+export function getSharedContent({
   content,
   state,
 }: Pick<ContextEntry, 'content'> & Partial<Pick<ContextEntry, 'state'>>): string {
@@ -46,7 +55,7 @@ const SEPARATOR = /^ {0,3}-[ \t]*-[ \t]*-[-\t ]*$/;
 const isLineEnd = (code: number): boolean => code === 0x0a || code === 0x0d;
 
 /** End of the text between `start` and `end`, without blank lines and the `---` before the next entry. */
-export function endWithoutSeparator(text: string, start: number, end: number): number {
+export function findContentEnd(text: string, start: number, end: number): number {
   let at = end;
   while (at > start) {
     let line = at;
@@ -62,10 +71,10 @@ const contentOf = (title: string, body: string): string => (body === '' ? title 
 
 /** The id is in a comment at the end of the heading, or on its own line. */
 function findId(text: string, heading: HeadingBlock, opaque: readonly OpaqueBlock[]): IdComment | undefined {
-  const inHeading = idComment(headingText(text, heading), heading.textStart);
+  const inHeading = parseIdComment(headingText(text, heading), heading.textStart);
   if (inHeading !== undefined) return inHeading;
   for (const { kind, depth, start, end } of opaque) {
-    const found = kind === 'html' && depth === 0 ? idComment(text.slice(start, end), start) : undefined;
+    const found = kind === 'html' && depth === 0 ? parseIdComment(text.slice(start, end), start) : undefined;
     if (found?.span.start === start) return found;
   }
   return undefined;
@@ -81,8 +90,8 @@ function withoutIdLine(text: string, { start, end }: Span, id: IdComment | undef
 /** Decisions and learnings: a heading, then paragraphs up to the next heading of its level or above. */
 function headingEntry(text: string, type: EntryType, own: EntryHeading, outline: Outline): ContextEntry {
   const { heading, end, date, titleStart } = own;
-  const body = { start: heading.end, end: Math.max(heading.end, endWithoutSeparator(text, heading.end, end)) };
-  const opaque = within(outline.opaque, body);
+  const body = { start: heading.end, end: Math.max(heading.end, findContentEnd(text, heading.end, end)) };
+  const opaque = filterWithinSpan(outline.opaque, body);
   const id = findId(text, heading, opaque);
   const titleEnd = id !== undefined && id.span.start < heading.end ? id.span.start : heading.textEnd;
   const written = headingText(text, heading).slice(titleStart - heading.textStart, titleEnd - heading.textStart);
@@ -95,7 +104,7 @@ function headingEntry(text: string, type: EntryType, own: EntryHeading, outline:
     id: id?.id,
     span: { start: heading.start, end: body.end },
     titleSpan: { start: titleStart, end: titleEnd },
-    fields: fieldsIn(text, body, opaque),
+    fields: findFields(text, body, opaque),
     section: undefined,
     state: undefined,
     tags: [],
@@ -108,11 +117,11 @@ const CHECKBOX = /^\[([ \u00A0xX-])\](?:[ \t\u00A0]+|$)/;
 const stateOf = (mark: string): TaskState => (mark.trim() === '' ? 'open' : mark === '-' ? 'skipped' : 'done');
 
 /** The first id comment at the end of one of the item's lines, outside code. */
-function findItemId(text: string, item: ItemBlock, inner: readonly Block[]): IdComment | undefined {
+function findItemId(text: string, item: ItemBlock, inner: readonly MarkdownBlock[]): IdComment | undefined {
   if (!text.slice(item.contentStart, item.end).includes('ctx:id=')) return undefined;
   const code = inner.filter((block) => block.kind === 'code');
-  for (const [start, end] of linesOf(text, item.contentStart, item.end)) {
-    const found = isInside(start, code) ? undefined : idComment(text.slice(start, end), start);
+  for (const [start, end] of findLineSpans(text, item.contentStart, item.end)) {
+    const found = isInside(start, code) ? undefined : parseIdComment(text.slice(start, end), start);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -130,7 +139,7 @@ function itemEntry(
   text: string,
   type: EntryType,
   item: ItemBlock,
-  inner: readonly Block[],
+  inner: readonly MarkdownBlock[],
   section: string | undefined,
 ): ContextEntry | undefined {
   const { start, end, contentStart, indent } = item;

@@ -1,8 +1,8 @@
 /** Renders one entry in the form of its file (PROTOCOL.md, "Project directory"), without a final newline. Pure. */
-import { typeFacts } from '../entry/entry-types';
+import { getTypeInfo } from '../entry/entry-types';
 import type { EntryType } from '../entry/entry';
 import { renderIdComment } from './comments';
-import { capitalized } from './fields';
+import { capitalize } from './fields';
 import type { Draft } from './model';
 import { hasHeadingEntries } from './parse';
 
@@ -10,14 +10,14 @@ import { hasHeadingEntries } from './parse';
 const STANDS_ALONE = /^(?:[-*+>|]|#{3,6}[ \t]|\d{1,9}[.)]|`{3}|~{3}|<|[^\n|]*\|[^\n]*\n[ \t]*:?-[-:| \t]*(?:\n|$))/;
 
 function renderHeadingEntry({ type, title, date, id, body, fields: given }: Draft): string {
-  const order = typeFacts(type).fields;
+  const order = getTypeInfo(type).fields;
   const fields: Readonly<Record<string, string>> = type === 'decision' ? { status: 'Accepted', ...given } : given;
   const others = Object.keys(fields).filter((name) => !order.includes(name));
   const paragraphs = [...order, ...others].flatMap((name) => {
     const value = fields[name];
     // Without this field, the title is the decision. It stays on the line of the name, even if it looks like a list.
     if (value === undefined) return name === 'decision' ? [`**Decision**: ${title}`] : [];
-    return [`**${capitalized(name)}**:${STANDS_ALONE.test(value) ? '\n' : ' '}${value}`];
+    return [`**${capitalize(name)}**:${STANDS_ALONE.test(value) ? '\n' : ' '}${value}`];
   });
   // A heading would lose a trailing `#` as its closing mark.
   const heading = `## [${date}] ${title.replace(/(^|\s)(#+)$/, '$1\\$2')}`;
@@ -85,4 +85,4 @@ What to do: one list item each, below a "### Section". Write with "ctx add task"
 `,
 };
 
-export const templateOf = (type: EntryType): string => TEMPLATES[type];
+export const getFileTemplate = (type: EntryType): string => TEMPLATES[type];

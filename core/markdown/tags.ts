@@ -1,5 +1,5 @@
 /** `#name` and `#name:value` words of a task. They stay in the local file and are not published. */
-import { codeSpans } from './code-spans';
+import { findCodeSpans } from './code-spans';
 import { isInside } from './outline';
 
 export interface Untagged {
@@ -13,7 +13,7 @@ const TAG = /^#[A-Za-z][A-Za-z0-9_-]*(?::\S*)?$/;
 
 /** Replaces every `#` in code spans; offsets and lines stay the same. */
 function maskCode(text: string): string {
-  const code = codeSpans(text);
+  const code = findCodeSpans(text);
   return text.replaceAll('#', (mark, at: number) => (isInside(at, code) ? 'x' : mark));
 }
 

@@ -1,8 +1,16 @@
 /** Finds text in a `.context` file that was meant as an entry, but is none, and says what to write. Pure. */
 import type { EntryType } from '../entry/entry';
-import type { Block, HeadingBlock } from './blocks';
+import type { MarkdownBlock, HeadingBlock } from './blocks';
 import type { ContextDocument, Problem, ProblemCode, Span } from './model';
-import { endsOf, firstFrom, headingText, isAboutFile, isIndexSection, isInside, type Outline } from './outline';
+import {
+  findSectionEnds,
+  findFirstIndexFrom,
+  headingText,
+  isAboutFile,
+  isIndexSection,
+  isInside,
+  type Outline,
+} from './outline';
 import { hasHeadingEntries } from './parse';
 
 export const WELL_FORMED: Readonly<Record<EntryType, string>> = {
@@ -12,7 +20,7 @@ export const WELL_FORMED: Readonly<Record<EntryType, string>> = {
   task: '"- [ ] text", or "- [x] text" if it is done',
 };
 
-export const problem = (code: ProblemCode, message: string, { start, end }: Span): Problem => ({
+export const createProblem = (code: ProblemCode, message: string, { start, end }: Span): Problem => ({
   code,
   message,
   span: { start, end },
@@ -29,7 +37,7 @@ function inComments(text: string, { opaque }: Outline): Problem[] {
     const start = block.start + found.index;
     const message =
       'This entry is inside a comment, so nobody sees it. Move it below the comment, which ends with "-->".';
-    return [problem('not-read', message, { start, end: start + found[0].length })];
+    return [createProblem('not-read', message, { start, end: start + found[0].length })];
   });
 }
 
@@ -41,17 +49,19 @@ function almostHeadings({ entries }: ContextDocument, text: string, { headings, 
   const known = [entries.map(({ span }) => span), managed];
   return headings
     .filter((each) => headingText(text, each).startsWith('[') && !known.some((spans) => isInside(each.start, spans)))
-    .map((each) => problem('malformed-heading', `This heading has no date. Write ${WELL_FORMED.decision}.`, each));
+    .map((each) =>
+      createProblem('malformed-heading', `This heading has no date. Write ${WELL_FORMED.decision}.`, each),
+    );
 }
 
 /** Neighbouring blocks of one section that belong to no entry. */
 interface Loose {
   readonly heading: HeadingBlock | undefined;
-  readonly first: Block;
+  readonly first: MarkdownBlock;
   /** Of the last one. */
   end: number;
   /** What follows it: an entry, a heading, or nothing. */
-  next: Block | undefined;
+  next: MarkdownBlock | undefined;
 }
 
 function looseTexts({ type, entries }: ContextDocument, text: string, { blocks, managed }: Outline): readonly Loose[] {
@@ -84,7 +94,7 @@ function looseTexts({ type, entries }: ContextDocument, text: string, { blocks, 
 }
 
 /** Whether a paragraph says that rules follow: `These rules hold everywhere:`. */
-export const namesRules = (text: string): boolean =>
+export const introducesRules = (text: string): boolean =>
   /conventi|konvention|convenzion|conven[cç]|rule|regel|règle|regla|regra|regol|guideline|richtlini|standard|how we|規約|ルール|规范|约定/iu.test(
     text,
   );
@@ -97,37 +107,37 @@ function isMeant({ heading, first, end, next }: Loose, { type, entries }: Contex
   if (type !== 'convention') return type === 'task' ? ALMOST_TASK.test(text.slice(first.start, end)) : !isTop;
   if (first.kind !== 'paragraph' || first.end !== end || end - first.start > 500) return true;
   const said = text.slice(first.start, end);
-  return next?.kind === 'heading' ? !isTop : !/[:\uFF1A][*_]{0,3}$/.test(said) && !namesRules(said);
+  return next?.kind === 'heading' ? !isTop : !/[:\uFF1A][*_]{0,3}$/.test(said) && !introducesRules(said);
 }
 
 function unread(document: ContextDocument, text: string, outline: Outline): Problem[] {
   const { type, entries } = document;
   const { headings } = outline;
   const spans = entries.map(({ span }) => span);
-  const ends = endsOf(headings, text.length);
+  const ends = findSectionEnds(headings, text.length);
   return looseTexts(document, text, outline).flatMap((loose): Problem[] => {
     if (!isMeant(loose, document, text)) return [];
     const { heading, first, end } = loose;
     if (!hasHeadingEntries(type) || heading === undefined || heading.level === 1) {
       const message = `This is no ${type}, so nobody reads it. Write ${WELL_FORMED[type]}.`;
-      return [problem('not-read', message, { start: first.start, end })];
+      return [createProblem('not-read', message, { start: first.start, end })];
     }
     // Text above dated sections belongs to none of them.
-    const sectionEnd = ends[firstFrom(headings, heading.start)] ?? text.length;
-    const hasEntry = (spans[firstFrom(spans, heading.start)]?.start ?? Infinity) < sectionEnd;
+    const sectionEnd = ends[findFirstIndexFrom(headings, heading.start)] ?? text.length;
+    const hasEntry = (spans[findFirstIndexFrom(spans, heading.start)]?.start ?? Infinity) < sectionEnd;
     if (hasEntry || /^(?:\[|group:)/i.test(headingText(text, heading))) return [];
     const message = `Nobody reads this section, because its heading has another form. Write ${WELL_FORMED[type]}.`;
-    return [problem('not-read', message, heading)];
+    return [createProblem('not-read', message, heading)];
   });
 }
 
 const COLOUR = '\u001b[';
 const COLOURED = 'This has the colours of a terminal in it, so headings are not found. Save it as plain text.';
 
-export function notRead(document: ContextDocument, text: string, outline: Outline): Problem[] {
+export function findUnparsedText(document: ContextDocument, text: string, outline: Outline): Problem[] {
   const start = text.indexOf(COLOUR);
   // They are the cause of all others.
-  if (start !== -1) return [problem('not-read', COLOURED, { start, end: start + COLOUR.length })];
+  if (start !== -1) return [createProblem('not-read', COLOURED, { start, end: start + COLOUR.length })];
   const almost = hasHeadingEntries(document.type) ? almostHeadings(document, text, outline) : [];
   return [...inComments(text, outline), ...almost, ...unread(document, text, outline)];
 }

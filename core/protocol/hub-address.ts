@@ -43,7 +43,7 @@ export function parseHubAddress(text: string): HubAddress {
   const port = url.port === '' ? usual : Number(url.port);
   // `URL` checks and normalizes the host only for http.
   const host = hostOf(url.hostname) ?? refuse(text, 'it has no valid host');
-  return { host, port, text: hubAddress(host, port) };
+  return { host, port, text: createHubAddress(host, port) };
 }
 
 function hostOf(text: string): string | undefined {
@@ -52,7 +52,8 @@ function hostOf(text: string): string | undefined {
 }
 
 /** @param host without brackets */
-export const hubAddress = (host: string, port: number): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
+export const createHubAddress = (host: string, port: number): string =>
+  `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 /** Whether the host is this machine, so that data sent there does not leave it. @param host without brackets */
 export function isLoopbackHost(host: string): boolean {

@@ -9,11 +9,11 @@ export const MAX_INVITATION_LENGTH = 2_000;
 const HARMLESS = /^[\w.:,[\]/-]+$/;
 
 /** Whether the text has the form of an invitation to a hub with one of these names. */
-export function invitesTo(hostnames: readonly string[], text: string): boolean {
+export function isInvitationTo(hostnames: readonly string[], text: string): boolean {
   const isSafe = text.length <= MAX_INVITATION_LENGTH && HARMLESS.test(text);
   const [, hosts = ''] = isSafe ? (INVITATION_PATTERN.exec(text) ?? []) : [];
   return hosts.split(',').some((address) => hostnames.includes(address.replace(/:\d+$/, '')));
 }
 
 /** Opens VS Code, which asks before it sends anything. */
-export const invitationLink = (line: string): string => `${LINK}${line}`;
+export const buildInvitationLink = (line: string): string => `${LINK}${line}`;

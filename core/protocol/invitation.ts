@@ -18,21 +18,21 @@ export interface Invitation {
 /** Finds an invitation in a text, from the end of its addresses. */
 export const INVITATION_CODE = /\/[\w-]{22}\.(?:ca|[\w-]{43})\.[0-9a-f]{8}/;
 
-export function invitationLine({ addresses, code, trust }: Invitation): string {
+export function formatInvitation({ addresses, code, trust }: Invitation): string {
   const body = `${addresses.join(',')}/${code}.${trust}`;
   return `${body}.${crc32Hex(body)}`;
 }
 
 /** A token with the way to its hub, which works any number of times: `<addresses>/<token>.<trust>`. */
-export const accessLine = (addresses: readonly string[], token: string, trust: Trust): string =>
+export const formatAccessString = (addresses: readonly string[], token: string, trust: Trust): string =>
   `${addresses.join(',')}/${withTrust(token, trust)}`;
 
-export interface Access extends Omit<Invitation, 'code'> {
+export interface AccessString extends Omit<Invitation, 'code'> {
   readonly token: string;
 }
 
 /** @returns `undefined` for anything else, such as an invitation */
-export function parseAccess(text: string): Access | undefined {
+export function parseAccessString(text: string): AccessString | undefined {
   const [hosts = '', rest = ''] = bare(text).split('/');
   const { token, trust } = splitTrust(rest);
   if (parseToken(token) === undefined || trust === undefined) return undefined;
@@ -65,7 +65,7 @@ function requireAddress(text: string): string {
 }
 
 /** The token for the code. The hub stores only its digest. */
-export function invitationToken(code: string, sha256Hex: (text: string) => string): Token {
+export function deriveInvitationToken(code: string, sha256Hex: (text: string) => string): Token {
   return {
     kind: 'inv',
     id: sha256Hex(`ctx-invitation-id.v1\n${code}`).slice(0, 16),

@@ -4,7 +4,7 @@
  */
 import { entryKey, type Mark, type StoredEntry } from '../entry/entry';
 import { MAX_ID_LENGTH } from '../base/limits';
-import { jsonIn } from '../base/try-parse-json';
+import { tryParseJson } from '../base/try-parse-json';
 
 export const LF = 0x0a;
 /** Replaces each byte of a text that was taken back. */
@@ -22,25 +22,31 @@ export const DIGEST_PATTERN = /^(0|[1-9]\d{0,15})\.([A-Za-z0-9_-]{22})$/;
 const BASE64URL = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 
 /** `<first sequence of the batch>.<hash>`. The hash is cut to 16 bytes: 21 characters and two bits. */
-export function digestOf(batchFirst: number, hash: string): string {
+export function formatDigest(batchFirst: number, hash: string): string {
   const last = BASE64URL.indexOf(hash.charAt(21)) & 0b110000;
   return `${batchFirst}.${hash.slice(0, 21)}${BASE64URL.charAt(last)}`;
 }
 
 /** Digest of this hub's empty log, to which the first line is chained. */
-export function emptyLogDigest(hubId: string, sha256: Sha256): string {
-  return digestOf(0, sha256('base64url', `ctx-hub.v2\n${hubId}`));
+export function computeEmptyLogDigest(hubId: string, sha256: Sha256): string {
+  return formatDigest(0, sha256('base64url', `ctx-hub.v2\n${hubId}`));
 }
 
 /**
  * The digest of a line. It covers the hash of the content, at the start of the tail, but not the content itself. So a
  * text can be taken back without breaking the chain.
- * @param previous digest of the previous line, or {@link emptyLogDigest}
+ * @param previous digest of the previous line, or {@link computeEmptyLogDigest}
  * @param head the line before the content member, from `{`
  * @param tail the line after the content member and its comma, up to the comma before `"digest"`
  */
-export function lineDigest(sha256: Sha256, previous: string, batchFirst: number, head: string, tail: string): string {
-  return digestOf(batchFirst, sha256('base64url', `${previous}\n${batchFirst}\n${head}${tail}`));
+export function computeLineDigest(
+  sha256: Sha256,
+  previous: string,
+  batchFirst: number,
+  head: string,
+  tail: string,
+): string {
+  return formatDigest(batchFirst, sha256('base64url', `${previous}\n${batchFirst}\n${head}${tail}`));
 }
 
 /** An entry or a mark before it has a digest. Absent members may also be given as undefined. */
@@ -49,7 +55,7 @@ export type LineFields = Omit<
   'type' | 'content' | 'content_sha256' | 'digest' | 'meta' | 'supersedes' | 'mark'
 > & {
   readonly type: StoredEntry['type'] | 'mark';
-  /** See {@link jsonBytes}. */
+  /** See {@link encodeJsonString}. */
   readonly content: Uint8Array;
   readonly meta?: StoredEntry['meta'] | undefined;
   readonly supersedes?: StoredEntry['supersedes'] | undefined;
@@ -70,16 +76,16 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
  * A text as written in a line: its JSON string, without the quotes. This file uses `Buffer` because its small
  * allocations come from a pool, while `TextEncoder` allocates an `ArrayBuffer` for every entry.
  */
-export const jsonBytes = (text: string): Uint8Array => Buffer.from(JSON.stringify(text)).subarray(1, -1);
+export const encodeJsonString = (text: string): Uint8Array => Buffer.from(JSON.stringify(text)).subarray(1, -1);
 
-/** @returns the text; undefined unless {@link jsonBytes} writes it exactly like this */
-export function textOfJson(bytes: Uint8Array): string | undefined {
+/** @returns the text; undefined unless {@link encodeJsonString} writes it exactly like this */
+export function decodeJsonString(bytes: Uint8Array): string | undefined {
   const quoted = `"${decoder.decode(bytes)}"`;
-  const text = jsonIn(quoted) as string | undefined;
+  const text = tryParseJson(quoted) as string | undefined;
   return text?.isWellFormed() === true && JSON.stringify(text) === quoted ? text : undefined;
 }
 
-export const contentHashOf = (sha256: Sha256, content: Uint8Array): string => sha256('base64url', content);
+export const hashContent = (sha256: Sha256, content: Uint8Array): string => sha256('base64url', content);
 
 function tailOf(entry: LineFields, contentHash: string): string {
   const { origin, client, timestamp, received_at, sequence, meta, supersedes, mark } = entry;
@@ -99,9 +105,9 @@ function tailOf(entry: LineFields, contentHash: string): string {
 export function encodeLine(sha256: Sha256, entry: LineFields, previous: string, batchFirst: number): EncodedLine {
   const { id, type, content } = entry;
   const head = `{"id":"${id}","type":"${type}",`;
-  const contentHash = contentHashOf(sha256, content);
+  const contentHash = hashContent(sha256, content);
   const tail = tailOf(entry, contentHash);
-  const digest = lineDigest(sha256, previous, batchFirst, head, tail);
+  const digest = computeLineDigest(sha256, previous, batchFirst, head, tail);
   const before = Buffer.from(`${head}"content":"`);
   const after = Buffer.from(`",${tail},"digest":"${digest}"}`);
   const bytes = Buffer.concat([before, content, after]);
@@ -166,14 +172,14 @@ const DIGITS = charsOf(/\d/);
 /** Stamps contain no escapes. */
 const STAMP_CHARS = charsOf(/[^"\\\u0000-\u001f]/);
 
-export function has(bytes: Uint8Array, at: number, needle: Uint8Array): boolean {
+export function hasBytesAt(bytes: Uint8Array, at: number, needle: Uint8Array): boolean {
   for (let i = 0; i < needle.length; i++) if (bytes[at + i] !== needle[i]) return false;
   return true;
 }
 
 /** Index of the first byte from `at` on that is not in the set, at most `at + most`. */
-function skip(bytes: Uint8Array, at: number, set: Uint8Array, most: number): number {
-  const end = Math.min(bytes.length, at + most);
+function skip(bytes: Uint8Array, at: number, set: Uint8Array, limit: number): number {
+  const end = Math.min(bytes.length, at + limit);
   while (at < end && set[bytes[at] ?? 0] === 1) at++;
   return at;
 }
@@ -185,7 +191,7 @@ function numberAt(bytes: Uint8Array, start: number, end: number): number {
 }
 
 /** Index of the closing quote of a JSON string whose first byte after the opening quote is at `from`, or -1. */
-export function endOfString(bytes: Uint8Array, from: number): number {
+export function findStringEnd(bytes: Uint8Array, from: number): number {
   let at = bytes.indexOf(QUOTE, from);
   while (at !== -1) {
     let slashes = 0;
@@ -199,38 +205,38 @@ export function endOfString(bytes: Uint8Array, from: number): number {
 /** Index of the batch number's first digit, or -1 when the line does not end with a digest. */
 function findDigest(bytes: Uint8Array, start: number, end: number): number {
   const hashStart = end - LINE_CLOSE.length - HASH_CHARS;
-  if (hashStart <= start || !has(bytes, end - LINE_CLOSE.length, LINE_CLOSE)) return -1;
+  if (hashStart <= start || !hasBytesAt(bytes, end - LINE_CLOSE.length, LINE_CLOSE)) return -1;
   if (bytes[hashStart - 1] !== DOT || skip(bytes, hashStart, HASH_CHAR, HASH_CHARS) !== hashStart + HASH_CHARS)
     return -1;
   let at = hashStart - 1;
   while (at > start && hashStart - 1 - at < MAX_DIGITS && DIGITS[bytes[at - 1] ?? 0] === 1) at--;
   const opens = at - DIGEST_OPEN.length;
-  return at < hashStart - 1 && opens > start && has(bytes, opens, DIGEST_OPEN) ? at : -1;
+  return at < hashStart - 1 && opens > start && hasBytesAt(bytes, opens, DIGEST_OPEN) ? at : -1;
 }
 
 /** Index of the sequence's first digit, or -1. */
 function findSequence(bytes: Uint8Array, originEnd: number, tailEnd: number): number {
   let at = originEnd;
   for (const open of STAMPS) {
-    if (!has(bytes, at, open)) return -1;
+    if (!hasBytesAt(bytes, at, open)) return -1;
     at = skip(bytes, at + open.length, STAMP_CHARS, tailEnd - at);
   }
-  return has(bytes, at, SEQUENCE_OPEN) ? at + SEQUENCE_OPEN.length : -1;
+  return hasBytesAt(bytes, at, SEQUENCE_OPEN) ? at + SEQUENCE_OPEN.length : -1;
 }
 
 /** Origin and id of the entry in a line, which identify it. */
-export function nameAt(bytes: Uint8Array, parts: LineParts): { readonly origin: string; readonly id: string } {
+export function readEntryName(bytes: Uint8Array, parts: LineParts): { readonly origin: string; readonly id: string } {
   return {
-    origin: asciiAt(bytes, parts.originStart, parts.originEnd),
-    id: asciiAt(bytes, parts.start + ID_START, parts.idEnd),
+    origin: readAscii(bytes, parts.originStart, parts.originEnd),
+    id: readAscii(bytes, parts.start + ID_START, parts.idEnd),
   };
 }
 
 /** Origin and id as one text: see `entryKey`. */
-export const keyAt = (bytes: Uint8Array, parts: LineParts): string => entryKey(nameAt(bytes, parts));
+export const readEntryKey = (bytes: Uint8Array, parts: LineParts): string => entryKey(readEntryName(bytes, parts));
 
 /** Whether the line's text was taken back. Only then does the content consist of spaces. */
-export function isBlank(bytes: Uint8Array, { contentStart, contentEnd }: LineParts): boolean {
+export function isRedactedLine(bytes: Uint8Array, { contentStart, contentEnd }: LineParts): boolean {
   if (bytes[contentEnd - 1] !== SPACE) return false;
   for (let at = contentStart; at < contentEnd; at++) if (bytes[at] !== SPACE) return false;
   return true;
@@ -249,28 +255,28 @@ export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): Lin
   const typeStart = idEnd + TYPE_OPEN.length;
   const typeEnd = skip(bytes, typeStart, TYPE_CHARS, MAX_TYPE);
   const wellHeaded =
-    has(bytes, start, ID_OPEN) &&
+    hasBytesAt(bytes, start, ID_OPEN) &&
     idEnd > start + ID_START &&
-    has(bytes, idEnd, TYPE_OPEN) &&
+    hasBytesAt(bytes, idEnd, TYPE_OPEN) &&
     typeEnd > typeStart &&
-    has(bytes, typeEnd, HEAD_CLOSE);
+    hasBytesAt(bytes, typeEnd, HEAD_CLOSE);
   if (!wellHeaded) return 'it has no id and type at its start';
   const headEnd = typeEnd + HEAD_CLOSE.length;
-  if (!has(bytes, headEnd, CONTENT_OPEN)) return 'it has no content after its type';
+  if (!hasBytesAt(bytes, headEnd, CONTENT_OPEN)) return 'it has no content after its type';
   const contentStart = headEnd + CONTENT_OPEN.length;
-  const contentEnd = endOfString(bytes, contentStart);
-  if (contentEnd === -1 || contentEnd + 2 > tailEnd || !has(bytes, contentEnd, HEAD_CLOSE))
+  const contentEnd = findStringEnd(bytes, contentStart);
+  if (contentEnd === -1 || contentEnd + 2 > tailEnd || !hasBytesAt(bytes, contentEnd, HEAD_CLOSE))
     return 'its content does not end';
   const tailStart = contentEnd + HEAD_CLOSE.length;
   const contentHashStart = tailStart + CONTENT_HASH_OPEN.length;
   const contentHashEnd = skip(bytes, contentHashStart, HASH_CHAR, CONTENT_HASH_CHARS);
   const hasHash =
-    has(bytes, tailStart, CONTENT_HASH_OPEN) &&
+    hasBytesAt(bytes, tailStart, CONTENT_HASH_OPEN) &&
     contentHashEnd === contentHashStart + CONTENT_HASH_CHARS &&
-    has(bytes, contentHashEnd, HEAD_CLOSE);
+    hasBytesAt(bytes, contentHashEnd, HEAD_CLOSE);
   if (!hasHash) return 'it has no hash of its content after it';
   const originOpens = contentHashEnd + HEAD_CLOSE.length;
-  if (!has(bytes, originOpens, ORIGIN_OPEN)) return 'it has no origin after that';
+  if (!hasBytesAt(bytes, originOpens, ORIGIN_OPEN)) return 'it has no origin after that';
   const originStart = originOpens + ORIGIN_OPEN.length;
   const originEnd = skip(bytes, originStart, STAMP_CHARS, tailEnd - originStart);
   const sequenceStart = findSequence(bytes, originEnd, tailEnd);
@@ -298,7 +304,7 @@ export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): Lin
   };
 }
 
-export function asciiAt(bytes: Uint8Array, start: number, end: number): string {
+export function readAscii(bytes: Uint8Array, start: number, end: number): string {
   let text = '';
   for (let at = start; at < end; at++) text += String.fromCharCode(bytes[at] ?? 0);
   return text;

@@ -9,16 +9,16 @@ export interface ReadLimits {
 }
 
 /** What somebody may read or asks for, ready to be compared with entries. An absent member means no limit. */
-export interface Readable {
+export interface ReadFilter {
   readonly types?: ReadonlySet<string> | undefined;
   readonly origins?: ReadonlySet<string> | undefined;
 }
 
-export const NOTHING: Readable = { types: new Set() };
+export const NO_ACCESS: ReadFilter = { types: new Set() };
 
 /** The only place that decides who may read which entry, by whatever route. */
-export function mayRead(
-  { types, origins }: Readable,
+export function canRead(
+  { types, origins }: ReadFilter,
   entry: { readonly type: string; readonly origin: string },
 ): boolean {
   return types?.has(entry.type) !== false && origins?.has(entry.origin) !== false;
@@ -28,8 +28,8 @@ export function mayRead(
  * What a client may read.
  * @param project its own project, whose entries it gets in any case, if their type is granted
  */
-export function readableWith({ pending, types, origins }: ClientAccess = {}, project?: string): Readable {
-  if (pending === true) return NOTHING;
+export function toReadFilter({ pending, types, origins }: ClientAccess = {}, project?: string): ReadFilter {
+  if (pending === true) return NO_ACCESS;
   const isEveryType = types === undefined || ENTRY_TYPES.every((type) => types.includes(type));
   const own = project === undefined ? [] : [project];
   return {
@@ -50,7 +50,7 @@ export interface Subscription extends ReadLimits {
 }
 
 /** Puts access into one normal form. @returns undefined when there are no limits */
-export function normalAccess({ pending, types, origins }: ClientAccess): ClientAccess | undefined {
+export function normalizeAccess({ pending, types, origins }: ClientAccess): ClientAccess | undefined {
   const access = {
     ...(pending === undefined ? {} : { pending }),
     ...(types === undefined ? {} : { types: ENTRY_TYPES.filter((type) => types.includes(type)) }),
@@ -74,8 +74,8 @@ function common<T>(lists: readonly (readonly T[] | undefined)[]): readonly T[] |
 }
 
 /** The limits that hold for somebody to whom all of these limits apply. */
-export function commonLimits(all: readonly ReadLimits[]): ClientAccess | undefined {
-  return normalAccess({
+export function intersectLimits(all: readonly ReadLimits[]): ClientAccess | undefined {
+  return normalizeAccess({
     types: common(all.map(({ types }) => types)),
     origins: common(all.map(({ origins }) => origins)),
   });
@@ -83,12 +83,12 @@ export function commonLimits(all: readonly ReadLimits[]): ClientAccess | undefin
 
 /** A key that is the same for equal access; '' = no limits. */
 export function accessKey(access: ClientAccess | undefined): string {
-  const normal = normalAccess(access ?? {});
+  const normal = normalizeAccess(access ?? {});
   return normal === undefined ? '' : JSON.stringify(normal);
 }
 
 /** For example `types: decision, task; origins: alpha`; '' = no limits. */
-export function limitsText({ types, origins }: ClientAccess): string {
+export function formatReadLimits({ types, origins }: ClientAccess): string {
   const parts = [
     types === undefined ? undefined : `types: ${types.join(', ')}`,
     origins === undefined ? undefined : `origins: ${origins.join(', ')}`,
@@ -97,6 +97,6 @@ export function limitsText({ types, origins }: ClientAccess): string {
 }
 
 /** @param clientId public part of the client's token */
-export function waitingText(clientId: string): string {
+export function formatPendingApproval(clientId: string): string {
   return `This client waits for the operator's approval: it can publish, but not read (to approve it, on the hub's machine: ctx hub client approve ${clientId}).`;
 }

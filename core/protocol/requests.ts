@@ -1,10 +1,10 @@
 /** What clients send to a hub (PROTOCOL.md, section "Wire"): requests, and the entries and marks in them. */
 import * as z from 'zod';
-import { cursorSchema, parsedAs, projectSchema } from './schemas';
+import { cursorSchema, parseWithSchema, projectSchema } from './schemas';
 import { ENTRY_TYPES, isTimestamp, MARK_KINDS, type META_KEYS } from '../entry/entry';
 import { MAX_BATCH_ENTRIES, MAX_MARK_IDS, MAX_REASON_LENGTH, MAX_SUBSCRIBED_PROJECTS } from '../base/limits';
 import { ROLES } from './roles';
-import { numbered, type Sent } from './responses';
+import { envelopeFields, type DeepReadonly } from './responses';
 
 /** Members of an entry that several schemas share, so that all of them check entries in the same way. */
 export const metaSchema = z.strictObject({
@@ -18,7 +18,7 @@ export const metaSchema = z.strictObject({
 const stampSchema = z.string().regex(/^[^"\\\u0000-\u001f]{1,256}$/, 'is not a valid name');
 
 /** Members of an entry that is already stamped, for example in an import. */
-export const stampedMembers = {
+export const stampedFields = {
   id: z.string(),
   type: z.enum(ENTRY_TYPES),
   content: z.string(),
@@ -37,7 +37,7 @@ const joiningMachine = z.object({
 
 /** A mark that a hub has stamped, as its nodes forward it. */
 export const stampedMarkSchema = z.object({
-  id: stampedMembers.id,
+  id: stampedFields.id,
   content: z.string().min(1),
   origin: stampSchema,
   client: stampSchema,
@@ -51,7 +51,7 @@ export const stampedMarkSchema = z.object({
 });
 
 /** What a person or client asks a hub to mark. An absent member of `of` does not narrow the choice. */
-export const markOrderMembers = {
+export const markRequestFields = {
   mark: z.enum(MARK_KINDS),
   /** For people, in one line. */
   reason: z.string().max(MAX_REASON_LENGTH),
@@ -67,7 +67,7 @@ export const markOrderMembers = {
 };
 
 /** What to mark, and why. */
-export type MarkOrder = Sent<z.infer<z.ZodObject<typeof markOrderMembers>>>;
+export type MarkRequest = DeepReadonly<z.infer<z.ZodObject<typeof markRequestFields>>>;
 
 /** Where to read from, and what. */
 const readMembers = {
@@ -93,23 +93,23 @@ const publishedEntry = z.strictObject({
 /** Each request has a number that is unique among the pending requests of its session. */
 const requests = [
   /** Stores entries, each with its own result. */
-  z.object({ ...numbered('publish'), entries: z.array(publishedEntry).min(1).max(MAX_BATCH_ENTRIES) }),
+  z.object({ ...envelopeFields('publish'), entries: z.array(publishedEntry).min(1).max(MAX_BATCH_ENTRIES) }),
   /** Streams everything after the cursor, then new entries as they arrive. One listen per session. */
-  z.object({ ...numbered('listen'), ...readMembers }),
+  z.object({ ...envelopeFields('listen'), ...readMembers }),
   /** One page of the entries after `cursor`, at most up to `to`. */
-  z.object({ ...numbered('sync'), ...readMembers, to: cursorSchema.optional() }),
+  z.object({ ...envelopeFields('sync'), ...readMembers, to: cursorSchema.optional() }),
   /** Takes back, hides, shows or flags entries. */
-  z.object({ ...numbered('mark'), ...markOrderMembers }),
-  z.object(numbered('status')),
+  z.object({ ...envelopeFields('mark'), ...markRequestFields }),
+  z.object(envelopeFields('status')),
   /** Asks for a code that signs a browser in to the hub's page. */
-  z.object(numbered('page_code')),
+  z.object(envelopeFields('page_code')),
   /**
    * Creates a client token for a project. With the admin token, `client` names the client, and replaces an earlier one
    * of that name. For a machine that has joined, the hub knows the name; `client_id` is the client of the same folder,
    * which is replaced. `repository` is the same for all clones of one.
    */
   z.object({
-    ...numbered('register'),
+    ...envelopeFields('register'),
     project: z.string(),
     client: z.string().optional(),
     client_id: z.string().optional(),
@@ -118,13 +118,13 @@ const requests = [
       .regex(/^[0-9a-f]{16}$/)
       .optional(),
   }),
-  z.object(numbered('client_list')),
-  z.object({ ...numbered('client_revoke'), client_id: z.string() }),
+  z.object(envelopeFields('client_list')),
+  z.object({ ...envelopeFields('client_revoke'), client_id: z.string() }),
   /** Uses an invitation. The machine makes its own token, and sends only the digest of the secret. */
-  z.object({ ...numbered('join'), machine: joiningMachine }),
+  z.object({ ...envelopeFields('join'), machine: joiningMachine }),
   /** `addresses`: how colleagues can reach the hub, if the operator knows better than the hub. */
   z.object({
-    ...numbered('person_invite'),
+    ...envelopeFields('person_invite'),
     name: z.string(),
     role: z.enum(ROLES).optional(),
     valid_ms: z.int().min(1).optional(),
@@ -132,23 +132,23 @@ const requests = [
     /** Joins at once, with a token that the operator hands on: for an agent without ctx, or a CI job. */
     machine: joiningMachine.optional(),
   }),
-  z.object(numbered('person_list')),
-  z.object({ ...numbered('person_role'), name: z.string(), role: z.enum(ROLES) }),
+  z.object(envelopeFields('person_list')),
+  z.object({ ...envelopeFields('person_role'), name: z.string(), role: z.enum(ROLES) }),
   /** `machine`: only this one; `invited`: also everybody whom this person invited. */
   z.object({
-    ...numbered('person_remove'),
+    ...envelopeFields('person_remove'),
     name: z.string(),
     machine: z.string().optional(),
     invited: z.literal(true).optional(),
   }),
   /** The newest lines of the audit log. */
-  z.object({ ...numbered('audit'), since: z.string().optional(), person: z.string().optional() }),
+  z.object({ ...envelopeFields('audit'), since: z.string().optional(), person: z.string().optional() }),
 ] as const;
 const requestSchema = z.discriminatedUnion('kind', requests, { error: 'its kind is unknown' });
 
-export type Request = Sent<z.infer<typeof requestSchema>>;
+export type Request = DeepReadonly<z.infer<typeof requestSchema>>;
 export type RequestKind = Request['kind'];
 
 /** @throws HubError `invalid`, which names the wrong member */
 export const parseRequest = (value: unknown): Request =>
-  parsedAs(requestSchema, value, 'invalid', 'The message was not understood');
+  parseWithSchema(requestSchema, value, 'invalid', 'The message was not understood');

@@ -3,26 +3,30 @@
  * are JSON text frames. Unknown members of a message are ignored, but unknown members of a published entry are refused.
  */
 import * as z from 'zod';
-import { cursorSchema, parsedAs, toldAccessSchema } from './schemas';
+import { cursorSchema, parseWithSchema, reportedAccessSchema } from './schemas';
 import { ROLES } from './roles';
 import { ENTRY_TYPES, isTimestamp, META_KEYS, type PublishedEntry, type StoredEntry } from '../entry/entry';
 import { HubError, isWireCode, type ErrorCode, type WireCode } from '../base/errors';
-import { visibleLine } from '../entry/untrusted-text';
+import { escapeLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
 
 export const SUBPROTOCOL = 'ctx-hub.v1';
 export const PROTOCOL_VERSION = 1;
 
 /** A message never changes, whoever made it. */
-export type Sent<T> = T extends Error ? T : T extends object ? { readonly [Key in keyof T]: Sent<T[Key]> } : T;
+export type DeepReadonly<T> = T extends Error
+  ? T
+  : T extends object
+    ? { readonly [Key in keyof T]: DeepReadonly<T[Key]> }
+    : T;
 
 const requestId = z.int().min(0);
 
 /** Schemas take long to make, so each message has a function that makes its own when the first one arrives. */
-type Made<Schema extends () => z.ZodType> = Sent<z.infer<ReturnType<Schema>>>;
+type Made<Schema extends () => z.ZodType> = DeepReadonly<z.infer<ReturnType<Schema>>>;
 
 /** The kind of a request or of its answer, and the number that both have. */
-export const numbered = <Kind extends string>(kind: Kind) => ({ kind: z.literal(kind), request: requestId });
+export const envelopeFields = <Kind extends string>(kind: Kind) => ({ kind: z.literal(kind), request: requestId });
 
 /** Members of a published entry, in their order on the wire. */
 const PUBLISHED_MEMBERS = [
@@ -32,11 +36,11 @@ const PUBLISHED_MEMBERS = [
 ];
 
 /** The only form of `publish` that hubs of ctx 0.1.0 accept (PROTOCOL.md, section "Publish"). */
-export function publishText(request: number, entries: readonly PublishedEntry[]): string {
+export function encodePublish(request: number, entries: readonly PublishedEntry[]): string {
   return `{"kind":"publish","request":${request},"entries":${JSON.stringify(entries, PUBLISHED_MEMBERS)}}`;
 }
 
-export const wireError = z.object({
+export const wireErrorSchema = z.object({
   code: z.string().transform((code): WireCode => (isWireCode(code) ? code : 'internal')),
   message: z.string(),
   retry: z.boolean().default(false),
@@ -44,7 +48,9 @@ export const wireError = z.object({
   retry_after_ms: z.number().min(0).optional(),
 });
 /** Local control stays on the machine, so it also has codes that are never sent over the wire. */
-export type WireError<Code extends ErrorCode = WireCode> = Sent<Omit<z.infer<typeof wireError>, 'code'>> & {
+export type WireError<Code extends ErrorCode = WireCode> = DeepReadonly<
+  Omit<z.infer<typeof wireErrorSchema>, 'code'>
+> & {
   readonly code: Code;
 };
 
@@ -54,7 +60,7 @@ const limits = z.object({
   batch_entries: z.int().min(1),
   heartbeat_ms: z.int().min(1),
 });
-export type HubLimits = Sent<z.infer<typeof limits>>;
+export type HubLimits = DeepReadonly<z.infer<typeof limits>>;
 
 /** The hub's first frame. */
 const hello = () =>
@@ -79,7 +85,7 @@ const hello = () =>
       z.object({ kind: z.literal('admin') }),
     ]),
     /** What the client may read; absent = everything. */
-    access: toldAccessSchema.optional(),
+    access: reportedAccessSchema.optional(),
     /** Everybody who shares as the client's project. */
     sharing: z.array(z.string()).optional(),
     /** Changes when any member above does. Older hubs do not send it. */
@@ -113,7 +119,7 @@ const storedEntry = () =>
 
 const publishResult = () =>
   z.union([
-    z.object({ id: z.string(), error: wireError }),
+    z.object({ id: z.string(), error: wireErrorSchema }),
     z.object({ id: z.string(), sequence: z.int().min(1), duplicate: z.boolean() }),
   ]);
 export type PublishResult = Made<typeof publishResult>;
@@ -149,7 +155,7 @@ const clientInfo = () =>
     created_at: z.string(),
     /** The last day on which it was connected, by UTC. */
     last_seen: z.string().optional(),
-    access: toldAccessSchema.optional(),
+    access: reportedAccessSchema.optional(),
     revoked_at: z.string().optional(),
   });
 export type ClientInfo = Made<typeof clientInfo>;
@@ -162,7 +168,7 @@ const agentInfo = () =>
     client: z.string(),
     created_at: z.string(),
     last_seen: z.string().optional(),
-    access: toldAccessSchema.optional(),
+    access: reportedAccessSchema.optional(),
   });
 export type AgentInfo = Made<typeof agentInfo>;
 
@@ -181,7 +187,7 @@ const personInfo = () =>
     machines: z.array(z.object({ name: z.string(), joined_at: z.string(), last_seen: z.string().optional() })),
     projects: z.array(z.string()),
     /** Read limits that apply to all machines and clients of this person or agent. */
-    access: toldAccessSchema.optional(),
+    access: reportedAccessSchema.optional(),
     /** Invitations that can still be used. */
     open_invitations: z.array(z.object({ expires_at: z.string(), by: z.string().optional() })),
     /** Other people who share as one of these projects, by project. */
@@ -215,16 +221,16 @@ const statusInfo = () =>
 export type StatusInfo = Made<typeof statusInfo>;
 
 const answers = {
-  published: () => z.object({ ...numbered('published'), results: z.array(publishResult()) }),
-  listening: () => z.object({ ...numbered('listening'), head: cursorSchema }),
+  published: () => z.object({ ...envelopeFields('published'), results: z.array(publishResult()) }),
+  listening: () => z.object({ ...envelopeFields('listening'), head: cursorSchema }),
   page: () =>
-    z.object({ ...numbered('page'), entries: z.array(storedEntry()), cursor: cursorSchema, more: z.boolean() }),
-  marked: () => markReport().extend(numbered('marked')),
-  status: () => z.object({ ...numbered('status'), status: statusInfo() }),
-  page_code: () => z.object({ ...numbered('page_code'), code: z.string().regex(/^[0-9A-Z-]{1,40}$/) }),
+    z.object({ ...envelopeFields('page'), entries: z.array(storedEntry()), cursor: cursorSchema, more: z.boolean() }),
+  marked: () => markReport().extend(envelopeFields('marked')),
+  status: () => z.object({ ...envelopeFields('status'), status: statusInfo() }),
+  page_code: () => z.object({ ...envelopeFields('page_code'), code: z.string().regex(/^[0-9A-Z-]{1,40}$/) }),
   registered: () =>
     z.object({
-      ...numbered('registered'),
+      ...envelopeFields('registered'),
       token: z.string(),
       client_id: z.string(),
       hub: z.string(),
@@ -234,12 +240,12 @@ const answers = {
       strangers: z.array(z.string()).optional(),
     }),
   clients: () =>
-    z.object({ ...numbered('clients'), clients: z.array(clientInfo()), agents: z.array(agentInfo()).optional() }),
-  revoked: () => z.object({ ...numbered('revoked'), client_id: z.string() }),
-  joined: () => z.object({ ...numbered('joined'), client: z.string(), role: z.enum(ROLES) }),
+    z.object({ ...envelopeFields('clients'), clients: z.array(clientInfo()), agents: z.array(agentInfo()).optional() }),
+  revoked: () => z.object({ ...envelopeFields('revoked'), client_id: z.string() }),
+  joined: () => z.object({ ...envelopeFields('joined'), client: z.string(), role: z.enum(ROLES) }),
   invited: () =>
     z.object({
-      ...numbered('invited'),
+      ...envelopeFields('invited'),
       name: z.string(),
       role: z.enum(ROLES),
       /** See core/protocol/invitation. */
@@ -254,21 +260,21 @@ const answers = {
       /** Where agents without ctx can check the hub's certificate. */
       agent_address: z.string().optional(),
     }),
-  people: () => z.object({ ...numbered('people'), people: z.array(personInfo()) }),
-  person: () => z.object({ ...numbered('person'), person: personInfo() }),
+  people: () => z.object({ ...envelopeFields('people'), people: z.array(personInfo()) }),
+  person: () => z.object({ ...envelopeFields('person'), person: personInfo() }),
   removed: () =>
     z.object({
-      ...numbered('removed'),
+      ...envelopeFields('removed'),
       removed: z.array(z.string()),
       /** People whom the removed person had invited, and who stay. */
       invited: z.array(z.string()),
     }),
   /** `other_nodes`: the addresses of nodes that did not answer, so that their lines are missing. */
-  audit: () => z.object({ ...numbered('audit'), lines: z.array(auditLine()), other_nodes: z.array(z.string()) }),
-  error: () => z.object({ kind: z.literal('error'), request: requestId.nullable(), error: wireError }),
+  audit: () => z.object({ ...envelopeFields('audit'), lines: z.array(auditLine()), other_nodes: z.array(z.string()) }),
+  error: () => z.object({ kind: z.literal('error'), request: requestId.nullable(), error: wireErrorSchema }),
 };
 /** What the hub sends after `hello`. */
-export type Answer = Made<(typeof answers)[keyof typeof answers]>;
+export type HubResponse = Made<(typeof answers)[keyof typeof answers]>;
 
 const messages = {
   hello,
@@ -296,7 +302,7 @@ export function parseServerMessage(value: unknown): ServerMessage {
   const schema = schemas.get(known) ?? z.discriminatedUnion('kind', [messages[known]()]);
   schemas.set(known, schema);
   const what = 'The hub sent a message this version does not understand';
-  return parsedAs(schema as unknown as z.ZodType<ServerMessage>, value, 'unsupported_version', what);
+  return parseWithSchema(schema as unknown as z.ZodType<ServerMessage>, value, 'unsupported_version', what);
 }
 
 const KINDS = Object.keys(messages) as readonly ServerMessage['kind'][];
@@ -305,14 +311,14 @@ const schemas = new Map<ServerMessage['kind'], z.ZodType>();
 /** @param body of `/v1/status` @throws HubError `unsupported_version` for a form that this version does not know */
 export function parseStatus(body: string): StatusInfo {
   const { status } = JSON.parse(body) as { readonly status?: unknown };
-  return parsedAs(statusInfo(), status, 'unsupported_version', "The hub's status was not understood");
+  return parseWithSchema(statusInfo(), status, 'unsupported_version', "The hub's status was not understood");
 }
 
 export function toWireError<Code extends ErrorCode>(error: HubError, code: Code): WireError<Code> {
   return {
     code,
     message: error.message,
-    retry: error.facts.retry,
+    retry: error.codeInfo.retry,
     outcome: error.outcome,
     ...(error.retryAfterMs === undefined ? {} : { retry_after_ms: error.retryAfterMs }),
   };
@@ -325,7 +331,7 @@ const MAX_RETRY_AFTER_MS = DAY_MS;
 
 /** The message comes from the hub, so it is untrusted: show it as one visible line. */
 export function fromWireError(error: WireError<ErrorCode>): HubError {
-  return new HubError(error.code, visibleLine(error.message.slice(0, MAX_MESSAGE_LENGTH)), {
+  return new HubError(error.code, escapeLine(error.message.slice(0, MAX_MESSAGE_LENGTH)), {
     outcome: error.outcome,
     ...(error.retry_after_ms === undefined ? {} : { retryAfterMs: Math.min(error.retry_after_ms, MAX_RETRY_AFTER_MS) }),
   });

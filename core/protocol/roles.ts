@@ -17,7 +17,7 @@ export const isPersonName = isProjectName;
  * The client of CI jobs that share what the main branch of a repository holds. Its token can do nothing else. No person's
  * client has two @ in a row, so this name belongs to nobody.
  */
-export const repositoryClient = (project: string): string => `repository@@${project}`;
+export const repositoryClientName = (project: string): string => `repository@@${project}`;
 
 /** The person that a client's name suggests: `ada` for `ada@laptop`. */
-export const personIn = (client: string): string => /^([^@]+)@(?!@)/.exec(client)?.[1] ?? client;
+export const getPersonName = (client: string): string => /^([^@]+)@(?!@)/.exec(client)?.[1] ?? client;

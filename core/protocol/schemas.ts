@@ -19,7 +19,7 @@ export const accessSchema = z.object({
 export const limitsSchema = accessSchema.omit({ pending: true }).extend({ all: z.literal(true).optional() });
 
 /** Access as a hub sends it. A newer hub may grant types that this version does not know. */
-export const toldAccessSchema = z.object({
+export const reportedAccessSchema = z.object({
   pending: z.literal(true).optional(),
   types: z.array(z.string()).optional(),
   origins: z.array(z.string()).optional(),
@@ -35,7 +35,7 @@ function placeOf(path: readonly PropertyKey[]): string {
 const MAX_FAULTS = 5;
 
 /** Says in one line what is wrong with parsed JSON: `watermark.length: Invalid input: expected number`. */
-export function shapeFault(error: z.ZodError): string {
+export function describeSchemaError(error: z.ZodError): string {
   return error.issues
     .slice(0, MAX_FAULTS)
     .map(({ path, message }) => (path.length === 0 ? message : `${placeOf(path)}: ${message}`))
@@ -43,8 +43,8 @@ export function shapeFault(error: z.ZodError): string {
 }
 
 /** @param what is wrong, as the beginning of the message @throws HubError with this code */
-export function parsedAs<T>(schema: z.ZodType<T>, value: unknown, code: ErrorCode, what: string): T {
+export function parseWithSchema<T>(schema: z.ZodType<T>, value: unknown, code: ErrorCode, what: string): T {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  throw new HubError(code, `${what}: ${shapeFault(parsed.error)}.`, { cause: parsed.error });
+  throw new HubError(code, `${what}: ${describeSchemaError(parsed.error)}.`, { cause: parsed.error });
 }

@@ -5,7 +5,7 @@
  */
 import { BACKSLASH, COMMA, QUOTE } from './log-line';
 import { HubError } from '../base/errors';
-import { jsonIn } from '../base/try-parse-json';
+import { tryParseJson } from '../base/try-parse-json';
 
 const MAX_JSON_DEPTH = 8;
 /** In one object. */
@@ -40,7 +40,7 @@ function endOfString(text: string, from: number): number {
 
 function keyText(raw: string): string {
   if (!raw.includes('\\')) return raw;
-  return (jsonIn(`"${raw}"`) as string | undefined) ?? refuse('a key is malformed');
+  return (tryParseJson(`"${raw}"`) as string | undefined) ?? refuse('a key is malformed');
 }
 
 function addKey(keys: Set<string> | undefined, raw: string): void {
@@ -102,7 +102,7 @@ const SURROGATE_ESCAPE = /\\u[dD][89a-fA-F]/;
 /** @throws HubError `invalid`, which says which rule the text breaks, but never repeats the text */
 export function parseStrictJson(text: string): unknown {
   scan(text);
-  const value = jsonIn(text);
+  const value = tryParseJson(text);
   if (value === undefined) refuse('it cannot be parsed');
   if (SURROGATE_ESCAPE.test(text) || !text.isWellFormed()) JSON.parse(text, requireUnicode);
   return value;

@@ -1,24 +1,24 @@
 /** What the hub's page requests from the hub, and the answers (PROTOCOL.md, section "Web UI"). */
 import type { EntryType } from '../entry/entry-types';
 import type { Role } from './roles';
-import type { Standing } from '../entry/status';
+import type { EntryStatus } from '../entry/status';
 
 /**
  * The host name of the page for browsers on the same machine. Browsers send cookies of `localhost` to every program
  * there, on any port. They send cookies of this name only to programs that use it too.
  */
-export const PAGE_HOST = 'ctx-hub.localhost';
+export const WEB_UI_HOST = 'ctx-hub.localhost';
 
 /** A text in parts: every second one is a word of the question. */
-export type MarkedText = readonly string[];
+export type HighlightedText = readonly string[];
 
 export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly origin: string;
   /** By the entry's own words. */
-  readonly standing: Standing;
-  readonly title: MarkedText;
+  readonly standing: EntryStatus;
+  readonly title: HighlightedText;
   /** How the entry begins, or the passage that matches the question best. */
-  readonly passage: MarkedText;
+  readonly passage: HighlightedText;
 }
 
 export interface EntryLink {
@@ -38,7 +38,7 @@ export interface EntryField {
 }
 
 /** A whole entry. All texts of others are in visible form. */
-export interface WholeEntry extends EntryLink {
+export interface EntryDetail extends EntryLink {
   readonly id: string;
   readonly origin: string;
   readonly client: string;
@@ -47,7 +47,7 @@ export interface WholeEntry extends EntryLink {
   /** End of the log. */
   readonly last: number;
   /** By the entry's own words. */
-  readonly standing: Standing;
+  readonly standing: EntryStatus;
   /** Of a decision, such as `Accepted`. */
   readonly status?: string | undefined;
   readonly fields: readonly EntryField[];
@@ -60,7 +60,7 @@ export interface WholeEntry extends EntryLink {
   readonly others: readonly EntryLink[];
 }
 
-export interface EntryQuestion {
+export interface EntryQuery {
   readonly q: string;
   readonly type?: EntryType | undefined;
   readonly project?: string | undefined;
@@ -72,7 +72,7 @@ export interface EntryQuestion {
 }
 
 export interface EntryList {
-  /** Entries that match; of a search, the best ones: {@link BEST} more than were asked for, if there are as many. */
+  /** Entries that match; of a search, the best ones: {@link MAX_SEARCH_RESULTS} more than were asked for, if there are as many. */
   readonly total: number;
   /** Entries that this reader may read. */
   readonly all: number;
@@ -81,14 +81,14 @@ export interface EntryList {
   readonly projects: readonly (readonly [string, number])[];
   readonly rows: readonly EntryRow[];
   /** The entry of the first row, which saves a request. */
-  readonly first?: WholeEntry | undefined;
+  readonly first?: EntryDetail | undefined;
   /** True while the hub is still reading its log, so that a search may miss entries. */
   readonly incomplete: boolean;
   /** The same, for older versions of the page. */
   readonly partial: boolean;
 }
 
-export const BEST = 48;
+export const MAX_SEARCH_RESULTS = 48;
 
 export interface ProjectRow {
   readonly project: string;
@@ -132,8 +132,8 @@ export interface SignedIn {
 }
 
 /** The hub takes a sample at this interval, and keeps one hour of them. */
-export const SAMPLE_MS = 15_000;
-export const SAMPLES = 240;
+export const SAMPLE_INTERVAL_MS = 15_000;
+export const MAX_SAMPLES = 240;
 
 export interface HubNode {
   readonly name: string;
@@ -169,7 +169,7 @@ export interface HubOverview {
    */
   readonly database?: string | undefined;
   readonly head: number;
-  /** When the newest sample was taken; the others follow in steps of {@link SAMPLE_MS}. */
+  /** When the newest sample was taken; the others follow in steps of {@link SAMPLE_INTERVAL_MS}. */
   readonly at: string;
   readonly nodes: readonly HubNode[];
   readonly problems: readonly string[];

@@ -1,12 +1,12 @@
 /** Decides which of a project's own entries need a second look, and why. Pure. */
-import { localDate } from '../markdown/draft';
-import { noteIn } from '../markdown/metadata-fields';
+import { formatLocalDate } from '../markdown/draft';
+import { getMetadataField } from '../markdown/metadata-fields';
 import type { EntryType, Flag } from '../entry/entry';
-import { flagText, oneLine } from '../entry/untrusted-text';
+import { formatFlag, toSingleLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
-import { standingOf } from '../entry/status';
-import { goneOf, type FileHistory, type GoneFile } from './missing-files';
-import { replacedIn } from './references';
+import { getEntryStatus } from '../entry/status';
+import { findMissingFiles, type FileHistory, type MissingFile } from './missing-files';
+import { findReplacedReferences } from './references';
 
 interface Named {
   readonly id: string;
@@ -15,7 +15,7 @@ interface Named {
   readonly origin?: string | undefined;
 }
 
-export interface Reviewed extends Named {
+export interface ReviewedEntry extends Named {
   readonly type: EntryType;
   readonly content: string;
   readonly state?: string | undefined;
@@ -26,7 +26,7 @@ export interface Reviewed extends Named {
 /** An entry that names another one in `**Replaces**`. */
 export type Replacement = Omit<Named, 'id'> & { readonly day: string };
 
-export interface Finding<E> {
+export interface ReviewFinding<E> {
   readonly entry: E;
   /** Worst first, in whole sentences. */
   readonly why: readonly string[];
@@ -36,7 +36,7 @@ export interface Finding<E> {
   readonly about?: string;
 }
 
-interface Facts<E> {
+interface ReviewContext<E> {
   readonly history: FileHistory | undefined;
   /** When the entry was written or last confirmed, if that is known; ms. */
   readonly since: (entry: E) => number | undefined;
@@ -48,13 +48,13 @@ interface Facts<E> {
 
 const OLD_TASK_DAYS = 183;
 
-const names = (files: readonly GoneFile[]): string =>
+const names = (files: readonly MissingFile[]): string =>
   files.map(({ path, to }) => (to === undefined ? path : `${path}, now ${to}`)).join('; ');
 
 const GONE = 'The code it names is gone';
 
 function codeReason(content: string, since: number, history: FileHistory): readonly (readonly [number, string])[] {
-  const gone = goneOf(content, since, history);
+  const gone = findMissingFiles(content, since, history);
   const lost = gone.filter(({ to }) => to === undefined);
   const [first] = lost.map(({ day }) => day).sort();
   if (first !== undefined) return [[1, `${GONE} since ${first}: ${names(lost)}.`]];
@@ -62,34 +62,37 @@ function codeReason(content: string, since: number, history: FileHistory): reado
 }
 
 /** Each reason with its weight; the lowest is the worst. */
-function reasons<E extends Reviewed>(entry: E, facts: Facts<E>): readonly (readonly [number, string])[] {
+function reasons<E extends ReviewedEntry>(entry: E, info: ReviewContext<E>): readonly (readonly [number, string])[] {
   const { type, content, flag } = entry;
-  const since = facts.since(entry);
-  const isOld = since !== undefined && facts.now.getTime() - since > OLD_TASK_DAYS * DAY_MS;
-  const confirmed = noteIn(content, 'confirmed') ?? '';
+  const since = info.since(entry);
+  const isOld = since !== undefined && info.now.getTime() - since > OLD_TASK_DAYS * DAY_MS;
+  const confirmed = getMetadataField(content, 'confirmed') ?? '';
   return [
-    ...(flag === undefined ? [] : [[0, `Flagged: ${flagText(flag)}.`] as const]),
-    ...facts
+    ...(flag === undefined ? [] : [[0, `Flagged: ${formatFlag(flag)}.`] as const]),
+    ...info
       .replacedBy(entry)
       .filter(({ origin, day }) => origin === undefined || day > confirmed)
       .map(({ origin, title, day }): readonly [number, string] =>
         origin === undefined
-          ? [0, `"${oneLine(title)}" replaces it since ${day}.`]
-          : [2, `${origin} has replaced it for itself on ${day}: "${oneLine(title)}".`],
+          ? [0, `"${toSingleLine(title)}" replaces it since ${day}.`]
+          : [2, `${origin} has replaced it for itself on ${day}: "${toSingleLine(title)}".`],
       ),
-    ...(since === undefined || facts.history === undefined ? [] : codeReason(content, since, facts.history)),
-    ...(type === 'task' && isOld ? [[4, `Open since ${localDate(new Date(since)).slice(0, 10)}.`] as const] : []),
+    ...(since === undefined || info.history === undefined ? [] : codeReason(content, since, info.history)),
+    ...(type === 'task' && isOld ? [[4, `Open since ${formatLocalDate(new Date(since)).slice(0, 10)}.`] as const] : []),
   ];
 }
 
 const UNSENT = [1, 'Others still read an older text. "ctx publish --changed" sends this one.'] as const;
 
 /** Worst first. Entries that are past or done are left out, unless others have not heard of that. */
-export function findingsOf<E extends Reviewed>(entries: readonly E[], facts: Facts<E>): readonly Finding<E>[] {
+export function computeFindings<E extends ReviewedEntry>(
+  entries: readonly E[],
+  info: ReviewContext<E>,
+): readonly ReviewFinding<E>[] {
   return entries
     .map((entry) => {
-      const isOver = standingOf(entry) === 'past' || entry.state === 'done' || entry.state === 'skipped';
-      const found = [...(isOver ? [] : reasons(entry, facts)), ...(facts.isUnsent(entry) ? [UNSENT] : [])];
+      const isOver = getEntryStatus(entry) === 'past' || entry.state === 'done' || entry.state === 'skipped';
+      const found = [...(isOver ? [] : reasons(entry, info)), ...(info.isUnsent(entry) ? [UNSENT] : [])];
       return { entry, found: found.toSorted(([a], [b]) => a - b) };
     })
     .filter(({ found }) => found.length > 0)
@@ -105,8 +108,9 @@ export function findingsOf<E extends Reviewed>(entries: readonly E[], facts: Fac
  * Finds what replaces an entry, whichever of its versions was meant.
  * @param versions of own entries, by any of their ids; see `readVersions`
  */
-export function replacements(
-  entries: readonly (Named & Pick<Reviewed, 'content' | 'superseded_by'> & { readonly date?: string | undefined })[],
+export function findReplacements(
+  entries: readonly (Named &
+    Pick<ReviewedEntry, 'content' | 'superseded_by'> & { readonly date?: string | undefined })[],
   project: string,
   versions?: ReadonlyMap<string, readonly { readonly id: string }[]>,
 ): (entry: Omit<Named, 'title'>) => readonly Replacement[] {
@@ -116,7 +120,7 @@ export function replacements(
     `${origin}/${(origin === project ? versions?.get(id)?.[0]?.id : newest.get(`${origin}/${id}`)) ?? id}`;
   for (const { title, content, origin, date = '', superseded_by } of entries) {
     if (superseded_by !== undefined || !content.includes('**Replaces')) continue;
-    for (const { origin: of = origin ?? project, id } of replacedIn(content)) {
+    for (const { origin: of = origin ?? project, id } of findReplacedReferences(content)) {
       const key = keyOf(of, id);
       found.set(key, [...(found.get(key) ?? []), { origin, title, day: date.slice(0, 10) }]);
     }

@@ -2,11 +2,11 @@
  * Whether the files that an entry names are still there, by the history of its repository. Quiet by default: a warning
  * that proves wrong is worse than none. Pure.
  */
-import { noteIn } from '../markdown/metadata-fields';
+import { getMetadataField } from '../markdown/metadata-fields';
 import { groupBy } from '../base/group-by';
 
 /** A file that was deleted or renamed, and does not exist now. */
-export interface GoneFile {
+export interface MissingFile {
   /** Path from the root of the repository, with `/`. */
   readonly path: string;
   /** `YYYY-MM-DD`. */
@@ -20,10 +20,10 @@ export interface GoneFile {
 /** Finds files by the end of their path, because people rarely write the whole path. */
 export class FileHistory {
   private readonly now: ReadonlyMap<string, readonly string[]>;
-  private readonly goneByName: ReadonlyMap<string, readonly GoneFile[]>;
+  private readonly goneByName: ReadonlyMap<string, readonly MissingFile[]>;
 
   /** @param gone newest first */
-  constructor(now: readonly string[], gone: readonly GoneFile[]) {
+  constructor(now: readonly string[], gone: readonly MissingFile[]) {
     this.now = groupBy(now, nameOf);
     this.goneByName = groupBy(gone, ({ path }) => nameOf(path));
   }
@@ -31,13 +31,13 @@ export class FileHistory {
   has = (path: string): boolean => (this.now.get(nameOf(path)) ?? []).some((each) => endsWith(each, path));
 
   /** The last file with this path, if there is none now, unless several could be meant. */
-  gone(path: string): GoneFile | undefined {
+  findMissing(path: string): MissingFile | undefined {
     const found = (this.goneByName.get(nameOf(path)) ?? []).filter((each) => isMeant(each.path, path));
     return new Set(found.map((each) => each.path)).size === 1 ? found[0] && this.lastOf(found[0]) : undefined;
   }
 
   /** A renamed file may be renamed again, or deleted. @param seen renames on two branches can form a circle */
-  private lastOf(file: GoneFile, seen: readonly GoneFile[] = []): GoneFile {
+  private lastOf(file: MissingFile, seen: readonly MissingFile[] = []): MissingFile {
     const { path, to = '' } = file;
     const next = this.goneByName.get(nameOf(to))?.find((each) => each.path === to && !seen.includes(each));
     return next === undefined || this.has(to) ? file : this.lastOf({ ...next, path }, [...seen, next]);
@@ -57,7 +57,7 @@ const LEAVES =
   /\b(?:remov|delet|drop|replac|migrat|renam|mov(?:e|ed|ing)\b|split|merg|eliminat|supersed|deprecat|retir|obsolet|legacy|former|previous|no longer|used to|instead of|old\b|consolidat|extract|inlin|rip)/i;
 
 /** Plans and notes are filed away when the work is done, and the entry still holds. */
-export const IS_TEXT = /\.(?:md|mdx|txt|rst|adoc|org)$/i;
+export const TEXT_FILE_PATTERN = /\.(?:md|mdx|txt|rst|adoc|org)$/i;
 
 /** Tells what happened then, which stays true whatever becomes of the code. */
 const STORY =
@@ -72,22 +72,22 @@ function named(content: string, pattern: RegExp): readonly string[] {
 
 /** Each once. */
 function filesIn(content: string): readonly string[] {
-  const about = (noteIn(content, 'about') ?? '').split(/[,\s]+/);
+  const about = (getMetadataField(content, 'about') ?? '').split(/[,\s]+/);
   const files = about.map((each) => each.replace(/^(?:\.\/)+|^`|`$/g, '')).filter((each) => each !== '');
-  return [...new Set([...files, ...named(content, PATH).filter((path) => !IS_TEXT.test(path))])];
+  return [...new Set([...files, ...named(content, PATH).filter((path) => !TEXT_FILE_PATTERN.test(path))])];
 }
 
 /** The last part of a name in a code span, such as `Cart.total()`, `@Cached` or `--max-items`. */
 const CODE = /`[-@]*(?:\w+(?:[.#]|::|->))*([A-Za-z_][\w-]{2,})(?:\([^`]*\))?`/g;
 
 /** Functions, classes and settings that an entry names. */
-export const codeIn = (content: string): readonly string[] => [...new Set(named(content, CODE))];
+export const extractCodeNames = (content: string): readonly string[] => [...new Set(named(content, CODE))];
 
 /** Files that the text names and that went later. @param since when it was written or last confirmed; ms */
-export function goneOf(content: string, since: number, history: FileHistory): readonly GoneFile[] {
+export function findMissingFiles(content: string, since: number, history: FileHistory): readonly MissingFile[] {
   const files = filesIn(content);
   const gone = files.flatMap((path) => {
-    const file = history.has(path) ? undefined : history.gone(path);
+    const file = history.has(path) ? undefined : history.findMissing(path);
     return file !== undefined && file.at > since ? [file] : [];
   });
   // While most of its code is there, the entry may well hold.

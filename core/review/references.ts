@@ -3,10 +3,10 @@
  * A reference has no title, because a copied title would outlive a retraction and reach users who may not read its
  * project. Version 0.1 wrote the title before the parenthesis; that form is still read. Pure.
  */
-import { noteIn } from '../markdown/metadata-fields';
-import { oneLine } from '../entry/untrusted-text';
+import { getMetadataField } from '../markdown/metadata-fields';
+import { toSingleLine } from '../entry/untrusted-text';
 
-export interface Reference {
+export interface EntryReference {
   /** Absent for an entry of the same project. */
   readonly origin?: string | undefined;
   readonly id: string;
@@ -20,25 +20,26 @@ const SUPERSEDED_BY = 'Superseded by ';
 /** Limits the lookups for one entry, whose text may be untrusted. */
 const MAX_RESOLVED = 10;
 
-export const referenceTo = ({ origin, id }: Reference): string => `(${origin === undefined ? '' : `${origin}/`}${id})`;
+export const formatReference = ({ origin, id }: EntryReference): string =>
+  `(${origin === undefined ? '' : `${origin}/`}${id})`;
 
-const referencesIn = (text: string, pattern: RegExp): Reference[] =>
+const referencesIn = (text: string, pattern: RegExp): EntryReference[] =>
   [...text.matchAll(pattern)].map(([, origin, id = '']) => ({ origin, id }));
 
 /** The entries that this content replaces. */
-export const replacedIn = (content: string): readonly Reference[] =>
-  referencesIn(noteIn(content, 'replaces') ?? '', ANY_REFERENCE);
+export const findReplacedReferences = (content: string): readonly EntryReference[] =>
+  referencesIn(getMetadataField(content, 'replaces') ?? '', ANY_REFERENCE);
 
 /** The field values that hold references. */
 function referenceTexts(content: string): readonly string[] {
-  const replaces = content.includes('**Replaces') ? noteIn(content, 'replaces') : undefined;
+  const replaces = content.includes('**Replaces') ? getMetadataField(content, 'replaces') : undefined;
   // An earlier status can remain below the current one.
   const statuses = content.match(/(?<=Superseded by )[^\r\n]+/g) ?? [];
   return replaces === undefined ? statuses : [replaces, ...statuses];
 }
 
 /** The references without a title, which {@link withTitles} can resolve. */
-export const bareReferences = (content: string): readonly Reference[] =>
+export const findUntitledReferences = (content: string): readonly EntryReference[] =>
   referenceTexts(content)
     .flatMap((text) => referencesIn(text, BARE_REFERENCE))
     .slice(0, MAX_RESOLVED);
@@ -47,22 +48,28 @@ export const bareReferences = (content: string): readonly Reference[] =>
  * Adds titles to the references, for display only.
  * @param titleOf returns `undefined` for an entry that the reader may not see
  */
-export function withTitles(content: string, titleOf: (reference: Reference) => string | undefined): string {
-  const titles = new Map(bareReferences(content).map((reference) => [referenceTo(reference), titleOf(reference)]));
+export function withTitles(content: string, titleOf: (reference: EntryReference) => string | undefined): string {
+  const titles = new Map(
+    findUntitledReferences(content).map((reference) => [formatReference(reference), titleOf(reference)]),
+  );
   if (titles.size === 0) return content;
   const resolve = (text: string): string =>
     text.replaceAll(BARE_REFERENCE, (reference) => {
       const title = titles.get(reference);
-      return title === undefined ? reference : `${oneLine(title)} ${reference}`;
+      return title === undefined ? reference : `${toSingleLine(title)} ${reference}`;
     });
   return content.replaceAll(/(?<=\*\*Replaces\*\*: |Superseded by )[^\r\n]+/g, resolve);
 }
 
-/** Every content for which {@link quotedKeys} finds something contains one of these. */
+/** Every content for which {@link findQuotedKeys} finds something contains one of these. */
 export const QUOTE_MARKERS: readonly string[] = ['**Replaces', SUPERSEDED_BY, '**Copied from'];
 
-/** The keys under which {@link quotedKeys} reports an entry. */
-export const keysOf = ({ origin, id, sequence }: Reference & { readonly sequence?: number | undefined }): string[] => [
+/** The keys under which {@link findQuotedKeys} reports an entry. */
+export const getQuoteKeys = ({
+  origin,
+  id,
+  sequence,
+}: EntryReference & { readonly sequence?: number | undefined }): string[] => [
   `${origin ?? ''}/${id}`,
   ...(sequence === undefined ? [] : [`${origin ?? ''} #${sequence}`]),
 ];
@@ -72,10 +79,10 @@ export const keysOf = ({ origin, id, sequence }: Reference & { readonly sequence
  * was copied into the project.
  * @param project the project of the content
  */
-export function quotedKeys(content: string, project: string): readonly string[] {
+export function findQuotedKeys(content: string, project: string): readonly string[] {
   const titled = referenceTexts(content).flatMap((text) =>
     referencesIn(text.replaceAll(BARE_REFERENCE, ''), ANY_REFERENCE),
   );
   const copied = content.match(/(?<=\*\*Copied from\*\*: )[a-z0-9][\w.-]* #\d+/g) ?? [];
-  return [...titled.flatMap(({ origin = project, id }) => keysOf({ origin, id })), ...copied];
+  return [...titled.flatMap(({ origin = project, id }) => getQuoteKeys({ origin, id })), ...copied];
 }

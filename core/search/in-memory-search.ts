@@ -1,26 +1,26 @@
 /** Scores entries for one question. Each text is read once. */
-import { type Question, termFinder } from './query';
+import { type Query, createTermFinder } from './query';
 import {
-  type Filter,
+  type SearchFilter,
   type Hit,
-  labelsOf,
-  NO_OTHERS,
-  type Others,
-  partsOf,
+  getSearchLabels,
+  EMPTY_CORPUS_STATS,
+  type CorpusStats,
+  splitSearchFields,
   rank,
   scoreEntries,
   type Searchable,
-  TELLING_FACTOR,
+  HEADLINE_BOOST,
 } from './rank';
 
 /** @param others what is known about entries that are not given, so that scores do not depend on the choice */
-export function searchAmong<E extends Searchable>(
-  question: Question,
+export function searchInMemory<E extends Searchable>(
+  question: Query,
   entries: readonly E[],
-  filter: Filter = {},
-  others: Others = NO_OTHERS,
+  filter: SearchFilter = {},
+  others: CorpusStats = EMPTY_CORPUS_STATS,
 ): Hit<E>[] {
-  const termsIn = termFinder(question.terms);
+  const termsIn = createTermFinder(question.terms);
   const postings = new Map(question.terms.map((term): [string, number[]] => [term, []]));
   const count = (place: number, text: string, times: number): void => {
     for (const term of termsIn(text)) {
@@ -30,10 +30,10 @@ export function searchAmong<E extends Searchable>(
     }
   };
   for (const [place, entry] of entries.entries()) {
-    const [telling, rest] = partsOf(entry.content);
-    count(place, telling, TELLING_FACTOR);
+    const [telling, rest] = splitSearchFields(entry.content);
+    count(place, telling, HEADLINE_BOOST);
     count(place, rest, 1);
-    count(place, labelsOf(entry), 1);
+    count(place, getSearchLabels(entry), 1);
   }
   const lengths = entries.map(({ content }) => content.length);
   const scores = scoreEntries([...postings.values()], lengths, others, filter.floor);

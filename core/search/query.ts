@@ -56,14 +56,14 @@ function stem(word: string): string {
 }
 
 /** The words of a text, unchanged. */
-export function wordsOf(text: string): readonly string[] {
+export function splitWords(text: string): readonly string[] {
   return (HAS_OTHERS.test(text) ? text.normalize('NFC').match(WORD) : text.match(PLAIN_WORD)) ?? [];
 }
 
 /** How much two texts have in common, from 0 to 1: the part of all their words that both have. */
-export function likeness(one: string, two: string): number {
-  const a = new Set(wordsOf(one.toLowerCase()));
-  const b = new Set(wordsOf(two.toLowerCase()));
+export function computeSimilarity(one: string, two: string): number {
+  const a = new Set(splitWords(one.toLowerCase()));
+  const b = new Set(splitWords(two.toLowerCase()));
   const shared = [...a].filter((word) => b.has(word)).length;
   return shared === 0 ? 0 : shared / (a.size + b.size - shared);
 }
@@ -98,14 +98,14 @@ function findTerms(word: string): readonly string[] {
 }
 
 /** A hub reads any number of entries. */
-const MOST_WORDS = 20_000;
+const MAX_WORDS = 20_000;
 const known = new Map<string, readonly string[]>();
 
 /** The terms that find a word. They are remembered, because most words occur again and again. */
-export function termsOf(word: string): readonly string[] {
+export function toSearchTerms(word: string): readonly string[] {
   let terms = known.get(word);
   if (terms !== undefined) return terms;
-  if (known.size >= MOST_WORDS) known.clear();
+  if (known.size >= MAX_WORDS) known.clear();
   known.set(word, (terms = findTerms(word)));
   return terms;
 }
@@ -114,10 +114,10 @@ export function termsOf(word: string): readonly string[] {
 export type TermFinder = (text: string) => readonly string[];
 
 /** Only words that may match are stemmed. */
-export function termFinder(terms: readonly string[]): TermFinder {
+export function createTermFinder(terms: readonly string[]): TermFinder {
   // A stem is the beginning of its word, except perhaps for its last letter. A long question must not make a long pattern.
-  const most = terms.length > 100 ? 1 : 8;
-  const starts = new Set(terms.map((term) => term.slice(0, Math.min(most, term.length - 1 || 1))));
+  const limit = terms.length > 100 ? 1 : 8;
+  const starts = new Set(terms.map((term) => term.slice(0, Math.min(limit, term.length - 1 || 1))));
   const letter = String.raw`[^\0-/:-@[-\x60{-\x7F${SIGNS}]`;
   const signs = [...starts].filter((start) => IS_ASCII.test(start)).concat(String.raw`[^\0-\x7F${SIGNS}]`);
   const around = new RegExp(`(?:${signs.join('|')})${letter}*(?<=(${letter}+))`, 'gi');
@@ -128,7 +128,7 @@ export function termFinder(terms: readonly string[]): TermFinder {
     for (let match = around.exec(text); match !== null; match = around.exec(text)) {
       const run = match[1] ?? '';
       let own = termsOfRun.get(run);
-      if (own === undefined) termsOfRun.set(run, (own = wordsOf(run).flatMap(termsOf)));
+      if (own === undefined) termsOfRun.set(run, (own = splitWords(run).flatMap(toSearchTerms)));
       for (const term of own) if (wanted.has(term)) found.push(term);
     }
     return found;
@@ -136,12 +136,12 @@ export function termFinder(terms: readonly string[]): TermFinder {
 }
 
 /** Cuts a text into parts: every second one is a word that the terms search for. */
-export function markedWords(text: string, terms: ReadonlySet<string>): readonly string[] {
+export function highlightTerms(text: string, terms: ReadonlySet<string>): readonly string[] {
   const normal = text.normalize('NFC');
   const parts: string[] = [];
   let end = 0;
   for (const { 0: word, index } of normal.matchAll(WORD)) {
-    if (!termsOf(word).some((term) => terms.has(term))) continue;
+    if (!toSearchTerms(word).some((term) => terms.has(term))) continue;
     parts.push(normal.slice(end, index), word);
     end = index + word.length;
   }
@@ -165,7 +165,7 @@ const STOP_WORDS: ReadonlySet<string> = new Set(
 const isStopWord = (word: string): boolean => STOP_WORDS.has(word.toLowerCase());
 
 /** A question in any words: the terms that it searches for, and the phrases that an entry must contain as written. */
-export interface Question {
+export interface Query {
   /** One of them is enough to make an entry a hit. No duplicates. */
   readonly terms: readonly string[];
   /** All of them must match. */
@@ -183,8 +183,8 @@ const TOPIC_TERMS = 30;
 /** A word in a name counts as much as this many words in the text. */
 const NAME_FACTOR = 10;
 
-function ask(text: string, phrases: readonly string[]): Question {
-  const words = wordsOf(text);
+function ask(text: string, phrases: readonly string[]): Query {
+  const words = splitWords(text);
   const telling = words.filter((word) => !isStopWord(word));
   return {
     // "to be or not to be" has only common words, so they count.
@@ -199,27 +199,27 @@ function ask(text: string, phrases: readonly string[]): Question {
 const QUOTED = /"[^"]*"|[“„][^“”„]*[“”]|«[^«»]*»|»[^«»]*«/g;
 
 /** @param text such as `how do we store dates "in UTC"`; the quoted part must occur as written */
-export function parseQuestion(text: string): Question {
+export function parseQuery(text: string): Query {
   const phrases = (text.match(QUOTED) ?? []).map((quoted) => quoted.slice(1, -1));
   return ask(text, phrases);
 }
 
 /** Every word must occur, even if only as a part of another one. */
-export const allWords = (text: string): Question => ask(text, text.split(/\s+/));
+export const parseAllWordsQuery = (text: string): Query => ask(text, text.split(/\s+/));
 
 /** The terms that occur most in a text, such as a change to code. @param names for example of the changed files */
-export function topicOf(names: readonly string[], text: string): Question {
+export function extractTopic(names: readonly string[], text: string): Query {
   const counts = new Map<string, number>();
   const count = (words: readonly string[], times: number): void => {
     for (const word of words) {
       if (isStopWord(word)) continue;
-      for (const term of new Set(termsOf(word))) {
+      for (const term of new Set(toSearchTerms(word))) {
         if (/\p{L}{2}/u.test(term)) counts.set(term, (counts.get(term) ?? 0) + times);
       }
     }
   };
-  for (const name of names) count(wordsOf(name), NAME_FACTOR);
-  count(wordsOf(text), 1);
-  const most = [...counts].toSorted(([, a], [, b]) => b - a).slice(0, TOPIC_TERMS);
-  return { terms: most.map(([term]) => term), phrases: [] };
+  for (const name of names) count(splitWords(name), NAME_FACTOR);
+  count(splitWords(text), 1);
+  const limit = [...counts].toSorted(([, a], [, b]) => b - a).slice(0, TOPIC_TERMS);
+  return { terms: limit.map(([term]) => term), phrases: [] };
 }

@@ -1,7 +1,7 @@
 /** Turns scores into an answer: which entries are shown, and in what order. Loads only as many entries as it needs. */
-import { type EntryType, type Flag, titleOf } from '../entry/entry';
-import { type Standing, standingOf } from '../entry/status';
-import { type Question, type TermFinder, wordsOf } from './query';
+import { type EntryType, type Flag, getTitle } from '../entry/entry';
+import { type EntryStatus, getEntryStatus } from '../entry/status';
+import { type Query, type TermFinder, splitWords } from './query';
 
 /** The members of an entry that a search uses. */
 export interface Searchable {
@@ -17,13 +17,13 @@ export interface Searchable {
   readonly tags?: readonly string[];
   /** Id of its newest version. */
   readonly superseded_by?: string | undefined;
-  /** If it is known; see `standingOf`. */
-  readonly standing?: Standing | undefined;
+  /** If it is known; see `getEntryStatus`. */
+  readonly standing?: EntryStatus | undefined;
   /** Present when somebody says that the entry is outdated or wrong. */
   readonly flag?: Flag | undefined;
 }
 
-export interface Filter {
+export interface SearchFilter {
   readonly types?: readonly EntryType[] | undefined;
   readonly project?: string | undefined;
   /** Only entries of these projects. */
@@ -54,17 +54,17 @@ export interface Candidate {
 /** In each turn of this many hits … */
 const TURN = 10;
 /** … a project gets at most this many, so that a busy one does not crowd out the others. */
-const MOST_OF_ONE = 4;
+const MAX_PER_PROJECT = 4;
 /** Each further hit of a project counts a little less, so that equal hits come from all projects. */
 const FURTHER_FACTOR = 0.95;
 /** Entries that no longer apply are still useful, but come after those that do. */
 const PAST_FACTOR = 0.5;
 
 /** The texts, besides its content, that find an entry. */
-export const labelsOf = ({ origin = '', section = '', tags = [] }: Searchable): string =>
+export const getSearchLabels = ({ origin = '', section = '', tags = [] }: Searchable): string =>
   [origin, section, ...tags].join(' ');
 
-function passes(entry: Searchable, phrases: readonly RegExp[], filter: Filter): boolean {
+function passes(entry: Searchable, phrases: readonly RegExp[], filter: SearchFilter): boolean {
   const { types, project, origins, since, superseded = false } = filter;
   if (types?.includes(entry.type) === false) return false;
   if (project !== undefined && entry.origin !== project) return false;
@@ -72,7 +72,7 @@ function passes(entry: Searchable, phrases: readonly RegExp[], filter: Filter): 
   if (since !== undefined && (entry.date ?? '') < since) return false;
   if (!superseded && entry.superseded_by !== undefined) return false;
   if (phrases.length === 0) return true;
-  const text = `${entry.content}\n${labelsOf(entry)}`;
+  const text = `${entry.content}\n${getSearchLabels(entry)}`;
   return phrases.every((phrase) => phrase.test(text));
 }
 
@@ -99,7 +99,7 @@ function nextOf<E>(lines: Iterable<Line<E>>, before: ReadonlyMap<string | undefi
   for (const line of lines) {
     const ofProject = before.get(line.origin) ?? 0;
     const first = line.loaded[line.gone];
-    if (first === undefined || ofProject >= MOST_OF_ONE) continue;
+    if (first === undefined || ofProject >= MAX_PER_PROJECT) continue;
     const score = first.score * FURTHER_FACTOR ** ofProject;
     if (score > (found?.score ?? -1)) found = { line, entry: first.entry, score };
   }
@@ -125,7 +125,7 @@ function* inOrder<E extends Searchable>(
       queue.pop();
       const entry = load(unread.place);
       if (entry === undefined) continue;
-      const past = standingOf(entry) === 'past' || entry.flag !== undefined;
+      const past = getEntryStatus(entry) === 'past' || entry.flag !== undefined;
       const key = `${past} ${entry.origin ?? ''}`;
       const line = lines.get(key) ?? { origin: entry.origin, loaded: [], gone: 0 };
       lines.set(key, line);
@@ -144,10 +144,10 @@ function* inOrder<E extends Searchable>(
 
 /** @param load called for as many candidates as it takes to fill the answer */
 export function rank<E extends Searchable>(
-  question: Question,
+  question: Query,
   candidates: readonly Candidate[],
   load: (place: number) => E | undefined,
-  filter: Filter,
+  filter: SearchFilter,
   termsIn: TermFinder,
 ): Hit<E>[] {
   const { limit = Infinity } = filter;
@@ -178,13 +178,13 @@ const B = 0.75;
 /** A few entries say little about which words are rare, so the weights assume at least this many. */
 const MIN_ENTRIES = 1_000;
 /** Each word of an entry's telling part counts twice. */
-export const TELLING_FACTOR = 2;
+export const HEADLINE_BOOST = 2;
 
 const QUESTIONS = /^\*\*Questions\*\*:.*$/m;
 
 /** What says the most about an entry, its title and the questions that it answers; and the rest of its content. */
-export function partsOf(content: string): readonly [telling: string, rest: string] {
-  const title = titleOf(content);
+export function splitSearchFields(content: string): readonly [telling: string, rest: string] {
+  const title = getTitle(content);
   const rest = content.slice(title.length);
   const questions = rest.includes('**Questions**') ? QUESTIONS.exec(rest)?.[0] : undefined;
   return questions === undefined ? [title, rest] : [`${title}\n${questions}`, rest.replace(questions, '')];
@@ -199,7 +199,7 @@ const FLOOR = 0.2;
 export type Postings = readonly number[];
 
 /** Entries that are not scored, but say how rare a term is. */
-export interface Others {
+export interface CorpusStats {
   readonly entries: number;
   /** Number of characters. */
   readonly length: number;
@@ -207,10 +207,10 @@ export interface Others {
   readonly holding: readonly number[];
 }
 
-export const NO_OTHERS: Others = { entries: 0, length: 0, holding: [] };
+export const EMPTY_CORPUS_STATS: CorpusStats = { entries: 0, length: 0, holding: [] };
 
 /** How much a term says that this many of all entries have. */
-export function weightOf(holding: number, entries: number): number {
+export function computeTermWeight(holding: number, entries: number): number {
   const all = Math.max(entries, MIN_ENTRIES);
   return Math.log(1 + (all - holding + 0.5) / (holding + 0.5));
 }
@@ -222,7 +222,7 @@ export function weightOf(holding: number, entries: number): number {
 export function scoreEntries(
   terms: readonly Postings[],
   lengths: readonly number[],
-  others: Others,
+  others: CorpusStats,
   floor = FLOOR,
 ): Map<number, number> {
   const entries = Math.max(lengths.length, others.entries);
@@ -233,7 +233,7 @@ export function scoreEntries(
   let asked = 0;
   for (const [term, postings] of terms.entries()) {
     const holding = Math.max(postings.length / 2, others.holding[term] ?? 0);
-    const weight = weightOf(holding, entries);
+    const weight = computeTermWeight(holding, entries);
     // An agent adds synonyms that nobody here uses. They say nothing about what is known, so they do not count.
     if (holding > 0) asked += weight;
     for (let at = 0; at < postings.length; at += 2) {
@@ -256,9 +256,9 @@ export function scoreEntries(
 const LINES_READ = 200;
 
 /** The line below the title that has the most of the terms, and the first such line. The title is shown anyway. */
-function matchingLine(content: string, { terms, phrases }: Question, termsIn: TermFinder): string {
+function matchingLine(content: string, { terms, phrases }: Query, termsIn: TermFinder): string {
   let best = '';
-  let most = -1;
+  let limit = -1;
   for (const line of content.split('\n', LINES_READ).slice(1)) {
     // Questions find an entry, but tell nothing about it.
     if (line.startsWith('**Questions')) continue;
@@ -266,7 +266,7 @@ function matchingLine(content: string, { terms, phrases }: Question, termsIn: Te
     // A phrase counts more than all terms together.
     const written = phrases.filter((phrase) => phrase.test(line)).length;
     const score = held + written * (terms.length + 1);
-    if (score > most && wordsOf(line).length > 0) [best, most] = [line.trim(), score];
+    if (score > limit && splitWords(line).length > 0) [best, limit] = [line.trim(), score];
   }
   return best;
 }

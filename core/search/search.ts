@@ -11,6 +11,22 @@
  * English endings, and rare ones count more (BM25). One project has at most 4 of the first 10 hits. Superseded versions
  * are left out, and decisions that say that they no longer apply rank lower.
  */
-export { allWords, markedWords, parseQuestion, type Question, termsOf, topicOf, wordsOf } from './query';
-export { type Filter, type Hit, NO_OTHERS, type Others, partsOf, type Searchable, weightOf } from './rank';
-export { searchAmong } from './in-memory-search';
+export {
+  parseAllWordsQuery,
+  highlightTerms,
+  parseQuery,
+  type Query,
+  toSearchTerms,
+  extractTopic,
+  splitWords,
+} from './query';
+export {
+  type SearchFilter,
+  type Hit,
+  EMPTY_CORPUS_STATS,
+  type CorpusStats,
+  splitSearchFields,
+  type Searchable,
+  computeTermWeight,
+} from './rank';
+export { searchInMemory } from './in-memory-search';

@@ -36,7 +36,7 @@ const ENTRY_FAULTS: ReadonlySet<ErrorCode> = new Set([
 const ENVELOPE_BYTES = 1024;
 
 /** The first entries, in order: as many as fit into one message, but at least one. */
-export function nextBatch(
+export function selectNextBatch(
   waiting: readonly PublishedEntry[],
   limits: Pick<HubLimits, 'batch_entries' | 'frame_bytes'>,
 ): readonly PublishedEntry[] {
@@ -47,7 +47,7 @@ export function nextBatch(
 }
 
 /** For an answer with a result per entry. An entry without a result stays in the outbox. */
-export function judgeResults(batch: readonly PublishedEntry[], results: readonly PublishResult[]): BatchOutcome {
+export function classifyResults(batch: readonly PublishedEntry[], results: readonly PublishResult[]): BatchOutcome {
   const byId = new Map(results.map((result) => [result.id, result]));
   const shared: SharedResult[] = [];
   const rejected: RejectedResult[] = [];
@@ -66,7 +66,7 @@ export function judgeResults(batch: readonly PublishedEntry[], results: readonly
   return { shared, rejected, next: kept ?? 'go on' };
 }
 
-export function judgeFailure(batch: readonly PublishedEntry[], error: HubError): BatchOutcome {
+export function classifyFailure(batch: readonly PublishedEntry[], error: HubError): BatchOutcome {
   const [entry, ...more] = batch;
   if (!ENTRY_FAULTS.has(error.code) || entry === undefined) return { shared: [], rejected: [], next: error };
   if (more.length > 0) return { shared: [], rejected: [], next: 'one by one' };

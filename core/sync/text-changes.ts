@@ -25,5 +25,5 @@ export function includesChange(before: string, after: string, text: string): boo
 }
 
 /** The number of terms that differ. */
-export const distance = (a: string, b: string): number =>
+export const countDifferingTerms = (a: string, b: string): number =>
   [...diffTerms(a, b).values()].reduce((sum, growth) => sum + Math.abs(growth), 0);

@@ -19,7 +19,7 @@ import { DIGEST_PATTERN } from '../protocol/log-line';
 import { MAX_META_VALUE_BYTES } from '../base/limits';
 
 /** Whether it follows every rule of PROTOCOL.md, "Entry". False for marks, unknown types, and texts taken back. */
-export function isShown(entry: StoredEntry): boolean {
+export function isValidEntry(entry: StoredEntry): boolean {
   const { content } = entry;
   if (!isEntryType(entry.type)) return false;
   const named = isEntryId(entry.id) && isProjectName(entry.origin) && isClientName(entry.client);
@@ -38,22 +38,22 @@ export function isShown(entry: StoredEntry): boolean {
 const isTakenBack = ({ content }: StoredEntry): boolean => content.trim() === '';
 
 /** A mark with its place in the log, and who says why. */
-export interface PlacedMark extends Mark {
+export interface SequencedMark extends Mark {
   readonly sequence: number;
   readonly client: string;
   readonly reason: string;
   readonly at: string;
 }
 
-export interface Intake {
+export interface IncomingBatch {
   readonly others: readonly StoredEntry[];
   readonly own: readonly StoredEntry[];
-  readonly marks: readonly PlacedMark[];
+  readonly marks: readonly SequencedMark[];
   /** Number of entries that break a rule, or have a type that this version does not know. */
   readonly skipped: number;
 }
 
-export interface IntakeRules {
+export interface IncomingRules {
   readonly origin: string;
   readonly types: readonly EntryType[];
   readonly origins?: readonly string[] | undefined;
@@ -62,20 +62,20 @@ export interface IntakeRules {
 }
 
 /** The hub filters too, except for a process that also keeps a journal: that one gets everything. */
-const isSubscribed = ({ type, origin, received_at }: StoredEntry, { types, origins, since }: IntakeRules): boolean =>
+const isSubscribed = ({ type, origin, received_at }: StoredEntry, { types, origins, since }: IncomingRules): boolean =>
   types.includes(type) && origins?.includes(origin) !== false && (since === undefined || received_at >= since);
 
 /** Sorts a batch, which may contain entries that are here already. */
-export function sortIntake(entries: readonly StoredEntry[], rules: IntakeRules): Intake {
+export function classifyIncoming(entries: readonly StoredEntry[], rules: IncomingRules): IncomingBatch {
   const others: StoredEntry[] = [];
   const own: StoredEntry[] = [];
-  const marks: PlacedMark[] = [];
+  const marks: SequencedMark[] = [];
   let skipped = 0;
   for (const entry of entries) {
     if (isMark(entry.mark)) {
       const { sequence, client, content: reason, received_at: at } = entry;
       marks.push({ ...entry.mark, sequence, client, reason, at });
-    } else if (!isShown(entry)) skipped += isTakenBack(entry) ? 0 : 1;
+    } else if (!isValidEntry(entry)) skipped += isTakenBack(entry) ? 0 : 1;
     else if (entry.origin === rules.origin) own.push(entry);
     else if (isSubscribed(entry, rules)) others.push(entry);
   }

@@ -1,6 +1,6 @@
 /** Compares queued versions with those on the hub, where readers get the one that arrives last. Pure. */
 import type { PublishedEntry } from '../entry/entry';
-import { chainsOf } from '../entry/version-chains';
+import { buildVersionChains } from '../entry/version-chains';
 
 export interface KnownVersion {
   readonly id: string;
@@ -11,7 +11,7 @@ export interface KnownVersion {
 
 export type HubVersion = PublishedEntry & { readonly sequence: number };
 
-export interface Overtaken {
+export interface VersionConflict {
   /** The hub has a newer version that these are not based on. `root` is the id of the first version. */
   readonly outdated: readonly { readonly entry: PublishedEntry; readonly newer: HubVersion; readonly root: string }[];
   /** These fill a gap below the newest version, after a restore. That version must be sent again after them. */
@@ -19,15 +19,15 @@ export interface Overtaken {
 }
 
 /** @param ledger adds the versions that the hub withholds or that were not read */
-export function findOvertaken(
+export function findVersionConflicts(
   queued: readonly PublishedEntry[],
   onHub: readonly HubVersion[],
   ledger: readonly KnownVersion[],
-): Overtaken {
+): VersionConflict {
   const stored = new Map(onHub.map((version) => [version.id, version]));
   const recorded = new Map(ledger.map((version) => [version.id, version]));
   const all = new Map([...ledger, ...onHub, ...queued].map((version) => [version.id, version]));
-  const chains = chainsOf(all.values());
+  const chains = buildVersionChains(all.values());
   const ancestry = (id: string): ReadonlySet<string> => {
     const ids = new Set([id]);
     // The set grows during this loop.
@@ -35,8 +35,8 @@ export function findOvertaken(
     return ids;
   };
 
-  const outdated = new Map<string, Overtaken['outdated'][number]>();
-  const gaps = new Map<unknown, Overtaken['gaps'][number]>();
+  const outdated = new Map<string, VersionConflict['outdated'][number]>();
+  const gaps = new Map<unknown, VersionConflict['gaps'][number]>();
   for (const entry of queued.filter(({ id }) => !stored.has(id))) {
     const chain = chains.get(entry.id) ?? [];
     const bases = ancestry(entry.id);

@@ -1,11 +1,11 @@
 /** Sets up AI agents: the setup command, the first-run prompts and the MCP server provider. */
 import * as vscode from 'vscode';
-import { plural } from '../../core/base/units';
+import { pluralize } from '../../core/base/units';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
-import type { Projects } from '../project/projects';
-import { inform, offer, tick } from '../common/vscode-helpers';
-import { messageOf } from '../../core/base/errors';
+import type { WorkspaceProjects } from '../project/projects';
+import { showInfo, createAction, showSuccess } from '../common/vscode-helpers';
+import { getErrorMessage } from '../../core/base/errors';
 import type { App } from './app';
 import { findImportable } from './import-entries';
 
@@ -29,13 +29,13 @@ const namesOf = (files: readonly string[]): string =>
 export async function setUpAgents(app: App, project: Project): Promise<void> {
   const { changed, next } = await install(app, project);
   if (next !== null) {
-    void inform(`Agents outside VS Code can't run ctx yet. ${next}`, {
+    void showInfo(`Agents outside VS Code can't run ctx yet. ${next}`, {
       title: 'Copy',
       run: () => vscode.env.clipboard.writeText(next.replace(/^[^:]+: /, '')),
     });
   }
   const { name } = project;
-  tick(
+  showSuccess(
     changed.length === 0
       ? `AI agents are already set up for ${name}`
       : `AI agents set up for ${name}: ${namesOf(changed)}`,
@@ -43,7 +43,7 @@ export async function setUpAgents(app: App, project: Project): Promise<void> {
 }
 
 /** Offers, once per project, to import existing ADRs and rules and to set up AI agents. */
-export async function firstOffers(app: App, project: Project): Promise<void> {
+export async function showFirstRunOffers(app: App, project: Project): Promise<void> {
   const { globalState } = app.context;
   const asked = globalState.get<readonly string[]>(ASKED, []);
   if (project.connection === undefined || asked.includes(project.id)) return;
@@ -51,17 +51,17 @@ export async function firstOffers(app: App, project: Project): Promise<void> {
   try {
     const count = (await findImportable(app, project)).length;
     if (count > 0) {
-      const found = plural(count, 'decision or rule', 'decisions and rules');
+      const found = pluralize(count, 'decision or rule', 'decisions and rules');
       const message = `${project.name} has ${found} that you can import and share.`;
-      void inform(message, offer('Import…', 'ctxHub.importEntries'));
+      void showInfo(message, createAction('Import…', 'ctxHub.importEntries'));
     }
     const { changed } = await install(app, project, '--dry-run');
     if (changed.length === 0) return;
     const question = 'Let AI agents in this project search entries from other projects?';
-    const setUp = offer('Set Up AI Agents', 'ctxHub.setUpAgents', project.id);
-    await inform(`${question} This changes ${namesOf(changed)}.`, setUp);
+    const setUp = createAction('Set Up AI Agents', 'ctxHub.setUpAgents', project.id);
+    await showInfo(`${question} This changes ${namesOf(changed)}.`, setUp);
   } catch (error) {
-    app.log.error(`${project.name}: first-run checks failed: ${messageOf(error)}`);
+    app.log.error(`${project.name}: first-run checks failed: ${getErrorMessage(error)}`);
   }
 }
 
@@ -73,7 +73,7 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
   private roots = '';
 
   constructor(
-    private readonly projects: Projects,
+    private readonly projects: WorkspaceProjects,
     private readonly hub: HubService,
   ) {}
 
@@ -102,7 +102,7 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
   }
 
   /** The projects that get a server. Empty in Restricted Mode. */
-  private get served(): Projects['all'] {
+  private get served(): WorkspaceProjects['all'] {
     return vscode.workspace.isTrusted ? this.projects.all.filter(({ status }) => status.kind !== 'noContext') : [];
   }
 }

@@ -5,14 +5,14 @@ import type { FeedController } from '../feed/feed-controller';
 import type { FeedView } from '../feed/feed-view';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
-import type { Projects } from '../project/projects';
-import { WAYS_TO_CONNECT, type Sharing } from '../share/sharing';
-import { inform } from '../common/vscode-helpers';
+import type { WorkspaceProjects } from '../project/projects';
+import { CONNECT_ACTIONS, type Sharing } from '../share/sharing';
+import { showInfo } from '../common/vscode-helpers';
 
 export interface App {
   readonly context: vscode.ExtensionContext;
   readonly log: vscode.LogOutputChannel;
-  readonly projects: Projects;
+  readonly projects: WorkspaceProjects;
   readonly view: FeedView;
   readonly feed: FeedController;
   readonly hub: HubService;
@@ -23,10 +23,10 @@ export interface App {
 async function chooseProject({ projects }: App): Promise<Project | undefined> {
   if (projects.all.length === 0) {
     const run = (): unknown => vscode.commands.executeCommand('vscode.openFolder');
-    await inform('Open a project folder first.', { title: 'Open Folder', run });
+    await showInfo('Open a project folder first.', { title: 'Open Folder', run });
     return undefined;
   }
-  if (projects.inFront !== undefined || projects.all.length === 1) return projects.current;
+  if (projects.active !== undefined || projects.all.length === 1) return projects.current;
   const items = projects.all.map((project) => ({ label: project.name, description: project.paths.root, project }));
   return (await vscode.window.showQuickPick(items, { placeHolder: 'Select a project' }))?.project;
 }
@@ -51,7 +51,7 @@ export async function requireTrust(): Promise<boolean> {
 }
 
 /** Returns a trusted project, creating its `.context` folder if needed. */
-export async function requireProject(app: App): Promise<Project | undefined> {
+export async function requireTrustedProject(app: App): Promise<Project | undefined> {
   const project = (await requireTrust()) ? await chooseProject(app) : undefined;
   if (project?.status.kind === 'noContext') {
     await createContextFiles(project.paths);
@@ -64,6 +64,6 @@ export async function requireProject(app: App): Promise<Project | undefined> {
 export async function requireConnected(app: App): Promise<Project | undefined> {
   const project = (await requireTrust()) ? await chooseProject(app) : undefined;
   if (project === undefined || project.connection !== undefined) return project;
-  void inform(`${project.name} is not connected to a hub.`, ...WAYS_TO_CONNECT);
+  void showInfo(`${project.name} is not connected to a hub.`, ...CONNECT_ACTIONS);
   return undefined;
 }

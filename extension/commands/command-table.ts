@@ -2,37 +2,37 @@
 import type { EntryType } from '../../core/entry/entry';
 import { SHOW_ALL } from '../feed/feed-groups';
 import type { Project } from '../project/project';
-import type { Handler } from '../common/vscode-helpers';
-import { givenValues } from '../common/field-prompts';
+import type { CommandHandler } from '../common/vscode-helpers';
+import { parseFieldArguments } from '../common/field-prompts';
 import { setUpAgents } from './agents';
-import { type App, requireConnected, requireProject } from './app';
-import { connectToHub, connectToLocalHub, followInvitation } from './connect';
+import { type App, requireConnected, requireTrustedProject } from './app';
+import { connectToRemoteHub, connectToLocalHub, followInvitation } from './connect';
 import * as feed from './feed-commands';
 import * as hub from './hub-commands';
-import { importEntries } from './import-entries';
+import { runImport } from './import-entries';
 import { showMenu } from './status-menu';
-import { search } from './search';
+import { showSearch } from './search';
 import * as share from './share-commands';
 
 type InProject = (app: App, project: Project) => unknown;
 
-export function commandTable(app: App): Readonly<Record<`ctxHub.${string}`, Handler>> {
+export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`, CommandHandler>> {
   const withProject =
-    (find: typeof requireProject, run: InProject): Handler =>
+    (find: typeof requireTrustedProject, run: InProject): CommandHandler =>
     async () => {
       const project = await find(app);
       return project && run(app, project);
     };
-  const inProject = (run: InProject): Handler => withProject(requireProject, run);
-  const connected = (run: InProject): Handler => withProject(requireConnected, run);
+  const inProject = (run: InProject): CommandHandler => withProject(requireTrustedProject, run);
+  const connected = (run: InProject): CommandHandler => withProject(requireConnected, run);
   const entryOf =
-    (type: EntryType): Handler =>
+    (type: EntryType): CommandHandler =>
     (args) =>
-      share.create(app, type, givenValues(type, args));
+      share.createEntry(app, type, parseFieldArguments(type, args));
   const onRow =
-    (run: (app: App, row: feed.Row) => unknown): Handler =>
+    (run: (app: App, row: feed.SelectedRow) => unknown): CommandHandler =>
     async (argument) => {
-      const row = await feed.rowOf(app, argument);
+      const row = await feed.resolveRow(app, argument);
       return row && run(app, row);
     };
   return {
@@ -44,15 +44,15 @@ export function commandTable(app: App): Readonly<Record<`ctxHub.${string}`, Hand
     'ctxHub.shareEntry': (location) => share.shareExisting(app, location),
     'ctxHub.publishChanged': connected(share.shareChanges),
     'ctxHub.publishPending': connected(hub.publishPending),
-    'ctxHub.importEntries': inProject(importEntries),
-    'ctxHub.searchEntries': () => search(app),
+    'ctxHub.importEntries': inProject(runImport),
+    'ctxHub.searchEntries': () => showSearch(app),
     'ctxHub.startSharing': inProject(connectToLocalHub),
     // An invite link passes its invite code as the argument.
     'ctxHub.connect': (invitation) =>
-      typeof invitation === 'string' ? followInvitation(app, invitation) : inProject(connectToHub)(),
-    'ctxHub.startLocalHub': () => hub.startLocalHub(app),
-    'ctxHub.stopLocalHub': () => hub.stopLocalHub(app),
-    'ctxHub.openHubPage': connected(hub.openHubPage),
+      typeof invitation === 'string' ? followInvitation(app, invitation) : inProject(connectToRemoteHub)(),
+    'ctxHub.startLocalHub': () => hub.startLocalHubCommand(app),
+    'ctxHub.stopLocalHub': () => hub.stopLocalHubCommand(app),
+    'ctxHub.openHubPage': connected(hub.openWebUi),
     'ctxHub.chooseSubscriptions': connected(hub.chooseSubscriptions),
     'ctxHub.setUpAgents': (root) => {
       const project = typeof root === 'string' ? app.projects.byId(root) : undefined;
@@ -69,7 +69,7 @@ export function commandTable(app: App): Readonly<Record<`ctxHub.${string}`, Hand
     'ctxHub.feed.copyIntoProject': onRow(feed.copyIntoProject),
     'ctxHub.feed.copyEntry': onRow(feed.copyEntry),
     'ctxHub.feed.markOutdated': onRow(feed.markOutdated),
-    'ctxHub.feed.takeBack': onRow(feed.takeBack),
+    'ctxHub.feed.takeBack': onRow(feed.retractFromFeed),
     'ctxHub.feed.markRead': onRow((_, { entry }) => app.feed.markRead(entry)),
     'ctxHub.feed.loadMore': (group) => app.view.loadMore(String(group)),
     'ctxHub.feed.hideProject': (group) => feed.hideProject(app, group),

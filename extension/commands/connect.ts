@@ -1,29 +1,29 @@
 /** Connects a project to the local hub, or to a remote hub using an invitation or the admin token. */
 import * as vscode from 'vscode';
-import { clientOfFolder, defaultNames } from '../../core/client/state/connection-file';
-import { waitingElsewhere } from '../../core/client/setup/moved-project';
-import { describeInvitation, join } from '../../core/client/setup/join';
-import { type JoinedHub, joinedHubs } from '../../core/client/state/joined-hubs';
+import { buildFolderClientName, getDefaultNames } from '../../core/client/state/connection-file';
+import { findOrphanedOutboxes } from '../../core/client/setup/moved-project';
+import { describeInvitation, joinWithInvitation } from '../../core/client/setup/join';
+import { type JoinedHub, readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { Outbox } from '../../core/client/publish/outbox';
 import {
-  connectionBefore,
-  register,
-  type Registered,
-  registerJoined,
+  readPreviousConnection,
+  registerWithAdminToken,
+  type RegistrationResult,
+  registerWithJoinedHub,
   type Registration,
 } from '../../core/client/setup/registration';
-import { isProjectName, titleOf } from '../../core/entry/entry';
-import { HubError, messageOf } from '../../core/base/errors';
+import { isProjectName, getTitle } from '../../core/entry/entry';
+import { HubError, getErrorMessage } from '../../core/base/errors';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import { parseInvitation } from '../../core/protocol/invitation';
 import type { Project } from '../project/project';
-import { confirm, inform, setting, tick } from '../common/vscode-helpers';
-import { oneLine } from '../common/safe-text';
-import { type App, requireProject, requireTrust } from './app';
+import { showConfirmation, showInfo, getSetting, showSuccess } from '../common/vscode-helpers';
+import { toMessageText } from '../common/safe-text';
+import { type App, requireTrustedProject, requireTrust } from './app';
 
 const { env } = process;
 
-type Register = (name?: string) => Promise<Registered>;
+type Register = (name?: string) => Promise<RegistrationResult>;
 
 /** @param customName overrides the default project name */
 async function connect(app: App, project: Project, registerAs: Register, customName?: string): Promise<void> {
@@ -33,11 +33,11 @@ async function connect(app: App, project: Project, registerAs: Register, customN
   await app.sharing.nameHub(project, address);
   await project.refresh();
   app.log.info(`${project.name}: connected to ${address} as ${name}`);
-  if (previous === undefined || previous.hubId === hubId) tick(`${name} is connected to ${address}`);
-  else void inform(`${name} now shares with ${address}. Entries already shared with ${previous.address} stay there.`);
+  if (previous === undefined || previous.hubId === hubId) showSuccess(`${name} is connected to ${address}`);
+  else void showInfo(`${name} now shares with ${address}. Entries already shared with ${previous.address} stay there.`);
   if (taken !== undefined) {
     const { by, free } = taken;
-    void inform(`Another repository, shared by ${by.join(', ')}, is also named ${name}.`, {
+    void showInfo(`Another repository, shared by ${by.join(', ')}, is also named ${name}.`, {
       title: `Rename to ${free}`,
       run: () => connect(app, project, registerAs, free),
     });
@@ -47,14 +47,14 @@ async function connect(app: App, project: Project, registerAs: Register, customN
 
 const connectWith = (app: App, project: Project, registration: Registration): Promise<void> =>
   connect(app, project, (name = registration.project) =>
-    register(project.paths, env, { ...registration, project: name }),
+    registerWithAdminToken(project.paths, env, { ...registration, project: name }),
   );
 
 /** Connects a project using this machine's existing hub credentials, so no token prompt is needed. */
 const connectJoined = (app: App, project: Project, hub: JoinedHub): Promise<void> =>
   connect(app, project, async (customName) => {
     const name = customName ?? (await namesOf(project)).project;
-    return registerJoined(project.paths, env, hub, { project: name });
+    return registerWithJoinedHub(project.paths, env, hub, { project: name });
   });
 
 /**
@@ -67,29 +67,33 @@ async function joinHub(text: string): Promise<JoinedHub | undefined> {
   const invitation = parseInvitation(text);
   const { addresses, joined } = await describeInvitation(invitation, env);
   // Show every address: the client joins through the first one that presents the expected hub key.
-  const addressList = oneLine(addresses.join(', '));
+  const addressList = toMessageText(addresses.join(', '));
   const detail =
     joined === undefined
       ? 'Continue only if you trust the person who invited you. Everyone on that hub can read the entries you share.'
       : `This machine has already joined this hub as ${joined.client}.`;
-  if (!(await confirm(`Join the hub at ${addressList}?`, detail, 'Join'))) return undefined;
+  if (!(await showConfirmation(`Join the hub at ${addressList}?`, detail, 'Join'))) return undefined;
   const progress = { location: vscode.ProgressLocation.Window, title: `Joining ${addressList}` };
-  const hub = await vscode.window.withProgress(progress, () => join(invitation, { env }));
-  tick(`Joined ${oneLine(hub.addresses[0] ?? '')} as ${hub.client}`);
+  const hub = await vscode.window.withProgress(progress, () => joinWithInvitation(invitation, { env }));
+  showSuccess(`Joined ${toMessageText(hub.addresses[0] ?? '')} as ${hub.client}`);
   return hub;
 }
 
 export async function followInvitation(app: App, invitation: string): Promise<void> {
   const hub = (await requireTrust()) ? await joinHub(invitation) : undefined;
-  const project = hub === undefined || app.projects.all.length === 0 ? undefined : await requireProject(app);
+  const project = hub === undefined || app.projects.all.length === 0 ? undefined : await requireTrustedProject(app);
   if (hub !== undefined && project !== undefined) await connectJoined(app, project, hub);
 }
 
 /** Offers to share entries queued under a previous user key, which happens when a container is rebuilt. */
 async function offerOrphanedEntries(project: Project, origin: string): Promise<void> {
-  const orphaned = (await waitingElsewhere(project.folder, origin)).flatMap(({ entries }) => entries);
+  const orphaned = (await findOrphanedOutboxes(project.folder, origin)).flatMap(({ entries }) => entries);
   if (orphaned.length === 0) return;
-  const items = orphaned.map((entry) => ({ label: oneLine(titleOf(entry.content)), description: entry.type, entry }));
+  const items = orphaned.map((entry) => ({
+    label: toMessageText(getTitle(entry.content)),
+    description: entry.type,
+    entry,
+  }));
   const title = 'These entries were queued by a previous connection or another user. Share them now?';
   const picked = (await vscode.window.showQuickPick(items, { title, canPickMany: true })) ?? [];
   if (picked.length === 0) return;
@@ -99,15 +103,15 @@ async function offerOrphanedEntries(project: Project, origin: string): Promise<v
 
 /** The default project and client names for a connection. */
 async function namesOf({ paths }: Project): Promise<Omit<Registration, 'address' | 'adminToken'>> {
-  const [previous, defaults] = [await connectionBefore(paths, env), await defaultNames(paths, env)];
+  const [previous, defaults] = [await readPreviousConnection(paths, env), await getDefaultNames(paths, env)];
   const { project, client } = previous ?? defaults;
-  return { project, client, otherClient: clientOfFolder(defaults.client, paths) };
+  return { project, client, otherClient: buildFolderClientName(defaults.client, paths) };
 }
 
 export async function connectToLocalHub(app: App, project: Project): Promise<void> {
   const { connection } = project;
   if (connection !== undefined) {
-    tick(`${connection.project} is already connected to ${connection.address}`);
+    showSuccess(`${connection.project} is already connected to ${connection.address}`);
     return;
   }
   const { address } = await app.hub.start();
@@ -128,7 +132,7 @@ function addressProblem(text: string): string | undefined {
     else parseHubAddress(text);
     return undefined;
   } catch (error) {
-    return messageOf(error);
+    return getErrorMessage(error);
   }
 }
 
@@ -147,15 +151,15 @@ async function withToken(connectIt: (token: string) => Promise<void>): Promise<v
     } catch (error) {
       // The user may have another token.
       if (!(error instanceof HubError) || !['unauthenticated', 'forbidden'].includes(error.code)) throw error;
-      prompt = `${oneLine(error.message)} Try another token.`;
+      prompt = `${toMessageText(error.message)} Try another token.`;
     }
   }
 }
 
 /** Prompts for an invitation or address, then for the admin token if this machine hasn't joined the hub. */
-export async function connectToHub(app: App, project: Project): Promise<void> {
-  const joined = await joinedHubs(env);
-  const defaultAddress = joined[0]?.addresses[0] ?? setting('ctxHub.connection.defaultAddress');
+export async function connectToRemoteHub(app: App, project: Project): Promise<void> {
+  const joined = await readJoinedHubs(env);
+  const defaultAddress = joined[0]?.addresses[0] ?? getSetting('ctxHub.connection.defaultAddress');
   const typed = await ask(1, {
     prompt: 'Paste your invitation, or enter the hub address (host or host:port)',
     value: project.connection?.address ?? defaultAddress,

@@ -3,51 +3,62 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { flagEntry, retractEntry } from '../../core/client/retract/flag-and-retract';
 import { ENTRY_TYPES, type FlaggedEntry } from '../../core/entry/entry';
-import { typeFacts } from '../../core/entry/entry-types';
-import { plainTitle } from '../../core/entry/untrusted-text';
-import { entryAddress, entryUri, findEntry, showEntry, showOwnEntry, tabOf } from '../feed/entry-document-provider';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import {
+  parseEntryUri,
+  entryUri,
+  findEntry,
+  showEntry,
+  showLocalEntry,
+  findTab,
+} from '../feed/entry-document-provider';
 import { type Arrangement, SHOW_ALL } from '../feed/feed-groups';
 import { toFeedEntry } from '../feed/feed-model';
 import type { EntryNode } from '../feed/feed-view';
 import { copyLocally } from '../share/local-entry';
-import { confirm, inform, tick } from '../common/vscode-helpers';
-import { type App, requireProject, requireTrust } from './app';
+import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
+import { type App, requireTrustedProject, requireTrust } from './app';
 
-export type Row = EntryNode;
+export type SelectedRow = EntryNode;
 
 /** Resolves a command's target row from the menu argument, the open entry document or the current selection. */
-export async function rowOf(app: App, argument: unknown): Promise<Row | undefined> {
-  const address = argument instanceof vscode.Uri ? entryAddress(argument) : undefined;
+export async function resolveRow(app: App, argument: unknown): Promise<SelectedRow | undefined> {
+  const address = argument instanceof vscode.Uri ? parseEntryUri(argument) : undefined;
   if (address !== undefined) {
     const found = await findEntry(app.projects, address);
     return found && { kind: 'entry', entry: toFeedEntry(found), source: address.source, unread: false };
   }
   const isRow = typeof argument === 'object' && argument !== null && 'kind' in argument && argument.kind === 'entry';
-  return isRow ? (argument as Row) : app.view.selected;
+  return isRow ? (argument as SelectedRow) : app.view.selected;
 }
 
-export async function openEntry(app: App, { source, entry }: Row): Promise<void> {
-  if (entry.own !== undefined) return showOwnEntry(entry.own);
+export async function openEntry(app: App, { source, entry }: SelectedRow): Promise<void> {
+  if (entry.own !== undefined) return showLocalEntry(entry.own);
   await showEntry(entryUri(source, entry));
   app.feed.markRead(entry);
 }
 
-async function withText(app: App, { source, entry }: Row, use: (found: FlaggedEntry) => unknown): Promise<unknown> {
+async function withText(
+  app: App,
+  { source, entry }: SelectedRow,
+  use: (found: FlaggedEntry) => unknown,
+): Promise<unknown> {
   const found = await findEntry(app.projects, { ...entry, source });
-  return found === undefined ? inform('This entry is no longer available.') : use(found);
+  return found === undefined ? showInfo('This entry is no longer available.') : use(found);
 }
 
-export const copyEntry = (app: App, row: Row): Promise<unknown> =>
+export const copyEntry = (app: App, row: SelectedRow): Promise<unknown> =>
   withText(app, row, async ({ content }) => {
     await vscode.env.clipboard.writeText(content);
-    tick('Copied');
+    showSuccess('Copied');
   });
 
-export const copyIntoProject = (app: App, row: Row): Promise<unknown> =>
+export const copyIntoProject = (app: App, row: SelectedRow): Promise<unknown> =>
   withText(app, row, async (entry) => {
-    const project = await requireProject(app);
+    const project = await requireTrustedProject(app);
     const file = project && (await copyLocally(project, entry, confirmCopy));
-    if (file !== undefined) tick(`Copied into ${vscode.workspace.asRelativePath(file)}`);
+    if (file !== undefined) showSuccess(`Copied into ${vscode.workspace.asRelativePath(file)}`);
   });
 
 /** URI scheme for the preview shown before an entry is copied. */
@@ -71,19 +82,19 @@ async function confirmCopy(text: string, file: string): Promise<boolean> {
     const options = { placeHolder, ignoreFocusOut: true };
     return (await vscode.window.showQuickPick([`Copy into ${name}`], options)) !== undefined;
   } finally {
-    const tab = tabOf(uri);
+    const tab = findTab(uri);
     if (tab !== undefined) await vscode.window.tabGroups.close(tab);
     provider.dispose();
   }
 }
 
 /** Retracts an entry after confirmation, because the hub cannot restore the text. */
-export async function takeBack(app: App, { source, entry }: Row): Promise<void> {
+export async function retractFromFeed(app: App, { source, entry }: SelectedRow): Promise<void> {
   const project = app.projects.byId(source);
   if (project === undefined || entry.own === undefined || !(await requireTrust())) return;
   const detail =
     'The text will be deleted from the hub and other projects. Your local copy is kept. If it contains a secret, rotate the secret first: someone may already have read it.';
-  if (!(await confirm(`Retract "${plainTitle(entry.title)}"?`, detail, 'Retract'))) return;
+  if (!(await showConfirmation(`Retract "${toPlainTitle(entry.title)}"?`, detail, 'Retract'))) return;
   const { others, files, copies } = await retractEntry(project.paths.root, entry.id, { env: process.env });
   await project.refreshShares();
   const kept = files.length === 0 ? '' : ` It is still in ${files.join(', ')}.`;
@@ -97,24 +108,24 @@ export async function takeBack(app: App, { source, entry }: Row): Promise<void> 
   const done = `Entry retracted. Backups, journals and Git history may still contain the text.${kept}${quoted}`;
   const remaining = `Versions shared by other users remain (${others.length}). Only their authors or an operator can remove them.`;
   const page = vscode.Uri.joinPath(app.context.extensionUri, 'docs', 'secret-shared.md');
-  void inform(others.length === 0 ? done : `${done} ${remaining}`, {
+  void showInfo(others.length === 0 ? done : `${done} ${remaining}`, {
     title: 'What If It Contained a Secret?',
     run: () => vscode.commands.executeCommand('markdown.showPreview', page),
   });
 }
 
 /** Flags an entry as outdated. Readers see the flag next to the entry, and search ranks it lower. */
-export async function markOutdated(app: App, { source, entry }: Row): Promise<void> {
+export async function markOutdated(app: App, { source, entry }: SelectedRow): Promise<void> {
   const project = app.projects.byId(source);
   if (project === undefined || !(await requireTrust())) return;
   const reason = await vscode.window.showInputBox({
-    title: `Mark as Outdated: ${plainTitle(entry.title, 60)}`,
+    title: `Mark as Outdated: ${toPlainTitle(entry.title, 60)}`,
     prompt: 'What changed? Everyone who can read the entry will see this note. (optional)',
     ignoreFocusOut: true,
   });
   if (reason === undefined) return;
   await flagEntry(project.paths.root, entry, 'outdated', reason.trim(), { env: process.env });
-  tick('Marked as outdated');
+  showSuccess('Marked as outdated');
 }
 
 interface FilterItem extends vscode.QuickPickItem {
@@ -132,7 +143,7 @@ export async function filterFeed({ view, feed }: App): Promise<void> {
     choice('Unread only', unreadOnly, () => ({ unreadOnly: true })),
     separator('Types'),
     ...ENTRY_TYPES.map((type) =>
-      choice(typeFacts(type).plural, types.includes(type), (to) => ({ types: [...to.types, type] })),
+      choice(getTypeInfo(type).plural, types.includes(type), (to) => ({ types: [...to.types, type] })),
     ),
     // List hidden projects first, because the project list can be long.
     ...(hidden.length === 0 ? [] : [separator('Hidden projects')]),

@@ -6,46 +6,46 @@ import os from 'node:os';
 import * as vscode from 'vscode';
 import { replaceConnection } from '../../core/client/cache/cache-lifecycle';
 import { requireConnection } from '../../core/client/state/connection-file';
-import { pageLink, signInLink } from '../../core/client/setup/web-ui-link';
+import { createWebUiLink, buildSignInLink } from '../../core/client/setup/web-ui-link';
 import { shareEntries } from '../../core/client/publish/share';
 import { ENTRY_TYPES } from '../../core/entry/entry';
-import { typeFacts } from '../../core/entry/entry-types';
-import { plural } from '../../core/base/units';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { pluralize } from '../../core/base/units';
 import type { Project } from '../project/project';
-import { factsOf } from '../project/status-bar';
-import { confirm, inform, tick, warn } from '../common/vscode-helpers';
+import { describeConnection } from '../project/status-bar';
+import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { type App, requireTrust } from './app';
 
 const { env } = process;
 
-export async function startLocalHub({ hub, projects }: App): Promise<void> {
+export async function startLocalHubCommand({ hub, projects }: App): Promise<void> {
   if (!(await requireTrust())) return;
   const { address } = await hub.start();
   await projects.refreshAll();
-  tick(`The local hub is running on ${address}`);
+  showSuccess(`The local hub is running on ${address}`);
 }
 
-export async function stopLocalHub({ hub }: App): Promise<void> {
+export async function stopLocalHubCommand({ hub }: App): Promise<void> {
   if (!(await requireTrust())) return;
   const running = await hub.find();
-  if (running === undefined) return inform('No local hub is running.');
+  if (running === undefined) return showInfo('No local hub is running.');
   const detail = 'All projects on this machine use this hub. Entries they share will be queued until it restarts.';
-  if (!(await confirm(`Stop the local hub on ${running.address}?`, detail, 'Stop'))) return;
+  if (!(await showConfirmation(`Stop the local hub on ${running.address}?`, detail, 'Stop'))) return;
   await hub.stop();
-  tick('Local hub stopped');
+  showSuccess('Local hub stopped');
 }
 
-export async function openHubPage({ context }: App, { paths }: Project): Promise<void> {
-  const page = await pageLink(paths, env);
+export async function openWebUi({ context }: App, { paths }: Project): Promise<void> {
+  const page = await createWebUiLink(paths, env);
   // Keep the relay open for the browser until this window closes.
   if (page.close !== undefined) context.subscriptions.push({ dispose: page.close });
-  await vscode.env.openExternal(vscode.Uri.parse(signInLink(page), true));
+  await vscode.env.openExternal(vscode.Uri.parse(buildSignInLink(page), true));
 }
 
 export async function chooseSubscriptions(_: App, project: Project): Promise<void> {
   const { types } = project.connection ?? {};
   const items = ENTRY_TYPES.map((type) => ({
-    label: typeFacts(type).plural,
+    label: getTypeInfo(type).plural,
     type,
     picked: types?.includes(type) === true,
   }));
@@ -63,7 +63,7 @@ export async function chooseSubscriptions(_: App, project: Project): Promise<voi
 export async function publishPending({ log }: App, project: Project): Promise<void> {
   const before = project.shares.pending;
   if (before === 0) {
-    tick('No pending entries');
+    showSuccess('No pending entries');
     return;
   }
   // An empty list just flushes the outbox.
@@ -73,9 +73,9 @@ export async function publishPending({ log }: App, project: Project): Promise<vo
   await project.refresh();
   const remaining = project.shares.pending;
   const reason = project.status.kind === 'connected' ? project.status.sync.lastError?.message : undefined;
-  if (remaining === 0) tick(`Shared ${plural(before, 'entry', 'entries')}`);
+  if (remaining === 0) showSuccess(`Shared ${pluralize(before, 'entry', 'entries')}`);
   else
-    await warn(`${plural(remaining, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, {
+    await showWarning(`${pluralize(remaining, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, {
       title: 'Show Log',
       run: () => log.show(),
     });
@@ -98,9 +98,9 @@ export async function copyDiagnostics({ context, hub, projects }: App): Promise<
     running === undefined
       ? 'Local hub: not running'
       : `Local hub: ${address}, pid ${pid}, version ${version}, since ${started_at}${degraded === true ? ', degraded' : ''}`,
-    ...projects.all.flatMap((project) => factsOf(project).map(([label, value]) => `${label}: ${value}`)),
+    ...projects.all.flatMap((project) => describeConnection(project).map(([label, value]) => `${label}: ${value}`)),
     ...names.map((name) => `${name}: ${JSON.stringify(vscode.workspace.getConfiguration().get(name))}`),
   ];
   await vscode.env.clipboard.writeText(lines.join('\n'));
-  tick('Diagnostics copied');
+  showSuccess('Diagnostics copied');
 }

@@ -1,8 +1,8 @@
 /** The command that imports existing ADRs and agent rules by running `ctx import`. */
 import * as vscode from 'vscode';
-import { plural } from '../../core/base/units';
+import { pluralize } from '../../core/base/units';
 import type { Project } from '../project/project';
-import { inform } from '../common/vscode-helpers';
+import { showInfo } from '../common/vscode-helpers';
 import type { App } from './app';
 
 /** Long enough for thousands of records. */
@@ -37,7 +37,7 @@ function rowsOf(found: Imported): readonly (vscode.QuickPickItem & { readonly fi
     const inFolder = fresh.filter(({ source }) => folderOf(source) === folder);
     const files = [...new Set(inFolder.map(({ source }) => source))];
     const types = [...new Set(inFolder.map(({ type }) => type))];
-    const counts = types.map((type) => plural(inFolder.filter((entry) => entry.type === type).length, type));
+    const counts = types.map((type) => pluralize(inFolder.filter((entry) => entry.type === type).length, type));
     const unsure = found.notes.filter((note) => note.unsure && files.includes(note.source));
     const detail = unsure.map(({ source, text }) => `${source}: ${text}`).join(' · ');
     const label = files.length === 1 ? (files[0] ?? folder) : folder;
@@ -46,10 +46,10 @@ function rowsOf(found: Imported): readonly (vscode.QuickPickItem & { readonly fi
 }
 
 /** Lists the results of `ctx import` in a quick pick, and imports the selected ones. */
-export async function importEntries(app: App, project: Project): Promise<void> {
+export async function runImport(app: App, project: Project): Promise<void> {
   const { name, paths } = project;
   const rows = rowsOf(await importWith(app, project));
-  if (rows.length === 0) return inform(`Nothing new to import in ${name}.`);
+  if (rows.length === 0) return showInfo(`Nothing new to import in ${name}.`);
   const picked = await vscode.window.showQuickPick(rows, {
     canPickMany: true,
     title: 'Import into .context',
@@ -58,7 +58,7 @@ export async function importEntries(app: App, project: Project): Promise<void> {
   if (picked === undefined || picked.length === 0) return;
   const args = picked.length === rows.length ? ['--yes'] : picked.flatMap(({ files }) => files);
   const count = freshIn(await importWith(app, project, ...args)).length;
-  await inform(`Imported ${plural(count, 'entry', 'entries')} into ${name}.`, {
+  await showInfo(`Imported ${pluralize(count, 'entry', 'entries')} into ${name}.`, {
     title: 'Open',
     run: () => vscode.window.showTextDocument(vscode.Uri.file(paths.files.decision)),
   });

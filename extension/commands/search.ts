@@ -1,14 +1,14 @@
 /** Search-as-you-type across all projects in the window, ranked the same way as `ctx search`. */
 import * as vscode from 'vscode';
-import type { KnownEntry } from '../../core/client/query/load-entries';
+import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { entryKey } from '../../core/entry/entry';
-import { typeFacts } from '../../core/entry/entry-types';
-import { allWords, type Hit, parseQuestion, type Question } from '../../core/search/search';
-import { entryUri, showEntry, showOwnEntry, tabOf } from '../feed/entry-document-provider';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { parseAllWordsQuery, type Hit, parseQuery, type Query } from '../../core/search/search';
+import { entryUri, showEntry, showLocalEntry, findTab } from '../feed/entry-document-provider';
 import type { Project } from '../project/project';
-import { WAYS_TO_CONNECT } from '../share/sharing';
-import { inform } from '../common/vscode-helpers';
-import { listed } from '../common/safe-text';
+import { CONNECT_ACTIONS } from '../share/sharing';
+import { showInfo } from '../common/vscode-helpers';
+import { toQuickPickText } from '../common/safe-text';
 import type { App } from './app';
 
 const MAX_HITS = 50;
@@ -18,7 +18,7 @@ const PREVIEW_AFTER_MS = 150;
 /** A search hit and the workspace project it was found in. */
 interface Found {
   readonly project: Project;
-  readonly hit: Hit<KnownEntry>;
+  readonly hit: Hit<ProjectEntry>;
 }
 
 interface HitItem extends vscode.QuickPickItem {
@@ -30,16 +30,16 @@ interface HitItem extends vscode.QuickPickItem {
 function itemOf({ project, hit: { entry, line } }: Found): HitItem {
   const { type, title, origin, date, flag, file } = entry;
   const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
-  const details = [origin ?? `${project.origin} (you)`, day, listed(line)].filter((detail) => detail !== '');
+  const details = [origin ?? `${project.origin} (you)`, day, toQuickPickText(line)].filter((detail) => detail !== '');
   const uri = origin === undefined ? vscode.Uri.file(file) : entryUri(project.id, { ...entry, origin });
   return {
     uri,
     show: (preserveFocus) =>
-      origin === undefined ? showOwnEntry(entry, preserveFocus) : showEntry(uri, preserveFocus),
-    label: listed(title),
+      origin === undefined ? showLocalEntry(entry, preserveFocus) : showEntry(uri, preserveFocus),
+    label: toQuickPickText(title),
     ...(flag === undefined ? {} : { description: flag.kind }),
     detail: details.join(' · '),
-    iconPath: new vscode.ThemeIcon(flag === undefined ? typeFacts(type).icon : 'warning'),
+    iconPath: new vscode.ThemeIcon(flag === undefined ? getTypeInfo(type).icon : 'warning'),
     // Otherwise VS Code hides items that don't contain the typed text.
     alwaysShow: true,
   };
@@ -51,7 +51,7 @@ function itemOf({ project, hit: { entry, line } }: Found): HitItem {
  */
 async function searchIn(
   projects: readonly Project[],
-  question: Question,
+  question: Query,
   known: readonly Found[] = [],
 ): Promise<readonly Found[]> {
   const keyOf = ({ project, hit: { entry } }: Found): string =>
@@ -69,10 +69,10 @@ async function searchIn(
 
 /** Yields ranked hits first, then substring matches, because the last word may be incomplete. */
 async function* searchAsTyped(projects: readonly Project[], text: string): AsyncGenerator<readonly HitItem[]> {
-  const best = await searchIn(projects, parseQuestion(text));
+  const best = await searchIn(projects, parseQuery(text));
   if (best.length > 0) yield best.slice(0, MAX_HITS).map(itemOf);
   if (best.length >= MAX_HITS) return;
-  const more = await searchIn(projects, allWords(text), best);
+  const more = await searchIn(projects, parseAllWordsQuery(text), best);
   yield [...best, ...more].slice(0, MAX_HITS).map(itemOf);
 }
 
@@ -90,7 +90,7 @@ class Preview {
     clearTimeout(this.timer);
     this.timer = setTimeout(() => {
       // Don't close an entry that was already open.
-      this.shown = tabOf(uri) === undefined ? uri : undefined;
+      this.shown = findTab(uri) === undefined ? uri : undefined;
       this.showing = show(true);
     }, PREVIEW_AFTER_MS);
   }
@@ -98,7 +98,7 @@ class Preview {
   async end(chosen: HitItem | undefined): Promise<void> {
     clearTimeout(this.timer);
     await this.showing;
-    const tab = chosen === undefined && this.shown ? tabOf(this.shown) : undefined;
+    const tab = chosen === undefined && this.shown ? findTab(this.shown) : undefined;
     if (tab?.isPreview === true) await vscode.window.tabGroups.close(tab);
     await chosen?.show(false);
   }
@@ -130,9 +130,9 @@ async function updateResults(
   pick.busy = false;
 }
 
-export async function search(app: App): Promise<void> {
+export async function showSearch(app: App): Promise<void> {
   const projects = app.projects.all.filter(({ status }) => status.kind !== 'noContext');
-  if (projects.length === 0) return inform('There are no entries yet.', ...WAYS_TO_CONNECT);
+  if (projects.length === 0) return showInfo('There are no entries yet.', ...CONNECT_ACTIONS);
   const pick = vscode.window.createQuickPick<HitItem>();
   // `sortByLabel` is missing from the typings. Unless it is off, VS Code re-sorts results by match position.
   Object.assign(pick, { sortByLabel: false });

@@ -3,39 +3,39 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
-import { entriesLike } from '../../core/client/query/entry-search';
-import { ownChanges } from '../../core/client/changes/local-changes';
+import { findSimilarEntries } from '../../core/client/query/entry-search';
+import { findLocalChanges } from '../../core/client/changes/local-changes';
 import { createContextFiles } from '../../core/client/project/context-file';
-import { localEntries, setLocalNotes } from '../../core/client/project/local-entries';
-import { checkFits, cleanDraft, localDate } from '../../core/markdown/draft';
+import { readLocalEntries, setLocalMetadata } from '../../core/client/project/local-entries';
+import { checkDraftStructure, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { insertEntry } from '../../core/markdown/insert';
 import type { ContextEntry } from '../../core/markdown/model';
-import { hasHeadingEntries, sharedContent } from '../../core/markdown/parse';
-import { ENTRY_TYPES, type EntryType, type PublishedEntry, titleOf } from '../../core/entry/entry';
-import { typeFacts } from '../../core/entry/entry-types';
+import { hasHeadingEntries, getSharedContent } from '../../core/markdown/parse';
+import { ENTRY_TYPES, type EntryType, type PublishedEntry, getTitle } from '../../core/entry/entry';
+import { getTypeInfo } from '../../core/entry/entry-types';
 import { HubError } from '../../core/base/errors';
-import { plainTitle } from '../../core/entry/untrusted-text';
-import { referenceTo } from '../../core/review/references';
-import { retired } from '../../core/review/verdicts';
-import { standingOf } from '../../core/entry/status';
-import { contextFile } from '../language/context-file';
-import { emptyDraft, missingIn, plainOf, snippetOf } from '../language/snippets';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { formatReference } from '../../core/review/references';
+import { buildRetiredFields } from '../../core/review/verdicts';
+import { getEntryStatus } from '../../core/entry/status';
+import { classifyContextFile } from '../language/context-file';
+import { createEmptyDraft, findIncompleteFields, toPlainTemplate, toSnippet } from '../language/snippets';
 import type { Project } from '../project/project';
-import { addLocally, publishable, savedEntryAt } from '../share/local-entry';
+import { addLocally, toPublishable, saveAndFindEntry } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
-import { confirm, inform, tick, warn } from '../common/vscode-helpers';
+import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
-import { listed } from '../common/safe-text';
-import { type App, requireProject } from './app';
+import { toQuickPickText } from '../common/safe-text';
+import { type App, requireTrustedProject } from './app';
 
 type Values = Readonly<Record<string, string>>;
 
 /**
  * Creates an entry. Shares it if all required values are provided; otherwise prompts for them or inserts a template.
  */
-export async function create(app: App, type: EntryType, values: Values): Promise<unknown> {
-  const project = await requireProject(app);
+export async function createEntry(app: App, type: EntryType, values: Values): Promise<unknown> {
+  const project = await requireTrustedProject(app);
   if (project === undefined) return undefined;
   const isComplete = FIELD_STEPS[type].every(([name]) => (values[name] ?? '') !== '');
   if (!isComplete && hasHeadingEntries(type)) return writeInFile(project, type, values);
@@ -56,7 +56,7 @@ export async function create(app: App, type: EntryType, values: Values): Promise
 function askTitle(type: EntryType, draft: string, saveDraft: (text: string) => void): Promise<string | undefined> {
   const box = vscode.window.createInputBox();
   const [[, prompt, example] = []] = FIELD_STEPS[type];
-  box.title = `Share ${typeFacts(type).name}`;
+  box.title = `Share ${getTypeInfo(type).name}`;
   box.prompt = prompt;
   box.placeholder = example;
   box.value = draft;
@@ -82,14 +82,14 @@ async function writeInFile(project: Project, type: EntryType, values: Values): P
   if (!fs.existsSync(file)) await createContextFiles(project.paths);
   const document = await vscode.workspace.openTextDocument(file);
   const editor = await vscode.window.showTextDocument(document, { preview: false });
-  const draft = cleanDraft(emptyDraft({ type, id: uuid(), date: localDate(new Date()) }, values));
-  checkFits(draft, (field) => field);
+  const draft = cleanDraft(createEmptyDraft({ type, id: uuid(), date: formatLocalDate(new Date()) }, values));
+  checkDraftStructure(draft, (field) => field);
   const { span, text } = insertEntry(document.getText(), draft);
   const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
-  if (!(await editor.insertSnippet(new vscode.SnippetString(snippetOf(type, text)), range))) {
+  if (!(await editor.insertSnippet(new vscode.SnippetString(toSnippet(type, text)), range))) {
     // VS Code rejects the snippet if the user has switched to another file.
     const edit = new vscode.WorkspaceEdit();
-    edit.replace(document.uri, range, plainOf(type, text));
+    edit.replace(document.uri, range, toPlainTemplate(type, text));
     await vscode.workspace.applyEdit(edit);
   }
   // Reveal the CodeLens above the heading, which may have scrolled out of view.
@@ -100,13 +100,13 @@ async function writeInFile(project: Project, type: EntryType, values: Values): P
 export async function shareSelection(app: App): Promise<unknown> {
   const editor = vscode.window.activeTextEditor;
   const text = editor?.document.getText(editor.selection).trim() ?? '';
-  if (text === '') return inform('Select the text to share first.');
-  const items = ENTRY_TYPES.map((type) => ({ label: typeFacts(type).name, type }));
+  if (text === '') return showInfo('Select the text to share first.');
+  const items = ENTRY_TYPES.map((type) => ({ label: getTypeInfo(type).name, type }));
   const options = { title: 'Share Selection', placeHolder: 'Select an entry type' };
   const type = (await vscode.window.showQuickPick(items, options))?.type;
   if (type === undefined) return undefined;
   // Conventions and tasks have only a title, which must be a single line.
-  return create(app, type, hasHeadingEntries(type) ? { context: text } : { title: text.replaceAll(/\s+/g, ' ') });
+  return createEntry(app, type, hasHeadingEntries(type) ? { context: text } : { title: text.replaceAll(/\s+/g, ' ') });
 }
 
 /** The location passed by the CodeLens, or the cursor position. */
@@ -121,16 +121,16 @@ function getLocation(argument: unknown): { readonly uri: vscode.Uri; readonly of
 
 export async function shareExisting(app: App, argument: unknown): Promise<unknown> {
   const location = getLocation(argument);
-  const file = location && contextFile(location.uri.fsPath);
+  const file = location && classifyContextFile(location.uri.fsPath);
   const project = location && app.projects.of(location.uri);
   if (location === undefined || file?.role !== 'truth' || project === undefined)
-    return inform('Place the cursor in an entry in a .context file first.');
+    return showInfo('Place the cursor in an entry in a .context file first.');
   if (path.relative(project.paths.contextDir, path.dirname(location.uri.fsPath)) !== '')
-    return inform(`This entry doesn't belong to ${project.name}. Open its project folder to share it.`);
-  const entry = await savedEntryAt(file.type, location.uri, location.offset);
-  if (entry === undefined) return inform('There is no entry at the cursor.');
-  const missing = [...(isPlaceholder(entry.title) ? ['title'] : []), ...missingIn(entry)].join(', ');
-  if (missing !== '') return inform(`Fill in these fields before sharing: ${missing}.`);
+    return showInfo(`This entry doesn't belong to ${project.name}. Open its project folder to share it.`);
+  const entry = await saveAndFindEntry(file.type, location.uri, location.offset);
+  if (entry === undefined) return showInfo('There is no entry at the cursor.');
+  const missing = [...(isPlaceholder(entry.title) ? ['title'] : []), ...findIncompleteFields(entry)].join(', ');
+  if (missing !== '') return showInfo(`Fill in these fields before sharing: ${missing}.`);
   return shareEntryOf(app.sharing, project, entry);
 }
 
@@ -145,18 +145,18 @@ async function shareEntryOf(
   before?: string,
 ): Promise<unknown> {
   try {
-    const published = await publishable(project, entry, { before });
+    const published = await toPublishable(project, entry, { before });
     const isNew = project.shares.states[published.id] === undefined && published.supersedes === undefined;
     const next = isNew ? await withReplaced(project, published, sharing) : published;
     return await sharing.send(project, next, entry.title);
   } catch (error) {
     if (!(error instanceof HubError) || error.code !== 'id_conflict') throw error;
   }
-  const question = `"${plainTitle(entry.title)}" isn't based on the newest shared version.`;
+  const question = `"${toPlainTitle(entry.title)}" isn't based on the newest shared version.`;
   const detail =
     'That version came from another branch or machine. Your text is saved locally. Merge or rebase before you share it, or overwrite the newer version for all readers.';
-  if (!(await confirm(question, detail, 'Overwrite with My Version'))) return undefined;
-  return sharing.send(project, await publishable(project, entry, { replace: true }), entry.title);
+  if (!(await showConfirmation(question, detail, 'Overwrite with My Version'))) return undefined;
+  return sharing.send(project, await toPublishable(project, entry, { replace: true }), entry.title);
 }
 
 /**
@@ -166,11 +166,13 @@ async function shareEntryOf(
 async function withReplaced(project: Project, entry: PublishedEntry, sharing: Sharing): Promise<PublishedEntry> {
   const { paths, origin } = project;
   const { id, content } = entry;
-  const title = titleOf(content);
-  const similar = await entriesLike(paths, { id, title, content }, { project: origin, env: process.env });
-  const candidates = similar.filter((candidate) => candidate.source === 'local' && standingOf(candidate) !== 'past');
+  const title = getTitle(content);
+  const similar = await findSimilarEntries(paths, { id, title, content }, { project: origin, env: process.env });
+  const candidates = similar.filter(
+    (candidate) => candidate.source === 'local' && getEntryStatus(candidate) !== 'past',
+  );
   if (candidates.length === 0) return entry;
-  const items = candidates.map((each) => ({ label: listed(each.title), description: each.type, each }));
+  const items = candidates.map((each) => ({ label: toQuickPickText(each.title), description: each.type, each }));
   const picked = await vscode.window.showQuickPick(items, {
     title: 'Does the new entry replace one of these?',
     placeHolder: 'Select any entries this replaces',
@@ -179,38 +181,39 @@ async function withReplaced(project: Project, entry: PublishedEntry, sharing: Sh
   if (picked === undefined || picked.length === 0) return entry;
   const open = vscode.workspace.textDocuments.filter(({ isDirty, uri }) => isDirty && uri.path.includes('/.context/'));
   for (const document of open) await document.save();
-  const replaces = picked.map(({ each }) => referenceTo(each)).join('; ');
-  await setLocalNotes(paths, entry, { replaces }, { project: origin });
-  const today = localDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
-  for (const { each } of picked) await setLocalNotes(paths, each, retired(today, '', { id }), { project: origin });
-  const written = new Map((await localEntries(paths, origin)).map((each) => [each.id, each.entry]));
+  const replaces = picked.map(({ each }) => formatReference(each)).join('; ');
+  await setLocalMetadata(paths, entry, { replaces }, { project: origin });
+  const today = formatLocalDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
+  for (const { each } of picked)
+    await setLocalMetadata(paths, each, buildRetiredFields(today, '', { id }), { project: origin });
+  const written = new Map((await readLocalEntries(paths, origin)).map((each) => [each.id, each.entry]));
   for (const { each } of picked) {
     const old = written.get(each.id);
     if (old === undefined || project.shares.states[each.id] === undefined) continue;
-    await shareEntryOf(sharing, project, old, sharedContent(each));
+    await shareEntryOf(sharing, project, old, getSharedContent(each));
   }
   const now = written.get(id);
-  return now === undefined ? entry : publishable(project, now);
+  return now === undefined ? entry : toPublishable(project, now);
 }
 
 /** Lets the user choose which edited entries to share. Edits are never sent automatically: they may be private. */
 export async function shareChanges({ sharing }: App, project: Project): Promise<void> {
-  const { changed, contested } = await ownChanges(project.folder, project.origin, new Date());
+  const { changed, contested } = await findLocalChanges(project.folder, project.origin, new Date());
   if (contested.length > 0) {
-    const titles = contested.map(({ title }) => `"${plainTitle(title)}"`).join(', ');
-    void warn(
+    const titles = contested.map(({ title }) => `"${toPlainTitle(title)}"`).join(', ');
+    void showWarning(
       `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. Merge or rebase first, or share an entry from its file to overwrite that version.`,
     );
   }
   if (changed.length === 0) {
-    if (contested.length === 0) tick('No edited entries to share');
+    if (contested.length === 0) showSuccess('No edited entries to share');
     return;
   }
   const items = changed.map(({ type, title, state = 'open', next }) => ({
-    label: listed(title),
+    label: toQuickPickText(title),
     description: state === 'open' ? type : `${type}, ${state}`,
     // Preview the start of the text that readers will receive.
-    detail: listed(/\n[^]*/.exec(next.content)?.[0] ?? ''),
+    detail: toQuickPickText(/\n[^]*/.exec(next.content)?.[0] ?? ''),
     picked: true,
     send: () => sharing.send(project, next, title),
   }));

@@ -1,7 +1,7 @@
 /** The status bar menu, which lists the commands that are currently available. */
 import * as vscode from 'vscode';
-import { phaseWords } from '../project/connection-status';
-import { oneLine } from '../common/safe-text';
+import { describePhase } from '../project/connection-status';
+import { toMessageText } from '../common/safe-text';
 import type { App } from './app';
 
 /** A menu item, or a group heading if it has no command. */
@@ -44,7 +44,7 @@ export async function showMenu({ projects, hub }: App): Promise<void> {
       description,
       kind: command === undefined ? Separator : Default,
     }));
-  const placeHolder = project && oneLine(`${project.origin}: ${phaseWords(project.status)}`);
+  const placeHolder = project && toMessageText(`${project.origin}: ${describePhase(project.status)}`);
   const options = { title: 'ctx Hub', ...(placeHolder === undefined ? {} : { placeHolder }) };
   const command = (await vscode.window.showQuickPick(items, options))?.command;
   if (command !== undefined) await vscode.commands.executeCommand(command);

@@ -23,7 +23,7 @@ export const FIELD_STEPS: Readonly<Record<EntryType, readonly FieldStep[]>> = {
 };
 
 /** Reads the values that a keybinding or another extension passes to the command. Ignores everything else. */
-export function givenValues(type: EntryType, argument: unknown): Readonly<Record<string, string>> {
+export function parseFieldArguments(type: EntryType, argument: unknown): Readonly<Record<string, string>> {
   const names = [...FIELD_STEPS[type].map(([name]) => name), 'section', 'priority'];
   const pairs = Object.entries(argument ?? {}).filter(
     (pair): pair is [string, string] => names.includes(pair[0]) && typeof pair[1] === 'string',

@@ -1,8 +1,8 @@
 /** Sanitizes entry text for the VS Code UI by removing invisible characters, command links and Markdown formatting. */
-import { oneLine as visibleOneLine, plainTitle } from '../../core/entry/untrusted-text';
+import { toSingleLine as visibleOneLine, toPlainTitle } from '../../core/entry/untrusted-text';
 
 /** Flattens text and breaks `[text](command:…)` links, which notifications and input boxes would make clickable. */
-export function oneLine(text: string, maxLength = 200): string {
+export function toMessageText(text: string, maxLength = 200): string {
   return visibleOneLine(text.replaceAll('](', '] ('), maxLength);
 }
 
@@ -13,4 +13,4 @@ const plainFields = (content: string): string => content.replaceAll(/^\*\*([^*\n
 export const withoutIcons = (text: string): string => text.replaceAll(/\$\([a-z\d~-]+\)/gi, String.raw`\$&`);
 
 /** Formats a title or excerpt for a quick pick. */
-export const listed = (text: string): string => withoutIcons(plainTitle(plainFields(text)));
+export const toQuickPickText = (text: string): string => withoutIcons(toPlainTitle(plainFields(text)));

@@ -1,17 +1,17 @@
 /** Shared wrappers around the VS Code API: notifications, settings, context keys and commands. */
 import * as vscode from 'vscode';
-import { HubError, messageOf } from '../../core/base/errors';
-import { oneLine, withoutIcons } from './safe-text';
+import { HubError, getErrorMessage } from '../../core/base/errors';
+import { toMessageText, withoutIcons } from './safe-text';
 
 const MAX_MESSAGE_LENGTH = 500;
 
-export interface Offer {
+export interface MessageAction {
   readonly title: string;
   readonly run: () => unknown;
 }
 
 /** A notification button that runs one of the extension's commands. */
-export const offer = (title: string, command: `ctxHub.${string}`, ...args: unknown[]): Offer => ({
+export const createAction = (title: string, command: `ctxHub.${string}`, ...args: unknown[]): MessageAction => ({
   title,
   run: () => vscode.commands.executeCommand(command, ...args),
 });
@@ -21,22 +21,22 @@ type Show = (message: string, ...titles: string[]) => Thenable<string | undefine
 /** Shows a notification with links disabled. Resolves once it is dismissed or the chosen action has run. */
 const messages =
   (show: Show) =>
-  async (message: string, ...offers: Offer[]): Promise<void> => {
-    const chosen = await show(oneLine(message, MAX_MESSAGE_LENGTH), ...offers.map(({ title }) => title));
+  async (message: string, ...offers: MessageAction[]): Promise<void> => {
+    const chosen = await show(toMessageText(message, MAX_MESSAGE_LENGTH), ...offers.map(({ title }) => title));
     await offers.find(({ title }) => title === chosen)?.run();
   };
-export const inform = messages(vscode.window.showInformationMessage);
-export const warn = messages(vscode.window.showWarningMessage);
-export const complain = messages(vscode.window.showErrorMessage);
+export const showInfo = messages(vscode.window.showInformationMessage);
+export const showWarning = messages(vscode.window.showWarningMessage);
+export const showError = messages(vscode.window.showErrorMessage);
 
 /** Reports success in the status bar for a few seconds. */
-export function tick(message: string): void {
-  vscode.window.setStatusBarMessage(`$(check) ${withoutIcons(oneLine(message))}`, 4_000);
+export function showSuccess(message: string): void {
+  vscode.window.setStatusBarMessage(`$(check) ${withoutIcons(toMessageText(message))}`, 4_000);
 }
 
-export async function confirm(message: string, detail: string, yes: string): Promise<boolean> {
-  const options = { modal: true, detail: oneLine(detail, MAX_MESSAGE_LENGTH) };
-  return (await vscode.window.showWarningMessage(oneLine(message), options, yes)) === yes;
+export async function showConfirmation(message: string, detail: string, yes: string): Promise<boolean> {
+  const options = { modal: true, detail: toMessageText(detail, MAX_MESSAGE_LENGTH) };
+  return (await vscode.window.showWarningMessage(toMessageText(message), options, yes)) === yes;
 }
 
 interface Settings {
@@ -49,7 +49,7 @@ interface Settings {
 }
 
 /** Reads a setting, falling back to its default if the configured value has the wrong type. */
-export function setting<N extends keyof Settings>(name: N): Settings[N] {
+export function getSetting<N extends keyof Settings>(name: N): Settings[N] {
   const settings = vscode.workspace.getConfiguration();
   const [value, defaultValue] = [settings.get(name), settings.inspect(name)?.defaultValue];
   return (typeof value === typeof defaultValue ? value : defaultValue) as Settings[N];
@@ -60,19 +60,19 @@ export const setContext = (key: `ctxHub.${string}`, value: unknown): void =>
   void vscode.commands.executeCommand('setContext', key, value);
 
 /** Calls `changed` when a matching file is created, changed or deleted. */
-export function watch(dir: string, pattern: string, changed: () => unknown): vscode.Disposable {
+export function watchFolder(dir: string, pattern: string, changed: () => unknown): vscode.Disposable {
   const watcher = vscode.workspace.createFileSystemWatcher(new vscode.RelativePattern(vscode.Uri.file(dir), pattern));
   const events = [watcher.onDidCreate, watcher.onDidChange, watcher.onDidDelete];
   return vscode.Disposable.from(watcher, ...events.map((on) => on(changed)));
 }
 
-export type Handler = (...args: unknown[]) => unknown;
+export type CommandHandler = (...args: unknown[]) => unknown;
 
 /**
  * Registers commands and reports their errors to the user. Anything but a HubError is a bug, so its stack is logged.
  */
 export function registerCommands(
-  table: Readonly<Record<`ctxHub.${string}`, Handler>>,
+  table: Readonly<Record<`ctxHub.${string}`, CommandHandler>>,
   log: vscode.LogOutputChannel,
 ): vscode.Disposable {
   const registered = Object.entries(table).map(([name, handler]) =>
@@ -80,9 +80,9 @@ export function registerCommands(
       try {
         return await handler(...args);
       } catch (error) {
-        log.error(`${name}: ${messageOf(error)}`);
+        log.error(`${name}: ${getErrorMessage(error)}`);
         if (!(error instanceof HubError) && error instanceof Error) log.error(error.stack ?? '');
-        void complain(messageOf(error), { title: 'Show Log', run: () => log.show() });
+        void showError(getErrorMessage(error), { title: 'Show Log', run: () => log.show() });
         return undefined;
       }
     }),

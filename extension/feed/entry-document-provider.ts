@@ -1,12 +1,12 @@
 /** Read-only documents and hovers for feed entries. */
 import * as vscode from 'vscode';
-import { ownEntries } from '../../core/client/query/load-entries';
+import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { resolveTitles } from '../../core/client/query/reference-titles';
 import { ENTRY_TYPES, type EntryName, type FlaggedEntry, isEntryType } from '../../core/entry/entry';
-import type { Projects } from '../project/projects';
-import { oneLine } from '../common/safe-text';
-import { jsonIn } from '../../core/base/try-parse-json';
-import { entryDocument, entryText } from './entry-markdown';
+import type { WorkspaceProjects } from '../project/projects';
+import { toMessageText } from '../common/safe-text';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import { renderEntryDocument, renderEntryMarkdown } from './entry-markdown';
 import type { FeedRow, SourceId } from './feed-model';
 
 const SCHEME = 'ctx-hub-entry';
@@ -16,11 +16,13 @@ interface EntryAddress extends EntryName {
   readonly source: SourceId;
 }
 
-export const findEntry = async (projects: Projects, address: EntryAddress): Promise<FlaggedEntry | undefined> =>
-  projects.byId(address.source)?.findReceived(address);
+export const findEntry = async (
+  projects: WorkspaceProjects,
+  address: EntryAddress,
+): Promise<FlaggedEntry | undefined> => projects.byId(address.source)?.findReceived(address);
 
 /** The entry for display, with the titles of the entries that it refers to. */
-async function findTitledEntry(projects: Projects, address: EntryAddress): Promise<FlaggedEntry | undefined> {
+async function findTitledEntry(projects: WorkspaceProjects, address: EntryAddress): Promise<FlaggedEntry | undefined> {
   const project = projects.byId(address.source);
   const entry = await findEntry(projects, address);
   if (project === undefined || entry === undefined) return undefined;
@@ -39,7 +41,7 @@ export function entryUri(
   source: SourceId,
   { type, origin, id, title, sequence }: EntryName & { readonly title: string; readonly sequence?: number | undefined },
 ): vscode.Uri {
-  const name = oneLine(title, 60)
+  const name = toMessageText(title, 60)
     .replaceAll(/[^\p{L}\p{N} ._-]+/gu, ' ')
     .trim();
   const query = JSON.stringify({ source, type, origin, id } satisfies EntryAddress);
@@ -47,13 +49,13 @@ export function entryUri(
 }
 
 /** @returns `undefined` if the URI doesn't identify an entry */
-export function entryAddress(uri: vscode.Uri): EntryAddress | undefined {
-  const { source, type, origin, id } = (jsonIn(uri.query) ?? {}) as Readonly<Record<string, unknown>>;
+export function parseEntryUri(uri: vscode.Uri): EntryAddress | undefined {
+  const { source, type, origin, id } = (tryParseJson(uri.query) ?? {}) as Readonly<Record<string, unknown>>;
   const isNamed = typeof source === 'string' && typeof origin === 'string' && typeof id === 'string';
   return isNamed && typeof type === 'string' && isEntryType(type) ? { source, type, origin, id } : undefined;
 }
 
-export function provideDocuments(projects: Projects): vscode.Disposable {
+export function provideDocuments(projects: WorkspaceProjects): vscode.Disposable {
   const changed = new vscode.EventEmitter<vscode.Uri>();
   // Refresh open documents, which may show retracted text or be missing a new flag.
   const refreshing = projects.onNews(([, { kind }]) => {
@@ -63,9 +65,9 @@ export function provideDocuments(projects: Projects): vscode.Disposable {
   const provider = vscode.workspace.registerTextDocumentContentProvider(SCHEME, {
     onDidChange: changed.event,
     provideTextDocumentContent: async (uri) => {
-      const address = entryAddress(uri);
+      const address = parseEntryUri(uri);
       const entry = address && (await findTitledEntry(projects, address));
-      return entry === undefined ? 'This entry is no longer available.' : entryDocument(entry);
+      return entry === undefined ? 'This entry is no longer available.' : renderEntryDocument(entry);
     },
   });
   return vscode.Disposable.from(changed, refreshing, provider);
@@ -82,7 +84,7 @@ export async function showEntry(uri: vscode.Uri, preserveFocus = false): Promise
   }
 }
 
-export async function showOwnEntry(
+export async function showLocalEntry(
   { file, line }: { readonly file: string; readonly line: number },
   preserveFocus = false,
 ): Promise<void> {
@@ -92,7 +94,7 @@ export async function showOwnEntry(
 }
 
 /** The tab that shows the document, as text or as a preview. */
-export function tabOf(uri: vscode.Uri): vscode.Tab | undefined {
+export function findTab(uri: vscode.Uri): vscode.Tab | undefined {
   const shows = ({ input }: vscode.Tab): boolean =>
     (input instanceof vscode.TabInputText || input instanceof vscode.TabInputCustom) &&
     input.uri.toString() === uri.toString();
@@ -111,18 +113,18 @@ function beginningOf(content: string): string {
 
 function ownState({ own, sequence }: FeedRow['entry']): string {
   if (own?.state === 'waiting') return 'Pending: will be sent when the hub is reachable';
-  return own?.state === 'refused' ? `Not shared: ${oneLine(own.reason ?? '', 400)}` : `Shared as #${sequence}`;
+  return own?.state === 'refused' ? `Not shared: ${toMessageText(own.reason ?? '', 400)}` : `Shared as #${sequence}`;
 }
 
-async function textOf(projects: Projects, { entry, source, flag }: FeedRow): Promise<string | undefined> {
+async function textOf(projects: WorkspaceProjects, { entry, source, flag }: FeedRow): Promise<string | undefined> {
   if (entry.own === undefined) {
     const found = await findEntry(projects, { ...entry, source });
-    return found && entryDocument({ ...found, content: beginningOf(found.content) });
+    return found && renderEntryDocument({ ...found, content: beginningOf(found.content) });
   }
   const project = projects.byId(source);
-  const own = project && (await ownEntries(project.paths, entry.type, entry.origin, () => undefined));
+  const own = project && (await loadLocalEntries(project.paths, entry.type, entry.origin, () => undefined));
   const found = own?.find(({ id }) => id === entry.id);
-  return found && entryText({ ...entry, content: beginningOf(found.content), flag }, [], ownState(entry));
+  return found && renderEntryMarkdown({ ...entry, content: beginningOf(found.content), flag }, [], ownState(entry));
 }
 
 const OPEN = ['ctxHub.feed.openEntry', 'Open'] as const;
@@ -137,7 +139,10 @@ const OWN_ACTIONS = [OPEN, ['ctxHub.feed.takeBack', 'Retract']];
  * Builds a row's hover. The entry text is sanitized, and only the action links below it may run commands.
  * @returns `undefined` if the entry no longer exists
  */
-export async function hoverOf(projects: Projects, row: FeedRow): Promise<vscode.MarkdownString | undefined> {
+export async function buildHover(
+  projects: WorkspaceProjects,
+  row: FeedRow,
+): Promise<vscode.MarkdownString | undefined> {
   const text = await textOf(projects, row);
   if (text === undefined) return undefined;
   const { entry, source, unread } = row;

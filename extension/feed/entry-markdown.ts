@@ -3,12 +3,12 @@
  * preserved. Images and HTML become plain text, and links show their destination. Pure; does not import `vscode`.
  */
 import { Lexer, type Token, type Tokens } from 'marked';
-import { type FlaggedEntry, type StoredEntry, titleOf } from '../../core/entry/entry';
-import { typeFacts } from '../../core/entry/entry-types';
-import { decoded, linkTarget, MAX_DEPTH } from '../../core/entry/untrusted-markdown';
-import { fenced, flagText, visibleLine, visibleText } from '../../core/entry/untrusted-text';
-import { personIn } from '../../core/protocol/roles';
-import { type Standing, standingOf } from '../../core/entry/status';
+import { type FlaggedEntry, type StoredEntry, getTitle } from '../../core/entry/entry';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { decodeEntities, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
+import { wrapInFence, formatFlag, escapeLine, escapeInvisible } from '../../core/entry/untrusted-text';
+import { getPersonName } from '../../core/protocol/roles';
+import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
 
 /** Longer entries are shown verbatim, because rendering them would block the editor for seconds. */
 const MAX_LENGTH = 200_000;
@@ -33,7 +33,7 @@ const addressOf = ({ href, title }: Tokens.Link | Tokens.Image): string =>
   ` (${asCode([href, ...(title ? [`"${title}"`] : [])].join(' '))})`;
 
 function linkOf(link: Tokens.Link, name: string): string {
-  const url = linkTarget(link.href);
+  const url = toSafeLink(link.href);
   const isBare = link.text === link.href;
   if (url === undefined) return isBare ? asCode(link.href) : name + addressOf(link);
   return `[${name}](<${url.href}>)${isBare && !link.title ? '' : addressOf(link)}`;
@@ -46,7 +46,7 @@ const inline = (tokens: readonly Token[] = [], depth = 0): string =>
   tokens.map((token) => inlineToken(token, depth)).join('');
 
 function inlineToken(token: Token, depth: number): string {
-  if (depth > MAX_DEPTH) return asText(token.raw);
+  if (depth > MAX_MARKDOWN_DEPTH) return asText(token.raw);
   const { type, tokens, text } = token as Tokens.Generic & { readonly text: string };
   const inner = inline(tokens, depth + 1);
   const marks = MARKS[type];
@@ -56,15 +56,15 @@ function inlineToken(token: Token, depth: number): string {
       return '';
     case 'text':
     case 'escape':
-      return tokens === undefined ? asText(decoded(text)) : inner;
+      return tokens === undefined ? asText(decodeEntities(text)) : inner;
     case 'codespan':
-      return asCode(decoded(text));
+      return asCode(decodeEntities(text));
     case 'br':
       return '\\\n';
     case 'link':
       return linkOf(token as Tokens.Link, inner);
     case 'image':
-      return asText(decoded(text)) + addressOf(token as Tokens.Image);
+      return asText(decodeEntities(text)) + addressOf(token as Tokens.Image);
     default:
       return asText(token.raw);
   }
@@ -81,7 +81,7 @@ function codeOf(text: string, language = ''): string {
   // VS Code renders math and Mermaid blocks instead of showing their source.
   const known = /^[a-z][a-z\d+#-]{0,19}$/i.test(language) && !/^(?:math|mermaid)$/i.test(language);
   const label = language === '' || known ? [] : [asText(language), ''];
-  return [...label, fenced(text, known ? language : 'text')].join('\n');
+  return [...label, wrapInFence(text, known ? language : 'text')].join('\n');
 }
 
 function tableOf({ header, rows }: Tokens.Table, depth: number): string {
@@ -109,7 +109,7 @@ function paragraphOf(tokens: readonly Token[], depth: number): string {
 }
 
 function blockOf(token: Token, depth: number): string {
-  if (depth > MAX_DEPTH) return asText(token.raw.trim());
+  if (depth > MAX_MARKDOWN_DEPTH) return asText(token.raw.trim());
   const { type, tokens = [], text, lang } = token as Tokens.Generic & { readonly text: string; readonly lang?: string };
   switch (type) {
     case 'space':
@@ -168,7 +168,7 @@ function skewNote(entry: StoredEntry): string {
 }
 
 /** The word that users see for an entry's status. */
-export const statusLabel = (status: Standing): string => (status === 'past' ? 'obsolete' : status);
+export const statusLabel = (status: EntryStatus): string => (status === 'past' ? 'obsolete' : status);
 
 function dayOf(timestamp: string): string {
   const time = new Date(timestamp);
@@ -181,24 +181,24 @@ function dayOf(timestamp: string): string {
  * @param metadata shown above the text
  * @param note shown below the text
  */
-export function entryText(
+export function renderEntryMarkdown(
   entry: Pick<FlaggedEntry, 'type' | 'origin' | 'content'> & { readonly flag?: FlaggedEntry['flag'] | undefined },
   metadata: readonly string[],
   note: string,
 ): string {
   const { type, origin, content, flag } = entry;
-  const standing = standingOf(entry);
-  const title = titleOf(content);
+  const status = getEntryStatus(entry);
+  const title = getTitle(content);
   const about = [
-    `${typeFacts(type).name} from **${asText(visibleLine(origin))}**`,
+    `${getTypeInfo(type).name} from **${asText(escapeLine(origin))}**`,
     ...metadata,
-    ...(standing === 'holds' ? [] : [statusLabel(standing)]),
+    ...(status === 'holds' ? [] : [statusLabel(status)]),
   ];
   const parts = [
     about.join(' · '),
-    `# ${inertLine(visibleLine(title))}`,
-    ...(flag === undefined ? [] : [`> ${asText(flagText(flag))}`]),
-    inertMarkdown(visibleText(content.slice(title.length))),
+    `# ${inertLine(escapeLine(title))}`,
+    ...(flag === undefined ? [] : [`> ${asText(formatFlag(flag))}`]),
+    inertMarkdown(escapeInvisible(content.slice(title.length))),
     '---',
     note,
   ];
@@ -206,8 +206,12 @@ export function entryText(
 }
 
 /** Renders a received entry, always identifying the project and client that shared it. */
-export function entryDocument(entry: FlaggedEntry): string {
+export function renderEntryDocument(entry: FlaggedEntry): string {
   const { client, timestamp, received_at: received, sequence } = entry;
-  const source = `From another project · #${sequence} · Shared by ${asText(visibleLine(client))} on ${dayOf(received)}.`;
-  return entryText(entry, [asText(visibleLine(personIn(client))), dayOf(timestamp)], source + skewNote(entry));
+  const source = `From another project · #${sequence} · Shared by ${asText(escapeLine(client))} on ${dayOf(received)}.`;
+  return renderEntryMarkdown(
+    entry,
+    [asText(escapeLine(getPersonName(client))), dayOf(timestamp)],
+    source + skewNote(entry),
+  );
 }

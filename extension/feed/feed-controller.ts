@@ -1,16 +1,16 @@
 /** Loads entries from all projects into the feed and tracks which ones the user has read. */
 import * as vscode from 'vscode';
-import { ownEntries } from '../../core/client/query/load-entries';
+import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { reviewProject } from '../../core/client/query/review';
 import { ENTRY_TYPES, entryKey } from '../../core/entry/entry';
-import { onFault } from '../../core/base/errors';
-import { standingOf } from '../../core/entry/status';
-import type { News, Project } from '../project/project';
-import type { Projects } from '../project/projects';
-import { cachedNote, feedState, reasonOf } from '../project/connection-status';
+import { onHubError } from '../../core/base/errors';
+import { getEntryStatus } from '../../core/entry/status';
+import type { FeedEvent, Project } from '../project/project';
+import type { WorkspaceProjects } from '../project/projects';
+import { getCachedNotice, computeFeedState, getOfflineReason } from '../project/connection-status';
 import { type Arrangement, isFiltering, SHOW_ALL } from './feed-groups';
 import { EVERYTHING_READ, type FeedEntry, type FeedModel, type ReadMark, toFeedEntry } from './feed-model';
-import { gather } from './relative-time';
+import { throttle } from './relative-time';
 import type { FeedView } from './feed-view';
 
 const MAX_REMEMBERED = 1_000;
@@ -25,11 +25,11 @@ export class FeedController {
   /** The share state and project name that each project's local entries were last loaded for. */
   private readonly shown = new Map<Project, readonly unknown[]>();
 
-  private readonly looking = gather(REVIEW_THROTTLE_MS, () => void this.findDoubted());
+  private readonly looking = throttle(REVIEW_THROTTLE_MS, () => void this.findStale());
 
   constructor(
     private readonly view: FeedView,
-    private readonly projects: Projects,
+    private readonly projects: WorkspaceProjects,
     private readonly memory: vscode.Memento,
   ) {
     this.model = view.model;
@@ -75,7 +75,7 @@ export class FeedController {
     this.changed();
   }
 
-  private hear(project: Project, news: News): void {
+  private hear(project: Project, news: FeedEvent): void {
     const { id, flags } = project;
     if (news.kind === 'gone') {
       this.model.remove(id);
@@ -106,13 +106,13 @@ export class FeedController {
   }
 
   /** Finds entries that need review. Requires trust, because a repository's Git config can run arbitrary commands. */
-  private async findDoubted(): Promise<void> {
+  private async findStale(): Promise<void> {
     if (!vscode.workspace.isTrusted) return;
     const found = this.projects.all.map(({ paths, origin }) => {
       const options = { project: origin, env: process.env, note: () => undefined };
-      return reviewProject(paths, options, new Date()).catch(onFault(() => []));
+      return reviewProject(paths, options, new Date()).catch(onHubError(() => []));
     });
-    this.view.showDoubted((await Promise.all(found)).flat());
+    this.view.showStale((await Promise.all(found)).flat());
   }
 
   /**
@@ -146,10 +146,10 @@ export class FeedController {
 
   private showState(): void {
     const statuses = this.projects.all.map(({ status }) => status);
-    const state = feedState(statuses, vscode.workspace.isTrusted);
+    const state = computeFeedState(statuses, vscode.workspace.isTrusted);
     const { isEmpty } = this.model;
-    const note = cachedNote(state);
-    const reason = statuses.map(reasonOf).find((text) => text !== undefined);
+    const note = getCachedNotice(state);
+    const reason = statuses.map(getOfflineReason).find((text) => text !== undefined);
     // The tree renders slightly later than this state change.
     const filled = isFiltering(this.view.arrangement) ? 'filtered' : 'filling';
     if (isEmpty) this.view.setState(state, undefined, reason);
@@ -170,7 +170,7 @@ const STATES = { shared: 'shared', pending: 'waiting', refused: 'refused' } as c
 
 /** The project's shared, pending and rejected local entries, as feed entries. */
 async function ownShared({ paths, origin, shares }: Project): Promise<readonly FeedEntry[]> {
-  const read = ENTRY_TYPES.map((type) => ownEntries(paths, type, origin, () => undefined));
+  const read = ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined));
   return (await Promise.all(read)).flat().flatMap((entry) => {
     const { id, type, title, date, file, line } = entry;
     const state = shares.states[id];
@@ -179,7 +179,7 @@ async function ownShared({ paths, origin, shares }: Project): Promise<readonly F
     const writtenAt = shares.times[id] ?? date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
     return {
       ...{ id, type, title, origin, writtenAt, receivedAt: writtenAt },
-      standing: standingOf(entry),
+      standing: getEntryStatus(entry),
       sequence: state.kind === 'shared' ? state.sequence : 0,
       own: { state: STATES[state.kind], file, line, ...reason },
     };

@@ -37,7 +37,7 @@ function isShown(row: FeedRow, { unreadOnly, types, projects, hidden }: Arrangem
  * @param keep the entry being read, which is exempt from filters
  * @returns the groups, newest first
  */
-export function arrange(
+export function arrangeRows(
   rows: readonly FeedRow[],
   arrangement: Arrangement,
   dayOf: (timestamp: string) => string,

@@ -1,9 +1,9 @@
 /** The feed's state: its entries, which are unread or new, and which are deferred while the user browses. Pure. */
-import { entryKey, type Flag, titleOf, type EntryType, type StoredEntry } from '../../core/entry/entry';
-import { writtenAt } from '../../core/machine/cache-db/entry-cache';
-import { fairShare } from '../../core/entry/version-chains';
-import { type Standing, standingOf } from '../../core/entry/status';
-import type { Flags } from '../../core/sync/entry-flags';
+import { entryKey, type Flag, getTitle, type EntryType, type StoredEntry } from '../../core/entry/entry';
+import { getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
+import { selectFairShare } from '../../core/entry/version-chains';
+import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
+import type { EntryFlags } from '../../core/sync/entry-flags';
 import { MAX_FEED_ENTRIES } from '../project/connection-status';
 
 /** An entry without its content, which stays on disk to save memory. */
@@ -11,7 +11,7 @@ export interface FeedEntry {
   readonly id: string;
   readonly type: EntryType;
   readonly title: string;
-  readonly standing: Standing;
+  readonly standing: EntryStatus;
   readonly origin: string;
   readonly sequence: number;
   readonly receivedAt: string;
@@ -64,7 +64,7 @@ class Source {
   upTo = EVERYTHING_READ.upTo;
   looked = EVERYTHING_READ.looked;
   beyond = new Set<string>();
-  flags: Flags = {};
+  flags: EntryFlags = {};
 
   isUnread(entry: FeedEntry): boolean {
     return entry.sequence > this.upTo && !this.beyond.has(entryKey(entry));
@@ -78,7 +78,7 @@ class Source {
     const all = [...entries, ...this.shown].filter(isNewest).sort((a, b) => b.sequence - a.sequence);
     this.shown = all;
     if (all.length <= MAX_FEED_ENTRIES) return;
-    const kept = fairShare(all, MAX_FEED_ENTRIES);
+    const kept = selectFairShare(all, MAX_FEED_ENTRIES);
     this.shown = all.filter((entry) => kept.has(entry));
     for (const entry of all) {
       if (kept.has(entry)) continue;
@@ -93,8 +93,8 @@ const newestOf = (entries: readonly FeedEntry[]): number =>
 
 export function toFeedEntry(entry: StoredEntry): FeedEntry {
   const { id, type, content, origin, sequence, received_at: receivedAt, supersedes } = entry;
-  const [title, standing] = [titleOf(content), standingOf(entry)];
-  return { id, type, title, standing, origin, sequence, receivedAt, supersedes, writtenAt: writtenAt(entry) };
+  const [title, standing] = [getTitle(content), getEntryStatus(entry)];
+  return { id, type, title, standing, origin, sequence, receivedAt, supersedes, writtenAt: getUtcTimestamp(entry) };
 }
 
 export class FeedModel {
@@ -125,7 +125,7 @@ export class FeedModel {
     this.change(id).own = entries;
   }
 
-  setFlags(id: SourceId, flags: Flags): void {
+  setFlags(id: SourceId, flags: EntryFlags): void {
     this.change(id).flags = flags;
   }
 

@@ -1,20 +1,20 @@
 /** Shows the {@link FeedModel} as a tree, with icons, ages and labels for screen readers. */
 import * as vscode from 'vscode';
-import type { KnownEntry } from '../../core/client/query/load-entries';
-import { localDate } from '../../core/markdown/draft';
+import type { ProjectEntry } from '../../core/client/query/load-entries';
+import { formatLocalDate } from '../../core/markdown/draft';
 import { entryKey } from '../../core/entry/entry';
-import { typeFacts } from '../../core/entry/entry-types';
-import { oneLine, plainTitle, visibleLine } from '../../core/entry/untrusted-text';
-import { DAY_MS, plural } from '../../core/base/units';
-import type { Finding } from '../../core/review/findings';
-import type { Projects } from '../project/projects';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { toSingleLine, toPlainTitle, escapeLine } from '../../core/entry/untrusted-text';
+import { DAY_MS, pluralize } from '../../core/base/units';
+import type { ReviewFinding } from '../../core/review/findings';
+import type { WorkspaceProjects } from '../project/projects';
 import type { FeedState } from '../project/connection-status';
-import { setContext, setting } from '../common/vscode-helpers';
+import { setContext, getSetting } from '../common/vscode-helpers';
 import { statusLabel } from './entry-markdown';
-import { hoverOf } from './entry-document-provider';
-import { type Arrangement, arrange, type FeedGroup, isFiltering, SHOW_ALL } from './feed-groups';
+import { buildHover } from './entry-document-provider';
+import { type Arrangement, arrangeRows, type FeedGroup, isFiltering, SHOW_ALL } from './feed-groups';
 import { FeedModel, type FeedRow } from './feed-model';
-import { gather, relativeTime, shortAge } from './relative-time';
+import { throttle, formatRelativeTime, formatShortAge } from './relative-time';
 
 /** The editor redraws a tree at most every 200 ms. */
 const GATHER_MS = 300;
@@ -31,14 +31,14 @@ interface GroupNode extends FeedGroup {
 }
 
 /** A local entry that needs review because it changed since it was shared or may be out of date. */
-type Doubted = Finding<KnownEntry>;
+type StaleEntry = ReviewFinding<ProjectEntry>;
 
 type FeedNode =
   | EntryNode
   | GroupNode
   | { readonly kind: 'more'; readonly group: string }
-  | { readonly kind: 'look'; readonly doubted: readonly Doubted[] }
-  | ({ readonly kind: 'doubted' } & Doubted);
+  | { readonly kind: 'look'; readonly doubted: readonly StaleEntry[] }
+  | ({ readonly kind: 'doubted' } & StaleEntry);
 
 /** With more groups than this, groups without unread entries start collapsed. */
 const FEW_GROUPS = 3;
@@ -52,12 +52,12 @@ const labelOf = (text: string, unread: boolean): string => (unread ? `● ${text
 /** Wraps right-to-left titles in bidi isolates, so the age appears next to the title instead of inside it. */
 const isolated = (title: string): string => (/[\u0590-\u08ff]/.test(title) ? `\u2068${title}\u2069` : title);
 
-const withYou = (project: string, isOwn: boolean): string => `${visibleLine(project)}${isOwn ? ' (you)' : ''}`;
+const withYou = (project: string, isOwn: boolean): string => `${escapeLine(project)}${isOwn ? ' (you)' : ''}`;
 
 /** `YYYY-MM-DD` in local time. */
 function localDay(timestamp: string): string {
   const time = new Date(timestamp);
-  return Number.isNaN(time.getTime()) ? '' : localDate(time).slice(0, 'YYYY-MM-DD'.length);
+  return Number.isNaN(time.getTime()) ? '' : formatLocalDate(time).slice(0, 'YYYY-MM-DD'.length);
 }
 
 function dayName(day: string): string {
@@ -78,7 +78,7 @@ function groupItem({ name, rows, unread }: GroupNode, by: Arrangement['by'], isO
     description: unread === 0 ? String(rows.length) : `${rows.length} · ${unread} unread`,
     contextValue: by,
     tooltip: label,
-    accessibilityInformation: { label: `${label}, ${plural(rows.length, 'entry', 'entries')}, ${unread} unread` },
+    accessibilityInformation: { label: `${label}, ${pluralize(rows.length, 'entry', 'entries')}, ${unread} unread` },
   });
 }
 
@@ -87,7 +87,7 @@ function entryItem(node: EntryNode, by: Arrangement['by']): vscode.TreeItem {
   const { entry, unread, source, flag } = node;
   const { type, own, origin, writtenAt, standing } = entry;
   const language = vscode.env.language;
-  const title = plainTitle(entry.title);
+  const title = toPlainTitle(entry.title);
   // Warnings come from the entry's own status and from readers' flags.
   const warnings = [
     ...(standing === 'holds' ? [] : [statusLabel(standing)]),
@@ -97,19 +97,23 @@ function entryItem(node: EntryNode, by: Arrangement['by']): vscode.TreeItem {
     ...warnings,
     ...(by === 'day' ? [withYou(origin, own !== undefined)] : []),
     ...(own === undefined || own.state === 'shared' ? [] : [STATE_LABELS[own.state]]),
-    ...(writtenAt === '' ? [] : [shortAge(writtenAt, Date.now(), language)]),
+    ...(writtenAt === '' ? [] : [formatShortAge(writtenAt, Date.now(), language)]),
   ];
   const state = own === undefined ? (unread ? 'unread' : undefined) : STATE_LABELS[own.state];
-  const spoken = [relativeTime(writtenAt, Date.now(), language), ...(state === undefined ? [] : [state]), ...warnings];
+  const spoken = [
+    formatRelativeTime(writtenAt, Date.now(), language),
+    ...(state === undefined ? [] : [state]),
+    ...warnings,
+  ];
   // Show the state in the icon too, because long titles push the description out of view.
   const icon = flag === undefined ? STATE_ICONS[own?.state ?? 'shared'] : 'warning';
   const color = standing === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
   return Object.assign(new vscode.TreeItem(labelOf(isolated(title), unread)), {
     id: `${source}#${entryKey(entry)}`,
     description: details.join(' · '),
-    iconPath: new vscode.ThemeIcon(icon ?? typeFacts(type).icon, color),
+    iconPath: new vscode.ThemeIcon(icon ?? getTypeInfo(type).icon, color),
     contextValue: own !== undefined ? 'own' : unread ? 'entry.unread' : 'entry.read',
-    accessibilityInformation: { label: `${type} from ${visibleLine(origin)}, ${spoken.join(', ')}: ${title}` },
+    accessibilityInformation: { label: `${type} from ${escapeLine(origin)}, ${spoken.join(', ')}: ${title}` },
     command: { command: 'ctxHub.feed.openEntry', title: 'Open', arguments: [node] },
   });
 }
@@ -128,13 +132,13 @@ const reviewGroupItem = (count: number): vscode.TreeItem =>
     tooltip: 'Your entries that changed since they were shared or may be out of date',
   });
 
-function reviewItem({ entry, why }: Doubted): vscode.TreeItem {
+function reviewItem({ entry, why }: StaleEntry): vscode.TreeItem {
   const { type, title, file, line } = entry;
   const position = new vscode.Position(line - 1, 0);
-  return Object.assign(new vscode.TreeItem(isolated(plainTitle(title))), {
-    description: oneLine(why[0] ?? ''),
-    tooltip: why.map((reason) => oneLine(reason)).join('\n'),
-    iconPath: new vscode.ThemeIcon(typeFacts(type).icon),
+  return Object.assign(new vscode.TreeItem(isolated(toPlainTitle(title))), {
+    description: toSingleLine(why[0] ?? ''),
+    tooltip: why.map((reason) => toSingleLine(reason)).join('\n'),
+    iconPath: new vscode.ThemeIcon(getTypeInfo(type).icon),
     command: {
       command: 'vscode.open',
       title: 'Open',
@@ -149,13 +153,13 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   readonly onDidChangeTreeData = this.changeEmitter.event;
   private readonly tree = vscode.window.createTreeView<FeedNode>('ctxHub.feed', { treeDataProvider: this });
   private readonly name = this.tree.title ?? 'Shared Feed';
-  private readonly gatherer = gather(GATHER_MS, () => this.redraw());
+  private readonly gatherer = throttle(GATHER_MS, () => this.redraw());
   /** Called when the user views the feed. */
   onLook: () => void = () => undefined;
   private quiet: NodeJS.Timeout | undefined;
   private currentArrangement: Arrangement = { ...SHOW_ALL, by: 'project' };
-  private doubted: readonly Doubted[] = [];
-  private readonly pageSize = setting('ctxHub.feed.pageSize');
+  private stale: readonly StaleEntry[] = [];
+  private readonly pageSize = getSetting('ctxHub.feed.pageSize');
   /** How many entries a group shows, if the user has loaded more. */
   private readonly limits = new Map<string, number>();
   /** Each group's initial expanded state. VS Code remembers later changes by the user. */
@@ -163,7 +167,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   private readonly subscriptions: vscode.Disposable;
 
   constructor(
-    private readonly projects: Projects,
+    private readonly projects: WorkspaceProjects,
     /** Receives the number of entries that arrived since the user last viewed the feed. */
     private readonly tellNew: (count: number) => void,
   ) {
@@ -208,14 +212,14 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   setState(state: FeedState, message: string | undefined, reason: string | undefined): void {
     setContext('ctxHub.feedState', state);
     const { unreadOnly, types, projects } = this.arrangement;
-    const names = types.map((type) => typeFacts(type).plural.toLowerCase());
+    const names = types.map((type) => getTypeInfo(type).plural.toLowerCase());
     const filter = [...(unreadOnly ? ['unread'] : []), ...names, ...projects].join(', ');
-    this.tree.description = reason === undefined ? '' : oneLine(reason);
+    this.tree.description = reason === undefined ? '' : toSingleLine(reason);
     this.tree.message = [message ?? '', filter === '' ? '' : `Filter: ${filter}.`].join(' ').trim();
   }
 
-  showDoubted(doubted: readonly Doubted[]): void {
-    this.doubted = doubted;
+  showStale(doubted: readonly StaleEntry[]): void {
+    this.stale = doubted;
     this.changed();
   }
 
@@ -247,7 +251,8 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
 
   async resolveTreeItem(item: vscode.TreeItem, node: FeedNode): Promise<vscode.TreeItem> {
     // The fallback tooltip is a plain string, so Markdown in the title isn't rendered.
-    if (node.kind === 'entry') item.tooltip = (await hoverOf(this.projects, node)) ?? oneLine(node.entry.title, 400);
+    if (node.kind === 'entry')
+      item.tooltip = (await buildHover(this.projects, node)) ?? toSingleLine(node.entry.title, 400);
     return item;
   }
 
@@ -255,8 +260,8 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     if (node === undefined) {
       const groups = this.groups();
       // Omit "Needs review" from a filtered feed, and from an empty one, where it would hide the welcome view.
-      const isShown = this.doubted.length > 0 && groups.length > 0 && !isFiltering(this.arrangement);
-      return isShown ? [{ kind: 'look', doubted: this.doubted }, ...groups] : groups;
+      const isShown = this.stale.length > 0 && groups.length > 0 && !isFiltering(this.arrangement);
+      return isShown ? [{ kind: 'look', doubted: this.stale }, ...groups] : groups;
     }
     if (node.kind === 'look') return node.doubted.map((finding) => ({ kind: 'doubted', ...finding }));
     if (node.kind !== 'group') return [];
@@ -272,7 +277,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   private groups(): GroupNode[] {
     // When only unread entries are shown, the selected one stays while the user reads it.
     const kept = this.arrangement.unreadOnly ? this.selected?.entry : undefined;
-    const groups = arrange(this.model.rows, this.arrangement, localDay, kept);
+    const groups = arrangeRows(this.model.rows, this.arrangement, localDay, kept);
     for (const { name, unread } of groups) {
       if (!this.opened.has(name)) this.opened.set(name, unread > 0 || groups.length <= FEW_GROUPS);
     }

@@ -9,7 +9,7 @@ const UNITS: readonly (readonly [Intl.RelativeTimeFormatUnit, number])[] = [
 ];
 
 /** Formats a relative time. Future times (clock skew) count as now, and invalid ones are returned unchanged. */
-export function relativeTime(timestamp: string, nowMs: number, language: string): string {
+export function formatRelativeTime(timestamp: string, nowMs: number, language: string): string {
   const then = Date.parse(timestamp);
   if (Number.isNaN(then)) return timestamp;
   const seconds = Math.max(0, (nowMs - then) / 1000);
@@ -19,10 +19,10 @@ export function relativeTime(timestamp: string, nowMs: number, language: string)
 }
 
 /** Formats a compact age such as `3h`. Never uses months, because `m` means minutes. */
-export function shortAge(timestamp: string, nowMs: number, language: string): string {
+export function formatShortAge(timestamp: string, nowMs: number, language: string): string {
   const seconds = Math.max(0, (nowMs - Date.parse(timestamp)) / 1000);
   const found = UNITS.find(([unit, size]) => unit !== 'month' && seconds >= size);
-  if (found === undefined) return relativeTime(timestamp, nowMs, language);
+  if (found === undefined) return formatRelativeTime(timestamp, nowMs, language);
   const [unit, size] = found;
   return new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'narrow' }).format(
     Math.floor(seconds / size),
@@ -30,7 +30,7 @@ export function shortAge(timestamp: string, nowMs: number, language: string): st
 }
 
 /** Throttles a callback: the first change fires immediately, and later changes within `pauseMs` are batched. */
-export function gather(
+export function throttle(
   pauseMs: number,
   notify: () => void,
 ): { readonly changed: () => void; readonly close: () => void } {

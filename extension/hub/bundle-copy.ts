@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import path from 'node:path';
-import { makePrivateDir, replaceFile } from '../../core/machine/files/platform';
+import { createPrivateDir, replaceFile } from '../../core/machine/files/platform';
 
 /** Bundles that only VS Code loads. The rest make up the CLI and must stay in one folder. */
 const EDITOR_BUNDLES = ['extension.js', 'uninstall.js'];
@@ -33,7 +33,7 @@ export interface BundleCopy {
 
 /** Copies missing or changed bundles, and writes launchers that run them with VS Code's Node.js. */
 export async function copyBundles(distDir: string, home: string, version: string): Promise<BundleCopy> {
-  await makePrivateDir(home);
+  await createPrivateDir(home);
   const binDir = path.join(home, 'bin', version);
   await fs.mkdir(binDir, { recursive: true });
   const bundles = (await fs.readdir(distDir)).filter(
@@ -80,10 +80,10 @@ interface Started {
 
 const startedFile = (home: string): string => path.join(home, 'bin', 'started.json');
 
-export const noteStarted = (home: string, { dataDir, nonce }: Started): Promise<void> =>
+export const recordStartedHub = (home: string, { dataDir, nonce }: Started): Promise<void> =>
   put(startedFile(home), Buffer.from(JSON.stringify({ dataDir, nonce })), 0o600);
 
-export function readStarted(home: string): Started | undefined {
+export function readStartedHub(home: string): Started | undefined {
   const file = startedFile(home);
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Started) : undefined;
 }

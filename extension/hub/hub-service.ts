@@ -1,19 +1,19 @@
 /** Runs the local hub using the extension's settings, and remembers whether the user wants it running. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { HubError, messageOf } from '../../core/base/errors';
+import { HubError, getErrorMessage } from '../../core/base/errors';
 import { ctxHome } from '../../core/machine/files/platform';
-import { inform, setContext, setting, warn } from '../common/vscode-helpers';
+import { showInfo, setContext, getSetting, showWarning } from '../common/vscode-helpers';
 import { type BundleCopy, copyBundles, removeOldCopies } from './bundle-copy';
 import {
   ensureLocalHub,
   findRunningHub,
   hasCrashed,
-  isOlder,
+  isOlderVersion,
   type LocalHubOptions,
   readHubText,
   runCtx,
-  type RunningHub,
+  type LocalHubInfo,
   stopLocalHub,
 } from './local-hub';
 
@@ -36,18 +36,18 @@ export class HubService {
   ) {}
 
   get dataDir(): string {
-    const configured = setting('ctxHub.localHub.dataDirectory').trim();
+    const configured = getSetting('ctxHub.localHub.dataDirectory').trim();
     return configured === '' ? ctxHome(process.env, 'hub-data') : path.resolve(configured);
   }
 
-  async find(): Promise<RunningHub | undefined> {
+  async find(): Promise<LocalHubInfo | undefined> {
     const running = await findRunningHub(this.dataDir);
     setContext('ctxHub.localHubRuns', running !== undefined);
     return running;
   }
 
   /** Starts the hub if needed, and enables automatic restarts after a crash or reboot. */
-  async start(): Promise<RunningHub> {
+  async start(): Promise<LocalHubInfo> {
     await this.want(true);
     const progress = { location: vscode.ProgressLocation.Window, title: 'Starting the local hub' };
     const hub = await vscode.window.withProgress(progress, () => ensureLocalHub(this.options()));
@@ -62,7 +62,7 @@ export class HubService {
   }
 
   /** Starts the hub, for example after a reboot, if the user has not stopped it. */
-  async startOnDemand(): Promise<RunningHub | undefined> {
+  async startOnDemand(): Promise<LocalHubInfo | undefined> {
     if (this.isWanted) return this.start();
     this.log.info('the local hub is not running, and automatic start is off');
     setContext('ctxHub.localHubLeft', true);
@@ -91,12 +91,12 @@ export class HubService {
       await this.start();
       return true;
     } catch (error) {
-      this.log.error(`failed to start the local hub: ${messageOf(error)}`);
+      this.log.error(`failed to start the local hub: ${getErrorMessage(error)}`);
       return false;
     } finally {
       const file = vscode.Uri.file(path.join(this.dataDir, 'hub.log'));
       if (this.revivals.length === MAX_RESTARTS) {
-        void warn(`The local hub has crashed ${MAX_RESTARTS} times. Check its log for the cause.`, {
+        void showWarning(`The local hub has crashed ${MAX_RESTARTS} times. Check its log for the cause.`, {
           title: 'Show Log',
           run: () => vscode.window.showTextDocument(file),
         });
@@ -105,7 +105,7 @@ export class HubService {
   }
 
   private get isWanted(): boolean {
-    const isWanted = this.context.globalState.get(WANTED) === true && setting('ctxHub.localHub.startOnDemand');
+    const isWanted = this.context.globalState.get(WANTED) === true && getSetting('ctxHub.localHub.startOnDemand');
     return isWanted && vscode.workspace.isTrusted;
   }
 
@@ -115,13 +115,13 @@ export class HubService {
   }
 
   /** Offers to restart the hub, which keeps running the old version after an extension update. */
-  async offerRestart({ version }: RunningHub): Promise<void> {
+  async offerRestart({ version }: LocalHubInfo): Promise<void> {
     const alreadyOffered = this.context.globalState.get(SKEW_TOLD) === this.version;
     // Never downgrade a newer hub started by another editor: this version might not be able to read its data.
-    if (alreadyOffered || !isOlder(version, this.version)) return;
+    if (alreadyOffered || !isOlderVersion(version, this.version)) return;
     await this.context.globalState.update(SKEW_TOLD, this.version);
     const mismatch = `The local hub is running version ${version}, but the extension is version ${this.version}.`;
-    await inform(`${mismatch} Restart the hub to update it. No data will be lost.`, {
+    await showInfo(`${mismatch} Restart the hub to update it. No data will be lost.`, {
       title: 'Restart Hub',
       run: async () => {
         await stopLocalHub(this.options());
@@ -169,7 +169,7 @@ export class HubService {
       distDir: path.join(this.context.extensionPath, 'dist'),
       home: ctxHome(process.env),
       dataDir: this.dataDir,
-      port: setting('ctxHub.localHub.port'),
+      port: getSetting('ctxHub.localHub.port'),
       version: this.version,
       log: (line) => this.log.info(line),
     };

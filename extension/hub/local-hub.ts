@@ -4,13 +4,13 @@ import fs from 'node:fs/promises';
 import net from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { CODE_FACTS, HubError } from '../../core/base/errors';
-import { ignoring } from '../../core/machine/files/file-errors';
+import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
+import { ignoreErrno } from '../../core/machine/files/file-errors';
 import { type HubFile, readHubFile } from '../../core/machine/local-hub/hub-file';
 import { findLocalHub } from '../../core/machine/local-hub/control-client';
-import { copyBundles, noteStarted } from './bundle-copy';
+import { copyBundles, recordStartedHub } from './bundle-copy';
 
-export interface RunningHub extends HubFile {
+export interface LocalHubInfo extends HubFile {
   /** The hub responds but reports a health problem. */
   readonly degraded: boolean;
 }
@@ -41,7 +41,7 @@ function isFree(port: number): Promise<boolean> {
 }
 
 /** @param withinMs how long to wait for the hub to respond */
-export async function findRunningHub(dataDir: string, withinMs = 0): Promise<RunningHub | undefined> {
+export async function findRunningHub(dataDir: string, withinMs = 0): Promise<LocalHubInfo | undefined> {
   const end = performance.now() + withinMs;
   for (;;) {
     const found = await findLocalHub(dataDir);
@@ -56,12 +56,12 @@ export const hasCrashed = async (dataDir: string): Promise<boolean> =>
   readHubFile(dataDir) !== undefined && (await findLocalHub(dataDir)).kind === 'stopped';
 
 /** @returns `undefined` if another program took the port in the meantime */
-async function startOnce(script: string, port: number, options: LocalHubOptions): Promise<RunningHub | undefined> {
+async function startOnce(script: string, port: number, options: LocalHubOptions): Promise<LocalHubInfo | undefined> {
   const args = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', options.dataDir];
   options.log(`starting: ctx ${args.join(' ')}`);
   const { code, stderr } = await runCtx(script, args, START_TIMEOUT_MS);
   // Another window may have started the hub first, and it may not be ready yet.
-  const isStarting = code === 0 || code === CODE_FACTS.locked.exit;
+  const isStarting = code === 0 || code === ERROR_CODE_INFO.locked.exit;
   const running = await findRunningHub(options.dataDir, isStarting ? ANSWER_TIMEOUT_MS : 0);
   if (running !== undefined || (code !== 0 && !(await isFree(port)))) return running;
   const fallback = code === 0 ? 'it is not responding' : `it exited with code ${code}`;
@@ -72,7 +72,7 @@ async function startOnce(script: string, port: number, options: LocalHubOptions)
  * Starts the hub unless it is already running.
  * @throws HubError with the reason it failed to start
  */
-export async function ensureLocalHub(options: LocalHubOptions): Promise<RunningHub> {
+export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHubInfo> {
   const { dataDir, home, port: preferredPort } = options;
   const running = await findRunningHub(dataDir);
   if (running !== undefined) return running;
@@ -86,7 +86,7 @@ export async function ensureLocalHub(options: LocalHubOptions): Promise<RunningH
     if (port > 65_535 || !(await isFree(port))) continue;
     const started = await startOnce(script, port, options);
     if (started === undefined) continue;
-    await noteStarted(home, { dataDir, nonce: started.nonce });
+    await recordStartedHub(home, { dataDir, nonce: started.nonce });
     return started;
   }
   const advice = 'Choose a different port in the "ctxHub.localHub.port" setting.';
@@ -104,11 +104,11 @@ export async function stopLocalHub({ dataDir, distDir, home, version }: LocalHub
 
 /** Reads the hub ID or admin token from the data directory. Returns `undefined` if the file is missing. */
 export async function readHubText(dataDir: string, name: 'hub.id' | 'admin.token'): Promise<string | undefined> {
-  return (await fs.readFile(path.join(dataDir, name), 'utf8').catch(ignoring('ENOENT')))?.trim();
+  return (await fs.readFile(path.join(dataDir, name), 'utf8').catch(ignoreErrno('ENOENT')))?.trim();
 }
 
 /** Compares versions by `major.minor.patch`. A prerelease (`1.2.0-beta`) is older than its release. */
-export function isOlder(version: string, than: string): boolean {
+export function isOlderVersion(version: string, than: string): boolean {
   const [[release = '', ...preview], [other = '', ...otherPreview]] = [version.split('-'), than.split('-')];
   const order = release.localeCompare(other, 'en', { numeric: true });
   return order < 0 || (order === 0 && preview.length > 0 && otherPreview.length === 0);

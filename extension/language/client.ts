@@ -90,7 +90,7 @@ export class LanguageService implements vscode.Disposable {
     );
   }
 
-  async tell(shares: ProjectShares): Promise<void> {
+  async notifyShares(shares: ProjectShares): Promise<void> {
     this.started ??= this.client.start().catch((error: unknown) => {
       this.log.error(`the language server did not start: ${String(error)}`);
     });

@@ -1,8 +1,8 @@
 /** Determines which files the language server handles, and what they contain. Pure. */
-import { ENTRY_TYPES, typeFacts } from '../../core/entry/entry-types';
+import { ENTRY_TYPES, getTypeInfo } from '../../core/entry/entry-types';
 import type { EntryType } from '../../core/entry/entry';
 
-export interface ContextFile {
+export interface ContextFileKind {
   /** The folder that contains `.context`. */
   readonly root: string;
   readonly type: EntryType;
@@ -10,11 +10,11 @@ export interface ContextFile {
   readonly role: 'truth' | 'mirror' | 'archive';
 }
 
-const NAMES = new Map(ENTRY_TYPES.map((type) => [typeFacts(type).plural.toLowerCase(), type]));
+const NAMES = new Map(ENTRY_TYPES.map((type) => [getTypeInfo(type).plural.toLowerCase(), type]));
 const FILE = new RegExp(`^(?:(hub)/)?(?:(?:.*/)?)(${[...NAMES.keys()].join('|')})[\\w.-]*\\.md$`, 'i');
 
 /** @param file an absolute path with either kind of slash */
-export function contextFile(file: string): ContextFile | undefined {
+export function classifyContextFile(file: string): ContextFileKind | undefined {
   const path = file.replaceAll('\\', '/');
   const index = path.lastIndexOf('/.context/');
   if (index === -1) return undefined;
@@ -27,4 +27,4 @@ export function contextFile(file: string): ContextFile | undefined {
 }
 
 /** The type to parse a file as. Mirror files use headings for every entry type, as decisions do. */
-export const scannedAs = ({ type, role }: ContextFile): EntryType => (role === 'mirror' ? 'decision' : type);
+export const getScanType = ({ type, role }: ContextFileKind): EntryType => (role === 'mirror' ? 'decision' : type);

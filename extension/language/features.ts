@@ -18,19 +18,26 @@ import {
 } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { EntryType } from '../../core/entry/entry';
-import { typeFacts } from '../../core/entry/entry-types';
-import { capitalized } from '../../core/markdown/fields';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { capitalize } from '../../core/markdown/fields';
 import { renderDraft } from '../../core/markdown/render';
-import { noteIn, type Notes, setNotes } from '../../core/markdown/metadata-fields';
-import { sharedContent } from '../../core/markdown/parse';
-import { localIdOf } from '../../core/client/project/local-entries';
+import { getMetadataField, type MetadataFields, setMetadataFields } from '../../core/markdown/metadata-fields';
+import { getSharedContent } from '../../core/markdown/parse';
+import { getLocalId } from '../../core/client/project/local-entries';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { confirmed, retired } from '../../core/review/verdicts';
+import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
 import { findSecret } from '../../core/protocol/secret-scanner';
-import { standingOf } from '../../core/entry/status';
+import { getEntryStatus } from '../../core/entry/status';
 import type { ContextDocument, Problem, ProblemCode, Span } from '../../core/markdown/model';
 import { lensTitle, type ProjectShares } from './share-states';
-import { emptyDraft, emptyField, missingFields, missingIn, plainOf, snippetOf } from './snippets';
+import {
+  createEmptyDraft,
+  renderEmptyField,
+  findMissingFields,
+  findIncompleteFields,
+  toPlainTemplate,
+  toSnippet,
+} from './snippets';
 
 const SYMBOL_KINDS: Readonly<Record<EntryType, SymbolKind>> = {
   decision: SymbolKind.Event,
@@ -47,7 +54,7 @@ function rangeOf(text: TextDocument, span: Span): Range {
 }
 
 /** Builds the outline, nesting each entry under its innermost section. */
-export function symbolsOf(text: TextDocument, { sections, entries }: ContextDocument): DocumentSymbol[] {
+export function getDocumentSymbols(text: TextDocument, { sections, entries }: ContextDocument): DocumentSymbol[] {
   const top: DocumentSymbol[] = [];
   const open = [{ end: Infinity, children: top }];
   for (const part of [...sections, ...entries].sort((a, b) => a.span.start - b.span.start)) {
@@ -67,7 +74,7 @@ export function symbolsOf(text: TextDocument, { sections, entries }: ContextDocu
   return top;
 }
 
-export function foldsOf(text: TextDocument, document: ContextDocument): FoldingRange[] {
+export function getFoldingRanges(text: TextDocument, document: ContextDocument): FoldingRange[] {
   return [...document.sections, ...document.entries]
     .map(({ span }) => rangeOf(text, span))
     .filter(({ start, end }) => end.line > start.line)
@@ -76,7 +83,7 @@ export function foldsOf(text: TextDocument, document: ContextDocument): FoldingR
 
 const SOURCE = 'ctx Hub';
 
-export function diagnosticsOf(text: TextDocument, problems: readonly Problem[]): Diagnostic[] {
+export function getDiagnostics(text: TextDocument, problems: readonly Problem[]): Diagnostic[] {
   return problems.map(({ span, code, message }) => ({
     range: rangeOf(text, span),
     severity: ERRORS.includes(code) ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
@@ -88,7 +95,7 @@ export function diagnosticsOf(text: TextDocument, problems: readonly Problem[]):
 }
 
 /** Warns about each entry that appears to contain a secret, on the line with the secret. */
-export function secretsOf(text: TextDocument, { entries }: ContextDocument): Diagnostic[] {
+export function getSecretDiagnostics(text: TextDocument, { entries }: ContextDocument): Diagnostic[] {
   return entries.flatMap(({ span }) => {
     const range = rangeOf(text, span);
     const secret = findSecret(text.getText(range));
@@ -118,31 +125,36 @@ const quickFix = (
 });
 
 /** The "Add Missing Fields" quick fix, for entries in the range. */
-export function fixesOf(
+export function getQuickFixes(
   text: TextDocument,
   { entries, type }: ContextDocument,
   range: Range,
   hasSnippets: boolean,
 ): CodeAction[] {
   const [from, to] = [text.offsetAt(range.start), text.offsetAt(range.end)];
-  const within = entries.filter(({ span }) => span.start <= to && from <= span.end).map(missingFields);
+  const within = entries.filter(({ span }) => span.start <= to && from <= span.end).map(findMissingFields);
   return within.flatMap((splices) => {
     const edits = splices.map(({ span, text: added }) =>
       hasSnippets
-        ? { range: rangeOf(text, span), snippet: { kind: 'snippet' as const, value: snippetOf(type, added) } }
-        : { range: rangeOf(text, span), newText: plainOf(type, added) },
+        ? { range: rangeOf(text, span), snippet: { kind: 'snippet' as const, value: toSnippet(type, added) } }
+        : { range: rangeOf(text, span), newText: toPlainTemplate(type, added) },
     );
     return edits.length === 0 ? [] : { ...quickFix(text, 'Add Missing Fields', edits), isPreferred: true };
   });
 }
 
 /** Review actions for the entry under the cursor: add search questions, confirm or retire. */
-export function reviewsOf(text: TextDocument, { entries }: ContextDocument, range: Range, today: string): CodeAction[] {
+export function getReviewActions(
+  text: TextDocument,
+  { entries }: ContextDocument,
+  range: Range,
+  today: string,
+): CodeAction[] {
   const offset = text.offsetAt(range.start);
   const entry = entries.find(({ span }) => span.start <= offset && offset <= span.end);
-  if (entry === undefined || standingOf(entry) === 'past') return [];
-  const action = (title: string, notes: Notes): CodeAction => {
-    const splices = setNotes(text.getText(), entry, notes);
+  if (entry === undefined || getEntryStatus(entry) === 'past') return [];
+  const action = (title: string, notes: MetadataFields): CodeAction => {
+    const splices = setMetadataFields(text.getText(), entry, notes);
     return quickFix(
       text,
       title,
@@ -151,16 +163,16 @@ export function reviewsOf(text: TextDocument, { entries }: ContextDocument, rang
   };
   const questions = { questions: '[What question does this entry answer?]' };
   return [
-    ...(noteIn(entry.content, 'questions') === undefined ? [action('Add Search Questions', questions)] : []),
-    action('Confirm Still Valid', confirmed(today)),
-    action('Retire Entry', retired(today)),
+    ...(getMetadataField(entry.content, 'questions') === undefined ? [action('Add Search Questions', questions)] : []),
+    action('Confirm Still Valid', buildConfirmedFields(today)),
+    action('Retire Entry', buildRetiredFields(today)),
   ];
 }
 
 const PRIORITIES = ['high', 'medium', 'low'];
 
 /** Completes a new entry at the start of a line, the current entry's missing fields, or a task priority. */
-export function completionsOf(
+export function getCompletions(
   text: TextDocument,
   { entries, type }: ContextDocument,
   position: Position,
@@ -174,7 +186,10 @@ export function completionsOf(
     filterText: text.getText({ start: from, end: position }) + label,
     kind: CompletionItemKind.Snippet,
     insertTextFormat: hasSnippets ? InsertTextFormat.Snippet : InsertTextFormat.PlainText,
-    textEdit: { range: { start: from, end: position }, newText: (hasSnippets ? snippetOf : plainOf)(type, rendered) },
+    textEdit: {
+      range: { start: from, end: position },
+      newText: (hasSnippets ? toSnippet : toPlainTemplate)(type, rendered),
+    },
   });
   const tag = /(?<=\s)#\w*$/.exec(line);
   if (tag !== null && type === 'task') {
@@ -184,18 +199,18 @@ export function completionsOf(
   if (!/^(?:#{0,2}|[-*]{0,2})\s?\w*$/.test(line)) return [];
   const offset = text.offsetAt(position);
   const around = entries.find(({ span }) => span.start < offset && offset <= span.end + 2);
-  const missing = around === undefined ? [] : missingIn(around);
+  const missing = around === undefined ? [] : findIncompleteFields(around);
   return [
-    ...missing.map((name) => item(`**${capitalized(name)}**`, emptyField(name), start)),
-    item(`New ${typeFacts(type).name.toLowerCase()}`, renderDraft(emptyDraft({ type, ...own }, {})), start),
+    ...missing.map((name) => item(`**${capitalize(name)}**`, renderEmptyField(name), start)),
+    item(`New ${getTypeInfo(type).name.toLowerCase()}`, renderDraft(createEmptyDraft({ type, ...own }, {})), start),
   ];
 }
 
 /** Builds a share CodeLens for each entry. Clicking it passes the file and entry offset to the command. */
-export function lensesOf(text: TextDocument, document: ContextDocument, shares: ProjectShares): CodeLens[] {
+export function getCodeLenses(text: TextDocument, document: ContextDocument, shares: ProjectShares): CodeLens[] {
   return document.entries.map((entry) => {
-    const state = shares.states[localIdOf(entry, shares.project)];
-    const title = lensTitle(state, sha256Hex(sharedContent(entry)));
+    const state = shares.states[getLocalId(entry, shares.project)];
+    const title = lensTitle(state, sha256Hex(getSharedContent(entry)));
     const location = { uri: text.uri, offset: entry.span.start };
     return {
       range: rangeOf(text, { start: entry.span.start, end: entry.span.start }),

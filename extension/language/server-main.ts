@@ -12,11 +12,20 @@ import {
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { diagnose } from '../../core/markdown/diagnose';
-import { localDate } from '../../core/markdown/draft';
+import { formatLocalDate } from '../../core/markdown/draft';
 import type { ContextDocument } from '../../core/markdown/model';
 import { parseContext } from '../../core/markdown/parse';
-import { contextFile, scannedAs, type ContextFile } from './context-file';
-import { completionsOf, diagnosticsOf, fixesOf, foldsOf, lensesOf, reviewsOf, secretsOf, symbolsOf } from './features';
+import { classifyContextFile, getScanType, type ContextFileKind } from './context-file';
+import {
+  getCompletions,
+  getDiagnostics,
+  getQuickFixes,
+  getFoldingRanges,
+  getCodeLenses,
+  getReviewActions,
+  getSecretDiagnostics,
+  getDocumentSymbols,
+} from './features';
 import { SHARES_NOTIFICATION, type ProjectShares } from './share-states';
 
 const connection = createConnection(ProposedFeatures.all);
@@ -28,7 +37,7 @@ let snippets = { completion: false, edit: false };
 
 interface Scanned {
   readonly text: TextDocument;
-  readonly file: ContextFile;
+  readonly file: ContextFileKind;
   readonly document: ContextDocument;
 }
 
@@ -40,9 +49,9 @@ function scan(uri: string): Scanned | undefined {
   if (text === undefined || !uri.startsWith('file:')) return undefined;
   const known = scans.get(uri);
   if (known?.version === text.version) return known.scanned;
-  const file = contextFile(fileURLToPath(uri));
+  const file = classifyContextFile(fileURLToPath(uri));
   if (file === undefined) return undefined;
-  const scanned = { text, file, document: parseContext(scannedAs(file), text.getText()) };
+  const scanned = { text, file, document: parseContext(getScanType(file), text.getText()) };
   scans.set(uri, { version: text.version, scanned });
   return scanned;
 }
@@ -55,8 +64,8 @@ function scanOwn(uri: string): Scanned | undefined {
 
 function publishDiagnostics(text: TextDocument): void {
   const { document } = scanOwn(text.uri) ?? {};
-  const problems = document === undefined ? [] : diagnosticsOf(text, diagnose(document, text.getText()));
-  const secrets = document === undefined ? [] : secretsOf(text, document);
+  const problems = document === undefined ? [] : getDiagnostics(text, diagnose(document, text.getText()));
+  const secrets = document === undefined ? [] : getSecretDiagnostics(text, document);
   void connection.sendDiagnostics({ uri: text.uri, version: text.version, diagnostics: [...problems, ...secrets] });
 }
 
@@ -82,27 +91,30 @@ connection.onInitialize(({ capabilities }): InitializeResult => {
 
 connection.onDocumentSymbol(({ textDocument }) => {
   const scanned = scan(textDocument.uri);
-  return scanned && symbolsOf(scanned.text, scanned.document);
+  return scanned && getDocumentSymbols(scanned.text, scanned.document);
 });
 connection.onFoldingRanges(({ textDocument }) => {
   const scanned = scan(textDocument.uri);
-  return scanned && foldsOf(scanned.text, scanned.document);
+  return scanned && getFoldingRanges(scanned.text, scanned.document);
 });
 connection.onCodeAction(({ textDocument, range }) => {
   const own = scanOwn(textDocument.uri);
   if (own === undefined) return undefined;
-  const today = localDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
-  return [...fixesOf(own.text, own.document, range, snippets.edit), ...reviewsOf(own.text, own.document, range, today)];
+  const today = formatLocalDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
+  return [
+    ...getQuickFixes(own.text, own.document, range, snippets.edit),
+    ...getReviewActions(own.text, own.document, range, today),
+  ];
 });
 connection.onCompletion(({ textDocument, position }) => {
   const own = scanOwn(textDocument.uri);
-  const fresh = { id: uuid(), date: localDate(new Date()) };
-  return own && completionsOf(own.text, own.document, position, snippets.completion, fresh);
+  const fresh = { id: uuid(), date: formatLocalDate(new Date()) };
+  return own && getCompletions(own.text, own.document, position, snippets.completion, fresh);
 });
 connection.onCodeLens(({ textDocument }) => {
   const own = scanOwn(textDocument.uri);
   const project = own && shares.get(own.file.root);
-  return own === undefined || project === undefined ? [] : lensesOf(own.text, own.document, project);
+  return own === undefined || project === undefined ? [] : getCodeLenses(own.text, own.document, project);
 });
 connection.onNotification(SHARES_NOTIFICATION, (project: ProjectShares) => {
   shares.set(project.root.replaceAll('\\', '/'), project);

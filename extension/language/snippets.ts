@@ -1,15 +1,18 @@
 /** Entry templates, as snippets with a tab stop for each missing value. Pure. */
-import { capitalized, fieldKey, isPlaceholder } from '../../core/markdown/fields';
+import { capitalize, fieldKey, isPlaceholder } from '../../core/markdown/fields';
 import type { ContextEntry, Draft, Splice } from '../../core/markdown/model';
-import { typeFacts } from '../../core/entry/entry-types';
+import { getTypeInfo } from '../../core/entry/entry-types';
 import { FIELD_STEPS } from '../common/field-prompts';
 
 /** Private-use characters that mark where a field's tab stop goes. They don't occur in real files. */
 const [OPEN, CLOSE] = ['\uE000', '\uE001'];
 const STOP = new RegExp(`${OPEN}(\\w+)${CLOSE}`, 'g');
 
-/** Creates a draft with placeholders for missing values. {@link snippetOf} turns its rendering into a snippet. */
-export function emptyDraft(base: Pick<Draft, 'type' | 'id' | 'date'>, values: Readonly<Record<string, string>>): Draft {
+/** Creates a draft with placeholders for missing values. {@link toSnippet} turns its rendering into a snippet. */
+export function createEmptyDraft(
+  base: Pick<Draft, 'type' | 'id' | 'date'>,
+  values: Readonly<Record<string, string>>,
+): Draft {
   const text = Object.fromEntries(
     FIELD_STEPS[base.type].map(([name]) => [name, values[name] ?? `${OPEN}${name}${CLOSE}`]),
   );
@@ -26,7 +29,7 @@ function promptOf(type: ContextEntry['type'], name: string): string {
 }
 
 /** @returns a snippet in VS Code and Language Server Protocol syntax */
-export function snippetOf(type: ContextEntry['type'], rendered: string): string {
+export function toSnippet(type: ContextEntry['type'], rendered: string): string {
   const stops: string[] = [];
   return escaped(rendered).replaceAll(STOP, (_, name: string) => {
     // Link repeated fields, so the user types the value only once.
@@ -37,29 +40,29 @@ export function snippetOf(type: ContextEntry['type'], rendered: string): string 
 }
 
 /** For editors without snippets. */
-export const plainOf = (type: ContextEntry['type'], rendered: string): string =>
+export const toPlainTemplate = (type: ContextEntry['type'], rendered: string): string =>
   rendered.replaceAll(STOP, (_, name: string) => promptOf(type, name));
 
 /** Lists required fields that are missing or still contain a placeholder. */
-export function missingIn(entry: ContextEntry): readonly string[] {
+export function findIncompleteFields(entry: ContextEntry): readonly string[] {
   const filled = new Set(entry.fields.filter(({ value }) => !isPlaceholder(value)).map(({ name }) => fieldKey(name)));
-  return typeFacts(entry.type).required.filter((name) => !filled.has(name));
+  return getTypeInfo(entry.type).required.filter((name) => !filled.has(name));
 }
 
-export const emptyField = (name: string): string => `**${capitalized(name)}**: ${OPEN}${name}${CLOSE}`;
+export const renderEmptyField = (name: string): string => `**${capitalize(name)}**: ${OPEN}${name}${CLOSE}`;
 
 /** Builds edits that insert each missing required field in its usual position. */
-export function missingFields(entry: ContextEntry): Splice[] {
-  const order = typeFacts(entry.type).fields;
+export function findMissingFields(entry: ContextEntry): Splice[] {
+  const order = getTypeInfo(entry.type).fields;
   const names = entry.fields.map(({ name }) => fieldKey(name));
   const insertions = new Map<number, string[]>();
-  for (const name of typeFacts(entry.type).required.filter((field) => !names.includes(field))) {
+  for (const name of getTypeInfo(entry.type).required.filter((field) => !names.includes(field))) {
     const before = entry.fields.findLast((_, index) => order.indexOf(names[index] ?? '') < order.indexOf(name));
     const offset = before?.span.end ?? entry.span.end;
     insertions.set(offset, [...(insertions.get(offset) ?? []), name]);
   }
   return [...insertions].map(([offset, missing]) => ({
     span: { start: offset, end: offset },
-    text: missing.map((name) => `\n\n${emptyField(name)}`).join(''),
+    text: missing.map((name) => `\n\n${renderEmptyField(name)}`).join(''),
   }));
 }

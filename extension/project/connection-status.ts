@@ -5,7 +5,7 @@ import type { SyncSnapshot } from '../../core/sync/sync-state';
 /** Above this limit, the feed shows only each project's newest entries. The local cache keeps them all. */
 export const MAX_FEED_ENTRIES = 5_000;
 
-export interface ConnectionFacts {
+export interface ConnectionInfo {
   readonly address: string;
   readonly project: string;
   readonly client: string;
@@ -20,7 +20,7 @@ export type ProjectStatus =
   | { readonly kind: 'notConnected' }
   /** A connection file exists, but ctx doesn't trust it. */
   | { readonly kind: 'foreign'; readonly reason: string }
-  | { readonly kind: 'connected'; readonly connection: ConnectionFacts; readonly sync: SyncSnapshot };
+  | { readonly kind: 'connected'; readonly connection: ConnectionInfo; readonly sync: SyncSnapshot };
 
 /** Feed states, healthiest first, each with the reason why new entries can't arrive. */
 const FEED = {
@@ -43,11 +43,11 @@ export type FeedState = keyof typeof FEED;
 export const FEED_STATES = Object.keys(FEED) as readonly FeedState[];
 
 /** The note shown above cached entries while syncing is stopped. */
-export const cachedNote = (state: FeedState): string | undefined =>
+export const getCachedNotice = (state: FeedState): string | undefined =>
   FEED[state] && `${FEED[state]}. Showing cached entries.`;
 
 /** The number of entries the client has yet to receive. */
-export const lagOf = ({ cursor, head }: SyncSnapshot): number =>
+export const getLag = ({ cursor, head }: SyncSnapshot): number =>
   Math.max(0, (head?.sequence ?? 0) - (cursor?.sequence ?? 0));
 
 /** Whether the client failed to open its local files before contacting any hub. */
@@ -64,7 +64,7 @@ function stateOf(status: ProjectStatus): FeedState {
 }
 
 /** The state of an empty feed. With several projects, the healthiest state wins. */
-export function feedState(statuses: readonly ProjectStatus[], trusted: boolean): FeedState {
+export function computeFeedState(statuses: readonly ProjectStatus[], trusted: boolean): FeedState {
   const states = statuses.map(stateOf);
   const best = FEED_STATES.find((state) => states.includes(state)) ?? 'noFolder';
   return trusted || best === 'noContext' || best === 'noFolder' ? best : 'untrusted';
@@ -88,7 +88,7 @@ function shownAs(status: ProjectStatus): Shown {
     case 'connecting':
       return { icon: 'sync~spin', words: 'connecting' };
     case 'replaying':
-      return { icon: 'sync~spin', words: `catching up, ${lagOf(sync)} remaining` };
+      return { icon: 'sync~spin', words: `catching up, ${getLag(sync)} remaining` };
     case 'live':
       return {
         icon: 'broadcast',
@@ -105,13 +105,13 @@ function shownAs(status: ProjectStatus): Shown {
   }
 }
 
-export const phaseWords = (status: ProjectStatus): string => shownAs(status).words;
+export const describePhase = (status: ProjectStatus): string => shownAs(status).words;
 
 /**
  * Builds the status bar text from the counts of new (`fresh`) and pending (`waiting`) entries.
  * @returns `undefined` to hide the item
  */
-export function statusText(
+export function formatStatusText(
   status: ProjectStatus | undefined,
   trusted: boolean,
   { fresh, waiting }: { readonly fresh: number; readonly waiting: number },
@@ -123,7 +123,7 @@ export function statusText(
 }
 
 /** The reason why syncing has stopped, if it has. */
-export function reasonOf(status: ProjectStatus): string | undefined {
+export function getOfflineReason(status: ProjectStatus): string | undefined {
   if (status.kind === 'foreign') return status.reason;
   const isDown = status.kind === 'connected' && ['waiting', 'stopped'].includes(status.sync.phase);
   return isDown ? status.sync.lastError?.message : undefined;

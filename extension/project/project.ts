@@ -3,38 +3,38 @@ import fs from 'node:fs';
 import * as vscode from 'vscode';
 import {
   type Connection,
-  earlierFolder,
+  findPreviousFolder,
   readConnection,
   writeConnection,
 } from '../../core/client/state/connection-file';
-import { takeAlong } from '../../core/client/setup/moved-project';
+import { migrateMovedProject } from '../../core/client/setup/moved-project';
 import { watchFiles } from '../../core/machine/files/file-watch';
-import { findHubFolder, hubFolder, type HubFolder } from '../../core/client/state/hub-folder';
-import { keyFile } from '../../core/client/state/signed-file';
-import { Knowledge } from '../../core/client/query/knowledge-base';
-import { refuseTracked } from '../../core/client/project/git';
+import { findHubFolder, ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
+import { userKeyPath } from '../../core/client/state/signed-file';
+import { KnowledgeBase } from '../../core/client/query/knowledge-base';
+import { assertNotTracked } from '../../core/client/project/git';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { readReceived } from '../../core/client/cache/project-cache';
-import { identityOf, SyncClient } from '../../core/client/cache/sync-client';
+import { readProjectCache } from '../../core/client/cache/project-cache';
+import { connectionKey, SyncClient } from '../../core/client/cache/sync-client';
 import { ENTRY_TYPES, entryKey, type EntryName, type FlaggedEntry, type StoredEntry } from '../../core/entry/entry';
-import { HubError, messageOf } from '../../core/base/errors';
+import { HubError, getErrorMessage } from '../../core/base/errors';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import { entriesNamed, fairlyNewest, type View } from '../../core/machine/cache-db/queries';
-import { flagsIn } from '../../core/machine/cache-db/entry-cache';
+import { selectEntriesByReference, selectNewestPerProject, type CacheView } from '../../core/machine/cache-db/queries';
+import { selectFlags } from '../../core/machine/cache-db/entry-cache';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { type Flags, withMarks } from '../../core/sync/entry-flags';
-import type { PlacedMark } from '../../core/sync/validate-incoming';
+import { type EntryFlags, applyMarks } from '../../core/sync/entry-flags';
+import type { SequencedMark } from '../../core/sync/validate-incoming';
 import type { HubService } from '../hub/hub-service';
-import { inform, watch } from '../common/vscode-helpers';
+import { showInfo, watchFolder } from '../common/vscode-helpers';
 import { readShares, type Shares } from './read-share-states';
-import { type ConnectionFacts, MAX_FEED_ENTRIES, type ProjectStatus } from './connection-status';
+import { type ConnectionInfo, MAX_FEED_ENTRIES, type ProjectStatus } from './connection-status';
 
 /** An event about entries received from other projects. */
-export type News =
+export type FeedEvent =
   /** `loaded` replaces the feed's entries; `received` adds to them. */
   | { readonly kind: 'loaded' | 'received'; readonly entries: readonly StoredEntry[] }
   /** Entries were flagged, hidden or retracted. */
-  | { readonly kind: 'marked'; readonly marks: readonly PlacedMark[] }
+  | { readonly kind: 'marked'; readonly marks: readonly SequencedMark[] }
   /** The project was removed from the workspace. */
   | { readonly kind: 'gone' };
 
@@ -43,7 +43,7 @@ interface ProjectServices {
   readonly hub: HubService;
   /** Called when the status or share state changes. */
   readonly changed: (project: Project) => void;
-  readonly tell: (project: Project, news: News) => void;
+  readonly tell: (project: Project, news: FeedEvent) => void;
 }
 
 const { env } = process;
@@ -54,16 +54,16 @@ export type Project = Readonly<OpenProject>;
 export class OpenProject {
   status: ProjectStatus = { kind: 'noContext' };
   shares: Shares = { pending: 0, states: {}, times: {} };
-  flags: Flags = {};
+  flags: EntryFlags = {};
   readonly id: string;
   /** All local and received entries available to the project. */
-  readonly knowledge: Knowledge;
+  readonly knowledge: KnowledgeBase;
   private readonly watchers: vscode.Disposable[];
   private readonly note: (message: string) => void;
   private link: { readonly client: SyncClient; readonly key: string } | undefined;
   private readonly jobs = new SerialQueue();
   /** Events buffered while the local cache is loading, since the loaded snapshot may not include them. */
-  private late: News[] | undefined;
+  private late: FeedEvent[] | undefined;
   private watched: { readonly file: string; readonly end: () => void } | undefined;
   private closed = false;
   /** Whether the user has been offered a previous connection. */
@@ -76,20 +76,20 @@ export class OpenProject {
   ) {
     this.id = paths.root;
     this.note = (message) => services.log.info(`${name}: ${message}`);
-    this.knowledge = new Knowledge({ cwd: paths.root, env, note: this.note });
+    this.knowledge = new KnowledgeBase({ cwd: paths.root, env, note: this.note });
     this.watchers = [
-      watch(paths.contextDir, '*.md', () => this.refresh()),
-      watch(paths.hubDir, '*/connection.jsonl', () => this.refresh()),
-      watch(paths.hubDir, '*/{outbox,shared,rejected}.jsonl', () => this.refreshShares()),
+      watchFolder(paths.contextDir, '*.md', () => this.refresh()),
+      watchFolder(paths.hubDir, '*/connection.jsonl', () => this.refresh()),
+      watchFolder(paths.hubDir, '*/{outbox,shared,rejected}.jsonl', () => this.refreshShares()),
     ];
   }
 
   /** The folder that stores this user's connection and received entries. */
   get folder(): HubFolder {
-    return hubFolder(this.paths, env);
+    return ensureHubFolder(this.paths, env);
   }
 
-  get connection(): ConnectionFacts | undefined {
+  get connection(): ConnectionInfo | undefined {
     return this.status.kind === 'connected' ? this.status.connection : undefined;
   }
 
@@ -121,9 +121,9 @@ export class OpenProject {
 
   findReceived({ type, origin, id }: EntryName): Promise<FlaggedEntry | undefined> {
     return this.readReceived((sql, view) => {
-      const named = entriesNamed(sql, { ...view, types: [type] }, id).map(({ entry }) => entry);
+      const named = selectEntriesByReference(sql, { ...view, types: [type] }, id).map(({ entry }) => entry);
       const entry = named.find((candidate) => candidate.id === id && candidate.origin === origin);
-      const flag = flagsIn(sql)[entryKey({ origin, id })];
+      const flag = selectFlags(sql)[entryKey({ origin, id })];
       return entry && (flag === undefined ? entry : { ...entry, flag });
     });
   }
@@ -135,13 +135,13 @@ export class OpenProject {
     return this.queue(() => this.disconnect());
   }
 
-  private readReceived<T>(work: (sql: Sqlite, view: View) => T): Promise<T | undefined> {
-    return readReceived(this.paths, env, this.note, work);
+  private readReceived<T>(work: (sql: Sqlite, view: CacheView) => T): Promise<T | undefined> {
+    return readProjectCache(this.paths, env, this.note, work);
   }
 
   private queue(work: () => Promise<void>): Promise<void> {
     return this.jobs.run(work).catch((error: unknown) => {
-      this.services.log.error(`${this.name}: ${messageOf(error)}`);
+      this.services.log.error(`${this.name}: ${getErrorMessage(error)}`);
     });
   }
 
@@ -150,7 +150,7 @@ export class OpenProject {
     if (!this.closed) this.services.changed(this);
   }
 
-  private tell(news: News): void {
+  private tell(news: FeedEvent): void {
     if (this.late !== undefined) this.late.push(news);
     else if (!this.closed) this.services.tell(this, news);
   }
@@ -167,7 +167,7 @@ export class OpenProject {
         await this.noteNotConnected();
         return;
       }
-      await refuseTracked(this.paths);
+      await assertNotTracked(this.paths);
       await this.connect(connection);
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
@@ -177,13 +177,13 @@ export class OpenProject {
 
   /** If the folder was connected before it was moved or copied, asks once whether to use that connection. */
   private async noteNotConnected(): Promise<void> {
-    const previous = await earlierFolder(this.paths, env);
+    const previous = await findPreviousFolder(this.paths, env);
     await this.letGo({ kind: 'notConnected' });
     if (previous === undefined || this.asked) return;
     this.asked = true;
-    void inform(`${this.name} was connected to a hub at its previous location, ${previous.place}.`, {
+    void showInfo(`${this.name} was connected to a hub at its previous location, ${previous.place}.`, {
       title: 'Reuse Connection',
-      run: () => this.queue(() => takeAlong(previous, env).then(() => this.load())),
+      run: () => this.queue(() => migrateMovedProject(previous, env).then(() => this.load())),
     });
   }
 
@@ -194,10 +194,10 @@ export class OpenProject {
   }
 
   private async showReceived(): Promise<void> {
-    const late: News[] = (this.late = []);
+    const late: FeedEvent[] = (this.late = []);
     const reading = this.readReceived((sql, view) => ({
-      entries: fairlyNewest(sql, view, MAX_FEED_ENTRIES),
-      flags: flagsIn(sql),
+      entries: selectNewestPerProject(sql, view, MAX_FEED_ENTRIES),
+      flags: selectFlags(sql),
     }));
     const found = await reading.finally(() => (this.late = undefined));
     this.flags = found?.flags ?? {};
@@ -214,7 +214,7 @@ export class OpenProject {
       await writeConnection(this.paths, env, connection);
       this.note(`the local hub is now at ${address}`);
     }
-    const key = identityOf(connection);
+    const key = connectionKey(connection);
     if (this.link?.key === key) return;
     await this.disconnect();
     const { project, client: name, hub_id: hubId, types = ENTRY_TYPES } = connection;
@@ -232,7 +232,7 @@ export class OpenProject {
       },
       onEntries: (entries) => this.tell({ kind: 'received', entries }),
       onMarks: (marks) => {
-        this.flags = withMarks(this.flags, marks);
+        this.flags = applyMarks(this.flags, marks);
         this.tell({ kind: 'marked', marks });
         // The hub doesn't resend unhidden entries, so reload them from the cache.
         if (marks.some(({ kind }) => kind === 'shown')) void this.queue(() => this.showReceived());
@@ -243,7 +243,7 @@ export class OpenProject {
         this.tell({ kind: 'loaded', entries: [] });
       },
       log: this.note,
-      onSharing: (message) => void inform(`${this.name}: ${message}`),
+      onSharing: (message) => void showInfo(`${this.name}: ${message}`),
     });
     this.link = { client, key };
     client.start();
@@ -258,7 +258,7 @@ export class OpenProject {
   private async readShares(): Promise<void> {
     const folder = findHubFolder(this.paths, env);
     // Watch this file directly: VS Code drops file events under load, and users can disable its watcher.
-    const file = folder?.connection.file ?? keyFile(env);
+    const file = folder?.connection.file ?? userKeyPath(env);
     if (!this.closed && this.watched?.file !== file) {
       this.watched?.end();
       this.watched = { file, end: watchFiles([file], () => void this.refresh()) };

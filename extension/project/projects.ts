@@ -3,22 +3,22 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import {
   findProject,
-  newProjectRoot,
+  chooseProjectRoot,
   projectPaths,
   type ProjectPaths,
 } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
 import type { HubService } from '../hub/hub-service';
-import { type News, OpenProject, type Project } from './project';
+import { type FeedEvent, OpenProject, type Project } from './project';
 
 /** The paths of the project that contains `dir`, or of the project that would be created there. */
 const pathsOf = (dir: string): ProjectPaths =>
-  findProject(dir, userHome(process.env)) ?? projectPaths(newProjectRoot(dir));
+  findProject(dir, userHome(process.env)) ?? projectPaths(chooseProjectRoot(dir));
 
-export class Projects implements vscode.Disposable {
+export class WorkspaceProjects implements vscode.Disposable {
   private readonly byRoot = new Map<string, Project>();
   private readonly changed = new vscode.EventEmitter<Project | undefined>();
-  private readonly news = new vscode.EventEmitter<readonly [Project, News]>();
+  private readonly news = new vscode.EventEmitter<readonly [Project, FeedEvent]>();
   private readonly watching = vscode.workspace.onDidChangeWorkspaceFolders(() => this.update());
   /** Fires with the project that changed, or with `undefined` when one is added or removed. */
   readonly onDidChange = this.changed.event;
@@ -35,10 +35,10 @@ export class Projects implements vscode.Disposable {
 
   /** The project of the active editor, otherwise the first one. */
   get current(): Project | undefined {
-    return this.inFront ?? this.all[0];
+    return this.active ?? this.all[0];
   }
 
-  get inFront(): Project | undefined {
+  get active(): Project | undefined {
     const uri = vscode.window.activeTextEditor?.document.uri;
     return uri && this.of(uri);
   }

@@ -1,24 +1,28 @@
 /** The status bar item: shows connection status and new and pending counts, and opens a menu when clicked. */
 import * as vscode from 'vscode';
-import { typeFacts } from '../../core/entry/entry-types';
-import { visibleLine } from '../../core/entry/untrusted-text';
-import type { Projects } from './projects';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { escapeLine } from '../../core/entry/untrusted-text';
+import type { WorkspaceProjects } from './projects';
 import type { Project } from './project';
-import { lagOf, phaseWords, statusText } from './connection-status';
+import { getLag, describePhase, formatStatusText } from './connection-status';
 
 /** Connection details for the tooltip and diagnostics. Never includes a token. */
-export function factsOf({ origin, status, shares }: Project): readonly (readonly [label: string, value: string])[] {
-  const details = [['Project', origin] as const, ['Status', phaseWords(status)] as const];
+export function describeConnection({
+  origin,
+  status,
+  shares,
+}: Project): readonly (readonly [label: string, value: string])[] {
+  const details = [['Project', origin] as const, ['Status', describePhase(status)] as const];
   const pending = shares.pending === 0 ? [] : [['Pending entries', String(shares.pending)] as const];
   if (status.kind !== 'connected') return [...details, ...pending];
   const { connection, sync } = status;
-  const lag = lagOf(sync);
+  const lag = getLag(sync);
   return [
     ...details,
     ['Hub', sync.address ?? connection.address],
     ['Connected as', connection.client],
     ['Received', `up to #${sync.cursor?.sequence ?? 0}${lag === 0 ? '' : `, ${lag} remaining`}`],
-    ['Subscriptions', connection.types.map((type) => typeFacts(type).plural).join(', ')],
+    ['Subscriptions', connection.types.map((type) => getTypeInfo(type).plural).join(', ')],
     ...(sync.lastError === undefined ? [] : [['Last error', sync.lastError.message] as const]),
     ...pending,
   ];
@@ -26,10 +30,10 @@ export function factsOf({ origin, status, shares }: Project): readonly (readonly
 
 function tooltip(project: Project): vscode.MarkdownString {
   const text = new vscode.MarkdownString();
-  for (const [label, value] of factsOf(project)) {
+  for (const [label, value] of describeConnection(project)) {
     text
       .appendMarkdown(`**${label}** `)
-      .appendText(`${visibleLine(value)}\n`)
+      .appendText(`${escapeLine(value)}\n`)
       .appendMarkdown('\n\n');
   }
   return text;
@@ -40,7 +44,7 @@ export class StatusBar implements vscode.Disposable {
   private readonly watching: vscode.Disposable;
   private fresh = 0;
 
-  constructor(private readonly projects: Projects) {
+  constructor(private readonly projects: WorkspaceProjects) {
     this.item.name = 'ctx Hub';
     this.item.command = 'ctxHub.showMenu';
     this.watching = vscode.Disposable.from(
@@ -68,11 +72,11 @@ export class StatusBar implements vscode.Disposable {
   private draw(): void {
     const project = this.projects.current;
     const waiting = project?.shares.pending ?? 0;
-    const shown = statusText(project?.status, vscode.workspace.isTrusted, { fresh: this.fresh, waiting });
+    const shown = formatStatusText(project?.status, vscode.workspace.isTrusted, { fresh: this.fresh, waiting });
     if (project === undefined || shown === undefined) return this.item.hide();
     this.item.text = shown.text;
     this.item.tooltip = tooltip(project);
-    const words = [phaseWords(project.status), `${this.fresh} new`, `${waiting} pending`];
+    const words = [describePhase(project.status), `${this.fresh} new`, `${waiting} pending`];
     this.item.accessibilityInformation = { label: `ctx Hub: ${words.join(', ')}` };
     this.item.backgroundColor = shown.problem ? new vscode.ThemeColor('statusBarItem.warningBackground') : undefined;
     this.item.show();

@@ -2,11 +2,11 @@
 import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { addEntry } from '../../core/client/project/context-file';
-import { conflictIn, localEntries, localIdOf } from '../../core/client/project/local-entries';
-import { currentVersion, type VersionOptions } from '../../core/client/changes/version-base';
-import { checkDraft, cleanDraft, copiedEntry, localDate } from '../../core/markdown/draft';
+import { describeConflict, readLocalEntries, getLocalId } from '../../core/client/project/local-entries';
+import { resolveCurrentVersion, type VersionOptions } from '../../core/client/changes/version-base';
+import { checkDraft, cleanDraft, copyEntryToDraft, formatLocalDate } from '../../core/markdown/draft';
 import type { ContextEntry, Draft } from '../../core/markdown/model';
-import { parseContext, sharedContent } from '../../core/markdown/parse';
+import { parseContext, getSharedContent } from '../../core/markdown/parse';
 import { renderDraft } from '../../core/markdown/render';
 import type { EntryType, PublishedEntry, StoredEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
@@ -41,13 +41,13 @@ export async function addLocally(
   type: EntryType,
   { title = '', section, priority, ...fields }: Readonly<Record<string, string>>,
 ): Promise<PublishedEntry> {
-  const base = { type, id: uuid(), date: localDate(new Date()) };
+  const base = { type, id: uuid(), date: formatLocalDate(new Date()) };
   const draft = cleanDraft({ ...base, title, fields, section, priority: priority === '' ? undefined : priority });
   checkDraft(draft, (field) => field);
   await write(project, draft);
-  const written = (await localEntries(project.paths, project.origin)).find(({ id }) => id === draft.id);
+  const written = (await readLocalEntries(project.paths, project.origin)).find(({ id }) => id === draft.id);
   if (written === undefined) throw new Error(`entry ${draft.id} is missing from the file it was just written to`);
-  return publishable(project, written.entry);
+  return toPublishable(project, written.entry);
 }
 
 /**
@@ -60,7 +60,7 @@ export async function copyLocally(
   entry: StoredEntry,
   confirm: (text: string, file: string) => Promise<boolean>,
 ): Promise<string | undefined> {
-  const draft = copiedEntry(entry, { id: uuid(), date: localDate(new Date()) });
+  const draft = copyEntryToDraft(entry, { id: uuid(), date: formatLocalDate(new Date()) });
   const file = project.paths.files[draft.type];
   return (await confirm(renderDraft(draft), file)) ? write(project, draft) : undefined;
 }
@@ -69,7 +69,7 @@ export async function copyLocally(
  * Saves the file, so it matches what is shared, and returns the entry at the offset.
  * @throws if the file has a merge conflict
  */
-export async function savedEntryAt(
+export async function saveAndFindEntry(
   type: EntryType,
   uri: vscode.Uri,
   offset: number,
@@ -79,7 +79,7 @@ export async function savedEntryAt(
   // A formatter may move the entry when the file is saved.
   const index = entries().findIndex(({ span }) => span.start <= offset && offset <= span.end);
   if (document.isDirty) await save(document);
-  const conflict = conflictIn(document.fileName, document.getText());
+  const conflict = describeConflict(document.fileName, document.getText());
   if (conflict !== undefined) throw conflict;
   return entries()[index];
 }
@@ -88,8 +88,12 @@ export async function savedEntryAt(
  * Prepares an entry for sharing. If it was edited since it was shared, returns a new version that supersedes it.
  * @throws HubError `id_conflict` if it is not based on the newest version, or another code if the entry is invalid
  */
-export function publishable(project: Project, entry: ContextEntry, options?: VersionOptions): Promise<PublishedEntry> {
-  const id = localIdOf(entry, project.origin);
-  const published = { id, type: entry.type, content: sharedContent(entry), timestamp: new Date().toISOString() };
-  return currentVersion(project.folder, { ...published, meta: { tool: 'vscode' } }, options);
+export function toPublishable(
+  project: Project,
+  entry: ContextEntry,
+  options?: VersionOptions,
+): Promise<PublishedEntry> {
+  const id = getLocalId(entry, project.origin);
+  const published = { id, type: entry.type, content: getSharedContent(entry), timestamp: new Date().toISOString() };
+  return resolveCurrentVersion(project.folder, { ...published, meta: { tool: 'vscode' } }, options);
 }

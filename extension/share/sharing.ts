@@ -2,27 +2,36 @@
 import * as vscode from 'vscode';
 import { shareEntry, type ShareOutcome } from '../../core/client/publish/share';
 import type { PublishedEntry } from '../../core/entry/entry';
-import { plainTitle } from '../../core/entry/untrusted-text';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
-import type { Projects } from '../project/projects';
-import type { ConnectionFacts } from '../project/connection-status';
-import { complain, confirm, inform, offer, type Offer, setting, tick, warn } from '../common/vscode-helpers';
+import type { WorkspaceProjects } from '../project/projects';
+import type { ConnectionInfo } from '../project/connection-status';
+import {
+  showError,
+  showConfirmation,
+  showInfo,
+  createAction,
+  type MessageAction,
+  getSetting,
+  showSuccess,
+  showWarning,
+} from '../common/vscode-helpers';
 
 const NAMED_HUBS = 'namedHubs';
 const WARN = 'ctxHub.connection.warnWhenUnreachable';
 
-export const WAYS_TO_CONNECT = [
-  offer('Start Sharing on This Machine', 'ctxHub.startSharing'),
-  offer('Connect to a Hub…', 'ctxHub.connect'),
+export const CONNECT_ACTIONS = [
+  createAction('Start Sharing on This Machine', 'ctxHub.startSharing'),
+  createAction('Connect to a Hub…', 'ctxHub.connect'),
 ];
 
 async function mayShareSecret(content: string): Promise<boolean | undefined> {
   const secret = findSecret(content);
   // No prompt is needed for a ctx token: `shareEntry` always rejects those.
   if (secret === undefined || secret.isOwnToken) return undefined;
-  return confirm(
+  return showConfirmation(
     'This entry appears to contain a secret. Share it anyway?',
     `Line ${secret.line} looks like ${secret.kind}. The entry is saved in .context. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
     'Share Anyway',
@@ -32,13 +41,13 @@ async function mayShareSecret(content: string): Promise<boolean | undefined> {
 export class Sharing {
   /** IDs of the hubs whose current outage has been reported to the user. */
   private readonly told = new Set<string>();
-  private readonly showLog: Offer;
+  private readonly showLog: MessageAction;
 
   constructor(
     private readonly hub: HubService,
     private readonly memory: vscode.Memento,
     private readonly log: vscode.LogOutputChannel,
-    projects: Projects,
+    projects: WorkspaceProjects,
   ) {
     this.showLog = { title: 'Show Log', run: () => log.show() };
     projects.onDidChange((project) => {
@@ -52,7 +61,7 @@ export class Sharing {
     const { connection, name } = project;
     if (connection === undefined) {
       const why = `${name} is not connected to a hub, so other projects can't see this entry yet.`;
-      void inform(`Saved in .context. ${why}`, ...WAYS_TO_CONNECT);
+      void showInfo(`Saved in .context. ${why}`, ...CONNECT_ACTIONS);
       return undefined;
     }
     if (!(await this.hubIsKnown(project, connection))) return undefined;
@@ -64,9 +73,9 @@ export class Sharing {
     // Notify the running connection that the outbox changed.
     project.nudge();
     await project.refreshShares();
-    if (outcome.kind === 'shared') tick(`Shared as #${outcome.sequence}: ${plainTitle(title)}`);
+    if (outcome.kind === 'shared') showSuccess(`Shared as #${outcome.sequence}: ${toPlainTitle(title)}`);
     else if (outcome.kind === 'refused')
-      void complain(`Saved in .context, but not shared: ${outcome.error.message}`, this.showLog);
+      void showError(`Saved in .context, but not shared: ${outcome.error.message}`, this.showLog);
     else if (!isBack) {
       this.log.warn(`${name}: not shared yet: ${outcome.reason.message}`);
       this.tellOutage(project, connection, outcome.reason.message);
@@ -80,22 +89,24 @@ export class Sharing {
   }
 
   /** Confirms the hub's address before the first share from a workspace. */
-  private async hubIsKnown(project: Project, { address, project: name }: ConnectionFacts): Promise<boolean> {
+  private async hubIsKnown(project: Project, { address, project: name }: ConnectionInfo): Promise<boolean> {
     if (this.memory.get<Readonly<Record<string, unknown>>>(NAMED_HUBS, {})[project.id] === address) return true;
     const detail = `The entry will be shared from project "${name}", and everyone connected to that hub can read it. You won't be asked again.`;
-    if (!(await confirm(`Share with the hub at ${address}?`, detail, 'Share'))) return false;
+    if (!(await showConfirmation(`Share with the hub at ${address}?`, detail, 'Share'))) return false;
     await this.nameHub(project, address);
     return true;
   }
 
-  private tellOutage(project: Project, { hubId, isLocal }: ConnectionFacts, reason: string): void {
-    if (this.told.has(hubId) || !setting(WARN)) return;
+  private tellOutage(project: Project, { hubId, isLocal }: ConnectionInfo, reason: string): void {
+    if (this.told.has(hubId) || !getSetting(WARN)) return;
     this.told.add(hubId);
     // Show only the first sentence. The log has the details.
     const [summary = ''] = reason.split(/(?<=\.)\s/);
-    void warn(
+    void showWarning(
       `Saved in .context, not shared yet: ${summary} It will be sent when the hub is back online.`,
-      isLocal ? offer('Start Local Hub', 'ctxHub.startLocalHub') : { title: 'Retry', run: () => project.nudge() },
+      isLocal
+        ? createAction('Start Local Hub', 'ctxHub.startLocalHub')
+        : { title: 'Retry', run: () => project.nudge() },
       this.showLog,
       {
         title: "Don't Show Again",

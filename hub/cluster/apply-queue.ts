@@ -5,11 +5,11 @@ import { WatermarkTimer } from '../engine/batch';
 import type { CommandResult } from '../state/commands';
 import type { DiskFullRetry } from './disk-full-retry';
 import type { RaftLog } from './raft-log/raft-log';
-import type { Entry, Snapshot } from './raft/message';
+import type { RaftEntry, Snapshot } from './raft/message';
 import type { RawNode } from './raft/raw-node';
 import type { StateMachine } from './state-machine';
 
-export interface ApplyQueueParts {
+export interface ApplyQueueDeps {
   readonly core: RawNode;
   readonly machine: Readonly<StateMachine>;
   readonly log: RaftLog;
@@ -18,7 +18,7 @@ export interface ApplyQueueParts {
   readonly keepEntries: number;
   readonly warn: (message: string) => void;
   readonly ended: AbortSignal;
-  readonly applied: (entry: Entry, results: readonly CommandResult[]) => void;
+  readonly applied: (entry: RaftEntry, results: readonly CommandResult[]) => void;
   readonly progressed: () => void;
   readonly failed: (error: unknown) => void;
 }
@@ -30,7 +30,7 @@ export class ApplyQueue {
   private purging: { readonly redactions: number; readonly at: number } | undefined;
   private readonly watermark = new WatermarkTimer(() => void this.enqueue(() => this.writeWatermark()));
 
-  constructor(private readonly parts: ApplyQueueParts) {}
+  constructor(private readonly parts: ApplyQueueDeps) {}
 
   get idle(): Promise<void> | undefined {
     return this.tasks.size === 0 ? undefined : this.tasks.settled();
@@ -53,11 +53,11 @@ export class ApplyQueue {
     });
   }
 
-  apply(entries: readonly Entry[]): void {
+  apply(entries: readonly RaftEntry[]): void {
     for (const entry of entries) void this.enqueue(() => this.applyOne(entry));
   }
 
-  private async applyOne(entry: Entry): Promise<void> {
+  private async applyOne(entry: RaftEntry): Promise<void> {
     const { core, machine, diskFull, ended, applied, progressed } = this.parts;
     if (entry.kind === 'configuration') machine.changeMembers(entry, entry.change, core.applyChange(entry.change));
     const results = await diskFull.run(() => machine.apply(entry));

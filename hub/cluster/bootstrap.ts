@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import http, { type RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError, messageOf, onFault } from '../../core/base/errors';
+import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { addTls, type HubKey } from '../network/tls-certificate';
 import { COMMAND_VERSION } from '../state/commands';
@@ -19,7 +19,7 @@ import { isPeerPath, PeerServer } from './peers/peer-server';
 import type { PeerIdentity } from './peers/handshake';
 
 /** What a node shows while it waits for the other nodes. */
-export interface FormingView {
+export interface BootstrapView {
   readonly answer: RequestListener;
   readonly waiting: (message: string) => void;
   readonly done: () => Promise<void>;
@@ -36,14 +36,14 @@ export interface JoinOptions {
   readonly takeKey: (pem: string) => Promise<void>;
   readonly warn: (message: string) => void;
   readonly onProgress?: (doneBytes: number, allBytes: number) => void;
-  readonly forming?: FormingView;
+  readonly forming?: BootstrapView;
   readonly crash: (error: unknown) => void;
   readonly signal: AbortSignal;
 }
 
 type FormingNode = Extract<NodeInfo, { state: 'forming' }>;
 
-export interface Formation {
+export interface Bootstrap {
   readonly cluster: string;
   /** Id of the hub. The log begins with it. */
   readonly hub: string;
@@ -63,7 +63,7 @@ function clusterIdOf(members: readonly Member[]): string {
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20, 32)].join('-');
 }
 
-function decide(info: FormingNode, answers: readonly NodeInfo[]): Formation | { readonly waitFor: string } {
+function decide(info: FormingNode, answers: readonly NodeInfo[]): Bootstrap | { readonly waitFor: string } {
   const { uid, address, peers } = info;
   const isMe = (member: Member): boolean => member.uid === uid;
   const existing = answers.flatMap((answer) => (answer.state === 'member' ? answer : []));
@@ -87,7 +87,7 @@ function decide(info: FormingNode, answers: readonly NodeInfo[]): Formation | { 
 
 const identityOf = ({ uid, address }: FormingNode): PeerIdentity => ({ cluster: '', node: 0, uid, address });
 
-export async function form({ config, signal, warn, forming }: JoinOptions, info: FormingNode) {
+export async function bootstrapCluster({ config, signal, warn, forming }: JoinOptions, info: FormingNode) {
   const { secret } = config;
   const identity = identityOf(info);
   const links = info.peers
@@ -120,12 +120,12 @@ async function answersOf(links: readonly PeerLink[]): Promise<readonly NodeInfo[
       link
         .request('info', {}, [], 1_000)
         .then(({ head }) => [parseNodeInfo(head)])
-        .catch(onFault(() => [])),
+        .catch(onHubError(() => [])),
     );
   return (await Promise.all(asked)).flat();
 }
 
-export async function openFormationServer(options: JoinOptions, info: FormingNode): Promise<() => Promise<void>> {
+export async function openBootstrapServer(options: JoinOptions, info: FormingNode): Promise<() => Promise<void>> {
   const { host, port, config, forming, warn, crash } = options;
   const key = options.key();
   const peerServer = new PeerServer({
@@ -156,7 +156,9 @@ export async function openFormationServer(options: JoinOptions, info: FormingNod
     else stream.destroy();
   });
   await once(server.listen({ host, port }), 'listening').catch((error: unknown) => {
-    throw new HubError('cannot_create', `Cannot listen on ${host}:${port}: ${messageOf(error)}.`, { cause: error });
+    throw new HubError('cannot_create', `Cannot listen on ${host}:${port}: ${getErrorMessage(error)}.`, {
+      cause: error,
+    });
   });
   return async () => {
     peerServer.close();

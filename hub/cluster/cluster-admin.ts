@@ -1,14 +1,14 @@
 /** Changes of membership and leadership that the operator requests (thesis chapter 4). Any node takes them. */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
-import { HubError, onFault } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { MAX_NODES } from '../config/cluster-config';
 import { ELECTION_TIMEOUT_MS } from './election-timeout';
 import type { MemberDirectory } from './member-directory';
 import { type Member, type NodeInfo, parseNodeInfo } from './member-status';
 import { PeerLink } from './peers/peer-link';
 import type { ConfigurationChange } from './raft/configuration';
-import { NOBODY } from './raft/message';
+import { NO_NODE } from './raft/message';
 import type { Replica } from './replica';
 import type { StateMachine } from './state-machine';
 
@@ -69,7 +69,7 @@ export class ClusterAdmin {
   private forward(request: AdminRequest): Promise<string | undefined> {
     return this.directory.request(this.replica.leader, 'admin', request, [], CHANGE_TIMEOUT_MS).then(
       ({ head }) => (typeof head === 'string' ? head : undefined),
-      onFault(() => undefined, 'unreachable'),
+      onHubError(() => undefined, 'unreachable'),
     );
   }
 
@@ -200,7 +200,7 @@ export class ClusterAdmin {
       this.replica.act((core) => core.transferLeadership(id));
       const until = Math.min(deadline, performance.now() + TRANSFER_TIMEOUT_MS / 2);
       while (performance.now() < until) {
-        if (this.replica.leader !== own && this.replica.leader !== NOBODY) return true;
+        if (this.replica.leader !== own && this.replica.leader !== NO_NODE) return true;
         await delay(POLL_MS);
       }
     }

@@ -4,18 +4,18 @@
  * in the same form.
  */
 import * as z from 'zod';
-import { parsedAs } from '../../core/protocol/schemas';
+import { parseWithSchema } from '../../core/protocol/schemas';
 import { isTimestamp } from '../../core/entry/entry';
 import { HubError, toWireCode } from '../../core/base/errors';
-import { LF, textOfJson } from '../../core/protocol/log-line';
-import { fromWireError, toWireError, wireError } from '../../core/protocol/responses';
+import { LF, decodeJsonString } from '../../core/protocol/log-line';
+import { fromWireError, toWireError, wireErrorSchema } from '../../core/protocol/responses';
 import {
   type AcceptedEntry,
   type Command,
   COMMAND_VERSION,
   type CommandResult,
   commandSchema,
-  commandSince,
+  getCommandVersion,
   resultSchema,
 } from '../state/commands';
 
@@ -35,7 +35,7 @@ const LINE_FEED = Uint8Array.of(LF);
 
 export function encodeBatch({ receivedAt, commands }: CommandBatch): Uint8Array {
   // Use the lowest version that these commands need, so that older nodes understand it.
-  const v = Math.max(...commands.map(commandSince));
+  const v = Math.max(...commands.map(getCommandVersion));
   const contents: Uint8Array[] = [];
   const withoutContent = (entry: AcceptedEntry): object => {
     contents.push(LINE_FEED, entry.content);
@@ -47,7 +47,7 @@ export function encodeBatch({ receivedAt, commands }: CommandBatch): Uint8Array 
   return Buffer.concat([Buffer.from(JSON.stringify({ v, at: receivedAt, commands: named })), ...contents]);
 }
 
-export function jsonOf(data: Uint8Array, what: string): unknown {
+export function parseBatchJson(data: Uint8Array, what: string): unknown {
   try {
     return JSON.parse(Buffer.from(data).toString('utf8'));
   } catch (error) {
@@ -58,17 +58,17 @@ export function jsonOf(data: Uint8Array, what: string): unknown {
 /** @throws HubError `unsupported_version` if a newer node wrote it, `bad_data` if it is not a batch */
 export function decodeBatch(data: Uint8Array): CommandBatch {
   let end = data.indexOf(LF);
-  const value = jsonOf(end === -1 ? data : data.subarray(0, end), 'A Raft entry');
+  const value = parseBatchJson(end === -1 ? data : data.subarray(0, end), 'A Raft entry');
   const version = z.object({ v: z.number() }).safeParse(value);
   if (version.success && version.data.v > COMMAND_VERSION) {
     throw new HubError('unsupported_version', 'The cluster uses commands of a newer ctx. Update this node.');
   }
-  const batch = parsedAs(batchSchema, value, 'bad_data', 'A Raft entry contains no commands');
+  const batch = parseWithSchema(batchSchema, value, 'bad_data', 'A Raft entry contains no commands');
   const nextContent = (entryId: string): Uint8Array => {
     const start = end + 1;
     end = data.indexOf(LF, start);
     const content = data.subarray(start, end === -1 ? undefined : end);
-    if (start > 0 && textOfJson(content) !== undefined) return content;
+    if (start > 0 && decodeJsonString(content) !== undefined) return content;
     throw new HubError('bad_data', `A Raft entry does not have the content of ${entryId}.`);
   };
   const commands = batch.commands.map((each) =>
@@ -93,7 +93,7 @@ export function encodeResult(result: ForwardedResult): unknown {
 }
 
 const forwardedSchema = resultSchema.or(
-  z.object({ kind: z.literal('failed'), error: wireError.transform(fromWireError) }),
+  z.object({ kind: z.literal('failed'), error: wireErrorSchema.transform(fromWireError) }),
 );
 
 export function decodeResult(value: unknown): ForwardedResult {

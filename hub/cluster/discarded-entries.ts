@@ -8,10 +8,10 @@ import path from 'node:path';
 import * as z from 'zod';
 import { entryKey } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { textOfJson } from '../../core/protocol/log-line';
+import { decodeJsonString } from '../../core/protocol/log-line';
 import { appendValues, readValues } from '../../core/machine/files/append-file';
 import { SerialQueue } from '../../core/base/serial-queue';
-import type { Entry } from './raft/message';
+import type { RaftEntry } from './raft/message';
 import { decodeBatch } from './command-batch';
 import { raftFolder } from './node-data';
 
@@ -56,7 +56,7 @@ export class RejectedEntries {
   }
 
   /** Resolves when the entries are durable. Only then may they be removed from the log. */
-  async save(entries: readonly Entry[], at: Date): Promise<void> {
+  async save(entries: readonly RaftEntry[], at: Date): Promise<void> {
     const published = entries.flatMap((entry) =>
       entry.kind !== 'data'
         ? []
@@ -65,7 +65,7 @@ export class RejectedEntries {
     if (published.length === 0) return;
     this.saves++;
     const stamp = { rejected_at: at.toISOString(), reason: REASON };
-    const lines = published.map((each) => ({ ...each, content: textOfJson(each.content), ...stamp }));
+    const lines = published.map((each) => ({ ...each, content: decodeJsonString(each.content), ...stamp }));
     await this.turns.run(() => appendValues(pendingPath(this.folder), lines));
     this.settleLater();
   }

@@ -1,22 +1,22 @@
 /** The first start of a node: it founds a cluster, alone or with others, or waits to be added to one. */
 import { HubError } from '../../core/base/errors';
-import { unreachableHint } from '../config/cluster-config';
-import { dataFiles, holdsAnything, writeHubId } from '../data-dir/data-directory';
+import { getUnreachableHint } from '../config/cluster-config';
+import { dataFiles, hasData, writeHubId } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
 import { readMeta } from '../data-dir/meta-file';
-import { removeIfThere } from '../data-dir/durable-file';
+import { removeIfExists } from '../data-dir/durable-file';
 import { openStore } from '../store/open';
 import type { Store } from '../store/store';
-import { form, type Formation, type JoinOptions, openFormationServer } from './bootstrap';
+import { bootstrapCluster, type Bootstrap, type JoinOptions, openBootstrapServer } from './bootstrap';
 import type { JoinedNode } from './member-directory';
 import type { Member } from './member-status';
 import {
-  lostDataError,
-  newNodeFile,
+  createLostDataError,
+  createNodeFile,
   type NodeFile,
   raftLogFolder,
   readNodeFile,
-  refuseLostNode,
+  assertNotLostNode,
   writeNodeFile,
 } from './node-data';
 import { RaftLog } from './raft-log/raft-log';
@@ -30,17 +30,17 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
   const { disk, folder, config } = options;
   const { advertise, peers } = config;
   const found = await readNodeFile(disk, folder);
-  if (found?.lost !== undefined) throw lostDataError(found.lost);
+  if (found?.lost !== undefined) throw createLostDataError(found.lost);
   if (found?.joined !== undefined) {
     const { address } = found;
     // The first start warned too, but the operator may have dropped `--host` since.
-    const hint = unreachableHint(options.host, address, []);
+    const hint = getUnreachableHint(options.host, address, []);
     if (hint !== undefined) options.warn(`This node may be unreachable: ${hint}`);
     if (advertise === undefined || advertise === address) return joinedNode(found, found.joined);
     const why = `The cluster knows this node as ${address}, not ${advertise}. Remove it and add it again to change that.`;
     throw new HubError('config', why);
   }
-  if (found === undefined) await refuseLostNode(disk, folder);
+  if (found === undefined) await assertNotLostNode(disk, folder);
   if (advertise === undefined || !peers.includes(advertise)) {
     const why =
       'The first start of a node needs --advertise <own address> and --peers <all addresses, including its own>.';
@@ -50,9 +50,9 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
   const meta = (await readMeta(disk, files))?.meta;
   const hasGaps = meta !== undefined && meta.gaps.length > 0;
   const isWritten = meta !== undefined && meta.watermark.sequence > 0;
-  if (!hasGaps && !isWritten && !(await holdsAnything(disk, files))) {
+  if (!hasGaps && !isWritten && !(await hasData(disk, files))) {
     // The directory is new, or left from an interrupted founding.
-    return becomeMember(options, found?.address === advertise ? found : newNodeFile(advertise));
+    return becomeMember(options, found?.address === advertise ? found : createNodeFile(advertise));
   }
   if (peers.length > 1) {
     throw new HubError(
@@ -71,7 +71,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
   }
   const store = await openStore({ ...options, now: Date.now });
   // A single hub becomes a cluster of one node and continues its log. No other node knows an earlier uid of it.
-  const node = newNodeFile(advertise);
+  const node = createNodeFile(advertise);
   await writeNodeFile(disk, folder, node);
   const members = [{ id: 1, uid: node.uid, address: advertise }];
   const identity = { cluster: store.hubId, hub: store.hubId, hubKey: options.key().key, node: 1 };
@@ -88,22 +88,22 @@ async function becomeMember(options: JoinOptions, node: NodeFile): Promise<Joine
   const { uid, address } = node;
   await writeNodeFile(disk, folder, node);
   const info = { state: 'forming' as const, uid, address, peers: [...config.peers], hub_key: options.key().key };
-  const close = await openFormationServer(options, info);
-  let formation: Formation;
+  const close = await openBootstrapServer(options, info);
+  let formation: Bootstrap;
   try {
-    formation = await form(options, info);
+    formation = await bootstrapCluster(options, info);
   } finally {
     await close();
     await forming?.done();
   }
   const files = dataFiles(folder);
-  await removeIfThere(disk, files.meta);
+  await removeIfExists(disk, files.meta);
   await writeHubId(disk, files, formation.hub);
   return begin(options, node, formation, await openStore({ ...options, now: Date.now }));
 }
 
 /** Makes this node a member. The last write completes this; after an interruption, the next start repeats all of it. */
-async function begin(options: JoinOptions, node: NodeFile, formation: Formation, store: Store): Promise<JoinedNode> {
+async function begin(options: JoinOptions, node: NodeFile, formation: Bootstrap, store: Store): Promise<JoinedNode> {
   const { disk, folder, warn } = options;
   const { cluster, members, isFounder } = formation;
   try {
@@ -138,7 +138,7 @@ async function found({ disk, folder, warn }: JoinOptions, store: Store, members:
 }
 
 async function removeOldLog(disk: Disk, logFolder: string): Promise<void> {
-  if ((await disk.facts(logFolder)) === undefined) return;
+  if ((await disk.stat(logFolder)) === undefined) return;
   for (const name of await disk.list(logFolder)) await disk.remove(`${logFolder}/${name}`);
   await disk.syncFolder(logFolder);
 }

@@ -2,11 +2,18 @@
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
 import type { RunningNode } from '../engine/batch';
-import { type Answer, type Member, type MemberInfo, parseNodeInfo, type PeerRow, peerRows } from './member-status';
+import {
+  type MemberResponse,
+  type Member,
+  type MemberInfo,
+  parseNodeInfo,
+  type PeerRow,
+  toPeerRows,
+} from './member-status';
 import { encodeMessage, type Frame, isBulk } from './peers/frame';
 import { PeerLink } from './peers/peer-link';
 import type { PeerChannel, PeerIdentity } from './peers/handshake';
-import { type Message, NOBODY } from './raft/message';
+import { type Message, NO_NODE } from './raft/message';
 
 export interface JoinedNode {
   readonly identity: PeerIdentity;
@@ -26,7 +33,7 @@ const MAX_NAMED = 3;
 
 export class MemberDirectory extends EventEmitter<{ undelivered: [node: number]; opened: []; closed: [node: number] }> {
   readonly identity: PeerIdentity;
-  leader = NOBODY;
+  leader = NO_NODE;
   /** As of the last change applied here; empty until the first snapshot has arrived. */
   private members: readonly Member[] = [];
   private readonly connections = new Map<number, Connections>();
@@ -173,10 +180,10 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   }
 
   async status(own: MemberInfo): Promise<readonly PeerRow[]> {
-    return peerRows(await Promise.all(this.all().map((member) => this.ask(member, own))), own);
+    return toPeerRows(await Promise.all(this.all().map((member) => this.ask(member, own))), own);
   }
 
-  private async ask({ id, uid, address }: Member, own: MemberInfo): Promise<Answer> {
+  private async ask({ id, uid, address }: Member, own: MemberInfo): Promise<MemberResponse> {
     if (id === own.node) return { id, address, info: own };
     const began = performance.now();
     try {

@@ -1,6 +1,6 @@
 /** What nodes report about themselves, and how the state of all of them is shown. */
 import * as z from 'zod';
-import { parsedAs } from '../../core/protocol/schemas';
+import { parseWithSchema } from '../../core/protocol/schemas';
 
 export const memberSchema = z.object({ id: z.int().min(1), uid: z.string(), address: z.string() });
 export type Member = Readonly<z.infer<typeof memberSchema>>;
@@ -44,7 +44,7 @@ export type NodeInfo = z.infer<typeof schema>;
 export type MemberInfo = z.infer<typeof joined>;
 
 export const parseNodeInfo = (value: unknown): NodeInfo =>
-  parsedAs(schema, value, 'invalid', 'A peer of another version answers there');
+  parseWithSchema(schema, value, 'invalid', 'A peer of another version answers there');
 
 /** One node of a cluster in the answer of `peer list` and `status`: the state that it reports, or why there is none. */
 const peerRowSchema = z.object({
@@ -68,9 +68,9 @@ const peerRowSchema = z.object({
 });
 
 export type PeerRow = z.infer<typeof peerRowSchema>;
-export const peersAnswerSchema = z.object({ cluster: z.string(), peers: z.array(peerRowSchema) });
+export const peersResponseSchema = z.object({ cluster: z.string(), peers: z.array(peerRowSchema) });
 
-export interface Answer {
+export interface MemberResponse {
   readonly id: number;
   readonly address: string;
   readonly info?: MemberInfo;
@@ -93,7 +93,7 @@ function lagReason(lag: number, syncMs: number, roundTripMs: number): string | u
 
 const tenths = (ms: number): number => Math.round(ms * 10) / 10;
 
-export function peerRow(answer: Answer, voter: boolean, head: number): PeerRow {
+export function toPeerRow(answer: MemberResponse, voter: boolean, head: number): PeerRow {
   const { id, address, info, problem, roundTripMs = 0 } = answer;
   if (info === undefined) return { node: id, address, voter, reachable: false, why: problem };
   const lag = Math.max(0, head - info.sequence);
@@ -114,14 +114,14 @@ export function peerRow(answer: Answer, voter: boolean, head: number): PeerRow {
   };
 }
 
-export function peerRows(answers: readonly Answer[], own: MemberInfo): readonly PeerRow[] {
+export function toPeerRows(answers: readonly MemberResponse[], own: MemberInfo): readonly PeerRow[] {
   const voters = votersIn(answers, own);
   const head = Math.max(0, ...answers.map(({ info }) => info?.sequence ?? 0));
-  return answers.map((answer) => peerRow(answer, voters.includes(answer.id), head));
+  return answers.map((answer) => toPeerRow(answer, voters.includes(answer.id), head));
 }
 
 /** Without its first snapshot, a node relies on the most advanced member, or assumes that all others vote. */
-function votersIn(answers: readonly Answer[], own: MemberInfo): readonly number[] {
+function votersIn(answers: readonly MemberResponse[], own: MemberInfo): readonly number[] {
   if (own.applied > 0) return own.voters;
   const others = answers.filter(({ id }) => id !== own.node);
   const infos = others.flatMap(({ info }) => info ?? []);

@@ -7,13 +7,13 @@ import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import * as z from 'zod';
 import { entryKey, type StampedEntry } from '../../core/entry/entry';
-import { HubError, messageOf, onFault } from '../../core/base/errors';
-import { shapeFault } from '../../core/protocol/schemas';
-import { dataFiles, makeFolders, RepairableError } from '../data-dir/data-directory';
+import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
+import { describeSchemaError } from '../../core/protocol/schemas';
+import { dataFiles, createDataFolders, RepairableError } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
-import { encodeJson, readMeta } from '../data-dir/meta-file';
-import { readWhole, replaceWhole } from '../data-dir/durable-file';
-import { cutToWatermark, lastBehindWatermark } from '../store/integrity/watermark';
+import { encodeJsonFile, readMeta } from '../data-dir/meta-file';
+import { readWholeFile, replaceWholeFile } from '../data-dir/durable-file';
+import { truncateToWatermark, readLastAfterWatermark } from '../store/integrity/watermark';
 import { openStore } from '../store/open';
 import type { Store } from '../store/store';
 import { decodeBatch } from './command-batch';
@@ -21,7 +21,7 @@ import type { JoinOptions } from './bootstrap';
 import { memberSchema } from './member-status';
 import { type OpenedRaftLog, RaftLog } from './raft-log/raft-log';
 import { EMPTY_CONFIGURATION } from './raft/configuration';
-import type { Entry, LostEntriesError } from './raft/message';
+import type { RaftEntry, LostEntriesError } from './raft/message';
 import { type ClusterState, parseRaftWatermark, type RaftWatermark } from './state-machine';
 
 const schema = z.object({
@@ -41,16 +41,16 @@ const nodeFilePath = (dataDir: string): string => path.join(raftFolder(dataDir),
 
 export async function readNodeFile(disk: Disk, dataDir: string): Promise<NodeFile | undefined> {
   const file = nodeFilePath(dataDir);
-  const bytes = await readWhole(disk, file);
+  const bytes = await readWholeFile(disk, file);
   if (bytes === undefined) {
     const log = raftLogFolder(dataDir);
-    if ((await disk.facts(log)) === undefined) return undefined;
+    if ((await disk.stat(log)) === undefined) return undefined;
     throw unknownNode(`${file} is missing beside ${log}`);
   }
   try {
     return schema.parse(JSON.parse(bytes.toString()));
   } catch (error) {
-    const why = error instanceof z.ZodError ? shapeFault(error) : 'it is not valid JSON';
+    const why = error instanceof z.ZodError ? describeSchemaError(error) : 'it is not valid JSON';
     throw unknownNode(`${file} is damaged (${why})`, error);
   }
 }
@@ -64,19 +64,19 @@ const unknownNode = (what: string, cause?: unknown): HubError =>
   );
 
 export async function writeNodeFile(disk: Disk, dataDir: string, node: NodeFile): Promise<void> {
-  await makeFolders(disk, raftFolder(dataDir));
-  await replaceWhole(disk, nodeFilePath(dataDir), encodeJson(node));
+  await createDataFolders(disk, raftFolder(dataDir));
+  await replaceWholeFile(disk, nodeFilePath(dataDir), encodeJsonFile(node));
 }
 
-export const newNodeFile = (address: string): NodeFile => ({ format: 1, uid: randomUUID(), address });
+export const createNodeFile = (address: string): NodeFile => ({ format: 1, uid: randomUUID(), address });
 
 const REPLACE = 'Remove it (ctx hub peer remove), empty its data directory, and add it again (ctx hub peer add).';
 
-export const lostDataError = (how: string): HubError =>
+export const createLostDataError = (how: string): HubError =>
   new HubError('bad_data', `${how}: this node lost acknowledged data, and must not vote again. ${REPLACE}`);
 
 /** After the `ctx hub repair` that the store advises, the log of this node would differ from those of the others. */
-export function withoutRepair(error: unknown): unknown {
+export function withoutRepairAdvice(error: unknown): unknown {
   if (!(error instanceof RepairableError)) return error;
   const instead = `But this is a node of a cluster, which you cannot repair. If you cannot copy the files back: ${REPLACE}`;
   return new HubError(error.code, `${error.message}\n${instead}`, { cause: error });
@@ -88,36 +88,38 @@ const endsAt = (folder: string, end: number, sign: string): string =>
 /** Refuses every later start: only the current leader knows that entries are missing. */
 export async function recordLostEntries(disk: Disk, folder: string, error: LostEntriesError): Promise<HubError> {
   const lost = endsAt(folder, error.lastIndex, `this node had acknowledged entry ${error.promised}`);
-  const result = lostDataError(lost);
+  const result = createLostDataError(lost);
   try {
     const node = await readNodeFile(disk, folder);
     if (node !== undefined) await writeNodeFile(disk, folder, { ...node, lost });
     return result;
   } catch (cause) {
-    const message = `${result.message} ctx could not record this (${messageOf(cause)}): do not start it again.`;
+    const message = `${result.message} ctx could not record this (${getErrorMessage(cause)}): do not start it again.`;
     return new HubError(result.code, message, { cause });
   }
 }
 
 /** For a directory without `raft/node.json`. @throws HubError `bad_data` if a node has lost its `raft/` */
-export async function refuseLostNode(disk: Disk, folder: string): Promise<void> {
+export async function assertNotLostNode(disk: Disk, folder: string): Promise<void> {
   const files = dataFiles(folder);
   // The store reports a damaged meta.json.
   const watermark = await readMeta(disk, files)
     .then((found) => parseRaftWatermark(found?.meta.raft))
-    .catch(onFault(() => undefined, 'bad_data'));
+    .catch(onHubError(() => undefined, 'bad_data'));
   if (watermark === undefined) return;
   // A backup has no `clients.known.json`; every directory in which a hub has run does.
-  if ((await disk.facts(files.clients)) !== undefined && (await disk.facts(files.knownClients)) === undefined) return;
-  const lost = lostDataError(`${raftFolder(folder)} is gone, but entry ${watermark.index} of its log was applied here`);
+  if ((await disk.stat(files.clients)) !== undefined && (await disk.stat(files.knownClients)) === undefined) return;
+  const lost = createLostDataError(
+    `${raftFolder(folder)} is gone, but entry ${watermark.index} of its log was applied here`,
+  );
   const why = `${lost.message} If no other node is left, create a single hub from its entries: ctx hub backup <dir> --data-dir ${folder}`;
   throw new HubError(lost.code, why);
 }
 
 /** For commands on the data of a single hub. @param instead what to do with a node @throws HubError `config` */
-export async function refuseNode(disk: Disk, folder: string, instead: string): Promise<void> {
+export async function assertNotClusterNode(disk: Disk, folder: string, instead: string): Promise<void> {
   const node = await readNodeFile(disk, folder);
-  if (node === undefined) return refuseLostNode(disk, folder);
+  if (node === undefined) return assertNotLostNode(disk, folder);
   // The node never joined a cluster, so its data are those of a single hub.
   if (node.joined === undefined) return;
   throw new HubError('config', `${folder} belongs to a node of a cluster. ${instead}`);
@@ -126,19 +128,19 @@ export async function refuseNode(disk: Disk, folder: string, instead: string): P
 /** The state of a new node that waits for its first snapshot. */
 const NO_STATE: ClusterState = { term: 0, index: 0, configuration: EMPTY_CONFIGURATION, members: [], nextId: 1 };
 
-export type OpenedData = Awaited<ReturnType<typeof openData>>;
+export type NodeData = Awaited<ReturnType<typeof openNodeData>>;
 
 const endOf = ({ recovered }: OpenedRaftLog): number => recovered.entries.at(-1)?.index ?? recovered.base.index;
 
 /** If something is missing, it throws before it changes anything, so that the next start finds the same state. */
-export async function openData(options: Pick<JoinOptions, 'disk' | 'folder' | 'warn' | 'onProgress'>) {
+export async function openNodeData(options: Pick<JoinOptions, 'disk' | 'folder' | 'warn' | 'onProgress'>) {
   const { disk, folder, warn } = options;
   const found = await readMeta(disk, dataFiles(folder));
-  if (found === undefined) throw lostDataError(`${dataFiles(folder).meta} is missing`);
+  if (found === undefined) throw createLostDataError(`${dataFiles(folder).meta} is missing`);
   const watermark = parseRaftWatermark(found.meta.raft);
   const logFolder = raftLogFolder(folder);
   const gone = `The Raft log in ${logFolder} is gone, but entry ${watermark?.index ?? 0} of it was applied here`;
-  const missing = watermark === undefined ? undefined : (): HubError => lostDataError(gone);
+  const missing = watermark === undefined ? undefined : (): HubError => createLostDataError(gone);
   const raft = await RaftLog.open({ disk, folder: logFolder, warn, missing });
   let store: Store | undefined;
   try {
@@ -148,9 +150,9 @@ export async function openData(options: Pick<JoinOptions, 'disk' | 'folder' | 'w
     }
     // Before the first snapshot, the Raft log still begins with its first entry.
     if (watermark === undefined && raft.recovered.base.index > 0) {
-      throw lostDataError(`${dataFiles(folder).meta} does not say how far ${logFolder} was applied`);
+      throw createLostDataError(`${dataFiles(folder).meta} does not say how far ${logFolder} was applied`);
     }
-    await cutToWatermark(disk, folder);
+    await truncateToWatermark(disk, folder);
     store = await openStore({ ...options, now: Date.now, refuseClientEdits: true });
     await store.redactMarked();
     const isRedacting = await store.isRedacting();
@@ -173,22 +175,22 @@ const isBehindSnapshot = (raft: OpenedRaftLog, watermark: RaftWatermark): boolea
 function requireEntries(folder: string, raft: OpenedRaftLog, watermark: RaftWatermark): void {
   const end = endOf(raft);
   if (end >= watermark.index || isBehindSnapshot(raft, watermark)) return;
-  throw lostDataError(endsAt(folder, end, `${watermark.index} was applied here`));
+  throw createLostDataError(endsAt(folder, end, `${watermark.index} was applied here`));
 }
 
 /** A power cut may remove lines, but never the Raft entry of a line that is still there. */
 async function requireLines(disk: Disk, folder: string, raft: OpenedRaftLog, from: number): Promise<void> {
-  const last = await lastBehindWatermark(disk, folder);
+  const last = await readLastAfterWatermark(disk, folder);
   if (last === undefined) return;
   const isLast = (each: Pick<StampedEntry, 'origin' | 'id'>): boolean => entryKey(each) === last.key;
-  const publishes = (entry: Entry): boolean =>
+  const publishes = (entry: RaftEntry): boolean =>
     entry.kind === 'data' &&
     decodeBatch(entry.data).commands.some((command) => {
       if (command.kind === 'mark') return isLast(command.mark);
       return command.kind === 'publish' && command.entries.some(isLast);
     });
   if (raft.recovered.entries.some((entry) => entry.index > from && publishes(entry))) return;
-  throw lostDataError(endsAt(folder, endOf(raft), `it lacks "${last.key}", which was applied here`));
+  throw createLostDataError(endsAt(folder, endOf(raft), `it lacks "${last.key}", which was applied here`));
 }
 
 /** The clients are written before the watermark, so they are never older. They are never newer than the Raft log either. */
@@ -196,10 +198,10 @@ function requireClients(folder: string, raft: OpenedRaftLog, watermark: RaftWate
   const { version, appliedIndex = 0 } = store.initialClients;
   const { clients: applied = 0, snapshot, index } = watermark;
   if (version < applied) {
-    throw lostDataError(`${store.files.clients} is of version ${version}, but ${applied} was applied here`);
+    throw createLostDataError(`${store.files.clients} is of version ${version}, but ${applied} was applied here`);
   }
   if (snapshot === 'begun' || appliedIndex <= Math.max(endOf(raft), index)) return;
-  throw lostDataError(endsAt(folder, endOf(raft), `clients.json was written at ${appliedIndex}`));
+  throw createLostDataError(endsAt(folder, endOf(raft), `clients.json was written at ${appliedIndex}`));
 }
 
 async function withSnapshot(raft: OpenedRaftLog, watermark: RaftWatermark): Promise<OpenedRaftLog> {

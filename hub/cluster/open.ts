@@ -2,22 +2,22 @@
  * Opens the engine of a node of a cluster. Each part knows only those created before it; back there are only events.
  */
 import { HubError } from '../../core/base/errors';
-import { durationText } from '../config/cluster-config';
-import { type Fault, faultOf } from '../monitoring/alerts';
-import { freeBytes } from '../data-dir/disk';
-import { type LogEngine, overStore } from '../engine/log-engine';
-import { COMMAND_VERSION, requiredVersion } from '../state/commands';
+import { formatDuration } from '../config/cluster-config';
+import { type AlertCause, toAlertCause } from '../monitoring/alerts';
+import { readFreeBytes } from '../data-dir/disk';
+import { type LogEngine, createStoreAccessors } from '../engine/log-engine';
+import { COMMAND_VERSION, getMinNodeVersion } from '../state/commands';
 import { ClusterAdmin } from './cluster-admin';
 import type { JoinOptions } from './bootstrap';
 import { joinCluster } from './join';
 import { type JoinedNode, MemberDirectory } from './member-directory';
 import type { MemberInfo, PeerRow } from './member-status';
-import { openData, type OpenedData, recordLostEntries, withoutRepair } from './node-data';
-import { answerPeer, IncomingEntryCheck, lineFetcher } from './peer-requests';
+import { openNodeData, type NodeData, recordLostEntries, withoutRepairAdvice } from './node-data';
+import { handlePeerRequest, IncomingEntryCheck, createLineFetcher } from './peer-requests';
 import { PeerServer } from './peers/peer-server';
 import type { PeerIdentity } from './peers/handshake';
 import { RaftEngine } from './raft-engine';
-import { LostEntriesError, NOBODY } from './raft/message';
+import { LostEntriesError, NO_NODE } from './raft/message';
 import { RejectedEntries } from './discarded-entries';
 import { Replica } from './replica';
 import { StateMachine } from './state-machine';
@@ -39,8 +39,8 @@ export interface ClusterNode {
 
 export async function openRaftEngine(options: RaftEngineOptions) {
   const node = await joinCluster(options);
-  const data = await openData(options).catch((error: unknown) => {
-    throw withoutRepair(error);
+  const data = await openNodeData(options).catch((error: unknown) => {
+    throw withoutRepairAdvice(error);
   });
   try {
     const parts = buildNode(options, node, data);
@@ -62,14 +62,14 @@ export async function openRaftEngine(options: RaftEngineOptions) {
 
 type NodeParts = ReturnType<typeof buildNode>;
 
-function buildNode(options: RaftEngineOptions, node: JoinedNode, data: OpenedData) {
+function buildNode(options: RaftEngineOptions, node: JoinedNode, data: NodeData) {
   const { store, state: cluster, isRedacting } = data;
   const { log, recovered } = data.raft;
   const { config, folder, warn, crash, commandVersion = COMMAND_VERSION } = options;
   const state = store.newState();
   const closing = new AbortController();
-  const directory = new MemberDirectory(node, config.secret, commandVersion, () => requiredVersion(state.clients));
-  const fetchLines = lineFetcher(directory, warn, closing.signal);
+  const directory = new MemberDirectory(node, config.secret, commandVersion, () => getMinNodeVersion(state.clients));
+  const fetchLines = createLineFetcher(directory, warn, closing.signal);
   const machine = new StateMachine({ store, state, cluster, isRedacting, fetchLines });
   const rejected = new RejectedEntries(folder, (keys) => store.known(keys), warn, crash);
   const replica = new Replica({
@@ -103,7 +103,7 @@ function connectEvents({ options, directory, machine, replica, engine, admin }: 
     directory.leader = replica.leader;
     engine.changed();
     // A leader that cannot write hands over to a node that can.
-    if (replica.role === 'leader' && replica.writeFault !== undefined) admin.handOver().catch(options.crash);
+    if (replica.role === 'leader' && replica.writeError !== undefined) admin.handOver().catch(options.crash);
   });
 }
 
@@ -122,7 +122,7 @@ function openPeerServer(parts: NodeParts): PeerServer {
     message: (message, { node }) => {
       if (incoming.accepts(message, node)) replica.step(message);
     },
-    request: (name, body, given) => answerPeer({ store, engine, admin, info }, name, body, given),
+    request: (name, body, given) => handlePeerRequest({ store, engine, admin, info }, name, body, given),
     closed: (peer) => replica.disconnected(peer.node),
   });
 }
@@ -131,7 +131,7 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
   const { store, state, directory, machine, replica, engine, admin } = parts;
   let closed: Promise<void> | undefined;
   return {
-    ...overStore(store, state),
+    ...createStoreAccessors(store, state),
     knows: async (cursor) => {
       // A cursor ahead of this node may be from another hub, or this node may be behind.
       if (cursor.sequence <= state.head.sequence || (await replica.catchUp())) return store.knows(cursor);
@@ -143,13 +143,13 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
     },
     // Another node may have registered the client a moment ago. Without a leader, there is nothing to wait for.
     refreshClients: async () => {
-      if (replica.leader !== NOBODY) await replica.catchUp();
+      if (replica.leader !== NO_NODE) await replica.catchUp();
     },
     propose: (command) => engine.propose(command),
     status: () => ({
       engine: 'raft',
       role: replica.role === 'leader' ? 'leader' : 'follower',
-      writeFault: replica.writeFault?.message,
+      writeFault: replica.writeError?.message,
     }),
     onCommit: (listener) => {
       machine.on('lines', listener);
@@ -159,7 +159,7 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
     tokensUntrustedBecause: () => tokensUntrustedBecause(parts),
     addresses: () => directory.all().map(({ address }) => address),
     otherAddresses: () => directory.others().map(({ address }) => address),
-    troubles: () => troublesOf(parts),
+    alerts: () => getAlerts(parts),
     handOver: () => admin.handOver(),
     close: () => (closed ??= closeNode(parts, peerServer)),
   };
@@ -186,30 +186,30 @@ function tokensUntrustedBecause({ options, replica }: NodeParts): HubError | und
   if (replica.leaderlessMs <= maxAuthAgeMs) return undefined;
   return new HubError(
     'no_leader',
-    `This node has had no leader for more than ${durationText(maxAuthAgeMs)} (--max-auth-age): it does not know which tokens were revoked ` +
+    `This node has had no leader for more than ${formatDuration(maxAuthAgeMs)} (--max-auth-age): it does not know which tokens were revoked ` +
       'meanwhile, and refuses all clients. Use another node.',
   );
 }
 
-function troublesOf(parts: NodeParts): readonly Fault[] {
+function getAlerts(parts: NodeParts): readonly AlertCause[] {
   const { store, directory, machine, rejected, replica, incoming } = parts;
   const { node } = directory.identity;
   const { members, configuration, index } = machine.now;
-  const { writeFault } = replica;
-  const found = [...store.troubles];
-  const add = (name: Fault['name'], what: string, next?: string): void => void found.push({ name, what, next });
-  if (writeFault !== undefined) found.push(faultOf('disk_full', writeFault));
+  const { writeError } = replica;
+  const found = [...store.alerts];
+  const add = (name: AlertCause['name'], what: string, next?: string): void => void found.push({ name, what, next });
+  if (writeError !== undefined) found.push(toAlertCause('disk_full', writeError));
   if (rejected.fault !== undefined) add('disk_full', rejected.fault);
-  const refused = incoming.faultOf(replica.leader);
+  const refused = incoming.findError(replica.leader);
   if (refused !== undefined) add('versions', refused, 'Upgrade this node, or check the one that leads.');
   for (const problem of directory.versionProblems())
     add('versions', `The node at ${problem}.`, 'Upgrade or remove it.');
-  if (replica.leader === NOBODY) {
+  if (replica.leader === NO_NODE) {
     const unreached = directory.unreached('. Now ');
     add('no_leader', `There is no leader: writes are refused until a majority is connected${unreached}.`);
   }
   const untrusted = tokensUntrustedBecause(parts);
-  if (untrusted !== undefined) found.push(faultOf('no_leader', untrusted));
+  if (untrusted !== undefined) found.push(toAlertCause('no_leader', untrusted));
   if (index === 0) add('membership', 'This node has just joined, and waits for the data of the cluster.');
   else if (!members.some(({ id }) => id === node)) {
     const next = 'Stop it, or empty its data directory and add it again.';
@@ -235,9 +235,9 @@ async function memberInfo({ options, store, state, log, directory, machine, repl
     commit,
     applied,
     sequence: state.head.sequence,
-    free_bytes: await freeBytes(options.folder),
+    free_bytes: await readFreeBytes(options.folder),
     sync_ms: log.syncMs,
-    write_fault: replica.writeFault?.message,
+    write_fault: replica.writeError?.message,
     matches: [...followers].map(([id, { match, recentlyActive }]) => ({ id, match, active: recentlyActive })),
   };
 }

@@ -2,9 +2,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { checkPublishedEntry, type PublishedEntry } from '../../core/entry/entry';
-import { HubError, messageOf } from '../../core/base/errors';
-import { type Cursor, isBlank } from '../../core/protocol/log-line';
-import { parsedAs } from '../../core/protocol/schemas';
+import { HubError, getErrorMessage } from '../../core/base/errors';
+import { type Cursor, isRedactedLine } from '../../core/protocol/log-line';
+import { parseWithSchema } from '../../core/protocol/schemas';
 import type { LogLine } from '../state/hub-state';
 import { ChainChecker } from '../store/integrity/hash-chain';
 import { StoredLine } from '../store/log-reader';
@@ -13,10 +13,10 @@ import { adminRequestSchema, type ClusterAdmin } from './cluster-admin';
 import { decodeBatch } from './command-batch';
 import type { MemberDirectory } from './member-directory';
 import type { MemberInfo } from './member-status';
-import type { PeerAnswer } from './peers/peer-server';
+import type { PeerResponse } from './peers/peer-server';
 import type { RaftEngine } from './raft-engine';
-import type { Entry, Message } from './raft/message';
-import { decodeSnapshot, memberIn, type StateMachine } from './state-machine';
+import type { RaftEntry, Message } from './raft/message';
+import { decodeSnapshot, decodeMember, type StateMachine } from './state-machine';
 
 const FETCH_RETRY_MS = 200;
 /** If lines cannot be read, a warning is logged once in this many attempts. */
@@ -33,7 +33,7 @@ export class IncomingEntryCheck {
     private readonly warn: (message: string) => void,
   ) {}
 
-  faultOf(leader: number): string | undefined {
+  findError(leader: number): string | undefined {
     return this.refused?.from === leader ? this.refused.why : undefined;
   }
 
@@ -54,10 +54,10 @@ export class IncomingEntryCheck {
     return true;
   }
 
-  private check(entry: Entry): void {
+  private check(entry: RaftEntry): void {
     const { index } = entry;
     try {
-      if (entry.kind === 'configuration') memberIn(entry.change);
+      if (entry.kind === 'configuration') decodeMember(entry.change);
       if (entry.kind !== 'data') return;
       const batch = decodeBatch(entry.data);
       // A duplicate of an applied entry need not be remembered.
@@ -70,7 +70,7 @@ export class IncomingEntryCheck {
 }
 
 /** Reads missing lines from the other nodes, the leader first, until one of them sends correct lines. */
-export const lineFetcher =
+export const createLineFetcher =
   (directory: MemberDirectory, warn: (message: string) => void, closing: AbortSignal) =>
   async (after: Cursor, last: number): Promise<readonly LogLine[]> => {
     for (let round = 0; !closing.aborted; round++) {
@@ -104,10 +104,10 @@ function checkedLines(range: readonly Uint8Array[], after: Cursor): readonly Log
     const verdict = new ChainChecker({ sequence: before, digest: previous.digest }, []).check(bytes, 0, bytes.length);
     if (typeof verdict === 'string') throw wrong(verdict);
     try {
-      if (line.type !== 'mark' && !isBlank(bytes, verdict))
+      if (line.type !== 'mark' && !isRedactedLine(bytes, verdict))
         checkPublishedEntry(JSON.parse(Buffer.from(bytes).toString('utf8')) as PublishedEntry);
     } catch (error) {
-      throw wrong(messageOf(error));
+      throw wrong(getErrorMessage(error));
     }
     previous = line;
     return line;
@@ -118,26 +118,26 @@ const linesSchema = z.object({ after: z.int().min(0), last: z.int().min(0) });
 
 const NOT_UNDERSTOOD = 'A peer sent a request that is not understood';
 
-export interface PeerRequestParts {
+export interface PeerRequestDeps {
   readonly store: Store;
   readonly engine: RaftEngine;
   readonly admin: ClusterAdmin;
   readonly info: () => Promise<MemberInfo>;
 }
 
-export async function answerPeer(
-  parts: PeerRequestParts,
+export async function handlePeerRequest(
+  parts: PeerRequestDeps,
   name: string,
   body: unknown,
   [batch = new Uint8Array(0)]: readonly Uint8Array[],
-): Promise<PeerAnswer> {
+): Promise<PeerResponse> {
   if (name === 'info') return { body: await parts.info() };
   if (name === 'propose') return parts.engine.takeForwarded(batch);
   if (name === 'admin') {
-    return { body: await parts.admin.run(parsedAs(adminRequestSchema, body, 'invalid', NOT_UNDERSTOOD)) };
+    return { body: await parts.admin.run(parseWithSchema(adminRequestSchema, body, 'invalid', NOT_UNDERSTOOD)) };
   }
   if (name !== 'lines') throw new HubError('unsupported_version', `This node does not know the request "${name}".`);
-  const { after, last } = parsedAs(linesSchema, body, 'invalid', NOT_UNDERSTOOD);
+  const { after, last } = parseWithSchema(linesSchema, body, 'invalid', NOT_UNDERSTOOD);
   const lines = await parts.store.readAfter(after, RANGE_BYTES);
   return { body: {}, parts: lines.filter(({ sequence }) => sequence <= last).map(({ bytes }) => bytes) };
 }

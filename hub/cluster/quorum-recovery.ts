@@ -11,8 +11,8 @@ import { HubError } from '../../core/base/errors';
 import { dataFiles } from '../data-dir/data-directory';
 import { type Disk, nodeDisk } from '../data-dir/disk';
 import { readMeta } from '../data-dir/meta-file';
-import { lastBehindWatermark } from '../store/integrity/watermark';
-import { type NodeFile, openData, type OpenedData, raftLogFolder, readNodeFile, writeNodeFile } from './node-data';
+import { readLastAfterWatermark } from '../store/integrity/watermark';
+import { type NodeFile, openNodeData, type NodeData, raftLogFolder, readNodeFile, writeNodeFile } from './node-data';
 import { recoverSegments } from './raft-log/recover';
 import { EMPTY_CONFIGURATION } from './raft/configuration';
 import { LOG_START } from './raft/message';
@@ -32,12 +32,12 @@ async function readJoinedFile(disk: Disk, folder: string): Promise<JoinedFile> {
 export async function readDataExtent(disk: Disk, folder: string) {
   const file = await readJoinedFile(disk, folder);
   const options = { disk, folder: raftLogFolder(folder), warn: () => undefined, readOnly: true };
-  const found = (await disk.facts(options.folder)) === undefined ? undefined : await recoverSegments(options);
+  const found = (await disk.stat(options.folder)) === undefined ? undefined : await recoverSegments(options);
   const marked = (await readMeta(disk, dataFiles(folder)))?.meta.watermark.sequence ?? 0;
   return {
     file,
     raft: found?.recovered.entries.at(-1) ?? found?.recovered.base ?? LOG_START,
-    sequence: (await lastBehindWatermark(disk, folder))?.sequence ?? marked,
+    sequence: (await readLastAfterWatermark(disk, folder))?.sequence ?? marked,
   };
 }
 
@@ -45,7 +45,7 @@ async function copyState(folder: string, now: Date): Promise<string> {
   const copy = path.join(folder, `before-recover-${now.toISOString().replaceAll(/[-:]/g, '')}`);
   await fsp.mkdir(copy, { mode: 0o700 });
   for (const name of ['raft', 'meta.json', 'clients.json', 'clients.known.json']) {
-    if ((await nodeDisk.facts(path.join(folder, name))) === undefined) continue;
+    if ((await nodeDisk.stat(path.join(folder, name))) === undefined) continue;
     await fsp.cp(path.join(folder, name), path.join(copy, name), { recursive: true, preserveTimestamps: true });
   }
   await nodeDisk.syncFolder(copy);
@@ -56,7 +56,7 @@ async function copyState(folder: string, now: Date): Promise<string> {
 export async function recoverCluster(folder: string, warn: (message: string) => void, now: Date) {
   const file = await readJoinedFile(nodeDisk, folder);
   const copy = await copyState(folder, now);
-  const data = await openData({ disk: nodeDisk, folder, warn });
+  const data = await openNodeData({ disk: nodeDisk, folder, warn });
   try {
     return { ...(await recoverFrom(data, file, folder)), copy };
   } finally {
@@ -64,7 +64,7 @@ export async function recoverCluster(folder: string, warn: (message: string) => 
   }
 }
 
-async function recoverFrom({ store, raft, state: cluster }: OpenedData, file: JoinedFile, folder: string) {
+async function recoverFrom({ store, raft, state: cluster }: NodeData, file: JoinedFile, folder: string) {
   const { format, uid, address } = file;
   const { node } = file.joined;
   const { log, recovered } = raft;

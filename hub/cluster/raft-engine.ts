@@ -2,15 +2,15 @@
  * Takes commands and answers them: the leader proposes them in batches, a follower forwards them to the leader.
  * Commands are idempotent (ids, records), so the engine resends an unanswered command until its deadline.
  */
-import { HubError, onFault } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import {
-  answer,
-  MAX_WAITING_BYTES,
-  type Pending,
-  sizeOf,
+  resolveBatch,
+  MAX_QUEUED_BYTES,
+  type PendingCommand,
+  estimateCommandSize,
   takeBatch,
-  tooSlow,
-  withoutUnsupported,
+  createOverloadError,
+  rejectUnsupported,
 } from '../engine/batch';
 import type { Command, CommandResult } from '../state/commands';
 import {
@@ -22,8 +22,8 @@ import {
   type ForwardedResult,
 } from './command-batch';
 import type { MemberDirectory } from './member-directory';
-import type { PeerAnswer } from './peers/peer-server';
-import { type Entry, NOBODY } from './raft/message';
+import type { PeerResponse } from './peers/peer-server';
+import { type RaftEntry, NO_NODE } from './raft/message';
 import type { Replica } from './replica';
 import type { StateMachine } from './state-machine';
 
@@ -34,7 +34,7 @@ export const RETRY_MS = 50;
 const MAX_BATCHES_IN_FLIGHT = 16;
 const MAX_BATCH_BYTES = 1024 * 1024;
 
-interface OpenCommand extends Pending {
+interface OpenCommand extends PendingCommand {
   /** Whether it came from another node. Then it is not forwarded again. */
   readonly forwarded: boolean;
   /** How often it was proposed or forwarded without a known result. */
@@ -65,9 +65,9 @@ export class RaftEngine {
     return this.take(command, false);
   }
 
-  async takeForwarded(batch: Uint8Array): Promise<PeerAnswer> {
+  async takeForwarded(batch: Uint8Array): Promise<PeerResponse> {
     const results = decodeBatch(batch).commands.map((command): Promise<ForwardedResult> =>
-      this.take(command, true).catch(onFault((fault) => fault)),
+      this.take(command, true).catch(onHubError((fault) => fault)),
     );
     return { body: (await Promise.all(results)).map(encodeResult) };
   }
@@ -75,7 +75,7 @@ export class RaftEngine {
   private take(command: Command, forwarded: boolean): Promise<CommandResult> {
     if (this.stopping) return Promise.reject(new HubError('going_away', 'This node is stopping. Use another one.'));
     if (forwarded && this.replica.role !== 'leader') return Promise.reject(notLeader('refused'));
-    if (this.openBytes > MAX_WAITING_BYTES) return Promise.reject(tooSlow('cluster'));
+    if (this.openBytes > MAX_QUEUED_BYTES) return Promise.reject(createOverloadError('cluster'));
     return new Promise((resolve, reject) => {
       const once =
         <T>(settle: (value: T) => void) =>
@@ -88,7 +88,7 @@ export class RaftEngine {
         };
       const pending: OpenCommand = {
         command,
-        bytes: sizeOf(command),
+        bytes: estimateCommandSize(command),
         forwarded,
         tries: 0,
         resolve: once(resolve),
@@ -113,8 +113,8 @@ export class RaftEngine {
   }
 
   private noLeaderReason(): string {
-    if (this.replica.writeFault !== undefined) return this.replica.writeFault.message;
-    if (this.replica.leader !== NOBODY) return 'the leader does not answer';
+    if (this.replica.writeError !== undefined) return this.replica.writeError.message;
+    if (this.replica.leader !== NO_NODE) return 'the leader does not answer';
     return `no majority of the cluster is connected${this.directory.unreached()}`;
   }
 
@@ -132,7 +132,7 @@ export class RaftEngine {
   private dispatch(): void {
     while (this.waiting.length > 0) {
       if (this.replica.role === 'leader') {
-        if (this.replica.writeFault !== undefined || this.proposed.size >= MAX_BATCHES_IN_FLIGHT) return;
+        if (this.replica.writeError !== undefined || this.proposed.size >= MAX_BATCHES_IN_FLIGHT) return;
         if (!this.proposeBatch()) return this.dispatchLater();
       } else {
         const { leader } = this.replica;
@@ -151,7 +151,7 @@ export class RaftEngine {
   }
 
   private takeBatch(): readonly OpenCommand[] {
-    return withoutUnsupported(takeBatch(this.waiting, MAX_BATCH_BYTES), this.directory.running());
+    return rejectUnsupported(takeBatch(this.waiting, MAX_BATCH_BYTES), this.directory.running());
   }
 
   private proposeBatch(): boolean {
@@ -214,10 +214,10 @@ export class RaftEngine {
     } else pending.reject(error);
   }
 
-  applied(entry: Entry, results: readonly CommandResult[]): void {
+  applied(entry: RaftEntry, results: readonly CommandResult[]): void {
     const mine = this.proposed.get(entry.index);
     this.proposed.delete(entry.index);
-    if (mine?.term === entry.term) answer(mine.batch, results);
+    if (mine?.term === entry.term) resolveBatch(mine.batch, results);
     else if (mine !== undefined) this.retryOwn(mine.batch);
     if (this.waiting.length > 0) this.dispatchSoon();
   }
@@ -231,7 +231,7 @@ export class RaftEngine {
       for (const { batch } of unanswered) this.retryOwn(batch);
     }
     for (const [batch, asked] of this.forwarded) {
-      if (leader === NOBODY || asked === leader) continue;
+      if (leader === NO_NODE || asked === leader) continue;
       // The new leader gets them too. A command that is in the log twice counts once.
       this.forwarded.delete(batch);
       this.requeue(batch);
@@ -254,7 +254,7 @@ export class RaftEngine {
   }
 }
 
-const asBatch = (batch: readonly Pending[]): CommandBatch => ({
+const asBatch = (batch: readonly PendingCommand[]): CommandBatch => ({
   receivedAt: new Date().toISOString(),
   commands: batch.map(({ command }) => command),
 });

@@ -1,14 +1,14 @@
 /** Drives the consensus core of one node. It knows entries and messages, but not commands. */
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
-import { type HubError, messageOf, onFault } from '../../core/base/errors';
+import { type HubError, getErrorMessage, onHubError } from '../../core/base/errors';
 import type { CommandResult } from '../state/commands';
-import { ApplyQueue, type ApplyQueueParts } from './apply-queue';
+import { ApplyQueue, type ApplyQueueDeps } from './apply-queue';
 import { DiskFullRetry } from './disk-full-retry';
 import { ELECTION_TIMEOUT_MS, HEARTBEAT_MS, LeaderlessElection, TICK_MS } from './election-timeout';
-import { type Entry, type Message, NOBODY } from './raft/message';
+import { type RaftEntry, type Message, NO_NODE } from './raft/message';
 import { type Output, type Persist, type RaftStatus, RawNode } from './raft/raw-node';
-import { DEFAULT_LIMITS, type Recovered, type Role } from './raft/state';
+import { DEFAULT_RAFT_LIMITS, type Recovered, type RaftRole } from './raft/state';
 
 /** A tick this late means that the process was paused, and the others may have elected a leader meanwhile. */
 const PAUSED_MS = 500;
@@ -17,25 +17,25 @@ const SNAPSHOT_REPORT_MS = 1_000;
 /** How long a node may take to catch up before it answers a query that needs all committed entries. */
 const CATCH_UP_TIMEOUT_MS = 4_000;
 
-export interface ReplicaParts extends Pick<ApplyQueueParts, 'machine' | 'log' | 'keepEntries' | 'warn'> {
+export interface ReplicaDeps extends Pick<ApplyQueueDeps, 'machine' | 'log' | 'keepEntries' | 'warn'> {
   readonly id: number;
   readonly recovered: Recovered;
   readonly send: (message: Message) => void;
   /** Saves entries that are about to be removed from the Raft log. Resolves when they are durable. */
-  readonly saveRejected: (entries: readonly Entry[]) => Promise<void>;
+  readonly saveRejected: (entries: readonly RaftEntry[]) => Promise<void>;
   /** Ends the node, because it may have lost confirmed data. */
   readonly crash: (error: unknown) => void;
 }
 
 interface ReplicaEvents {
-  readonly applied: [entry: Entry, results: readonly CommandResult[]];
+  readonly applied: [entry: RaftEntry, results: readonly CommandResult[]];
   /** The role, the leader or the write fault changed. */
   readonly changed: [];
 }
 
 export class Replica extends EventEmitter<ReplicaEvents> {
-  role: Role = 'follower';
-  leader = NOBODY;
+  role: RaftRole = 'follower';
+  leader = NO_NODE;
   /** Monotonic time at which the leader was lost; undefined while there is one. */
   private leaderlessSince: number | undefined = performance.now();
   private readonly core: RawNode;
@@ -51,7 +51,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
   private readonly end = new AbortController();
   private readonly reads = new Map<string, (index: number | undefined) => void>();
 
-  constructor(private readonly parts: ReplicaParts) {
+  constructor(private readonly parts: ReplicaDeps) {
     super();
     const { id, machine, recovered, warn } = parts;
     const { index, configuration } = machine.now;
@@ -65,7 +65,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
         checkQuorum: true,
         stepDownOnRemoval: true,
         snapshot: () => machine.snapshot(),
-        limits: DEFAULT_LIMITS,
+        limits: DEFAULT_RAFT_LIMITS,
       },
       { ...recovered, configuration, applied: index },
     );
@@ -80,7 +80,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
       failed: (error) => this.fail(error),
     });
     this.election = new LeaderlessElection(
-      () => !this.stopping && this.leader === NOBODY,
+      () => !this.stopping && this.leader === NO_NODE,
       () => this.act((core) => core.campaign()),
     );
   }
@@ -101,7 +101,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
   }
 
   /** Any other fault ends the node. */
-  get writeFault(): HubError | undefined {
+  get writeError(): HubError | undefined {
     return this.diskFull.fault;
   }
 
@@ -181,7 +181,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     if (softState === undefined) return;
     this.role = softState.role;
     this.leader = softState.leader;
-    this.leaderlessSince = softState.leader === NOBODY ? (this.leaderlessSince ?? performance.now()) : undefined;
+    this.leaderlessSince = softState.leader === NO_NODE ? (this.leaderlessSince ?? performance.now()) : undefined;
     this.emit('changed');
   }
 
@@ -215,7 +215,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     if (this.isClosed()) return;
     this.end.abort();
     if (!this.stopping) return this.parts.crash(error);
-    this.parts.warn(`Not finished at the stop: ${messageOf(error)}`);
+    this.parts.warn(`Not finished at the stop: ${getErrorMessage(error)}`);
   }
 
   async close(): Promise<void> {
@@ -231,7 +231,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     }
     this.end.abort();
     const unmarked = ({ message }: HubError): void => warn(`The watermark was not written at the stop: ${message}`);
-    await machine.writeWatermark('closed').catch(onFault(unmarked));
+    await machine.writeWatermark('closed').catch(onHubError(unmarked));
     await log.close();
   }
 }

@@ -6,18 +6,18 @@ import { EventEmitter } from 'node:events';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
-import { cursorSchema, parsedAs } from '../../core/protocol/schemas';
-import { type CommandResult, keysIn } from '../state/commands';
-import type { HubState, KnownEntry, LogLine } from '../state/hub-state';
+import { cursorSchema, parseWithSchema } from '../../core/protocol/schemas';
+import { type CommandResult, getEntryKeys } from '../state/commands';
+import type { HubState, IndexedEntry, LogLine } from '../state/hub-state';
 import { personSchema, recordSchema } from '../state/records';
-import { markIn } from '../store/log-reader';
-import { takenBackBy } from '../store/redaction';
+import { parseMark } from '../store/log-reader';
+import { getRedactedSequences } from '../store/redaction';
 import type { Store } from '../store/store';
-import { type CommandBatch, decodeBatch, jsonOf } from './command-batch';
+import { type CommandBatch, decodeBatch, parseBatchJson } from './command-batch';
 import { type Member, memberSchema } from './member-status';
 import { configurationSchema } from './peers/frame';
 import { allMembers, type Configuration, type ConfigurationChange } from './raft/configuration';
-import type { Entry, Snapshot } from './raft/message';
+import type { RaftEntry, Snapshot } from './raft/message';
 
 const count = z.int().min(0);
 
@@ -43,7 +43,7 @@ export type RaftWatermark = Readonly<z.infer<typeof watermarkSchema>>;
 
 /** @returns undefined for a new node that waits for its first snapshot. @throws HubError `bad_data` */
 export const parseRaftWatermark = (value: unknown): RaftWatermark | undefined =>
-  parsedAs(watermarkSchema.optional(), value, 'bad_data', 'meta.json: its member "raft" is damaged');
+  parseWithSchema(watermarkSchema.optional(), value, 'bad_data', 'meta.json: its member "raft" is damaged');
 
 /** A snapshot has no entries: the node reads the lines up to `head` from other nodes. */
 const snapshotSchema = z.object({
@@ -58,15 +58,15 @@ const snapshotSchema = z.object({
 });
 
 export const decodeSnapshot = (data: Uint8Array): z.infer<typeof snapshotSchema> =>
-  parsedAs(snapshotSchema, jsonOf(data, 'A snapshot'), 'bad_data', 'A snapshot is not understood');
+  parseWithSchema(snapshotSchema, parseBatchJson(data, 'A snapshot'), 'bad_data', 'A snapshot is not understood');
 
-export function memberIn({ context }: ConfigurationChange): Member | undefined {
+export function decodeMember({ context }: ConfigurationChange): Member | undefined {
   if (context === undefined) return undefined;
-  const member = jsonOf(context, 'The member of a configuration change');
-  return parsedAs(memberSchema, member, 'bad_data', 'A configuration change names no member');
+  const member = parseBatchJson(context, 'The member of a configuration change');
+  return parseWithSchema(memberSchema, member, 'bad_data', 'A configuration change names no member');
 }
 
-export interface StateMachineParts {
+export interface StateMachineDeps {
   readonly store: Store;
   readonly state: HubState;
   readonly cluster: ClusterState;
@@ -92,7 +92,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
   /** Batches that were decoded before their entry was committed. */
   private readonly decoded = new Map<number, { readonly data: Uint8Array; readonly batch: CommandBatch }>();
 
-  constructor(private readonly parts: StateMachineParts) {
+  constructor(private readonly parts: StateMachineDeps) {
     super();
     this.now = parts.cluster;
     this.durableIndex = parts.cluster.index;
@@ -103,8 +103,8 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     this.decoded.set(index, { data, batch });
   }
 
-  changeMembers(entry: Entry, change: ConfigurationChange, configuration: Configuration): void {
-    const about = memberIn(change);
+  changeMembers(entry: RaftEntry, change: ConfigurationChange, configuration: Configuration): void {
+    const about = decodeMember(change);
     const { members } = this.now;
     const known = about === undefined ? members : [...members.filter(({ id }) => id !== about.id), about];
     const ids = allMembers(configuration);
@@ -116,17 +116,17 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     this.emit('members', this.now.members);
   }
 
-  private moveTo({ term, index }: Entry, change?: Partial<ClusterState>): void {
+  private moveTo({ term, index }: RaftEntry, change?: Partial<ClusterState>): void {
     this.now = { ...this.now, term, index, ...change };
   }
 
-  async apply(entry: Entry): Promise<readonly CommandResult[]> {
+  async apply(entry: RaftEntry): Promise<readonly CommandResult[]> {
     if (entry.kind === 'data') return this.applyBatch(entry, entry.data);
     this.moveTo(entry);
     return [];
   }
 
-  private async applyBatch(entry: Entry, data: Uint8Array): Promise<readonly CommandResult[]> {
+  private async applyBatch(entry: RaftEntry, data: Uint8Array): Promise<readonly CommandResult[]> {
     const { index } = entry;
     const known = this.decoded.get(index);
     this.decoded.delete(index);
@@ -151,8 +151,8 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     return plan.results;
   }
 
-  private async known(batch: CommandBatch): Promise<(key: string) => KnownEntry | undefined> {
-    const found = await this.parts.store.known(keysIn(batch.commands));
+  private async known(batch: CommandBatch): Promise<(key: string) => IndexedEntry | undefined> {
+    const found = await this.parts.store.known(getEntryKeys(batch.commands));
     return (key) => {
       const entry = found.get(key);
       // A node that cannot read its own log could decide differently from the others.
@@ -207,8 +207,8 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
       const last = lines.at(-1);
       if (last === undefined) throw new HubError('unreachable', 'A peer sent an empty range of the log.');
       await store.append(lines, 'lazily');
-      const marks = lines.filter(({ type }) => type === 'mark').map(markIn);
-      for (const sequence of takenBackBy(marks)) this.toRedact.push(sequence);
+      const marks = lines.filter(({ type }) => type === 'mark').map(parseMark);
+      for (const sequence of getRedactedSequences(marks)) this.toRedact.push(sequence);
       state.adopt({ sequence: last.sequence, digest: last.digest });
       this.emit('lines', lines);
     }

@@ -4,22 +4,28 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
-import { errnoOf } from '../../core/machine/files/file-errors';
-import { askLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
-import type { Progress } from '../../core/machine/terminal/process-io';
-import { plural } from '../../core/base/units';
-import { type DatabaseUrl, databaseUrlFrom } from '../config/database-url';
+import { getErrno } from '../../core/machine/files/file-errors';
+import { requestLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
+import type { ProgressReporter } from '../../core/machine/terminal/process-io';
+import { pluralize } from '../../core/base/units';
+import { type DatabaseUrl, readDatabaseUrl } from '../config/database-url';
 import { dataFiles } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';
-import { refuseInDatabase } from '../data-dir/database-marker';
+import { assertNotInDatabase } from '../data-dir/database-marker';
 import type { Watermark } from '../data-dir/meta-file';
-import { readWhole } from '../data-dir/durable-file';
+import { readWholeFile } from '../data-dir/durable-file';
 import { backUpData, backUpLines, type BackupReport } from '../store/backup';
-import { requireSound } from '../store/integrity/diagnose';
-import { pagesOf } from '../store/log-reader';
-import { addCommand, type CommandContext, ENGINE_URL_FLAG, type Flags, type Run } from './command-helpers';
+import { requireIntact } from '../store/integrity/diagnose';
+import { readPages } from '../store/log-reader';
+import {
+  addHubCommand,
+  type HubCommandContext,
+  ENGINE_URL_FLAG,
+  type CommandFlags,
+  type CommandRun,
+} from './command-helpers';
 
-type BackupRun = Run<Flags<'secrets' | 'engineUrlFile' | 'keep'>>;
+type BackupRun = CommandRun<CommandFlags<'secrets' | 'engineUrlFile' | 'keep'>>;
 
 const pointSchema = z.object({ sequence: z.int().min(0), length: z.int().min(0), digest: z.string() });
 
@@ -28,23 +34,23 @@ function isReadOnly(dataDir: string): boolean {
     fs.accessSync(dataDir, fs.constants.W_OK);
     return false;
   } catch (error) {
-    return errnoOf(error) === 'EROFS';
+    return getErrno(error) === 'EROFS';
   }
 }
 
 async function backUp(
   { dataDir, locked }: BackupRun,
   target: string,
-  onProgress: Progress['update'],
+  onProgress: ProgressReporter['update'],
 ): Promise<BackupReport> {
   const copy = (point: Watermark): Promise<BackupReport> =>
     backUpData({ disk: nodeDisk, folder: dataDir, target, point, onProgress });
   if ((await findLocalHub(dataDir)).kind === 'running') {
-    return copy(pointSchema.parse(await askLocalHub(dataDir, 'backup_point')));
+    return copy(pointSchema.parse(await requestLocalHub(dataDir, 'backup_point')));
   }
   const work = async (): Promise<BackupReport> => {
-    await refuseInDatabase(nodeDisk, dataDir);
-    const { end } = await requireSound({ disk: nodeDisk, folder: dataDir, onProgress }, 'No backup was made.');
+    await assertNotInDatabase(nodeDisk, dataDir);
+    const { end } = await requireIntact({ disk: nodeDisk, folder: dataDir, onProgress }, 'No backup was made.');
     return copy(end);
   };
   // Nobody can change what is on a read-only disk, so it needs no lock, and has no place for one.
@@ -56,7 +62,7 @@ async function backUpDatabase(
   { io, flags, dataDir: folder }: BackupRun,
   url: DatabaseUrl,
   target: string,
-  onRead: Progress['update'],
+  onRead: ProgressReporter['update'],
 ): Promise<BackupReport> {
   const secrets = path.resolve(io.cwd, flags.secrets ?? folder);
   const { openPostgresEngine } = await import('../engine/postgres/open');
@@ -72,13 +78,13 @@ async function backUpDatabase(
   });
   try {
     const { hubId, clients, marks } = engine;
-    const key = await readWhole(nodeDisk, dataFiles(secrets).hubKey);
+    const key = await readWholeFile(nodeDisk, dataFiles(secrets).hubKey);
     if (key === undefined) {
       io.stderr(
         `ctx: warning: there is no hub.key in ${secrets}, so clients will not recognize a hub that starts from this backup. Name its folder with --secrets.\n`,
       );
     }
-    const what = { hubId, clients: clients.table, key, lines: pagesOf(engine, { onRead }), marks, now: new Date() };
+    const what = { hubId, clients: clients.table, key, lines: readPages(engine, { onRead }), marks, now: new Date() };
     return await backUpLines({ disk: nodeDisk, target, ...what, ...(fs.existsSync(folder) ? { folder } : {}) });
   } finally {
     await engine.close();
@@ -113,7 +119,7 @@ function keepOf(text: string): number {
 
 async function run(given: BackupRun, to: string): Promise<void> {
   const { io, flags, dataDir } = given;
-  const url = databaseUrlFrom(flags.engineUrlFile, io);
+  const url = readDatabaseUrl(flags.engineUrlFile, io);
   if (to === '') throw new HubError('usage', 'The folder for the backup must not be empty.');
   const place = path.resolve(io.cwd, to);
   const keep = flags.keep === undefined ? undefined : keepOf(flags.keep);
@@ -133,7 +139,7 @@ async function run(given: BackupRun, to: string): Promise<void> {
     fs.rmSync(path.join(place, name), { recursive: true, force: true });
   }
   const { entries, bytes, sequence } = report;
-  const text = `Backed up ${plural(entries, 'entry', 'entries')} (${bytes} bytes, up to sequence ${sequence}) to ${target}\n`;
+  const text = `Backed up ${pluralize(entries, 'entry', 'entries')} (${bytes} bytes, up to sequence ${sequence}) to ${target}\n`;
   given.answer('hub_backup', { folder: target, entries, bytes, sequence }, text);
   if (flags.json === true) return;
   io.stderr(
@@ -149,9 +155,9 @@ Examples:
   $ ctx hub backup /mnt/backup --keep 14          every day, for two weeks
 `;
 
-export function addBackupCommand(hub: Command, context: CommandContext): void {
+export function addBackupCommand(hub: Command, context: HubCommandContext): void {
   const what = "copy the hub's data to a new folder, even while it runs, and verify the copy";
-  addCommand(hub, context, 'backup', what, HELP, run)
+  addHubCommand(hub, context, 'backup', what, HELP, run)
     .argument('<dir>', 'folder to create')
     .option('--secrets <dir>', 'folder of hub.key, if the hubs over a database share one (default: --data-dir)')
     .option(...ENGINE_URL_FLAG)

@@ -1,23 +1,29 @@
 /** `ctx hub client list|revoke|approve|grant`: who may connect, and what they may read. Never shows a token. */
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { limitsText } from '../../core/protocol/read-access';
+import { formatReadLimits } from '../../core/protocol/read-access';
 import { accessSchema } from '../../core/protocol/schemas';
 import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { askLocalHub } from '../../core/machine/local-hub/control-client';
+import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import type { ClientInfo } from '../../core/protocol/responses';
-import { askHub, type HubFlags, withRemoteFlags } from './hub-request';
-import { addCommand, type CommandContext, type Flags, type Run, textTable } from './command-helpers';
+import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
+import {
+  addHubCommand,
+  type HubCommandContext,
+  type CommandFlags,
+  type CommandRun,
+  formatTable,
+} from './command-helpers';
 
 function stateOf({ access, revoked_at }: Pick<ClientInfo, 'access' | 'revoked_at'>): string {
   if (revoked_at !== undefined) return `revoked ${revoked_at}`;
-  const limits = limitsText(access ?? {});
+  const limits = formatReadLimits(access ?? {});
   return `${access?.pending === true ? 'pending' : 'active'}${limits === '' ? '' : ` (${limits})`}`;
 }
 
-async function list(run: Run<HubFlags>): Promise<void> {
-  const { clients, agents = [] } = await askHub(run, { kind: 'client_list' }, 'clients');
+async function list(run: CommandRun<HubFlags>): Promise<void> {
+  const { clients, agents = [] } = await requestHub(run, { kind: 'client_list' }, 'clients');
   const rows = clients.map((each) => [
     each.client_id,
     each.project,
@@ -29,13 +35,13 @@ async function list(run: Run<HubFlags>): Promise<void> {
   for (const agent of agents) {
     rows.push([agent.name, '-', agent.client, agent.created_at, agent.last_seen ?? '-', stateOf(agent)]);
   }
-  const table = textTable(['ID', 'PROJECT', 'CLIENT', 'REGISTERED', 'LAST SEEN', 'STATE'], rows);
+  const table = formatTable(['ID', 'PROJECT', 'CLIENT', 'REGISTERED', 'LAST SEEN', 'STATE'], rows);
   const none = 'No client is registered. Register one with: ctx connection register\n';
   run.answer('hub_clients', { clients, agents }, rows.length === 0 ? none : table);
 }
 
-async function revoke(run: Run<HubFlags>, client_id: string): Promise<void> {
-  await askHub(run, { kind: 'client_revoke', client_id }, 'revoked');
+async function revoke(run: CommandRun<HubFlags>, client_id: string): Promise<void> {
+  await requestHub(run, { kind: 'client_revoke', client_id }, 'revoked');
   const text = `Client ${client_id} is revoked: its token no longer works and its sessions are closed.\n`;
   run.answer('client_revoked', { client_id }, text);
 }
@@ -45,12 +51,17 @@ async function revoke(run: Run<HubFlags>, client_id: string): Promise<void> {
 
 const accessAnswer = z.object({ client_id: z.string(), access: accessSchema.optional() });
 
-async function change({ dataDir, answer }: Run, action: string, done: string, parameters: object): Promise<void> {
-  const { client_id, access = {} } = accessAnswer.parse(await askLocalHub(dataDir, action, parameters));
+async function change(
+  { dataDir, answer }: CommandRun,
+  action: string,
+  done: string,
+  parameters: object,
+): Promise<void> {
+  const { client_id, access = {} } = accessAnswer.parse(await requestLocalHub(dataDir, action, parameters));
   const reads =
     access.pending === true
       ? 'reads nothing until it is approved (ctx hub client approve)'
-      : `reads ${limitsText(access) || 'everything'}`;
+      : `reads ${formatReadLimits(access) || 'everything'}`;
   const text = `Client ${client_id} ${done}: it ${reads}. Its open sessions reconnect.\n`;
   answer('client_access', { client_id, access }, text);
 }
@@ -63,7 +74,7 @@ function listed(text: string | undefined, isOne: (each: string) => boolean, what
   throw new HubError('usage', `${what}, separated by commas, not "${wrong}".`);
 }
 
-function grant(run: Run<Flags<'types' | 'origins', 'all'>>, client_id: string): Promise<void> {
+function grant(run: CommandRun<CommandFlags<'types' | 'origins', 'all'>>, client_id: string): Promise<void> {
   const { flags } = run;
   const types = listed(flags.types, isEntryType, `--types must be a list of ${ENTRY_TYPES.join(', ')}`);
   const origins = listed(flags.origins, isProjectName, '--origins must be a list of project names');
@@ -90,15 +101,20 @@ Examples:
 `,
 };
 
-export function addClientCommands(hub: Command, context: CommandContext): void {
+export function addClientCommands(hub: Command, context: HubCommandContext): void {
   const client = hub.command('client').description('manage who can connect and what they can read');
   const ending = 'revoke a client: end its token and its open sessions';
-  withRemoteFlags(addCommand(client, context, 'list', 'list registered clients', HELP.list, list));
-  withRemoteFlags(addCommand(client, context, 'revoke <id>', ending, HELP.revoke, revoke));
-  addCommand(client, context, 'approve <id>', 'approve a client, so that it can read', HELP.approve, (run, client_id) =>
-    change(run, 'client_approve', 'is approved', { client_id }),
+  addRemoteFlags(addHubCommand(client, context, 'list', 'list registered clients', HELP.list, list));
+  addRemoteFlags(addHubCommand(client, context, 'revoke <id>', ending, HELP.revoke, revoke));
+  addHubCommand(
+    client,
+    context,
+    'approve <id>',
+    'approve a client, so that it can read',
+    HELP.approve,
+    (run, client_id) => change(run, 'client_approve', 'is approved', { client_id }),
   );
-  addCommand(client, context, 'grant <id>', 'limit what a client may read', HELP.grant, grant)
+  addHubCommand(client, context, 'grant <id>', 'limit what a client may read', HELP.grant, grant)
     .option('--types <types>', 'only entries of these types, separated by commas')
     .option('--origins <projects>', 'only entries of these projects and its own, separated by commas')
     .option('--all', 'remove all limits');

@@ -1,41 +1,41 @@
 /** What several hub commands share: flags, answers, and the way to the data of a stopped hub. */
 import fs from 'node:fs';
 import type { Command } from 'commander';
-import { addCommand as begin, answer as print } from '../../core/command-line/program';
+import { addCommand as begin, printResult as print } from '../../core/command-line/program';
 import { HubError } from '../../core/base/errors';
-import { type Progress, showProgress } from '../../core/machine/terminal/process-io';
+import { type ProgressReporter, showProgress } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
-import { refuseNode } from '../cluster/node-data';
-import { auditPath, openAudit } from '../monitoring/audit-log';
-import { dataDirOf } from '../config/config';
+import { assertNotClusterNode } from '../cluster/node-data';
+import { auditPath, openAuditLog } from '../monitoring/audit-log';
+import { resolveDataDir } from '../config/config';
 import { dataFiles, lockDataDirectory } from '../data-dir/data-directory';
 import { asIoError, nodeDisk } from '../data-dir/disk';
-import { refuseInDatabase } from '../data-dir/database-marker';
+import { assertNotInDatabase } from '../data-dir/database-marker';
 import { recordMarks } from '../engine/access-recorder';
 import type { LogEngine } from '../engine/log-engine';
 import { openFileEngine } from '../engine/file-engine';
-import type { CommandContext } from '../runtime/serve';
+import type { HubCommandContext } from '../runtime/serve';
 
-export type { CommandContext };
+export type { HubCommandContext };
 
 /** Flags with a text, and without. Nearly every command has the first two. */
-export type Flags<Texts extends string = never, Switches extends string = never> = Readonly<
+export type CommandFlags<Texts extends string = never, Switches extends string = never> = Readonly<
   Partial<Record<'dataDir' | Texts, string> & Record<'json' | Switches, boolean>>
 >;
 
 /** What a command gets beside its arguments. */
-export class Run<Own extends Flags = Flags> {
+export class CommandRun<Own extends CommandFlags = CommandFlags> {
   readonly io: ProgramIo;
-  readonly exit: CommandContext['exit'];
+  readonly exit: HubCommandContext['exit'];
   readonly dataDir: string;
 
   constructor(
-    { io, exit }: Pick<CommandContext, 'io' | 'exit'>,
+    { io, exit }: Pick<HubCommandContext, 'io' | 'exit'>,
     readonly flags: Own,
   ) {
     this.io = io;
     this.exit = exit;
-    this.dataDir = dataDirOf(flags.dataDir, io);
+    this.dataDir = resolveDataDir(flags.dataDir, io);
   }
 
   readonly answer = (kind: string, members: object, text: string): void =>
@@ -45,7 +45,7 @@ export class Run<Own extends Flags = Flags> {
   readonly progress = async <T>(
     what: string,
     trouble: string,
-    work: (update: Progress['update']) => Promise<T>,
+    work: (update: ProgressReporter['update']) => Promise<T>,
   ): Promise<T> => {
     const progress = showProgress(this.io, what);
     try {
@@ -87,8 +87,8 @@ export class Run<Own extends Flags = Flags> {
   /** Locks and opens them. @param instead tells the operator of a node of a cluster what to do */
   readonly stopped = <T>(instead: string, work: (engine: LogEngine) => Promise<T>): Promise<T> =>
     this.locked(async () => {
-      await refuseInDatabase(nodeDisk, this.dataDir);
-      await refuseNode(nodeDisk, this.dataDir, instead);
+      await assertNotInDatabase(nodeDisk, this.dataDir);
+      await assertNotClusterNode(nodeDisk, this.dataDir, instead);
       return this.opened((engine) => this.audited(engine, work));
     });
 
@@ -96,7 +96,7 @@ export class Run<Own extends Flags = Flags> {
   private async audited<T>(engine: LogEngine, work: (engine: LogEngine) => Promise<T>): Promise<T> {
     const file = auditPath(this.dataDir);
     if (!fs.existsSync(file) || !fs.existsSync(dataFiles(this.dataDir).knownClients)) return work(engine);
-    const audit = openAudit(this.dataDir, (error) => {
+    const audit = openAuditLog(this.dataDir, (error) => {
       if (error !== undefined) this.io.stderr(`ctx: warning: can't write ${file}: ${error.message}\n`);
     });
     recordMarks(engine, audit);
@@ -106,22 +106,22 @@ export class Run<Own extends Flags = Flags> {
 
 export const DATA_DIR_FLAG = ['--data-dir <dir>', 'data directory of the hub (default: ~/.ctx/hub-data)'] as const;
 
-export const withFlags = (command: Command): Command =>
+export const addCommonFlags = (command: Command): Command =>
   command.option(...DATA_DIR_FLAG).option('--json', 'print one line of JSON');
 
 /** @param usage the name of the command, and its arguments @param help below its options */
-export function addCommand<Own extends Flags>(
+export function addHubCommand<Own extends CommandFlags>(
   parent: Command,
-  context: CommandContext,
+  context: HubCommandContext,
   usage: string,
   description: string,
   help: string,
-  run: (run: Run<Own>, ...args: string[]) => Promise<void>,
+  run: (run: CommandRun<Own>, ...args: string[]) => Promise<void>,
 ): Command {
-  const command = withFlags(begin(parent, usage, description, help));
+  const command = addCommonFlags(begin(parent, usage, description, help));
   return command.action((...given: unknown[]) => {
     // The parser puts the flags and the command behind the arguments.
-    return run(new Run(context, given.at(-2) as Own), ...(given.slice(0, -2) as string[]));
+    return run(new CommandRun(context, given.at(-2) as Own), ...(given.slice(0, -2) as string[]));
   });
 }
 
@@ -132,7 +132,7 @@ export const ENGINE_URL_FLAG = [
 ] as const;
 
 /** Cells are printed unchanged, so they must contain only text that the hub has checked. */
-export function textTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
+export function formatTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const all = [header, ...rows];
   const widths = header.map((_, column) => Math.max(...all.map((row) => row[column]?.length ?? 0)));
   const lines = all.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '));

@@ -3,27 +3,39 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { entryKey, type StampedEntry, titleOf } from '../../core/entry/entry';
+import { entryKey, type StampedEntry, getTitle } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { visibleLine, visibleText } from '../../core/entry/untrusted-text';
+import { escapeLine, escapeInvisible } from '../../core/entry/untrusted-text';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
-import { askLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
-import { plural } from '../../core/base/units';
-import { stampedMembers } from '../../core/protocol/requests';
+import { requestLocalHub, findLocalHub } from '../../core/machine/local-hub/control-client';
+import { pluralize } from '../../core/base/units';
+import { stampedFields } from '../../core/protocol/requests';
 import { readRejectedLines, rejectedPath } from '../cluster/discarded-entries';
-import { type ImportedEntry, importedSchema, importEntries } from '../engine/propose-entries';
-import { type BadImportLine, type ImportLine, OriginalEntries, readImport, withdrawnIn } from '../store/import';
-import { addCommand, type CommandContext, type Flags, type Run, textTable } from './command-helpers';
+import { type ImportEntry, importResultSchema, importEntries } from '../engine/propose-entries';
+import {
+  type BadImportLine,
+  type ImportLine,
+  LegacyEntryConverter,
+  readImport,
+  readWithdrawals,
+} from '../store/import';
+import {
+  addHubCommand,
+  type HubCommandContext,
+  type CommandFlags,
+  type CommandRun,
+  formatTable,
+} from './command-helpers';
 
 /** Imports a batch. The results are in the order of the entries. */
-type Importer = (entries: readonly StampedEntry[]) => Promise<readonly ImportedEntry[]>;
+type Importer = (entries: readonly StampedEntry[]) => Promise<readonly ImportEntry[]>;
 
-const answerSchema = z.object({ results: z.array(importedSchema) });
+const answerSchema = z.object({ results: z.array(importResultSchema) });
 
 const importerOf =
   (dataDir: string, timeoutMs?: number): Importer =>
   async (entries) =>
-    answerSchema.parse(await askLocalHub(dataDir, 'import', { entries }, timeoutMs)).results;
+    answerSchema.parse(await requestLocalHub(dataDir, 'import', { entries }, timeoutMs)).results;
 
 const MAX_BATCH_CHARS = 512 * 1024;
 /** If the file is not a log, every line is refused. Only this many are reported one by one. */
@@ -54,14 +66,14 @@ class Tally {
 
 async function importAll(
   file: string,
-  original: OriginalEntries,
+  original: LegacyEntryConverter,
   importer: Importer,
   tally: Tally,
   onRead: (bytes: number) => void,
 ): Promise<void> {
   let batch: ImportLine[] = [];
   let chars = 0;
-  const withdrawn = await withdrawnIn(file);
+  const withdrawn = await readWithdrawals(file);
   for await (const line of readImport(file, original, onRead)) {
     if ('reason' in line) tally.refuse(line);
     else if (withdrawn.has(entryKey(line.entry))) {
@@ -81,7 +93,7 @@ async function importAll(
 }
 
 async function withImporter(
-  { dataDir, requireDirectory, stopped }: Run,
+  { dataDir, requireDirectory, stopped }: CommandRun,
   work: (importer: Importer) => Promise<void>,
 ): Promise<void> {
   requireDirectory();
@@ -90,28 +102,28 @@ async function withImporter(
   return stopped(instead, (engine) => work((entries) => importEntries(engine, entries)));
 }
 
-function changesText({ projects, ids, contents }: OriginalEntries): string {
+function changesText({ projects, ids, contents }: LegacyEntryConverter): string {
   const lines = [...projects].slice(0, MAX_TOLD_LINES).map(([from, to]) => `project "${from}" is now ${to}`);
   const untold = projects.size - lines.length;
-  if (untold > 0) lines.push(`${plural(untold, 'more project')} got a new name`);
-  if (ids > 0) lines.push(`${plural(ids, 'entry', 'entries')} got a new id`);
+  if (untold > 0) lines.push(`${pluralize(untold, 'more project')} got a new name`);
+  if (ids > 0) lines.push(`${pluralize(ids, 'entry', 'entries')} got a new id`);
   if (contents > 0) {
     const what = 'line ends, white space around the text, NUL characters, no text at all';
-    lines.push(`${plural(contents, 'text')} changed to normal form (${what})`);
+    lines.push(`${pluralize(contents, 'text')} changed to normal form (${what})`);
   }
   if (lines.length === 0) return '';
-  return `Changed to fit this hub:\n${lines.map((line) => `  ${visibleLine(line)}\n`).join('')}`;
+  return `Changed to fit this hub:\n${lines.map((line) => `  ${escapeLine(line)}\n`).join('')}`;
 }
 
-async function importFile(run: Run, from: string): Promise<void> {
+async function importFile(run: CommandRun, from: string): Promise<void> {
   const { io } = run;
   const file = path.resolve(io.cwd, from);
-  const facts = fs.statSync(file, { throwIfNoEntry: false });
-  if (facts?.isFile() !== true) throw new HubError('usage', `There is no file ${file}.`);
+  const info = fs.statSync(file, { throwIfNoEntry: false });
+  if (info?.isFile() !== true) throw new HubError('usage', `There is no file ${file}.`);
   const tally = new Tally();
-  const original = new OriginalEntries();
+  const original = new LegacyEntryConverter();
   const importing = run.progress('Importing', `The import of ${file} failed`, (update) =>
-    withImporter(run, (importer) => importAll(file, original, importer, tally, (bytes) => update(bytes, facts.size))),
+    withImporter(run, (importer) => importAll(file, original, importer, tally, (bytes) => update(bytes, info.size))),
   );
   await importing.catch((error: unknown) => {
     if (!(error instanceof HubError) || tally.lastLine === 0) throw error;
@@ -120,16 +132,16 @@ async function importFile(run: Run, from: string): Promise<void> {
   });
   const { stored, duplicate, refused, told } = tally;
   for (const { lineNumber, reason } of told)
-    io.stderr(`ctx: ${visibleText(`${file}: line ${lineNumber} was not imported: ${reason}`)}\n`);
+    io.stderr(`ctx: ${escapeInvisible(`${file}: line ${lineNumber} was not imported: ${reason}`)}\n`);
   const untold = refused - told.length;
   if (untold > 0) {
     const were = untold === 1 ? 'was' : 'were';
-    io.stderr(`ctx: ${visibleText(file)}: ${plural(untold, 'more line')} of it ${were} not imported.\n`);
+    io.stderr(`ctx: ${escapeInvisible(file)}: ${pluralize(untold, 'more line')} of it ${were} not imported.\n`);
   }
   const { ids, contents } = original;
   const projects = [...original.projects].map(([from, to]) => ({ from, to }));
   const members = { stored, duplicate, refused, changed: { projects, ids, contents } };
-  const text = `Imported ${plural(stored, 'entry', 'entries')}, ${duplicate} already there, ${refused} refused.\n`;
+  const text = `Imported ${pluralize(stored, 'entry', 'entries')}, ${duplicate} already there, ${refused} refused.\n`;
   run.answer('hub_import', members, text + changesText(original));
   if (refused > 0) run.exit.code = 65;
 }
@@ -141,20 +153,25 @@ Example:
   $ ctx hub import journal.jsonl
 `;
 
-export function addImportCommand(hub: Command, context: CommandContext): void {
+export function addHubImportCommand(hub: Command, context: HubCommandContext): void {
   const what = 'import the entries of a journal or another hub, each once, with their id, origin and timestamp';
-  addCommand(hub, context, 'import', what, IMPORT_HELP, importFile).argument(
+  addHubCommand(hub, context, 'import', what, IMPORT_HELP, importFile).argument(
     '<file>',
     'an entries.jsonl, also of the original ctx hub, or a file that `ctx connection listen --journal` wrote',
   );
 }
 
-const stampedSchema = z.object(stampedMembers);
+const stampedSchema = z.object(stampedFields);
 const rejectedSchema = stampedSchema.extend({ rejected_at: z.string(), reason: z.string() });
 
 const REPLAY_TIMEOUT_MS = 30_000;
 
-async function rejected({ flags, dataDir, answer, requireDirectory }: Run<Flags<never, 'replay'>>): Promise<void> {
+async function rejected({
+  flags,
+  dataDir,
+  answer,
+  requireDirectory,
+}: CommandRun<CommandFlags<never, 'replay'>>): Promise<void> {
   requireDirectory();
   const lines = (await readRejectedLines(rejectedPath(dataDir))).map((line) => rejectedSchema.parse(line));
   // Skip entries whose text was taken back.
@@ -167,7 +184,7 @@ async function rejected({ flags, dataDir, answer, requireDirectory }: Run<Flags<
       for (const { kind } of await importerOf(dataDir, REPLAY_TIMEOUT_MS)(batch)) counts[kind]++;
     }
     const { stored, duplicate, refused } = counts;
-    const text = `${plural(stored, 'entry', 'entries')} published again; already there: ${duplicate}; refused: ${refused}.\n`;
+    const text = `${pluralize(stored, 'entry', 'entries')} published again; already there: ${duplicate}; refused: ${refused}.\n`;
     answer('rejected_replayed', counts, text);
     return;
   }
@@ -176,15 +193,15 @@ async function rejected({ flags, dataDir, answer, requireDirectory }: Run<Flags<
     origin,
     type,
     rejected_at,
-    visibleLine(titleOf(content)),
+    escapeLine(getTitle(content)),
   ]);
-  const table = textTable(['ID', 'ORIGIN', 'TYPE', 'REJECTED', 'TITLE'], rows);
+  const table = formatTable(['ID', 'ORIGIN', 'TYPE', 'REJECTED', 'TITLE'], rows);
   answer('hub_rejected', { entries }, rows.length === 0 ? 'There are no rejected entries on this node.\n' : table);
 }
 
-export function addRejectedCommand(hub: Command, context: CommandContext): void {
+export function addRejectedCommand(hub: Command, context: HubCommandContext): void {
   const help = '\nExamples:\n  $ ctx hub rejected\n  $ ctx hub rejected --replay\n';
-  addCommand(hub, context, 'rejected', 'list entries that this node had to discard', help, rejected).option(
+  addHubCommand(hub, context, 'rejected', 'list entries that this node had to discard', help, rejected).option(
     '--replay',
     'publish them again under their original project; safe to repeat',
   );

@@ -3,21 +3,27 @@ import type { Command } from 'commander';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import { parseHubAddress } from '../../core/protocol/hub-address';
-import { askLocalHub } from '../../core/machine/local-hub/control-client';
-import { type PeerRow, peersAnswerSchema } from '../cluster/member-status';
+import { requestLocalHub } from '../../core/machine/local-hub/control-client';
+import { type PeerRow, peersResponseSchema } from '../cluster/member-status';
 import { type DataExtent, readDataExtent, recoverCluster } from '../cluster/quorum-recovery';
 import { nodeDisk } from '../data-dir/disk';
-import { addCommand, type CommandContext, type Flags, type Run, textTable } from './command-helpers';
+import {
+  addHubCommand,
+  type HubCommandContext,
+  type CommandFlags,
+  type CommandRun,
+  formatTable,
+} from './command-helpers';
 
 /** A change may have to wait for an election, for the new node's answer and for a commit. */
 const ADMIN_TIMEOUT_MS = 30_000;
 const MIB = 1024 * 1024;
 
-export async function askPeers(dataDir: string): Promise<readonly PeerRow[]> {
-  return peersAnswerSchema.parse(await askLocalHub(dataDir, 'peer_list', {}, ADMIN_TIMEOUT_MS)).peers;
+export async function requestPeers(dataDir: string): Promise<readonly PeerRow[]> {
+  return peersResponseSchema.parse(await requestLocalHub(dataDir, 'peer_list', {}, ADMIN_TIMEOUT_MS)).peers;
 }
 
-export function peerTable(peers: readonly PeerRow[]): string {
+export function formatPeerTable(peers: readonly PeerRow[]): string {
   const shown = (value: number | undefined, unit = ''): string => (value === undefined ? '-' : `${value}${unit}`);
   const rows = peers.map((each) => [
     String(each.node),
@@ -33,11 +39,11 @@ export function peerTable(peers: readonly PeerRow[]): string {
     each.reachable ? (each.why ?? 'ok') : `unreachable: ${each.why ?? 'no answer'}`,
   ]);
   const head = ['NODE', 'ADDRESS', 'ROLE', 'TERM', 'SEQUENCE', 'LAG', 'DISK', 'NETWORK', 'FREE', 'VERSION', 'STATE'];
-  return textTable(head, rows);
+  return formatTable(head, rows);
 }
 
-async function change({ dataDir, answer }: Run, action: string, parameters: object): Promise<void> {
-  const changed = await askLocalHub(dataDir, action, parameters, ADMIN_TIMEOUT_MS);
+async function change({ dataDir, answer }: CommandRun, action: string, parameters: object): Promise<void> {
+  const changed = await requestLocalHub(dataDir, action, parameters, ADMIN_TIMEOUT_MS);
   const { message } = z.object({ message: z.string() }).parse(changed);
   answer('cluster_changed', { message }, `${message}\n`);
 }
@@ -53,7 +59,7 @@ revoked tokens. Nodes of the old cluster cannot rejoin: empty their data directo
 To recover this node: ctx hub recover --force --data-dir ${dataDir}`;
 }
 
-const recover = ({ io, flags, dataDir, answer, locked }: Run<Flags<never, 'force'>>): Promise<void> =>
+const recover = ({ io, flags, dataDir, answer, locked }: CommandRun<CommandFlags<never, 'force'>>): Promise<void> =>
   locked(async () => {
     if (flags.force !== true) throw new HubError('usage', warning(dataDir, await readDataExtent(nodeDisk, dataDir)));
     const done = await recoverCluster(dataDir, (message) => io.stderr(`ctx: ${message}\n`), new Date());
@@ -74,24 +80,24 @@ const HELP = {
     '\nExamples:\n  $ ctx hub recover            show where the log ends, to compare nodes\n  $ ctx hub recover --force\n',
 };
 
-export function addPeerCommands(hub: Command, context: CommandContext): void {
+export function addPeerCommands(hub: Command, context: HubCommandContext): void {
   const peer = hub.command('peer').description('manage the nodes of a cluster');
-  addCommand(peer, context, 'list', 'show the state of every node', HELP.list, async ({ dataDir, answer }) => {
-    const peers = await askPeers(dataDir);
-    answer('hub_peers', { peers }, peerTable(peers));
+  addHubCommand(peer, context, 'list', 'show the state of every node', HELP.list, async ({ dataDir, answer }) => {
+    const peers = await requestPeers(dataDir);
+    answer('hub_peers', { peers }, formatPeerTable(peers));
   });
   const adding = 'add a node; it can vote once it has caught up';
-  addCommand(peer, context, 'add <address>', adding, HELP.add, (run, address = '') =>
+  addHubCommand(peer, context, 'add <address>', adding, HELP.add, (run, address = '') =>
     change(run, 'peer_add', { address: parseHubAddress(address).text }),
   );
-  addCommand(peer, context, 'remove <node>', 'remove a node, by number or address', HELP.remove, (run, node = '') =>
+  addHubCommand(peer, context, 'remove <node>', 'remove a node, by number or address', HELP.remove, (run, node = '') =>
     change(run, 'peer_remove', { peer: /^\d+$/.test(node) ? node : parseHubAddress(node).text }),
   );
-  addCommand(hub, context, 'stepdown', 'let another node lead the cluster', HELP.stepdown, (run) =>
+  addHubCommand(hub, context, 'stepdown', 'let another node lead the cluster', HELP.stepdown, (run) =>
     change(run, 'stepdown', {}),
   );
   const what = 'after the loss of a majority, continue with this node alone';
-  addCommand(hub, context, 'recover', what, HELP.recover, recover).option(
+  addHubCommand(hub, context, 'recover', what, HELP.recover, recover).option(
     '--force',
     'recover this node; without this flag, only show where its log ends',
   );

@@ -1,23 +1,23 @@
 /** `ctx hub invite|people|role|remove|audit`: who belongs to the team, and what they did. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { limitsText } from '../../core/protocol/read-access';
-import { jsonAnswer } from '../../core/command-line/program';
+import { formatReadLimits } from '../../core/protocol/read-access';
+import { formatJsonOutput } from '../../core/command-line/program';
 import { HubError } from '../../core/base/errors';
 import { parseHubAddress } from '../../core/protocol/hub-address';
-import { accessLine, parseInvitation } from '../../core/protocol/invitation';
-import { invitationLink } from '../../core/protocol/invitation-link';
+import { formatAccessString, parseInvitation } from '../../core/protocol/invitation';
+import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import { readSmallFile } from '../../core/machine/files/regular-file';
-import { isRole, repositoryClient, type Role, ROLES } from '../../core/protocol/roles';
-import { plural, timeText } from '../../core/base/units';
+import { isRole, repositoryClientName, type Role, ROLES } from '../../core/protocol/roles';
+import { pluralize, formatUtcTime } from '../../core/base/units';
 import type { Request } from '../../core/protocol/requests';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
-import type { Answer, AuditLine, PersonInfo } from '../../core/protocol/responses';
-import { durationOf } from '../config/cluster-config';
+import type { HubResponse, AuditLine, PersonInfo } from '../../core/protocol/responses';
+import { parseDuration } from '../config/cluster-config';
 import { mintToken } from '../server/authenticator';
-import { askHub, type HubFlags, withRemoteFlags } from './hub-request';
-import { addCommand, type CommandContext, type Run, textTable } from './command-helpers';
-import { askToMark } from './redact-and-hide';
+import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
+import { addHubCommand, type HubCommandContext, type CommandRun, formatTable } from './command-helpers';
+import { requestMark } from './redact-and-hide';
 
 function roleOf(text: string): Role {
   if (isRole(text)) return text;
@@ -31,33 +31,41 @@ function pageFor(line: string): string {
 }
 
 type InviteFlags = HubFlags<'role' | 'expires' | 'from' | 'address' | 'repository', 'agent'>;
-type Invited = Extract<Answer, { kind: 'invited' }>;
+type Invited = Extract<HubResponse, { kind: 'invited' }>;
 type Machine = Extract<Request, { kind: 'join' }>['machine'];
 
-function asked(run: Run<InviteFlags>, name: string, role = run.flags.role, machine?: Machine): Promise<Invited> {
+function asked(run: CommandRun<InviteFlags>, name: string, role = run.flags.role, machine?: Machine): Promise<Invited> {
   const { expires, address } = run.flags;
-  const valid_ms = expires === undefined ? undefined : durationOf(expires, '--expires');
+  const valid_ms = expires === undefined ? undefined : parseDuration(expires, '--expires');
   const addresses = address?.split(',').map((each) => each.trim());
   const wanted = { name, machine, role: role === undefined ? undefined : roleOf(role), valid_ms, addresses };
-  return askHub(run, { kind: 'person_invite', ...wanted }, 'invited');
+  return requestHub(run, { kind: 'person_invite', ...wanted }, 'invited');
 }
 
 const invitationJson = (name: string, { role, line, expires_at, only_here, adopted }: Invited): string =>
-  jsonAnswer('hub_invitation', { name, role, line, link: invitationLink(line), expires_at, only_here, adopted });
+  formatJsonOutput('hub_invitation', {
+    name,
+    role,
+    line,
+    link: buildInvitationLink(line),
+    expires_at,
+    only_here,
+    adopted,
+  });
 
 const ONLY_HERE =
   'ctx: warning: this hub listens only on this machine, so nobody elsewhere can use the invitation. Start the hub with --host 0.0.0.0, ' +
   'and invite again.\n';
 
-async function invite(run: Run<InviteFlags>, name: string): Promise<void> {
+async function invite(run: CommandRun<InviteFlags>, name: string): Promise<void> {
   const { io, flags } = run;
   const invited = await asked(run, name);
   const { line, expires_at, only_here, adopted } = invited;
   if (flags.json === true) io.stdout(invitationJson(name, invited));
   else {
-    io.stdout(`ctx join ${line}\n\n${invitationLink(line)}\n${pageFor(line)}`);
+    io.stdout(`ctx join ${line}\n\n${buildInvitationLink(line)}\n${pageFor(line)}`);
     io.stderr(
-      `\nSend one of them to ${name}: the command for a terminal, or the link for VS Code. It works once, until ${timeText(expires_at)}.\n`,
+      `\nSend one of them to ${name}: the command for a terminal, or the link for VS Code. It works once, until ${formatUtcTime(expires_at)}.\n`,
     );
   }
   if (adopted.length > 0) {
@@ -67,7 +75,7 @@ async function invite(run: Run<InviteFlags>, name: string): Promise<void> {
 }
 
 /** An agent cannot join by itself, so it gets the token of a machine that has joined. The hub never sees the secret. */
-async function inviteAgent(run: Run<InviteFlags>, name: string): Promise<void> {
+async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<void> {
   const { id, digest, text } = mintToken('mac');
   const machine = { id, name: 'agent', token_digest: digest };
   const { line: invitation, client, agent_address, only_here } = await asked(run, name, 'reader', machine);
@@ -76,7 +84,7 @@ async function inviteAgent(run: Run<InviteFlags>, name: string): Promise<void> {
   const { addresses, trust } = parseInvitation(invitation);
   const url = `https://${agent_address ?? addresses[0] ?? ''}/mcp`;
   const header = `Authorization: Bearer ${text()}`;
-  const line = accessLine(addresses, text(), trust);
+  const line = formatAccessString(addresses, text(), trust);
   run.answer('hub_agent', { name, client, url, header, line }, `${url}\n${header}\n\nctx join ${line}\n`);
   if (run.flags.json === true) return;
   const certificate = agent_address === undefined ? ', and a hub with a certificate (--tls-cert)' : '';
@@ -87,9 +95,9 @@ async function inviteAgent(run: Run<InviteFlags>, name: string): Promise<void> {
   if (only_here) run.io.stderr(ONLY_HERE);
 }
 
-async function inviteRepository(run: Run<InviteFlags>, project: string): Promise<void> {
+async function inviteRepository(run: CommandRun<InviteFlags>, project: string): Promise<void> {
   const named = run.flags.address?.split(',').map((each) => parseHubAddress(each.trim()).text);
-  const { line: own, name: client, only_here } = await asked(run, repositoryClient(project));
+  const { line: own, name: client, only_here } = await asked(run, repositoryClientName(project));
   // For a repository, a hub answers with its own addresses.
   const line = named === undefined ? own : `${named.join(',')}${own.slice(own.indexOf('/'))}`;
   run.answer('hub_repository', { project, client, line }, `ctx join ${line}\n`);
@@ -116,26 +124,26 @@ function peopleIn(file: string): readonly (readonly string[])[] {
 }
 
 /** Goes on after a name that is refused, and says so. */
-async function inviteAll(run: Run<InviteFlags>, file: string): Promise<void> {
+async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<void> {
   const { io, flags, exit } = run;
   for (const [name = '', role = ''] of peopleIn(path.resolve(io.cwd, file))) {
     try {
       const invited = await asked(run, name, role === '' ? undefined : role.toLowerCase());
       io.stdout(flags.json === true ? invitationJson(name, invited) : `${name}\tctx join ${invited.line}\n`);
     } catch (error) {
-      if (!(error instanceof HubError) || error.facts.retry) throw error;
+      if (!(error instanceof HubError) || error.codeInfo.retry) throw error;
       io.stderr(`ctx: ${name} was not invited: ${error.message}\n`);
-      exit.code = error.facts.exit;
+      exit.code = error.codeInfo.exit;
     }
   }
 }
 
 /** The hub names one more if there are others. */
-const MOST_NAMES = 3;
+const MAX_NAMES = 3;
 
 /** Everybody can give any name to a project, so the operator sees who shares under the same one. */
 function withOthers(project: string, others: readonly string[] = []): string {
-  const names = others.length > MOST_NAMES ? [...others.slice(0, MOST_NAMES), 'others'] : others;
+  const names = others.length > MAX_NAMES ? [...others.slice(0, MAX_NAMES), 'others'] : others;
   return names.length === 0 ? project : `${project} (with ${names.join(' and ')})`;
 }
 
@@ -153,16 +161,16 @@ function peopleTable(people: readonly PersonInfo[]): string {
       last_seen ?? '-',
       machines.map((machine) => machine.name).join(', ') || '-',
       projects.map((project) => withOthers(project, shared_with[project])).join(', ') || '-',
-      limitsText(person.access ?? {}) || '-',
+      formatReadLimits(person.access ?? {}) || '-',
     ];
   });
-  return textTable(['NAME', 'ROLE', 'STATE', 'LAST SEEN', 'MACHINES', 'PROJECTS', 'READ LIMITS'], rows);
+  return formatTable(['NAME', 'ROLE', 'STATE', 'LAST SEEN', 'MACHINES', 'PROJECTS', 'READ LIMITS'], rows);
 }
 
-async function list(run: Run<HubFlags<'unused'>>): Promise<void> {
-  const { people } = await askHub(run, { kind: 'person_list' }, 'people');
+async function list(run: CommandRun<HubFlags<'unused'>>): Promise<void> {
+  const { people } = await requestHub(run, { kind: 'person_list' }, 'people');
   const { unused } = run.flags;
-  const unusedMs = unused === undefined ? undefined : durationOf(unused, '--unused');
+  const unusedMs = unused === undefined ? undefined : parseDuration(unused, '--unused');
   const since = unusedMs === undefined ? '' : new Date(Date.now() - unusedMs).toISOString().slice(0, 10);
   // Somebody who was never there counts from the day of the invitation.
   const isWanted = ({ removed_at, last_seen, created_at }: PersonInfo): boolean =>
@@ -175,21 +183,21 @@ async function list(run: Run<HubFlags<'unused'>>): Promise<void> {
   run.answer('hub_people', { people: wanted }, wanted.length > 0 ? peopleTable(wanted) : none);
 }
 
-async function changeRole(run: Run<HubFlags>, name: string, role: string): Promise<void> {
-  const { person } = await askHub(run, { kind: 'person_role', name, role: roleOf(role) }, 'person');
+async function changeRole(run: CommandRun<HubFlags>, name: string, role: string): Promise<void> {
+  const { person } = await requestHub(run, { kind: 'person_role', name, role: roleOf(role) }, 'person');
   run.answer('hub_person', { person }, `${name} has the role ${person.role}\n`);
 }
 
-async function remove(run: Run<HubFlags<never, 'invited' | 'hide'>>, who: string): Promise<void> {
+async function remove(run: CommandRun<HubFlags<never, 'invited' | 'hide'>>, who: string): Promise<void> {
   const { io, flags } = run;
   const [, name = who, machine] = /^([^@]*)@(.*)$/s.exec(who) ?? [];
   const body = { kind: 'person_remove', name, machine, invited: flags.invited === true ? true : undefined } as const;
-  const { removed, invited } = await askHub(run, body, 'removed');
+  const { removed, invited } = await requestHub(run, body, 'removed');
   const text = `Removed ${removed.join(', ')}: no token of theirs works any more, and their connections are closed.\n`;
   run.answer('hub_removed', { removed, invited }, text);
   for (const person of flags.hide === true ? removed : []) {
-    const { count } = await askToMark(run, { mark: 'hidden', reason: `${person} was removed`, of: { person } });
-    const hidden = plural(count, 'entry', 'entries');
+    const { count } = await requestMark(run, { mark: 'hidden', reason: `${person} was removed`, of: { person } });
+    const hidden = pluralize(count, 'entry', 'entries');
     io.stderr(`Hid ${hidden} of ${person}. To show them again: ctx hub show --person ${person}\n`);
   }
   if (invited.length === 0) return;
@@ -201,13 +209,13 @@ async function remove(run: Run<HubFlags<never, 'invited' | 'hide'>>, who: string
 /** `by` first, then everything else as `name=value`. */
 function auditText({ at, event, by, ...facts }: AuditLine): string {
   const rest = Object.entries(facts).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
-  return `${[timeText(at), by ?? '-', event, ...rest].join('  ')}\n`;
+  return `${[formatUtcTime(at), by ?? '-', event, ...rest].join('  ')}\n`;
 }
 
-async function audit(run: Run<HubFlags<'since' | 'person'>>): Promise<void> {
+async function audit(run: CommandRun<HubFlags<'since' | 'person'>>): Promise<void> {
   const { since: age, person } = run.flags;
-  const since = age === undefined ? age : new Date(Date.now() - durationOf(age, '--since')).toISOString();
-  const { lines, other_nodes } = await askHub(run, { kind: 'audit', since, person }, 'audit');
+  const since = age === undefined ? age : new Date(Date.now() - parseDuration(age, '--since')).toISOString();
+  const { lines, other_nodes } = await requestHub(run, { kind: 'audit', since, person }, 'audit');
   run.answer('hub_audit', { lines, other_nodes }, lines.map(auditText).join(''));
   if (other_nodes.length === 0) return;
   run.io.stderr(`ctx: warning: ${other_nodes.join(' and ')} did not answer, so what was done there is missing.\n`);
@@ -226,9 +234,9 @@ const HELP = {
   audit: help('  $ ctx hub audit --since 7d --person ada\n'),
 };
 
-export function addPeopleCommands(hub: Command, context: CommandContext): void {
+export function addPeopleCommands(hub: Command, context: HubCommandContext): void {
   const inviting = 'invite somebody: prints a line that lets one machine join';
-  const invites = (run: Run<InviteFlags>, name: string | undefined): Promise<void> => {
+  const invites = (run: CommandRun<InviteFlags>, name: string | undefined): Promise<void> => {
     const { from, repository, role, expires, agent } = run.flags;
     if (repository !== undefined) {
       if ((name ?? from ?? role ?? expires ?? agent) === undefined) return inviteRepository(run, repository);
@@ -241,22 +249,24 @@ export function addPeopleCommands(hub: Command, context: CommandContext): void {
     }
     return name === undefined ? inviteAll(run, from ?? '') : invite(run, name);
   };
-  withRemoteFlags(addCommand(hub, context, 'invite [name]', inviting, HELP.invite, invites))
+  addRemoteFlags(addHubCommand(hub, context, 'invite [name]', inviting, HELP.invite, invites))
     .option('--from <file>', 'invite everybody whom this file names')
     .option('--role <role>', `${ROLES.join(', ')} (default: writer)`)
     .option('--repository <project>', 'print what lets CI jobs share as this project, and nothing else')
     .option('--agent', 'instead, print what lets an AI agent or a CI job read, without joining')
     .option('--expires <time>', 'how long the invitation is valid, such as 12h or 7d (default: 7d)')
     .option('--address <addresses>', 'address that the person should use, if the hub does not know it');
-  withRemoteFlags(addCommand(hub, context, 'people', 'list everybody who was invited', HELP.people, list)).option(
+  addRemoteFlags(addHubCommand(hub, context, 'people', 'list everybody who was invited', HELP.people, list)).option(
     '--unused <time>',
     'only people who have not connected for this long',
   );
-  withRemoteFlags(addCommand(hub, context, 'role <name> <role>', 'change what somebody may do', HELP.role, changeRole));
-  withRemoteFlags(addCommand(hub, context, 'remove <name>', 'remove somebody, or one machine', HELP.remove, remove))
+  addRemoteFlags(
+    addHubCommand(hub, context, 'role <name> <role>', 'change what somebody may do', HELP.role, changeRole),
+  );
+  addRemoteFlags(addHubCommand(hub, context, 'remove <name>', 'remove somebody, or one machine', HELP.remove, remove))
     .option('--hide', 'also hide all entries that they wrote')
     .option('--invited', 'also remove everybody whom this person invited');
-  withRemoteFlags(addCommand(hub, context, 'audit', 'show who did what', HELP.audit, audit))
+  addRemoteFlags(addHubCommand(hub, context, 'audit', 'show who did what', HELP.audit, audit))
     .option('--since <time>', 'only what happened within this time, such as 12h or 7d')
     .option('--person <name>', 'only what this person did, and what was done to them');
 }

@@ -2,15 +2,15 @@
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { findLocalHub } from '../../core/machine/local-hub/control-client';
-import { plural } from '../../core/base/units';
-import { refuseNode } from '../cluster/node-data';
+import { pluralize } from '../../core/base/units';
+import { assertNotClusterNode } from '../cluster/node-data';
 import { dataFiles } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';
-import { inspect, type Inspection, sequences } from '../store/integrity/diagnose';
+import { inspectDataDirectory, type Inspection, formatSequenceRange } from '../store/integrity/diagnose';
 import { applyRepair, planRepair, type RepairOptions, type RepairPlan } from '../store/integrity/repair';
 import type { BadRegion } from '../store/integrity/find-corruption';
 import { resumeRedaction } from '../store/redaction';
-import { addCommand, type CommandContext, type Flags, type Run } from './command-helpers';
+import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
 
 const regionJson = ({ offset, length, lineNumber, lines, reason, lost }: BadRegion): object => ({
   offset,
@@ -24,10 +24,10 @@ const regionJson = ({ offset, length, lineNumber, lines, reason, lost }: BadRegi
 /** A running hub may move the end of the log and the watermark during a check. The next check is then correct. */
 const LOOKS = 3;
 
-async function verify({ io, dataDir, answer, progress }: Run): Promise<void> {
+async function verify({ io, dataDir, answer, progress }: CommandRun): Promise<void> {
   const look = (): Promise<Inspection> =>
     progress('Verifying', `${dataDir} cannot be read`, (onProgress) =>
-      inspect({ disk: nodeDisk, folder: dataDir, onProgress }),
+      inspectDataDirectory({ disk: nodeDisk, folder: dataDir, onProgress }),
     );
   let found = await look();
   for (let looks = 1; looks < LOOKS && found.faults.length > 0; looks++) {
@@ -49,11 +49,11 @@ async function verify({ io, dataDir, answer, progress }: Run): Promise<void> {
   };
   const gaps = meta.gaps.map(({ first, last }) => (first === last ? String(first) : `${first}-${last}`));
   const known = gaps.length === 0 ? '' : ` Sequences that were lost earlier: ${gaps.join(', ')}.`;
-  const sound = `${files.folder}: sound, ${plural(end.lines, 'entry', 'entries')} in ${fileBytes} bytes.${known}\n`;
+  const sound = `${files.folder}: sound, ${pluralize(end.lines, 'entry', 'entries')} in ${fileBytes} bytes.${known}\n`;
   answer('hub_verify', members, faults.length === 0 ? sound : '');
   if (state.kind === 'torn') {
     const { offset } = state.bad;
-    const torn = `${files.entries} ends with ${plural(fileBytes - offset, 'byte')} at byte ${offset} that were never acknowledged`;
+    const torn = `${files.entries} ends with ${pluralize(fileBytes - offset, 'byte')} at byte ${offset} that were never acknowledged`;
     const why = 'a write in progress, or one that a crash interrupted. The next start removes them and keeps a copy.';
     io.stderr(`${torn}: ${why}\n`);
   }
@@ -75,8 +75,8 @@ function regionText({ lineNumber, offset, length, lines, reason, lost, nextIsPro
   const what =
     length === 0
       ? `before line ${lineNumber} at byte ${offset} lines are missing`
-      : `line ${lineNumber} at byte ${offset}, ${plural(lines, 'line')}, ${plural(length, 'byte')} (${reason})`;
-  const gone = lost === undefined ? 'nothing is lost' : `${sequences(lost)} lost`;
+      : `line ${lineNumber} at byte ${offset}, ${pluralize(lines, 'line')}, ${pluralize(length, 'byte')} (${reason})`;
+  const gone = lost === undefined ? 'nothing is lost' : `${formatSequenceRange(lost)} lost`;
   const doubt = nextIsProven ? '' : '; nothing can prove that the line after it is genuine, but it is kept';
   return `  ${what}: ${gone}${doubt}\n`;
 }
@@ -84,19 +84,22 @@ function regionText({ lineNumber, offset, length, lines, reason, lost, nextIsPro
 function planText({ files }: RepairOptions, { moved, gaps, meta, changesMeta }: RepairPlan, dryRun: boolean): string {
   if (moved.length === 0 && gaps.length === 0 && !changesMeta) return `${files.folder}: nothing to repair.\n`;
   const end = gaps.filter((gap) => !moved.some((region) => region.lost?.first === gap.first));
-  const lines = [...moved.map(regionText), ...end.map((gap) => `  at the end of the log: ${sequences(gap)} lost\n`)];
+  const lines = [
+    ...moved.map(regionText),
+    ...end.map((gap) => `  at the end of the log: ${formatSequenceRange(gap)} lost\n`),
+  ];
   const verb = dryRun ? 'would be ' : '';
   const bytes = moved.reduce((sum, region) => sum + region.length, 0);
-  if (bytes > 0) lines.push(`${plural(bytes, 'byte')} ${verb}moved to ${files.quarantine}\n`);
-  if (gaps.length > 0) lines.push(`${plural(gaps.length, 'gap')} ${verb}recorded in ${files.meta}\n`);
+  if (bytes > 0) lines.push(`${pluralize(bytes, 'byte')} ${verb}moved to ${files.quarantine}\n`);
+  if (gaps.length > 0) lines.push(`${pluralize(gaps.length, 'gap')} ${verb}recorded in ${files.meta}\n`);
   const { sequence, length } = meta.watermark;
   if (changesMeta) lines.push(`${files.meta} ${verb}written: the log ends at sequence ${sequence}, byte ${length}\n`);
   return lines.join('');
 }
 
-type RepairFlags = Flags<never, 'quarantine' | 'acceptGap' | 'rebuildMeta' | 'dryRun'>;
+type RepairFlags = CommandFlags<never, 'quarantine' | 'acceptGap' | 'rebuildMeta' | 'dryRun'>;
 
-async function repair({ io, flags, dataDir, answer, locked, progress }: Run<RepairFlags>): Promise<void> {
+async function repair({ io, flags, dataDir, answer, locked, progress }: CommandRun<RepairFlags>): Promise<void> {
   const { quarantine = false, acceptGap = false, rebuildMeta = false, dryRun = false } = flags;
   if (!quarantine && !acceptGap && !rebuildMeta) {
     throw new HubError(
@@ -111,7 +114,7 @@ async function repair({ io, flags, dataDir, answer, locked, progress }: Run<Repa
       const modes = { quarantine, acceptGap, rebuildMeta };
       const options: RepairOptions = { ...modes, disk: nodeDisk, files, now: new Date(), onProgress };
       if (!dryRun) {
-        await refuseNode(nodeDisk, dataDir, REPLACE_NODE);
+        await assertNotClusterNode(nodeDisk, dataDir, REPLACE_NODE);
         // Finish this first, because the repair may move lines, and then the half-blank texts could not be found.
         await resumeRedaction(nodeDisk, files);
       }
@@ -146,10 +149,10 @@ Examples:
   $ ctx hub repair --rebuild-meta           rebuilds meta.json from entries.jsonl and hub.id
 `;
 
-export function addRepairCommands(hub: Command, context: CommandContext): void {
+export function addRepairCommands(hub: Command, context: HubCommandContext): void {
   const what = 'check everything that the hub has stored, without changing it';
-  addCommand(hub, context, 'verify', what, VERIFY_HELP, verify);
-  addCommand(hub, context, 'repair', 'repair the data of a stopped hub, and say what was lost', REPAIR_HELP, repair)
+  addHubCommand(hub, context, 'verify', what, VERIFY_HELP, verify);
+  addHubCommand(hub, context, 'repair', 'repair the data of a stopped hub, and say what was lost', REPAIR_HELP, repair)
     .option('--quarantine', 'move bad lines to entries.jsonl.quarantine and record the gap')
     .option('--accept-gap', 'record that entries are missing')
     .option('--rebuild-meta', 'rebuild meta.json from entries.jsonl and hub.id')

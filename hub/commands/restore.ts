@@ -2,22 +2,22 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
-import { confirm } from '../../core/machine/terminal/process-io';
-import { plural } from '../../core/base/units';
-import { refuseNode } from '../cluster/node-data';
-import { whoCanConnect } from '../data-dir/clients-file';
+import { promptConfirm } from '../../core/machine/terminal/process-io';
+import { pluralize } from '../../core/base/units';
+import { assertNotClusterNode } from '../cluster/node-data';
+import { describeActiveClients } from '../data-dir/clients-file';
 import { prepareDataDirectory } from '../data-dir/data-directory';
 import { asIoError, nodeDisk } from '../data-dir/disk';
-import { placeOf } from '../data-dir/database-marker';
+import { readDatabaseMarker } from '../data-dir/database-marker';
 import { replayMarks } from '../engine/replay-marks';
-import { type Withdrawn, withdrawnIn } from '../store/import';
-import type { Redo } from '../store/replay/redo';
-import { planRestore, restore, type RestorePlan } from '../store/restore';
-import { addCommand, type CommandContext, type Flags, type Run } from './command-helpers';
+import { type Withdrawn, readWithdrawals } from '../store/import';
+import type { RedoItem } from '../store/replay/redo';
+import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
+import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
 
-type RestoreRun = Run<Flags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
+type RestoreRun = CommandRun<CommandFlags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
 
-const formatRedo = (redo: readonly Redo[]): string =>
+const formatRedo = (redo: readonly RedoItem[]): string =>
   redo.length === 0 ? '' : `To finish the restore:\n${redo.map(({ message }) => `  - ${message}\n`).join('')}`;
 
 async function requireConsent(
@@ -26,25 +26,25 @@ async function requireConsent(
 ): Promise<void> {
   io.stderr(
     `The backup ends at sequence ${end.sequence}. It replaces the entries in ${to.folder}.\n` +
-      `Who can connect afterwards, as known from ${clientsFrom}: ${whoCanConnect(clients)}.\n`,
+      `Who can connect afterwards, as known from ${clientsFrom}: ${describeActiveClients(clients)}.\n`,
   );
   if (flags.yes === true) return;
   io.stderr(formatRedo(redo));
   if (!io.stdinIsTty) throw new HubError('usage', 'Nothing was restored. To go ahead without a question, give --yes.');
-  if (!(await confirm('Restore it? [y/N] ', io.signal))) throw new HubError('usage', 'Nothing was restored.');
+  if (!(await promptConfirm('Restore it? [y/N] ', io.signal))) throw new HubError('usage', 'Nothing was restored.');
 }
 
 /** Repeats the redactions and hides since the backup, so that those entries don't reappear. */
-async function withdraw({ io, dataDir, opened }: RestoreRun, { history }: RestorePlan): Promise<readonly Redo[]> {
+async function withdraw({ io, dataDir, opened }: RestoreRun, { history }: RestorePlan): Promise<readonly RedoItem[]> {
   // What the logs say that this restore and any interrupted ones have replaced.
   let withdrawn: Withdrawn = new Map();
   for (const name of (await nodeDisk.list(dataDir)).filter((each) => each.startsWith('before-restore-')).sort()) {
     const log = path.join(dataDir, name, 'entries.jsonl');
-    if ((await nodeDisk.facts(log)) !== undefined) withdrawn = await withdrawnIn(log, withdrawn);
+    if ((await nodeDisk.stat(log)) !== undefined) withdrawn = await readWithdrawals(log, withdrawn);
   }
   if (withdrawn.size === 0 && history.lines.length === 0) return [];
   const { count, redo } = await opened((engine) => replayMarks(engine, withdrawn, history));
-  if (count > 0) io.stderr(`Redacted or hid ${plural(count, 'entry', 'entries')} again.\n`);
+  if (count > 0) io.stderr(`Redacted or hid ${pluralize(count, 'entry', 'entries')} again.\n`);
   return redo;
 }
 
@@ -55,7 +55,7 @@ const STILL_A_CLUSTER =
 
 /** A backup can replace files, but not data that several hubs share. */
 async function refuseDatabase(backup: string, dataDir: string): Promise<void> {
-  const place = await placeOf(nodeDisk, dataDir);
+  const place = await readDatabaseMarker(nodeDisk, dataDir);
   if (place === undefined) return;
   const audit = path.join(dataDir, 'audit.jsonl');
   const advice =
@@ -71,16 +71,16 @@ async function run(given: RestoreRun, backup: string): Promise<void> {
   await prepareDataDirectory(nodeDisk, dataDir);
   const work = given.locked(async () => {
     await refuseDatabase(backup, dataDir);
-    if (flags.force !== true) await refuseNode(nodeDisk, dataDir, STILL_A_CLUSTER);
+    if (flags.force !== true) await assertNotClusterNode(nodeDisk, dataDir, STILL_A_CLUSTER);
     const auditFiles = (flags.auditFile ?? []).map((file) => path.resolve(io.cwd, file));
     const plan = await given.progress('Reading', trouble, (update) =>
       planRestore(nodeDisk, path.resolve(io.cwd, backup), dataDir, auditFiles, new Date(), update),
     );
     await requireConsent(plan, given);
-    const kept = await restore(nodeDisk, plan, new Date());
+    const kept = await applyRestore(nodeDisk, plan, new Date());
     const { sequence } = plan.end;
     const redo = [...plan.redo, ...(await withdraw(given, plan))];
-    const text = `Restored ${plural(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ctx hub start\n`;
+    const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ctx hub start\n`;
     answer('hub_restored', { sequence, replaced: kept ?? null, redo }, text + formatRedo(redo));
     if (kept !== undefined) io.stderr(`What was replaced is in ${kept}.\n`);
   });
@@ -100,8 +100,8 @@ Examples:
   $ ctx hub restore /mnt/backup/ctx-hub --audit-file /var/log/ctx-audit.jsonl
 `;
 
-export function addRestoreCommand(hub: Command, context: CommandContext): void {
-  addCommand(hub, context, 'restore', 'replace the entries of a stopped hub with those of a backup', HELP, run)
+export function addRestoreCommand(hub: Command, context: HubCommandContext): void {
+  addHubCommand(hub, context, 'restore', 'replace the entries of a stopped hub with those of a backup', HELP, run)
     .argument('<dir>', 'folder that "ctx hub backup" made')
     .option(
       '--audit-file <file>',

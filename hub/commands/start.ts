@@ -7,12 +7,12 @@ import { HubError } from '../../core/base/errors';
 import { DEFAULT_PORT } from '../../core/base/limits';
 import { isOpenToOthers, isProcessAlive, processStartTime } from '../../core/machine/files/platform';
 import { type HubFile, hubLockPath } from '../../core/machine/local-hub/hub-file';
-import { controlRequest, findLocalHub } from '../../core/machine/local-hub/control-client';
+import { sendControlRequest, findLocalHub } from '../../core/machine/local-hub/control-client';
 import type { ProgramIo } from '../../core/base/program-io';
-import { unreachableHint } from '../config/cluster-config';
-import { dataDirOf, hubConfig, type HubConfig, type StartFlags } from '../config/config';
-import { serve, type ServeFlags, startDaemon } from '../runtime/serve';
-import { DATA_DIR_FLAG, ENGINE_URL_FLAG, type CommandContext, withFlags } from './command-helpers';
+import { getUnreachableHint } from '../config/cluster-config';
+import { resolveDataDir, parseHubConfig, type HubConfig, type StartFlags } from '../config/config';
+import { serveHub, type ServeFlags, startDaemon } from '../runtime/serve';
+import { DATA_DIR_FLAG, ENGINE_URL_FLAG, type HubCommandContext, addCommonFlags } from './command-helpers';
 
 type Flags = StartFlags & ServeFlags;
 
@@ -32,8 +32,8 @@ Examples:
 
 const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
-export function addStartCommand(hub: Command, context: CommandContext): void {
-  withFlags(hub.command('start').description('start a hub'))
+export function addStartCommand(hub: Command, context: HubCommandContext): void {
+  addCommonFlags(hub.command('start').description('start a hub'))
     .option('--port <n>', `port to listen on; 0 = a free one (default: ${DEFAULT_PORT})`)
     .option('--host <host>', 'address to listen on (default: 127.0.0.1)')
     .option('--tls-cert <file>', 'certificate for browsers, with its chain, in PEM; clients need none')
@@ -65,11 +65,11 @@ export function addStartCommand(hub: Command, context: CommandContext): void {
     .addOption(new Option('--daemon-child').hideHelp())
     .addHelpText('after', EXAMPLES)
     .action(async (flags: Flags) => {
-      const config = hubConfig(flags, context.io);
+      const config = parseHubConfig(flags, context.io);
       await refuseSecond(config.dataDir);
       warn(config, flags, context.io);
       // The child of a daemon has the same environment, which may contain `--daemon` too.
-      const run = flags.daemon === true && flags.daemonChild !== true ? startDaemon : serve;
+      const run = flags.daemon === true && flags.daemonChild !== true ? startDaemon : serveHub;
       context.exit.code = await run(config, flags, context);
     });
 }
@@ -84,7 +84,7 @@ async function refuseSecond(dataDir: string): Promise<void> {
 }
 
 function warn({ host, cluster }: HubConfig, { clusterSecretFile }: Flags, io: ProgramIo): void {
-  const hint = cluster?.advertise && unreachableHint(host, cluster.advertise, cluster.peers);
+  const hint = cluster?.advertise && getUnreachableHint(host, cluster.advertise, cluster.peers);
   if (hint !== undefined) io.stderr(`ctx: warning: ${hint}\n`);
   const file = clusterSecretFile === undefined ? undefined : path.resolve(io.cwd, clusterSecretFile);
   if (file === undefined || !isOpenToOthers(fs.statSync(file).mode)) return;
@@ -130,7 +130,7 @@ async function stop(dataDir: string, io: ProgramIo): Promise<void> {
     throw new HubError('unreachable', `${what}. If it hangs, end it yourself.`);
   }
   const lock = lockOf(dataDir);
-  const answer = await controlRequest(hub.file, 'stop', {});
+  const answer = await sendControlRequest(hub.file, 'stop', {});
   if (answer.status !== 200) throw new HubError('internal', `The hub answered HTTP ${answer.status} to stop.`);
   if (!(await gone(dataDir, hub.file, lock))) {
     const late = `is still running after ${GONE_DEADLINE_MS / 1_000} s`;
@@ -139,11 +139,11 @@ async function stop(dataDir: string, io: ProgramIo): Promise<void> {
   io.stdout(`The hub on ${dataDir} has stopped.\n`);
 }
 
-export function addStopCommand(hub: Command, { io }: CommandContext): void {
+export function addStopCommand(hub: Command, { io }: HubCommandContext): void {
   hub
     .command('stop')
     .description('stop the hub of a data directory, and wait until it has ended')
     .option(...DATA_DIR_FLAG)
     .addHelpText('after', '\nExample:\n  $ ctx hub stop\n')
-    .action((flags: { dataDir?: string }) => stop(dataDirOf(flags.dataDir, io), io));
+    .action((flags: { dataDir?: string }) => stop(resolveDataDir(flags.dataDir, io), io));
 }

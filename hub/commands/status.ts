@@ -2,34 +2,34 @@
 import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { HubError, onFault } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import { readConnection } from '../../core/client/state/connection-file';
-import { socketTrouble } from '../../core/client/transport/connect';
-import { type HubSession, inSession } from '../../core/client/transport/hub-session';
-import { openJoined } from '../../core/client/setup/join';
+import { describeSocketError } from '../../core/client/transport/connect';
+import { type HubSession, withSession } from '../../core/client/transport/hub-session';
+import { openJoinedSession } from '../../core/client/setup/join';
 import { findJoinedHub } from '../../core/client/state/joined-hubs';
-import { openFor } from '../../core/client/transport/address-failover';
+import { openProjectSession } from '../../core/client/transport/address-failover';
 import { findProject } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
 import {
   findLocalHub,
-  httpRequest,
-  notAnswering,
-  notRunning,
+  sendHttpRequest,
+  createNotRespondingError,
+  createNotRunningError,
   parseHealth,
-  statusRequest,
+  sendStatusRequest,
 } from '../../core/machine/local-hub/control-client';
 import type { ProgramIo } from '../../core/base/program-io';
 import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/protocol/token';
 import { parseStatus, type StatusInfo } from '../../core/protocol/responses';
 import type { PeerRow } from '../cluster/member-status';
-import { type HubFlags, tokenFrom, withRemoteFlags } from './hub-request';
-import { addCommand, type CommandContext, type Run } from './command-helpers';
-import { askPeers, peerTable } from './peer';
+import { type HubFlags, readToken, addRemoteFlags } from './hub-request';
+import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';
+import { requestPeers, formatPeerTable } from './peer';
 
-type StatusRun = Run<HubFlags<never, 'exitCode' | 'watch'>>;
+type StatusRun = CommandRun<HubFlags<never, 'exitCode' | 'watch'>>;
 
 /** `waiting`: the node is not a member of a cluster yet. */
 const EXIT = { healthy: 0, degraded: 1, waiting: 1, stopped: 3 } as const;
@@ -52,17 +52,17 @@ async function projectsReport(io: ProgramIo): Promise<Report | undefined> {
   const connection = paths === undefined ? undefined : await readConnection(paths, io.env);
   if (paths !== undefined && connection !== undefined) {
     const project = { paths, env: io.env };
-    return askedIn(connection.hub_addr, openFor(project, connection, REQUEST_TIMEOUT_MS, io.signal));
+    return askedIn(connection.hub_addr, openProjectSession(project, connection, REQUEST_TIMEOUT_MS, io.signal));
   }
   const joined = await findJoinedHub(io.env);
-  return joined && askedIn(joined.addresses[0] ?? '', openJoined(joined, io));
+  return joined && askedIn(joined.addresses[0] ?? '', openJoinedSession(joined, io));
 }
 
 const askedIn = (where: string, opening: Promise<HubSession>): Promise<Report> =>
-  inSession(opening, async (session): Promise<Report> => {
+  withSession(opening, async (session): Promise<Report> => {
     const status = await session.status();
     return { state: stateOf(status.problems.length > 0), where: session.address, status };
-  }).catch(onFault((error) => ({ state: 'stopped', where, error })));
+  }).catch(onHubError((error) => ({ state: 'stopped', where, error })));
 
 async function localReport({ io, flags, dataDir }: StatusRun): Promise<Report> {
   const hub = await findLocalHub(dataDir);
@@ -70,15 +70,15 @@ async function localReport({ io, flags, dataDir }: StatusRun): Promise<Report> {
   switch (hub.kind) {
     case 'stopped': {
       const elsewhere = flags.dataDir === undefined && !fs.existsSync(dataDir) ? await projectsReport(io) : undefined;
-      return elsewhere ?? { state: 'stopped', where, error: notRunning(dataDir) };
+      return elsewhere ?? { state: 'stopped', where, error: createNotRunningError(dataDir) };
     }
     case 'silent':
-      return { state: 'stopped', where, error: notAnswering(dataDir, hub.file) };
+      return { state: 'stopped', where, error: createNotRespondingError(dataDir, hub.file) };
     case 'waiting':
       return { state: 'waiting', where, waiting: hub.why };
     case 'running': {
-      const status = parseStatus((await statusRequest(hub.file)).body);
-      const peers = status.engine === 'raft' ? await askPeers(dataDir) : undefined;
+      const status = parseStatus((await sendStatusRequest(hub.file)).body);
+      const peers = status.engine === 'raft' ? await requestPeers(dataDir) : undefined;
       const isWhole = peers?.every(({ reachable, why }) => reachable && why === undefined) ?? true;
       return { state: stateOf(status.problems.length > 0 || !isWhole), where: status.address, status, peers };
     }
@@ -87,7 +87,7 @@ async function localReport({ io, flags, dataDir }: StatusRun): Promise<Report> {
 
 async function remoteReport(address: string, { io, flags }: StatusRun): Promise<Report> {
   const where = parseHubAddress(address).text;
-  const given = await tokenFrom(io, flags);
+  const given = await readToken(io, flags);
   const { token, trust = CERTIFICATE_AUTHORITY } = splitTrust(given ?? '');
   // Without a token, the request contains nothing secret, so any hub may answer.
   const options = { timeoutMs: REQUEST_TIMEOUT_MS, trust: given === undefined ? undefined : trust };
@@ -98,10 +98,10 @@ async function remoteReport(address: string, { io, flags }: StatusRun): Promise<
   });
   let answer;
   try {
-    answer = await httpRequest(where, '/healthz', options);
+    answer = await sendHttpRequest(where, '/healthz', options);
   } catch (error) {
     if (error instanceof HubError) return { state: 'stopped', where, error };
-    const why = `${socketTrouble(error)}. Check the address, the firewall, and that the hub is running.`;
+    const why = `${describeSocketError(error)}. Check the address, the firewall, and that the hub is running.`;
     return stopped(`No hub answers at ${where}: ${why}`, error);
   }
   const health = parseHealth(answer.body);
@@ -109,7 +109,7 @@ async function remoteReport(address: string, { io, flags }: StatusRun): Promise<
   if (!health.ok) return { state: 'waiting', where, waiting: 'It is not ready yet' };
   const state = stateOf(health.degraded);
   if (given === undefined) return { state, where };
-  const detailed = await httpRequest(where, '/v1/status', { ...options, token });
+  const detailed = await sendHttpRequest(where, '/v1/status', { ...options, token });
   if (detailed.status === 401) throw new HubError('unauthenticated', `The hub at ${where} does not accept the token.`);
   return { state, where, status: parseStatus(detailed.body) };
 }
@@ -135,7 +135,7 @@ function asText({ status, waiting, where, state, peers }: Report): string {
     ),
   ];
   const lines = rows.map(([name, value]) => (value === undefined ? '' : `${`${name}:`.padEnd(10)} ${value}\n`));
-  return lines.join('') + (peers === undefined ? '' : `\n${peerTable(peers)}`);
+  return lines.join('') + (peers === undefined ? '' : `\n${formatPeerTable(peers)}`);
 }
 
 async function statusOnce(run: StatusRun): Promise<void> {
@@ -170,8 +170,8 @@ Examples:
   $ ctx hub status --exit-code > /dev/null        for monitoring
 `;
 
-export function addStatusCommand(hub: Command, context: CommandContext): void {
-  withRemoteFlags(addCommand(hub, context, 'status', 'show the state of a hub', HELP, status))
+export function addHubStatusCommand(hub: Command, context: HubCommandContext): void {
+  addRemoteFlags(addHubCommand(hub, context, 'status', 'show the state of a hub', HELP, status))
     .option('--exit-code', 'also set the exit code')
     .option('--watch', 'repeat every 2 seconds until interrupted');
 }

@@ -16,15 +16,15 @@ const DEFAULT_KEEP_ENTRIES = 1_000;
 const MIN_SECRET_CHARACTERS = 32;
 const UNIT_MS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 
-export function durationOf(text: string, flag: string): number {
+export function parseDuration(text: string, flag: string): number {
   const [, digits, unit] = /^([1-9]\d{0,5})([smhd])$/.exec(text) ?? [];
   if (digits !== undefined && unit !== undefined) return Number(digits) * UNIT_MS[unit as keyof typeof UNIT_MS];
   throw new HubError('usage', `${flag} must be a time such as 30s, 10m, 1h or 7d, not "${text}".`);
 }
 
-export const maxAuthAgeOf = (text = '10m'): number => durationOf(text, '--max-auth-age');
+export const parseMaxAuthAge = (text = '10m'): number => parseDuration(text, '--max-auth-age');
 
-export function durationText(ms: number): string {
+export function formatDuration(ms: number): string {
   const unit = ms % UNIT_MS.h === 0 ? 'h' : ms % UNIT_MS.m === 0 ? 'm' : 's';
   return `${ms / UNIT_MS[unit]}${unit}`;
 }
@@ -37,7 +37,7 @@ function secretOf(file: string): string {
 }
 
 /** Why other machines cannot reach a node that listens there. Only a hint, because a tunnel or proxy may forward. */
-export function unreachableHint(host: string, address: string, peers: readonly string[]): string | undefined {
+export function getUnreachableHint(host: string, address: string, peers: readonly string[]): string | undefined {
   const hostOf = (text: string): string => parseHubAddress(text).host;
   const own = hostOf(address);
   if (isLoopbackHost(own)) {
@@ -53,23 +53,25 @@ export function unreachableHint(host: string, address: string, peers: readonly s
 }
 
 /** Other nodes connect to this address, so it cannot be the wildcard address. */
-export function nodeAddress(text: string): string {
+export function parseNodeAddress(text: string): string {
   const { text: address, host } = parseHubAddress(text);
   if (host !== '0.0.0.0' && host !== '::') return address;
   const what = `"${text}" is not an address that other nodes can reach. Use one of that machine's own addresses.`;
   throw new HubError('usage', what);
 }
 
-export type ClusterConfig = Readonly<NonNullable<ReturnType<typeof clusterOf>>>;
+export type ClusterConfig = Readonly<NonNullable<ReturnType<typeof parseClusterConfig>>>;
 
-export function clusterOf(flags: ClusterFlags, cwd: string) {
+export function parseClusterConfig(flags: ClusterFlags, cwd: string) {
   const { peers, advertise, clusterSecretFile, raftKeepEntries = DEFAULT_KEEP_ENTRIES, maxAuthAge } = flags;
   if (clusterSecretFile === undefined) {
     if (peers === undefined) return undefined;
     throw new HubError('usage', 'A node of a cluster needs --cluster-secret-file, the same on all nodes.');
   }
-  const own = advertise === undefined ? undefined : nodeAddress(advertise);
-  const addresses = new Set((peers ?? '').split(',').flatMap((each) => (each.trim() === '' ? [] : nodeAddress(each))));
+  const own = advertise === undefined ? undefined : parseNodeAddress(advertise);
+  const addresses = new Set(
+    (peers ?? '').split(',').flatMap((each) => (each.trim() === '' ? [] : parseNodeAddress(each))),
+  );
   if (addresses.size > 0 && own !== undefined) addresses.add(own);
   if (addresses.size > MAX_NODES) throw new HubError('usage', `A cluster has at most ${MAX_NODES} nodes.`);
   const keepEntries = Number(raftKeepEntries);
@@ -85,6 +87,6 @@ export function clusterOf(flags: ClusterFlags, cwd: string) {
     secret: secretOf(path.resolve(cwd, clusterSecretFile)),
     keepEntries,
     /** After this time without a leader, a node trusts no client's token, because it may have been revoked. */
-    maxAuthAgeMs: maxAuthAgeOf(maxAuthAge),
+    maxAuthAgeMs: parseMaxAuthAge(maxAuthAge),
   };
 }

@@ -8,9 +8,9 @@ import { DEFAULT_PORT } from '../../core/base/limits';
 import { readSmallFile } from '../../core/machine/files/regular-file';
 import { ctxHome } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
-import { type ClusterFlags, clusterOf, maxAuthAgeOf, nodeAddress } from './cluster-config';
+import { type ClusterFlags, parseClusterConfig, parseMaxAuthAge, parseNodeAddress } from './cluster-config';
 import { requireDatabaseUrl } from './database-url';
-import { DEFAULT_LIMITS, type ServerLimits } from './limits';
+import { DEFAULT_SERVER_LIMITS, type ServerLimits } from './limits';
 
 type NumberFlag = 'port' | 'maxSessions' | 'maxSessionsPerToken' | 'publishBurst' | 'publishRate' | 'publishPerDay';
 type FileFlag = 'tlsCert' | 'tlsKey' | 'dataDir' | 'secrets' | 'metricsTokenFile' | 'engineUrlFile';
@@ -40,7 +40,8 @@ function wholeNumber(flags: StartFlags, name: NumberFlag, fallback: number, min 
 const MIB = 1024 * 1024;
 
 function limitsOf(flags: StartFlags): ServerLimits {
-  const { maxSessions, maxSessionsPerToken, publishBurst, publishPerSecond, publishBytesPerDay } = DEFAULT_LIMITS;
+  const { maxSessions, maxSessionsPerToken, publishBurst, publishPerSecond, publishBytesPerDay } =
+    DEFAULT_SERVER_LIMITS;
   const burst = wholeNumber(flags, 'publishBurst', publishBurst);
   return {
     maxSessions: wholeNumber(flags, 'maxSessions', maxSessions),
@@ -62,9 +63,9 @@ function proxiesOf(ranges: readonly string[]): net.BlockList {
   for (const range of ranges) {
     const [address = '', bits, ...more] = range.split('/');
     const family = net.isIP(address);
-    const most = family === 4 ? 32 : 128;
-    const length = Number(bits ?? most);
-    if (family === 0 || more.length > 0 || !/^\d{0,3}$/.test(bits ?? '') || length > most) {
+    const limit = family === 4 ? 32 : 128;
+    const length = Number(bits ?? limit);
+    if (family === 0 || more.length > 0 || !/^\d{0,3}$/.test(bits ?? '') || length > limit) {
       throw new HubError('usage', `--behind-proxy must be an address or a range such as 10.0.0.0/8, not "${range}".`);
     }
     list.addSubnet(address, length, family === 4 ? 'ipv4' : 'ipv6');
@@ -73,7 +74,7 @@ function proxiesOf(ranges: readonly string[]): net.BlockList {
 }
 
 /** The data directory of a command: from the flag, or the user's default. Links are resolved. */
-export function dataDirOf(flag: string | undefined, io: Surroundings): string {
+export function resolveDataDir(flag: string | undefined, io: Surroundings): string {
   // The flag was probably an unset variable of a script. The current folder is certainly not intended.
   if (flag === '') throw new HubError('usage', '--data-dir must not be empty.');
   const named = flag === undefined ? ctxHome(io.env, 'hub-data') : path.resolve(io.cwd, flag);
@@ -107,20 +108,20 @@ function databaseOf({ engine, engineUrlFile, maxAuthAge, peers, clusterSecretFil
   }
   if (engine !== 'postgres') throw new HubError('usage', `--engine takes postgres, not "${engine}".`);
   // As in a cluster, a hub without its database may have missed a revocation.
-  const database = { url: requireDatabaseUrl(engineUrlFile, io), maxAuthAgeMs: maxAuthAgeOf(maxAuthAge) };
+  const database = { url: requireDatabaseUrl(engineUrlFile, io), maxAuthAgeMs: parseMaxAuthAge(maxAuthAge) };
   if ((peers ?? clusterSecretFile) === undefined) return database;
   const what = 'Hubs that share a database need no cluster: leave out --peers and --cluster-secret-file.';
   throw new HubError('usage', what);
 }
 
-export type HubConfig = Readonly<ReturnType<typeof hubConfig>>;
+export type HubConfig = Readonly<ReturnType<typeof parseHubConfig>>;
 
-export function hubConfig(flags: StartFlags, io: Surroundings) {
+export function parseHubConfig(flags: StartFlags, io: Surroundings) {
   const { host = '127.0.0.1', tlsCert, tlsKey, advertise } = flags;
   const resolve = (file: string): string => path.resolve(io.cwd, file);
   if (host === '') throw new HubError('usage', '--host must not be empty.');
   const database = databaseOf(flags, io);
-  const dataDir = dataDirOf(flags.dataDir, io);
+  const dataDir = resolveDataDir(flags.dataDir, io);
   const certificate =
     tlsCert === undefined || tlsKey === undefined
       ? undefined
@@ -147,8 +148,8 @@ export function hubConfig(flags: StartFlags, io: Surroundings) {
     /** Whether to go on with a new key although clients know another one. */
     newKey: flags.newKey ?? false,
     /** The address at which clients find this hub, even after it has moved. Hubs over one database each have their own. */
-    advertise: advertise === undefined ? undefined : nodeAddress(advertise),
-    cluster: database === undefined ? clusterOf(flags, io.cwd) : undefined,
+    advertise: advertise === undefined ? undefined : parseNodeAddress(advertise),
+    cluster: database === undefined ? parseClusterConfig(flags, io.cwd) : undefined,
     database,
   };
 }
@@ -160,11 +161,11 @@ const OFF: ReadonlySet<string> = new Set(['0', 'false', 'no', 'off', '']);
 /** Kubernetes sets `CTX_HUB_PORT` to such a URL in every container next to a service named ctx-hub. */
 const SERVICE_LINK = /^(?:tcp|udp):\/\//;
 
-export const variableOf = (flag: string): string => `CTX_HUB_${flag.slice(2).toUpperCase().replaceAll('-', '_')}`;
+export const flagToEnvName = (flag: string): string => `CTX_HUB_${flag.slice(2).toUpperCase().replaceAll('-', '_')}`;
 
 /** @returns the value as commander has it; undefined if the variable is not set @throws HubError `usage` */
-export function valueFromEnvironment(flag: Option, env: ProgramIo['env']): unknown {
-  const name = variableOf(flag.long ?? '--');
+export function readFlagFromEnv(flag: Option, env: ProgramIo['env']): unknown {
+  const name = flagToEnvName(flag.long ?? '--');
   const text = env[name];
   if (text === undefined || SERVICE_LINK.test(text)) return undefined;
   if (flag.required) {

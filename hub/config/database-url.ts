@@ -85,13 +85,13 @@ export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
 }
 
 /** From `--engine-url-file` or `$CTX_HUB_ENGINE_URL`. Every process of the machine can see arguments. */
-export function databaseUrlFrom(file: string | undefined, io: Pick<ProgramIo, 'env' | 'cwd'>): DatabaseUrl | undefined {
+export function readDatabaseUrl(file: string | undefined, io: Pick<ProgramIo, 'env' | 'cwd'>): DatabaseUrl | undefined {
   const text = file === undefined ? io.env['CTX_HUB_ENGINE_URL'] : readSmallFile(path.resolve(io.cwd, file));
   return text === undefined || text.trim() === '' ? undefined : parseDatabaseUrl(text.trim(), io.env);
 }
 
 export function requireDatabaseUrl(file: string | undefined, io: Pick<ProgramIo, 'env' | 'cwd'>): DatabaseUrl {
-  const url = databaseUrlFrom(file, io);
+  const url = readDatabaseUrl(file, io);
   if (url !== undefined) return url;
   throw new HubError('usage', 'Say where the database is: --engine-url-file <file>, or set CTX_HUB_ENGINE_URL.');
 }

@@ -1,10 +1,10 @@
 /** Limits of a hub. Those of the wire protocol are in core/base/limits, those between nodes in hub/cluster/peers/frame. */
 import { MAX_FRAME_BYTES } from '../../core/base/limits';
 
-export type ServerLimits = Readonly<typeof DEFAULT_LIMITS>;
+export type ServerLimits = Readonly<typeof DEFAULT_SERVER_LIMITS>;
 
 /** Limits that operators can set with flags. The documentation lists the defaults. */
-export const DEFAULT_LIMITS = {
+export const DEFAULT_SERVER_LIMITS = {
   maxSessions: 5_000,
   maxSessionsPerToken: 8,
   /** Entries that a person may publish before the rate limit applies. 0 turns off rate limiting completely. */
@@ -30,7 +30,7 @@ export const MAX_CONTROL_BODY_BYTES = MAX_FRAME_BYTES;
 export const MAX_PENDING_REQUESTS = 256;
 export const MAX_PENDING_REQUEST_BYTES = 16 * 1024 * 1024;
 /** Unsent answers of a session. At this limit, the hub stops reading requests from the session. */
-export const MAX_UNSENT_ANSWER_BYTES = 1024 * 1024;
+export const MAX_UNSENT_RESPONSE_BYTES = 1024 * 1024;
 
 /** The hub stops writing to a listener with more unsent bytes than this. At most one more frame is pending. */
 export const MAX_UNSENT_FEED_BYTES = 1024 * 1024;
@@ -48,6 +48,6 @@ export const AUTH_FAILURE_DELAY_MS = 1_000;
 export const MAX_DELAYED_AUTH_FAILURES = 100;
 
 /** How long a stopping hub tries to answer the requests that it has accepted. Clients repeat the others. */
-export const LAST_ANSWERS_MS = 5_000;
+export const SHUTDOWN_DRAIN_MS = 5_000;
 /** How long a stopping hub waits for the client's part of the closing handshake. */
 export const CLOSE_TIMEOUT_MS = 2_000;

@@ -1,15 +1,15 @@
 /** `clients.json`: the registered clients. A checksum reveals edits by hand, which take effect and are reported. */
 import * as z from 'zod';
 import { accessKey } from '../../core/protocol/read-access';
-import { HubError, onFault } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { shapeFault } from '../../core/protocol/schemas';
+import { describeSchemaError } from '../../core/protocol/schemas';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
 import { type ClientRecord, type PersonRecord, personSchema, recordSchema } from '../state/records';
 import type { DataFiles } from './data-directory';
 import type { Disk } from './disk';
-import { DATA_FORMAT, encodeJson, parseJson, requireFormat } from './meta-file';
-import { readWhole, ReplaceError, replaceWhole } from './durable-file';
+import { DATA_FORMAT, encodeJsonFile, parseJsonFile, requireFormat } from './meta-file';
+import { readWholeFile, ReplaceError, replaceWholeFile } from './durable-file';
 
 const MAX_VERSION = 2 ** 52;
 
@@ -28,7 +28,7 @@ const checksumOf = (version: number, records: readonly unknown[], people: readon
   sha256Hex(JSON.stringify(people.length === 0 ? [version, records] : [version, records, people]));
 
 export function encodeClients({ version, records, people, appliedIndex }: ClientTable): Uint8Array {
-  return encodeJson({
+  return encodeJsonFile({
     format: DATA_FORMAT,
     version,
     // Omit an empty list, because the checksum would not cover it.
@@ -41,7 +41,7 @@ export function encodeClients({ version, records, people, appliedIndex }: Client
 
 /** The same file for a directory without a Raft log. The checksum does not cover the index. */
 export const withoutAppliedIndex = (file: string, bytes: Uint8Array): Uint8Array =>
-  encodeJson({ ...(parseJson(bytes, damagedBy(file)) as object), applied_index: undefined });
+  encodeJsonFile({ ...(parseJsonFile(bytes, damagedBy(file)) as object), applied_index: undefined });
 
 const damagedBy =
   (file: string) =>
@@ -50,10 +50,10 @@ const damagedBy =
 
 export function decodeClients(file: string, bytes: Uint8Array) {
   const damaged = damagedBy(file);
-  const value = parseJson(bytes, damaged);
+  const value = parseJsonFile(bytes, damaged);
   requireFormat(file, value);
   const parsed = fileSchema.safeParse(value);
-  if (!parsed.success) throw damaged(shapeFault(parsed.error));
+  if (!parsed.success) throw damaged(describeSchemaError(parsed.error));
   const { version, clients: records, people, checksum, applied_index: appliedIndex } = parsed.data;
   for (const [what, names] of [
     ['client', records.map(({ id }) => id)],
@@ -69,9 +69,9 @@ export function decodeClients(file: string, bytes: Uint8Array) {
 
 /** @returns undefined if the file is missing or damaged */
 export const readClients = (disk: Disk, file: string) =>
-  readWhole(disk, file)
+  readWholeFile(disk, file)
     .then((bytes) => bytes && decodeClients(file, bytes))
-    .catch(onFault(() => undefined));
+    .catch(onHubError(() => undefined));
 
 /** @returns undefined if the file is missing or damaged, or was edited by hand */
 async function writtenByHub(disk: Disk, file: string): Promise<ClientTable | undefined> {
@@ -80,8 +80,8 @@ async function writtenByHub(disk: Disk, file: string): Promise<ClientTable | und
 }
 
 /** An edit by hand takes effect at the next start, and must not be overwritten. @throws HubError `store_failed` */
-export async function refuseOverEdit(disk: Disk, files: DataFiles): Promise<void> {
-  if ((await disk.facts(files.clients)) === undefined) return;
+export async function assertClientsNotEdited(disk: Disk, files: DataFiles): Promise<void> {
+  if ((await disk.stat(files.clients)) === undefined) return;
   if ((await writtenByHub(disk, files.clients)) !== undefined) return;
   throw new HubError(
     'store_failed',
@@ -93,8 +93,8 @@ export async function refuseOverEdit(disk: Disk, files: DataFiles): Promise<void
 /** Writes both files. The second one later shows what an edit by hand changed in the first. */
 export async function writeClients(disk: Disk, files: DataFiles, table: ClientTable): Promise<void> {
   const bytes = encodeClients(table);
-  await replaceWhole(disk, files.clients, bytes);
-  await replaceWhole(disk, files.knownClients, bytes).catch((error: unknown) => {
+  await replaceWholeFile(disk, files.clients, bytes);
+  await replaceWholeFile(disk, files.knownClients, bytes).catch((error: unknown) => {
     if (!(error instanceof ReplaceError)) throw error; // An older copy only makes the report of an edit less complete.
   });
 }
@@ -134,7 +134,7 @@ function changedPeople(before: readonly PersonRecord[], after: readonly PersonRe
   });
 }
 
-export function whoCanConnect({ people, records }: ClientTable): string {
+export function describeActiveClients({ people, records }: ClientTable): string {
   const here = people.filter(({ removed_at }) => removed_at === undefined);
   const others = records.filter(({ person, revoked_at }) => person === undefined && revoked_at === undefined);
   const names = [
@@ -145,7 +145,7 @@ export function whoCanConnect({ people, records }: ClientTable): string {
 }
 
 async function readBeside(known: ClientTable | undefined, disk: Disk, files: DataFiles) {
-  const bytes = await readWhole(disk, files.clients);
+  const bytes = await readWholeFile(disk, files.clients);
   if (bytes !== undefined) {
     try {
       return decodeClients(files.clients, bytes);

@@ -1,13 +1,13 @@
 /** The hub's data directory (PROTOCOL.md, section "Data directory"): file names, permissions, lock, and the hub's id. */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
-import { HubError, messageOf } from '../../core/base/errors';
-import { ignoring } from '../../core/machine/files/file-errors';
-import { acquireLock, copiedFrom, type FileLock } from '../../core/machine/files/file-lock';
+import { HubError, getErrorMessage } from '../../core/base/errors';
+import { ignoreErrno } from '../../core/machine/files/file-errors';
+import { acquireLock, findOriginalLockPath, type FileLock } from '../../core/machine/files/file-lock';
 import { isOpenToOthers } from '../../core/machine/files/platform';
 import { hubLockPath } from '../../core/machine/local-hub/hub-file';
 import type { Disk } from './disk';
-import { readWhole, replaceWhole } from './durable-file';
+import { readWholeFile, replaceWholeFile } from './durable-file';
 
 export type DataFiles = Readonly<ReturnType<typeof dataFiles>>;
 
@@ -38,27 +38,27 @@ export class RepairableError extends HubError {
 const PRIVATE_NAMES = /^(hub\.|admin\.token|clients|meta|entries|audit)/;
 
 async function checkPrivate(disk: Disk, file: string, kind: 'file' | 'folder'): Promise<void> {
-  const facts = await disk.facts(file);
-  if (facts === undefined) return;
-  if (facts.kind !== kind) {
+  const info = await disk.stat(file);
+  if (info === undefined) return;
+  if (info.kind !== kind) {
     throw new HubError('config', `${file} is not a plain ${kind}. Remove it, or choose another --data-dir.`);
   }
   const user = process.getuid?.();
-  if (user !== undefined && facts.uid !== user) {
-    throw new HubError('config', `${file} belongs to another user (uid ${facts.uid}). Run the hub as that user.`);
+  if (user !== undefined && info.uid !== user) {
+    throw new HubError('config', `${file} belongs to another user (uid ${info.uid}). Run the hub as that user.`);
   }
-  if (isOpenToOthers(facts.mode)) {
+  if (isOpenToOthers(info.mode)) {
     const want = kind === 'folder' ? '700' : '600';
-    const have = facts.mode.toString(8);
+    const have = info.mode.toString(8);
     throw new HubError('config', `${file} has mode ${have}, open to other users. Run: chmod ${want} ${file}`);
   }
 }
 
-export async function makeFolders(disk: Disk, folder: string): Promise<void> {
-  if ((await disk.facts(folder)) !== undefined) return;
+export async function createDataFolders(disk: Disk, folder: string): Promise<void> {
+  if ((await disk.stat(folder)) !== undefined) return;
   const parent = path.dirname(folder);
-  if (parent !== folder) await makeFolders(disk, parent);
-  await disk.makeFolder(folder).catch(ignoring('EEXIST'));
+  if (parent !== folder) await createDataFolders(disk, parent);
+  await disk.makeFolder(folder).catch(ignoreErrno('EEXIST'));
   await disk.syncFolder(parent);
 }
 
@@ -70,11 +70,11 @@ const ORIGINAL_FILES = [
 ] as const;
 
 /** The original hub may be running, and its data may be the only copy. @throws HubError `config` */
-export async function refuseOriginal(disk: Disk, files: DataFiles): Promise<void> {
-  if ((await disk.facts(files.hubId)) !== undefined) return;
+export async function assertNotOriginalHub(disk: Disk, files: DataFiles): Promise<void> {
+  if ((await disk.stat(files.hubId)) !== undefined) return;
   for (const [name, beginning] of ORIGINAL_FILES) {
-    if ((await disk.facts(files[name]))?.kind !== 'file') continue; // `checkPrivate` refuses anything else.
-    if (!beginning.test((await readWhole(disk, files[name]))?.toString() ?? '')) continue;
+    if ((await disk.stat(files[name]))?.kind !== 'file') continue; // `checkPrivate` refuses anything else.
+    if (!beginning.test((await readWholeFile(disk, files[name]))?.toString() ?? '')) continue;
     throw new HubError(
       'config',
       `${files.folder} belongs to the original ctx hub, and was not changed. Start this hub on another folder with --data-dir, or move ` +
@@ -86,14 +86,14 @@ export async function refuseOriginal(disk: Disk, files: DataFiles): Promise<void
 /** Refuses a folder that others can read, and that of the original hub. @throws HubError `config`, `cannot_create` */
 export async function prepareDataDirectory(disk: Disk, folder: string): Promise<DataFiles> {
   const files = dataFiles(folder);
-  await makeFolders(disk, folder).catch((error: unknown) => {
-    const what = `The data directory ${folder} cannot be created: ${messageOf(error)}`;
+  await createDataFolders(disk, folder).catch((error: unknown) => {
+    const what = `The data directory ${folder} cannot be created: ${getErrorMessage(error)}`;
     throw new HubError('cannot_create', what, { cause: error });
   });
-  if ((await disk.facts(folder))?.kind !== 'folder') {
+  if ((await disk.stat(folder))?.kind !== 'folder') {
     throw new HubError('cannot_create', `${folder} is not a folder. Choose another --data-dir.`);
   }
-  await refuseOriginal(disk, files);
+  await assertNotOriginalHub(disk, files);
   await checkPrivate(disk, folder, 'folder');
   for (const name of await disk.list(folder)) {
     if (PRIVATE_NAMES.test(name)) await checkPrivate(disk, path.join(folder, name), 'file');
@@ -102,23 +102,23 @@ export async function prepareDataDirectory(disk: Disk, folder: string): Promise<
 }
 
 /** Whether the directory contains more than the first files of a new hub. */
-export async function holdsAnything(disk: Disk, files: DataFiles): Promise<boolean> {
+export async function hasData(disk: Disk, files: DataFiles): Promise<boolean> {
   const others = [files.clients, files.knownClients, files.index, files.quarantine];
-  const left = await Promise.all(others.map((file) => disk.facts(file)));
-  return left.some((facts) => facts !== undefined) || ((await disk.facts(files.entries))?.size ?? 0) > 0;
+  const left = await Promise.all(others.map((file) => disk.stat(file)));
+  return left.some((info) => info !== undefined) || ((await disk.stat(files.entries))?.size ?? 0) > 0;
 }
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 export async function readHubId(disk: Disk, files: DataFiles): Promise<string | undefined> {
-  const text = (await readWhole(disk, files.hubId))?.toString().trim();
+  const text = (await readWholeFile(disk, files.hubId))?.toString().trim();
   if (text === undefined || UUID.test(text)) return text;
   const what = `${files.hubId} does not contain a hub id (a UUID in lower case)`;
   throw new RepairableError(`${what}. Copy it back from a backup, or remove it and run:`, 'rebuild-meta', files);
 }
 
 export async function writeHubId(disk: Disk, files: DataFiles, hubId: string = randomUUID()): Promise<string> {
-  await replaceWhole(disk, files.hubId, Buffer.from(`${hubId}\n`));
+  await replaceWholeFile(disk, files.hubId, Buffer.from(`${hubId}\n`));
   return hubId;
 }
 
@@ -140,7 +140,7 @@ export async function lockDataDirectory(dataDir: string, onLost?: (error: HubErr
     });
   } catch (error) {
     if (!(error instanceof HubError) || error.code !== 'locked') throw error;
-    const copied = await copiedFrom(lock);
+    const copied = await findOriginalLockPath(lock);
     if (copied === undefined) {
       throw new HubError('locked', `${error.fact} Stop it first: ctx hub stop --data-dir ${dataDir}`, { cause: error });
     }

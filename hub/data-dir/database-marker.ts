@@ -3,24 +3,26 @@ import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { dataFiles } from './data-directory';
 import type { Disk } from './disk';
-import { readWhole, removeIfThere, replaceWhole } from './durable-file';
+import { readWholeFile, removeIfExists, replaceWholeFile } from './durable-file';
 
 const fileIn = (dataDir: string): string => path.join(dataDir, 'hub.database');
 
 /** @returns the database with this hub's entries, if they are in one */
-export async function placeOf(disk: Disk, dataDir: string): Promise<string | undefined> {
-  return (await readWhole(disk, fileIn(dataDir)))?.toString().trim();
+export async function readDatabaseMarker(disk: Disk, dataDir: string): Promise<string | undefined> {
+  return (await readWholeFile(disk, fileIn(dataDir)))?.toString().trim();
 }
 
 /** @param place the database, without user and password */
-export async function noteInDatabase(disk: Disk, dataDir: string, place: string): Promise<void> {
-  if ((await placeOf(disk, dataDir)) !== place) await replaceWhole(disk, fileIn(dataDir), Buffer.from(`${place}\n`));
+export async function writeDatabaseMarker(disk: Disk, dataDir: string, place: string): Promise<void> {
+  if ((await readDatabaseMarker(disk, dataDir)) !== place)
+    await replaceWholeFile(disk, fileIn(dataDir), Buffer.from(`${place}\n`));
 }
 
-export const forgetDatabase = (disk: Disk, dataDir: string): Promise<void> => removeIfThere(disk, fileIn(dataDir));
+export const removeDatabaseMarker = (disk: Disk, dataDir: string): Promise<void> =>
+  removeIfExists(disk, fileIn(dataDir));
 
-export async function refuseInDatabase(disk: Disk, dataDir: string): Promise<void> {
-  const place = await placeOf(disk, dataDir);
+export async function assertNotInDatabase(disk: Disk, dataDir: string): Promise<void> {
+  const place = await readDatabaseMarker(disk, dataDir);
   if (place === undefined) return;
   throw new HubError(
     'config',
@@ -30,9 +32,9 @@ export async function refuseInDatabase(disk: Disk, dataDir: string): Promise<voi
 }
 
 /** For a hub that uses a database. @throws HubError `config` if entries in the folder would be left behind */
-export async function refuseOwnEntries(disk: Disk, dataDir: string): Promise<void> {
-  if ((await placeOf(disk, dataDir)) !== undefined) return;
-  if ((await disk.facts(dataFiles(dataDir).meta)) === undefined) return;
+export async function assertNoLocalEntries(disk: Disk, dataDir: string): Promise<void> {
+  if ((await readDatabaseMarker(disk, dataDir)) !== undefined) return;
+  if ((await disk.stat(dataFiles(dataDir).meta)) === undefined) return;
   throw new HubError(
     'config',
     `${dataDir} holds entries of its own. Take them along first: ctx hub move --data-dir ${dataDir} --engine-url-file <file>. Or name another --data-dir.`,

@@ -2,12 +2,12 @@
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { errnoOf } from '../../core/machine/files/file-errors';
+import { getErrno } from '../../core/machine/files/file-errors';
 import { PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
 
 const RESERVE_BYTES = 256 * 1024;
 
-export class Reserve {
+export class DiskReserve {
   private readonly file: string;
   private isLent = false;
 
@@ -20,7 +20,7 @@ export class Reserve {
       fs.rmSync(this.file, { force: true });
     } catch (error) {
       // Something else is in the place of the data directory, which its check reports.
-      if (errnoOf(error) !== 'ENOTDIR') throw error;
+      if (getErrno(error) !== 'ENOTDIR') throw error;
     }
   }
 
@@ -43,7 +43,7 @@ export class Reserve {
       if (missing > 0) fs.appendFileSync(this.file, randomBytes(missing), { mode: PRIVATE_FILE_MODE, flush: true });
     } catch (error) {
       // The disk is full, or does not answer, which others report.
-      if (errnoOf(error) === undefined) throw error;
+      if (getErrno(error) === undefined) throw error;
     }
   }
 }

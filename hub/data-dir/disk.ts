@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { promisify } from 'node:util';
 import { HubError } from '../../core/base/errors';
-import { errnoOf, ignoring } from '../../core/machine/files/file-errors';
+import { getErrno, ignoreErrno } from '../../core/machine/files/file-errors';
 import {
   NO_FOLLOW,
   NO_WAIT,
@@ -29,7 +29,7 @@ export interface DiskFile {
 /** `read` and `update` require an existing file; `create` requires that there is none. */
 export type OpenMode = 'read' | 'update' | 'create';
 
-export interface FileFacts {
+export interface FileInfo {
   readonly kind: 'file' | 'folder' | 'other';
   readonly size: number;
   readonly mode: number;
@@ -42,7 +42,7 @@ export interface FileFacts {
 export interface Disk {
   /** Opens only plain files, and never follows a symbolic link at `path` itself. */
   readonly open: (path: string, mode: OpenMode) => Promise<DiskFile>;
-  readonly facts: (path: string) => Promise<FileFacts | undefined>;
+  readonly stat: (path: string) => Promise<FileInfo | undefined>;
   readonly list: (folder: string) => Promise<readonly string[]>;
   readonly makeFolder: (path: string) => Promise<void>;
   readonly rename: (from: string, to: string) => Promise<void>;
@@ -51,17 +51,17 @@ export interface Disk {
   readonly syncFolder: (folder: string) => Promise<void>;
 }
 
-export const ifThere = <T>(work: Promise<T>): Promise<T | undefined> => work.catch(ignoring('ENOENT'));
+export const ignoreMissing = <T>(work: Promise<T>): Promise<T | undefined> => work.catch(ignoreErrno('ENOENT'));
 
 /** Whether there is no room for more bytes, which is the only write error that can pass by itself. */
 export function isDiskFull(error: unknown): boolean {
-  const errno = errnoOf(error);
+  const errno = getErrno(error);
   return errno === 'ENOSPC' || errno === 'EDQUOT' || errno === 'EFBIG';
 }
 
 /** Converts a disk error of a command to an error for the command line. */
 export function asIoError(error: unknown, what: string): unknown {
-  const errno = errnoOf(error);
+  const errno = getErrno(error);
   // Other errors, such as ERR_INVALID_ARG_TYPE, are bugs.
   if (error instanceof HubError || !(error instanceof Error) || errno === undefined || !/^E[A-Z0-9]+$/.test(errno)) {
     return error;
@@ -115,15 +115,15 @@ async function openFile(path: string, mode: OpenMode): Promise<DiskFile> {
   throw Object.assign(new Error(`${path} is not a plain file`), { code: 'EINVAL' });
 }
 
-async function factsOf(path: string): Promise<FileFacts | undefined> {
-  const stats = await ifThere(fs.promises.lstat(path));
+async function toFileInfo(path: string): Promise<FileInfo | undefined> {
+  const stats = await ignoreMissing(fs.promises.lstat(path));
   if (stats === undefined) return undefined;
   const kind = stats.isFile() ? 'file' : stats.isDirectory() ? 'folder' : 'other';
   return { kind, size: stats.size, mode: stats.mode & 0o777, uid: stats.uid, inode: stats.ino };
 }
 
 /** Nothing for a disk that does not answer; `disk_silent` tells why. */
-export async function freeBytes(folder: string): Promise<number> {
+export async function readFreeBytes(folder: string): Promise<number> {
   const { bavail, bsize } = await fs.promises.statfs(folder).catch(() => ({ bavail: 0, bsize: 0 }));
   return bavail * bsize;
 }
@@ -131,7 +131,7 @@ export async function freeBytes(folder: string): Promise<number> {
 /** The real disk. Operations that may wait for a device do not block the event loop. */
 export const nodeDisk: Disk = {
   open: openFile,
-  facts: factsOf,
+  stat: toFileInfo,
   list: (folder) => fs.promises.readdir(folder),
   makeFolder: (path) => fs.promises.mkdir(path, { mode: PRIVATE_DIR_MODE }),
   rename: replaceFile,

@@ -1,8 +1,8 @@
 /** Reads and writes whole files, so that what is new is durable before it takes the place of what is old. */
 import path from 'node:path';
-import { errnoOf } from '../../core/machine/files/file-errors';
-import { messageOf } from '../../core/base/errors';
-import { type Disk, type DiskFile, ifThere } from './disk';
+import { getErrno } from '../../core/machine/files/file-errors';
+import { getErrorMessage } from '../../core/base/errors';
+import { type Disk, type DiskFile, ignoreMissing } from './disk';
 
 /** @throws the disk's error if it accepts no more bytes */
 export async function writeFully(file: DiskFile, bytes: Uint8Array, position: number): Promise<void> {
@@ -51,12 +51,12 @@ export async function closeAfter<T>(file: DiskFile, work: (file: DiskFile) => Pr
   }
 }
 
-export const readWhole = (disk: Disk, file: string): Promise<Buffer | undefined> =>
-  ifThere(
+export const readWholeFile = (disk: Disk, file: string): Promise<Buffer | undefined> =>
+  ignoreMissing(
     disk.open(file, 'read').then((opened) => closeAfter(opened, async () => readFully(opened, 0, await opened.size()))),
   );
 
-export const removeIfThere = (disk: Disk, file: string): Promise<void> => ifThere(disk.remove(file));
+export const removeIfExists = (disk: Disk, file: string): Promise<void> => ignoreMissing(disk.remove(file));
 
 /** Makes the bytes of a new file durable, but not yet its name. If that fails, there is no file. */
 export async function createFile(disk: Disk, file: string, fill: (created: DiskFile) => Promise<void>): Promise<void> {
@@ -72,7 +72,7 @@ export async function createFile(disk: Disk, file: string, fill: (created: DiskF
   }
 }
 
-export const writeNew = (disk: Disk, file: string, bytes: Uint8Array): Promise<void> =>
+export const writeNewFile = (disk: Disk, file: string, bytes: Uint8Array): Promise<void> =>
   createFile(disk, file, (created) => writeFully(created, bytes, 0));
 
 /** Why a replacement failed, and whether the new bytes may be in place anyway. */
@@ -85,17 +85,17 @@ export class ReplaceError extends Error {
     readonly stage: 'before' | 'after',
     cause: unknown,
   ) {
-    super(`${file} could not be replaced: ${messageOf(cause)}`, { cause });
-    this.code = errnoOf(cause);
+    super(`${file} could not be replaced: ${getErrorMessage(cause)}`, { cause });
+    this.code = getErrno(cause);
   }
 }
 
 /** @throws ReplaceError `before`: the old bytes are certainly in place; `after`: a power cut may bring them back */
-export async function replaceWhole(disk: Disk, file: string, bytes: Uint8Array): Promise<void> {
+export async function replaceWholeFile(disk: Disk, file: string, bytes: Uint8Array): Promise<void> {
   const temporary = `${file}.new`;
   try {
-    await removeIfThere(disk, temporary);
-    await writeNew(disk, temporary, bytes);
+    await removeIfExists(disk, temporary);
+    await writeNewFile(disk, temporary, bytes);
     await disk.rename(temporary, file);
   } catch (error) {
     await disk.remove(temporary).catch(() => undefined);

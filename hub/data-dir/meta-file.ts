@@ -1,12 +1,12 @@
 /** `meta.json`: which hub it is, how much of the log is certainly on disk, and which gaps are known. */
 import path from 'node:path';
 import * as z from 'zod';
-import { HubError, messageOf } from '../../core/base/errors';
-import { cursorSchema, shapeFault } from '../../core/protocol/schemas';
+import { HubError, getErrorMessage } from '../../core/base/errors';
+import { cursorSchema, describeSchemaError } from '../../core/protocol/schemas';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { type DataFiles, readHubId, refuseOriginal, RepairableError } from './data-directory';
+import { type DataFiles, readHubId, assertNotOriginalHub, RepairableError } from './data-directory';
 import type { Disk } from './disk';
-import { readWhole, replaceWhole } from './durable-file';
+import { readWholeFile, replaceWholeFile } from './durable-file';
 
 export const DATA_FORMAT = 2;
 
@@ -62,27 +62,27 @@ const checksumOf = (members: object): string => sha256Hex(JSON.stringify(members
 
 /** @throws HubError `bad_data`, `unsupported_version` if a newer hub wrote it, `config` for the original hub's file */
 export async function readMeta(disk: Disk, files: DataFiles): Promise<MetaFile | undefined> {
-  await refuseOriginal(disk, files);
-  const bytes = await readWhole(disk, files.meta);
+  await assertNotOriginalHub(disk, files);
+  const bytes = await readWholeFile(disk, files.meta);
   if (bytes === undefined) return undefined;
   const bad = (what: string, cause?: unknown): RepairableError =>
     new RepairableError(`${files.meta} is ${what}. Run:`, 'rebuild-meta', files, cause);
-  const value = parseJson(bytes, (why, cause) => bad(`not JSON (${why})`, cause));
+  const value = parseJsonFile(bytes, (why, cause) => bad(`not JSON (${why})`, cause));
   requireFormat(files.meta, value);
   const parsed = metaSchema.safeParse(value);
-  if (!parsed.success) throw bad(`damaged: ${shapeFault(parsed.error)}`);
+  if (!parsed.success) throw bad(`damaged: ${describeSchemaError(parsed.error)}`);
   const { checksum, ...members } = value as Record<string, unknown>;
   // A file without a checksum counts as unedited.
   return { meta: parsed.data, edited: checksum !== undefined && checksum !== checksumOf(members) };
 }
 
 export async function requireMeta(disk: Disk, files: DataFiles): Promise<Meta> {
-  if ((await disk.facts(files.folder))?.kind !== 'folder') {
+  if ((await disk.stat(files.folder))?.kind !== 'folder') {
     throw new HubError('usage', `There is no data directory ${files.folder}. Name another one with --data-dir.`);
   }
   const found = await readMeta(disk, files);
   if (found !== undefined) return found.meta;
-  if ((await disk.facts(files.entries)) === undefined) {
+  if ((await disk.stat(files.entries)) === undefined) {
     const what = `${files.folder} does not contain the data of a hub. Name another one with --data-dir.`;
     throw new HubError('usage', what);
   }
@@ -90,7 +90,11 @@ export async function requireMeta(disk: Disk, files: DataFiles): Promise<Meta> {
 }
 
 /** Checks that `hub.id` and `meta.json` belong to the same hub. @returns what is wrong */
-export async function identityFault(disk: Disk, files: DataFiles, meta: Meta): Promise<RepairableError | undefined> {
+export async function findIdentityMismatch(
+  disk: Disk,
+  files: DataFiles,
+  meta: Meta,
+): Promise<RepairableError | undefined> {
   const hubId = await readHubId(disk, files);
   if (hubId === meta.hub_id) return undefined;
   const what =
@@ -103,20 +107,20 @@ export async function identityFault(disk: Disk, files: DataFiles, meta: Meta): P
 export async function writeMeta(disk: Disk, files: DataFiles, meta: Meta): Promise<void> {
   const members: Record<string, unknown> = { ...meta };
   delete members['checksum'];
-  await replaceWhole(disk, files.meta, encodeJson({ ...members, checksum: checksumOf(members) }));
+  await replaceWholeFile(disk, files.meta, encodeJsonFile({ ...members, checksum: checksumOf(members) }));
 }
 
-export const encodeJson = (value: object): Uint8Array => Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`);
+export const encodeJsonFile = (value: object): Uint8Array => Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`);
 
 const NO_JSON = ' is not valid JSON';
 
 /** @param damaged makes the error; it gets the reason without the parser's quote from the file, which may be a secret */
-export function parseJson(bytes: Uint8Array, damaged: (why: string, cause: unknown) => HubError): unknown {
+export function parseJsonFile(bytes: Uint8Array, damaged: (why: string, cause: unknown) => HubError): unknown {
   const text = Buffer.from(bytes).toString('utf8');
   try {
     return JSON.parse(text.replace(/^\ufeff/, '')); // Some editors add a byte order mark.
   } catch (error) {
-    const why = messageOf(error);
+    const why = getErrorMessage(error);
     const quoted = why.search(/,? ?(?:\.\.\.)?"/);
     throw damaged(why.endsWith(NO_JSON) && quoted !== -1 ? (why.slice(0, quoted) + NO_JSON).trim() : why, error);
   }

@@ -3,15 +3,15 @@
  * "Recovery records"). It follows the engine's state instead of requests: no kind of change can be forgotten, and each
  * node records the changes that were made through other nodes.
  */
-import { onFault } from '../../core/base/errors';
-import { ACCESS_EVENTS, ACCESS_STATE, type Audit, MARK_STATE } from '../monitoring/audit-log';
+import { onHubError } from '../../core/base/errors';
+import { ACCESS_EVENTS, ACCESS_STATE, type AuditLog, MARK_STATE } from '../monitoring/audit-log';
 import { encodeRows, hashAccess } from '../state/access-rows';
 import type { Command, CommandResult } from '../state/commands';
 import type { LogLine } from '../store/log-reader';
 import { toMarkRecord } from '../store/mark-record';
 import type { LogEngine } from './log-engine';
 
-function writeMarks({ hubId: hub }: LogEngine, audit: Audit, lines: readonly LogLine[]): void {
+function writeMarks({ hubId: hub }: LogEngine, audit: AuditLog, lines: readonly LogLine[]): void {
   for (const line of lines) {
     const mark = toMarkRecord(line);
     if (mark !== undefined) audit.record(MARK_STATE, [{ hub, ...mark, ids: mark.ids.join(' ') }]);
@@ -19,12 +19,12 @@ function writeMarks({ hubId: hub }: LogEngine, audit: Audit, lines: readonly Log
 }
 
 /** Records redactions and hidden entries from now on. */
-export function recordMarks(engine: LogEngine, audit: Audit): void {
+export function recordMarks(engine: LogEngine, audit: AuditLog): void {
   engine.onCommit((lines) => writeMarks(engine, audit, lines));
 }
 
 /** Records the whole client table, then each change. @returns a function that gives the last recorded version */
-function recordClients(engine: LogEngine, audit: Audit, key: string): () => number {
+function recordClients(engine: LogEngine, audit: AuditLog, key: string): () => number {
   let last: { rows: ReadonlyMap<string, string>; state: string; version: number } | undefined;
   const write = (): void => {
     const { table } = engine.clients;
@@ -48,9 +48,9 @@ function recordClients(engine: LogEngine, audit: Audit, key: string): () => numb
 /** @param key the hash of the hub key @returns the engine and the audit log for the hub to use from now on */
 export async function recordAccess(
   engine: LogEngine,
-  audit: Audit,
+  audit: AuditLog,
   key: string,
-): Promise<{ readonly engine: LogEngine; readonly audit: Audit }> {
+): Promise<{ readonly engine: LogEngine; readonly audit: AuditLog }> {
   const recordedVersion = recordClients(engine, audit, key);
   recordMarks(engine, audit);
   // Other nodes may have marked entries while this one was stopped.
@@ -64,13 +64,13 @@ export async function recordAccess(
       engine.status().role === 'follower' &&
       (await engine.caughtUp().then(
         () => false,
-        onFault(() => true),
+        onHubError(() => true),
       ));
     return result;
   };
   const propose: LogEngine['propose'] = (command) =>
     command.kind === 'publish' || command.kind === 'seen' ? engine.propose(command) : proposeAndCatchUp(command);
-  const note: Audit['note'] = (event, facts) =>
-    audit.note(event, ACCESS_EVENTS.has(event) && !isBehind ? { ...facts, recorded: recordedVersion() } : facts);
+  const note: AuditLog['note'] = (event, info) =>
+    audit.note(event, ACCESS_EVENTS.has(event) && !isBehind ? { ...info, recorded: recordedVersion() } : info);
   return { engine: { ...engine, propose }, audit: { ...audit, note } };
 }

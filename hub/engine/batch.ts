@@ -1,14 +1,14 @@
 /** How engines collect commands into batches, and when they write the watermark. */
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
-import { type Command, type CommandResult, commandSince } from '../state/commands';
+import { type Command, type CommandResult, getCommandVersion } from '../state/commands';
 import type { LogLine } from '../state/hub-state';
 
 const MAX_BATCH_COMMANDS = 1_024;
 /** Limits the sum of all sessions' pending requests. Above it, commands are refused with `rate_limited`. */
-export const MAX_WAITING_BYTES = 64 * 1024 * 1024;
+export const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
 
-export interface Pending {
+export interface PendingCommand {
   readonly command: Command;
   readonly bytes: number;
   readonly resolve: (result: CommandResult) => void;
@@ -16,20 +16,21 @@ export interface Pending {
 }
 
 /** About how many bytes the command adds to the log. */
-export function sizeOf(command: Command): number {
+export function estimateCommandSize(command: Command): number {
   if (command.kind !== 'publish') return 0;
   return command.entries.reduce((sum, entry) => sum + entry.content.length, 0);
 }
 
-export const tooSlow = (what: 'disk' | 'cluster'): HubError =>
+export const createOverloadError = (what: 'disk' | 'cluster'): HubError =>
   new HubError('rate_limited', `The ${what} is too slow for the number of requests. Try again in a moment.`, {
     retryAfterMs: 200,
   });
 
-const sortOf = ({ command: { kind } }: Pending): string => (kind === 'publish' || kind === 'mark' ? kind : 'clients');
+const sortOf = ({ command: { kind } }: PendingCommand): string =>
+  kind === 'publish' || kind === 'mark' ? kind : 'clients';
 
 /** A batch has entries, marks or client changes: a single durable step. One command may exceed `maxBytes`. */
-export function takeBatch<T extends Pending>(queue: T[], maxBytes: number): readonly T[] {
+export function takeBatch<T extends PendingCommand>(queue: T[], maxBytes: number): readonly T[] {
   let bytes = 0;
   let count = 0;
   for (const next of queue) {
@@ -63,16 +64,16 @@ function unsupportedBy(nodes: readonly RunningNode[]): HubError {
 }
 
 /** Refuses the commands that one of these nodes is too old to understand. @returns the others */
-export function withoutUnsupported<T extends Pending>(batch: readonly T[], nodes: readonly RunningNode[]) {
+export function rejectUnsupported<T extends PendingCommand>(batch: readonly T[], nodes: readonly RunningNode[]) {
   return batch.filter(({ command, reject }) => {
-    const old = nodes.filter(({ commandVersion }) => commandVersion < commandSince(command));
+    const old = nodes.filter(({ commandVersion }) => commandVersion < getCommandVersion(command));
     if (old.length === 0) return true;
     reject(unsupportedBy(old));
     return false;
   });
 }
 
-export function answer(batch: readonly Pending[], results: readonly CommandResult[]): void {
+export function resolveBatch(batch: readonly PendingCommand[], results: readonly CommandResult[]): void {
   batch.forEach((pending, i) => {
     const result = results[i];
     if (result === undefined) throw new Error('a plan answers every command');
@@ -80,15 +81,15 @@ export function answer(batch: readonly Pending[], results: readonly CommandResul
   });
 }
 
-export interface Waiting extends Pending {
+export interface QueuedCommand extends PendingCommand {
   /** When it arrived; monotonic, ms. */
   readonly since: number;
 }
 
-export interface EngineLoopParts {
+export interface EngineLoopDeps {
   readonly maxBatchBytes: number;
   /** Makes a batch durable and answers its commands. */
-  readonly write: (batch: readonly Waiting[]) => Promise<void>;
+  readonly write: (batch: readonly QueuedCommand[]) => Promise<void>;
   /** Called when all commands are answered after {@link EngineLoop.close}. */
   readonly finish: () => Promise<void>;
   readonly elapsed?: () => number;
@@ -96,13 +97,13 @@ export interface EngineLoopParts {
 
 /** The loop of an engine that writes one batch at a time. Commands that arrive meanwhile share the next one. */
 export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]]; clients: [] }> {
-  private readonly waiting: Waiting[] = [];
+  private readonly waiting: QueuedCommand[] = [];
   private bytes = 0;
   private readonly jobs = new Set<() => Promise<void>>();
   private running: Promise<void> | undefined;
   private closing: Promise<void> | undefined;
 
-  constructor(private readonly parts: EngineLoopParts) {
+  constructor(private readonly parts: EngineLoopDeps) {
     super();
   }
 
@@ -115,9 +116,9 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
       if (this.isClosing) {
         return Promise.reject(new HubError('going_away', 'The hub is stopping. Try again when it is back.'));
       }
-      if (this.bytes > MAX_WAITING_BYTES) return Promise.reject(tooSlow('disk'));
+      if (this.bytes > MAX_QUEUED_BYTES) return Promise.reject(createOverloadError('disk'));
       const since = this.parts.elapsed?.() ?? performance.now();
-      const bytes = sizeOf(command);
+      const bytes = estimateCommandSize(command);
       this.bytes += bytes;
       return new Promise((resolve, reject) => {
         this.waiting.push({ command, bytes, since, resolve, reject });
@@ -172,7 +173,7 @@ const afterDelay = (run: () => void, delayMs: number): (() => void) => {
   const timer = setTimeout(run, delayMs).unref();
   return () => clearTimeout(timer);
 };
-export type Later = typeof afterDelay;
+export type Scheduler = typeof afterDelay;
 
 export class WatermarkTimer {
   private cancel: () => void = () => undefined;

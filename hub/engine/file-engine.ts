@@ -1,18 +1,18 @@
 /** The log file itself is the durable record: plan → write → fdatasync → commit → answer. */
-import { HubError, onFault } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { dataFiles, RepairableError } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';
-import { keysIn } from '../state/commands';
+import { getEntryKeys } from '../state/commands';
 import type { HubState, Plan } from '../state/hub-state';
 import { acceptMovedByHand } from '../store/integrity/repair';
 import { openStore, type StoreOptions } from '../store/open';
 import type { Store } from '../store/store';
-import { answer, EngineLoop, type Later, type Waiting, WatermarkTimer } from './batch';
-import { type LogEngine, overStore } from './log-engine';
+import { resolveBatch, EngineLoop, type Scheduler, type QueuedCommand, WatermarkTimer } from './batch';
+import { type LogEngine, createStoreAccessors } from './log-engine';
 
 /** The caller holds the lock of the folder. */
 export type FileEngineOptions = Omit<StoreOptions, 'disk' | 'now' | 'refuseClientEdits'> &
-  Partial<Pick<StoreOptions, 'disk' | 'now'>> & { readonly later?: Later };
+  Partial<Pick<StoreOptions, 'disk' | 'now'>> & { readonly later?: Scheduler };
 
 /** @throws HubError that explains why the hub must not start, and what to do */
 export async function openFileEngine(options: FileEngineOptions): Promise<LogEngine> {
@@ -32,14 +32,14 @@ export async function openFileEngine(options: FileEngineOptions): Promise<LogEng
   // Recovery may have found entries that were acknowledged. With this watermark, no later recovery can cut them.
   await engine.mark();
   return {
-    ...overStore(store, state),
+    ...createStoreAccessors(store, state),
     ...loop.members,
     status: () => ({ engine: 'file', role: 'leader', writeFault: store.log.failure }),
     caughtUp: () => Promise.resolve(),
     tokensUntrustedBecause: () => undefined,
     addresses: () => [],
     otherAddresses: () => [],
-    troubles: () => store.troubles,
+    alerts: () => store.alerts,
     check: async () => {
       if (!loop.isClosing) loop.soon(engine.trySpace);
       await store.checkStillThere();
@@ -68,10 +68,10 @@ class FileEngine {
 
   private async finish(): Promise<void> {
     this.watermark.close();
-    await this.store.close().catch(onFault(this.unmarked(' at the stop')));
+    await this.store.close().catch(onHubError(this.unmarked(' at the stop')));
   }
 
-  private async runBatch(batch: readonly Waiting[]): Promise<void> {
+  private async runBatch(batch: readonly QueuedCommand[]): Promise<void> {
     this.watermark.restart();
     let plan: Plan;
     try {
@@ -89,22 +89,22 @@ class FileEngine {
       const done = this.store.redact(redacted).then(() => this.store.endRedaction());
       await done.catch((error: unknown) => refuse(batch, error));
     }
-    answer(batch, plan.results);
+    resolveBatch(batch, plan.results);
     if (lines.length > 0) this.loop.emit('lines', lines);
     if (plan.clients !== undefined) this.loop.emit('clients');
   }
 
-  private async plan(batch: readonly Waiting[]): Promise<Plan> {
+  private async plan(batch: readonly QueuedCommand[]): Promise<Plan> {
     const commands = batch.map(({ command }) => command);
-    const known = await this.store.known(keysIn(commands));
+    const known = await this.store.known(getEntryKeys(commands));
     return this.state.plan(commands, new Date(this.options.now()).toISOString(), (key) => known.get(key));
   }
 
   /** If it fails, the store has failed, and says so. */
-  readonly trySpace = (): Promise<void> => this.store.log.trySpace().catch(onFault(() => undefined));
+  readonly trySpace = (): Promise<void> => this.store.log.trySpace().catch(onHubError(() => undefined));
 
   /** Moves the watermark to the end of the log. If that fails, recovery starts from the older one. */
-  readonly mark = (): Promise<void> => this.store.writeWatermark('in use').catch(onFault(this.unmarked('')));
+  readonly mark = (): Promise<void> => this.store.writeWatermark('in use').catch(onHubError(this.unmarked('')));
 
   private unmarked(when: string): (error: HubError) => void {
     return ({ message }) => this.options.warn(`The watermark was not written${when}: ${message}`);
@@ -112,7 +112,7 @@ class FileEngine {
 }
 
 /** An unexpected error must stop the hub, because its state may differ from the disk. */
-function refuse(batch: readonly Waiting[], error: unknown): void {
+function refuse(batch: readonly QueuedCommand[], error: unknown): void {
   for (const { reject } of batch) reject(error);
   if (!(error instanceof HubError)) throw error;
 }

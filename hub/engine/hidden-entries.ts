@@ -5,7 +5,7 @@
 import { entryKey, type StampedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
-import { type LogLine, markIn, tailOf } from '../store/log-reader';
+import { type LogLine, parseMark, parseLineTail } from '../store/log-reader';
 import type { LogEngine } from './log-engine';
 
 /** Versions of an entry that waited arrive soon after one another. */
@@ -41,7 +41,7 @@ export class HiddenEntries {
    */
   checkVersion({ id, origin, supersedes, timestamp }: Omit<StampedEntry, 'content'>): void {
     // What was taken back itself is known, and brings nothing back.
-    if (supersedes === undefined || this.isTakenBack({ origin, id })) return;
+    if (supersedes === undefined || this.isRedacted({ origin, id })) return;
     const before = entryKey({ origin, id: supersedes });
     const at = this.takenBack.get(before) ?? this.refused.get(before);
     if (at === undefined || Date.parse(timestamp) > at) return;
@@ -51,12 +51,12 @@ export class HiddenEntries {
     throw new HubError('invalid', why);
   }
 
-  isTakenBack(entry: Pick<StampedEntry, 'origin' | 'id'>): boolean {
+  isRedacted(entry: Pick<StampedEntry, 'origin' | 'id'>): boolean {
     return this.takenBack.has(entryKey(entry));
   }
 
   /** What was taken back within the last hour, on any node. */
-  redactedLately() {
+  recentlyRedacted() {
     const since = Date.now() - HOUR_MS;
     return (this.redactions = this.redactions.filter(({ at }) => at > since));
   }
@@ -64,8 +64,8 @@ export class HiddenEntries {
   private take(lines: readonly LogLine[]): void {
     for (const line of lines) {
       if (line.type !== 'mark') continue;
-      const { kind, origin, ids, sequences = [] } = markIn(line);
-      const { client, received_at } = tailOf(line);
+      const { kind, origin, ids, sequences = [] } = parseMark(line);
+      const { client, received_at } = parseLineTail(line);
       const at = Date.parse(received_at);
       if (kind === 'redacted') {
         for (const id of ids) this.takenBack.set(entryKey({ origin, id }), at);

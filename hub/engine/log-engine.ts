@@ -1,7 +1,7 @@
 /** What an engine does: it orders commands, makes them durable, and returns their results. */
 import { entryKey } from '../../core/entry/entry';
 import type { HubError } from '../../core/base/errors';
-import type { Fault } from '../monitoring/alerts';
+import type { AlertCause } from '../monitoring/alerts';
 import type { Watermark } from '../data-dir/meta-file';
 import type { ClientDirectory } from '../state/client-directory';
 import type { Command, CommandResult } from '../state/commands';
@@ -40,7 +40,7 @@ export interface LogEngine extends LogReader {
   /** The addresses of the other nodes, the best one first. */
   readonly otherAddresses: () => readonly string[];
   /** What an operator should know of, such as a failed store or damage found at run time. */
-  readonly troubles: () => readonly Fault[];
+  readonly alerts: () => readonly AlertCause[];
   /** Looks for what no request would show: the log was removed, or a disk that was full has space again. */
   readonly check: () => Promise<void>;
   /** The end of the log on disk. Everything before it never changes. */
@@ -52,14 +52,14 @@ export interface LogEngine extends LogReader {
 }
 
 /** What every engine with a data directory answers from it. */
-export const overStore = (store: Store, state: HubState) =>
+export const createStoreAccessors = (store: Store, state: HubState) =>
   ({
     hubId: store.hubId,
     clients: state.directory,
     head: () => state.head,
     readAfter: (sequence, maxBytes) => store.readAfter(sequence, maxBytes),
-    isDamaged: () => store.isDamaged,
-    readDamaged: (sequence) => store.readDamaged(sequence),
+    isDamaged: () => store.isCorrupt,
+    readDamaged: (sequence) => store.readCorrupt(sequence),
     knows: (cursor) => store.knows(cursor),
     find: (entry) => store.find(entryKey(entry)),
     marks: () => store.marks(),
@@ -68,7 +68,7 @@ export const overStore = (store: Store, state: HubState) =>
   }) satisfies Partial<LogEngine>;
 
 /** @param kind of its result @throws HubError why the command is refused */
-export async function done<K extends CommandResult['kind']>(
+export async function executeCommand<K extends CommandResult['kind']>(
   { propose }: Pick<LogEngine, 'propose'>,
   command: Command,
   kind: K,

@@ -4,8 +4,8 @@
  */
 import { entryKey, isEntryType, type StoredEntry } from '../../core/entry/entry';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { QUOTE_MARKERS, quotedKeys } from '../../core/review/references';
-import { type LogLine, type LogReader, pagesOf, tailOf } from '../store/log-reader';
+import { QUOTE_MARKERS, findQuotedKeys } from '../../core/review/references';
+import { type LogLine, type LogReader, readPages, parseLineTail } from '../store/log-reader';
 
 /** Limits the memory that one entry can take up in the index. */
 const MAX_QUOTES = 100;
@@ -14,7 +14,7 @@ export class LogSummary {
   /** Keys of the versions directly before and after an entry, by its key. */
   private readonly near = new Map<string, string[]>();
   private readonly clients = new Map<string, Set<string>>();
-  /** The entries that contain a copy of another entry's title or text, by that entry's key; see `quotedKeys`. */
+  /** The entries that contain a copy of another entry's title or text, by that entry's key; see `findQuotedKeys`. */
   private readonly copies = new Map<string, Pick<LogLine, 'origin' | 'id'>[]>();
   private last = 0;
   private readonly reads = new SerialQueue();
@@ -50,11 +50,11 @@ export class LogSummary {
   }
 
   private async read(): Promise<void> {
-    for await (const lines of pagesOf(this.log, { after: this.last })) {
+    for await (const lines of readPages(this.log, { after: this.last })) {
       for (const line of lines) {
         const { type, origin, id } = line;
         if (!isEntryType(type)) continue;
-        const { client, supersedes } = tailOf(line);
+        const { client, supersedes } = parseLineTail(line);
         this.clients.set(origin, (this.clients.get(origin) ?? new Set()).add(client));
         if (supersedes !== undefined) this.join(entryKey({ origin, id }), entryKey({ origin, id: supersedes }));
         this.indexCopies(line);
@@ -69,7 +69,7 @@ export class LogSummary {
     if (!QUOTE_MARKERS.some((marker) => line.includes(marker))) return;
     const { content } = JSON.parse(line.toString('utf8')) as StoredEntry;
     const copy = { origin, id };
-    for (const key of new Set(quotedKeys(content, origin).slice(0, MAX_QUOTES))) {
+    for (const key of new Set(findQuotedKeys(content, origin).slice(0, MAX_QUOTES))) {
       const known = this.copies.get(key);
       if (known === undefined) this.copies.set(key, [copy]);
       else known.push(copy);

@@ -1,27 +1,27 @@
 /** Marks entries: takes them back, hides them, shows them again, or flags them. */
 import { randomUUID } from 'node:crypto';
-import { mayRead, type Readable } from '../../core/protocol/read-access';
+import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import { changesFlag, checkContent, entryKey, isEntryType, type Mark, normalizeContent } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { MAX_MARK_IDS } from '../../core/base/limits';
-import { isBlank } from '../../core/protocol/log-line';
-import { personIn } from '../../core/protocol/roles';
-import type { MarkOrder } from '../../core/protocol/requests';
-import { keysOf } from '../../core/review/references';
+import { isRedactedLine } from '../../core/protocol/log-line';
+import { getPersonName } from '../../core/protocol/roles';
+import type { MarkRequest } from '../../core/protocol/requests';
+import { getQuoteKeys } from '../../core/review/references';
 import type { MarkedEntry, MarkReport } from '../../core/protocol/responses';
-import { unknownEntry } from '../state/hub-state';
+import { createUnknownEntryError } from '../state/hub-state';
 import type { Withdrawn } from '../store/import';
-import { type LogLine, pagesOf, StoredLine, tailOf } from '../store/log-reader';
-import { done, type LogEngine } from './log-engine';
+import { type LogLine, readPages, StoredLine, parseLineTail } from '../store/log-reader';
+import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary } from './log-summary';
 
-type Selection = MarkOrder['of'];
+type Selection = MarkRequest['of'];
 
-export interface Marker {
+export interface MarkAuthor {
   /** The client that the log names for the mark. */
   readonly client: string;
   /** Entries that it may read. To others, the answer is as if they did not exist. */
-  readonly readable: Readable;
+  readonly readable: ReadFilter;
   /** Absent for an operator, who may mark everything that is readable. */
   readonly own?: {
     readonly project: string;
@@ -33,10 +33,11 @@ export interface Marker {
 }
 
 /** On the hub's own machine. */
-export const OPERATOR: Marker = { client: 'operator', readable: {} };
+export const OPERATOR: MarkAuthor = { client: 'operator', readable: {} };
 
 /** Whether the client belongs to this person, or is the given client itself. */
-export const isClientOf = (client: string, person: string): boolean => client === person || personIn(client) === person;
+export const isClientOf = (client: string, person: string): boolean =>
+  client === person || getPersonName(client) === person;
 
 interface FoundEntry extends MarkedEntry {
   readonly isRedacted: boolean;
@@ -48,14 +49,14 @@ function entryIn(line: LogLine, { origin, person, since, type }: Selection): Fou
   if (origin !== undefined && line.origin !== origin) return undefined;
   const stored = new StoredLine(line.bytes);
   const { id, sequence, bytes, parts } = stored;
-  const { client, received_at } = tailOf(stored);
+  const { client, received_at } = parseLineTail(stored);
   if (person !== undefined && !isClientOf(client, person)) return undefined;
   if (since !== undefined && Date.parse(received_at) < Date.parse(since)) return undefined;
-  return { id, origin: line.origin, type: line.type, client, sequence, isRedacted: isBlank(bytes, parts) };
+  return { id, origin: line.origin, type: line.type, client, sequence, isRedacted: isRedactedLine(bytes, parts) };
 }
 
 /** So often it looks for entries that were shared meanwhile. */
-const MOST_ROUNDS = 5;
+const MAX_ROUNDS = 5;
 /** An answer names so many entries, and counts the others. */
 const NAMED_ENTRIES = 100;
 /** An operator may shorten an id as git does, but not so much that a slip of the finger names another entry. */
@@ -64,7 +65,7 @@ const SHORTEST_ID = 6;
 /** Reads the whole log, which only operators can ask for. */
 async function scan(engine: LogEngine, of: Selection, isWanted: (entry: FoundEntry) => boolean = () => true) {
   const found: FoundEntry[] = [];
-  for await (const lines of pagesOf(engine)) {
+  for await (const lines of readPages(engine)) {
     found.push(...lines.flatMap((line) => entryIn(line, of) ?? []).filter(isWanted));
   }
   return found;
@@ -73,11 +74,11 @@ async function scan(engine: LogEngine, of: Selection, isWanted: (entry: FoundEnt
 interface Search {
   readonly engine: LogEngine;
   readonly summary: LogSummary;
-  readonly marker: Marker;
+  readonly marker: MarkAuthor;
 }
 
-const isVisible = ({ readable, own }: Marker, entry: FoundEntry): boolean =>
-  mayRead(readable, entry) || own?.wrote(entry.client) === true;
+const isVisible = ({ readable, own }: MarkAuthor, entry: FoundEntry): boolean =>
+  canRead(readable, entry) || own?.wrote(entry.client) === true;
 
 /** The entries that an order names, in the order of the log. With an id, all versions of that entry. */
 async function find(search: Search, of: Selection): Promise<readonly FoundEntry[]> {
@@ -100,7 +101,7 @@ async function find(search: Search, of: Selection): Promise<readonly FoundEntry[
 /** Finds the readable entries that still contain a copy of the title or text of these. */
 async function findCopiesOnHub({ engine, summary, marker }: Search, originals: readonly FoundEntry[]) {
   const copies: FoundEntry[] = [];
-  for (const name of await summary.copiesOf(originals.flatMap(keysOf))) {
+  for (const name of await summary.copiesOf(originals.flatMap(getQuoteKeys))) {
     const line = await engine.find(name);
     const entry = line && entryIn(line, {});
     if (entry !== undefined && !entry.isRedacted && isVisible(marker, entry)) copies.push(entry);
@@ -127,7 +128,7 @@ async function entryWith({ engine, summary, marker }: Search, origin: string | u
   throw new HubError('invalid', why);
 }
 
-function checkMarker({ own }: Marker, { mark, of }: MarkOrder): void {
+function checkMarker({ own }: MarkAuthor, { mark, of }: MarkRequest): void {
   if (own === undefined || changesFlag(mark)) return;
   if (mark !== 'redacted') throw new HubError('forbidden', 'Only an operator of the hub may hide and show entries.');
   if (of.origin === own.project && of.id !== undefined) return;
@@ -147,23 +148,28 @@ function marksFor(entries: readonly FoundEntry[]): readonly About[] {
   return marks;
 }
 
-async function propose(engine: LogEngine, order: MarkOrder, { client, own }: Marker, about: About): Promise<void> {
+async function propose(
+  engine: LogEngine,
+  order: MarkRequest,
+  { client, own }: MarkAuthor,
+  about: About,
+): Promise<void> {
   const { mark: kind, reason } = order;
   const content = normalizeContent(reason) || kind;
   checkContent(content);
   const timestamp = new Date().toISOString();
   const origin = own?.project ?? about.origin;
   const mark = { id: randomUUID(), origin, client, timestamp, content, mark: { kind, ...about } };
-  await done(engine, { kind: 'mark', mark }, 'marked');
+  await executeCommand(engine, { kind: 'mark', mark }, 'marked');
 }
 
-async function flag(engine: LogEngine, order: MarkOrder, marker: Marker): Promise<MarkReport> {
+async function flag(engine: LogEngine, order: MarkRequest, marker: MarkAuthor): Promise<MarkReport> {
   const { origin, type, id } = order.of;
   if (origin === undefined || type === undefined || id === undefined) {
     throw new HubError('invalid', `Name one entry to mark it ${order.mark}: its project, type and id.`);
   }
   // Gives the same answer as for an id that does not exist.
-  if (!mayRead(marker.readable, { origin, type })) throw unknownEntry(origin, id);
+  if (!canRead(marker.readable, { origin, type })) throw createUnknownEntryError(origin, id);
   await propose(engine, order, marker, { origin, type, ids: [id] });
   return { count: 1, entries: [], others: [] };
 }
@@ -177,8 +183,8 @@ const named = (entries: readonly FoundEntry[]): readonly MarkedEntry[] =>
 export async function markEntries(
   engine: LogEngine,
   hidden: ReadonlySet<number>,
-  order: MarkOrder,
-  marker: Marker,
+  order: MarkRequest,
+  marker: MarkAuthor,
   summary = new LogSummary(engine),
 ): Promise<MarkReport> {
   checkMarker(marker, order);
@@ -198,7 +204,7 @@ export async function markEntries(
       throw new HubError('forbidden', why);
     }
     const open = mine.filter((entry) => !isDone(entry));
-    if (open.length === 0 || rounds > MOST_ROUNDS) {
+    if (open.length === 0 || rounds > MAX_ROUNDS) {
       const report = {
         count: mine.length,
         entries: named(mine),
@@ -214,13 +220,13 @@ export async function markEntries(
 }
 
 function noEntries({ origin, id, person }: Selection): HubError {
-  if (id !== undefined) return unknownEntry(origin ?? '', id);
+  if (id !== undefined) return createUnknownEntryError(origin ?? '', id);
   const whose = [origin && `of project ${origin}`, person && `by ${person}`].filter(Boolean).join(' ');
   return new HubError('invalid', `This hub has no entries ${whose}.`);
 }
 
 /** Repeats the marks of another log of this hub after a restore. @returns the number of marked entries */
-export async function withdrawAgain(engine: LogEngine, withdrawn: Withdrawn): Promise<number> {
+export async function reapplyWithdrawals(engine: LogEngine, withdrawn: Withdrawn): Promise<number> {
   const found = (await scan(engine, {})).filter(({ isRedacted }) => !isRedacted);
   let count = 0;
   for (const mark of ['redacted', 'hidden'] as const) {

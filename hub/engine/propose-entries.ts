@@ -3,10 +3,10 @@ import * as z from 'zod';
 import { checkPublishedEntry, type PublishedEntry, type StampedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
-import { jsonBytes } from '../../core/protocol/log-line';
-import { stampedMembers } from '../../core/protocol/requests';
+import { encodeJsonString } from '../../core/protocol/log-line';
+import { stampedFields } from '../../core/protocol/requests';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
-import { done, type LogEngine } from './log-engine';
+import { executeCommand, type LogEngine } from './log-engine';
 
 /** @param stamp may refuse an entry @returns one result per entry @throws HubError if the whole batch failed */
 export async function proposeEntries<T extends PublishedEntry>(
@@ -25,7 +25,8 @@ export async function proposeEntries<T extends PublishedEntry>(
       refused.set(entry, { kind: 'refused', id: entry.id, error });
     }
   }
-  const stored = good.length > 0 ? (await done(engine, { kind: 'publish', entries: good }, 'published')).entries : [];
+  const stored =
+    good.length > 0 ? (await executeCommand(engine, { kind: 'publish', entries: good }, 'published')).entries : [];
   const next = stored.values();
   return entries.map((entry) => {
     const own = refused.get(entry) ?? next.next().value;
@@ -35,20 +36,20 @@ export async function proposeEntries<T extends PublishedEntry>(
 }
 
 /** Parameters of the control action `import`: entries that already have a project and a client. */
-export const importSchema = z.object({ entries: z.array(z.strictObject(stampedMembers)).max(MAX_BATCH_ENTRIES) });
+export const importSchema = z.object({ entries: z.array(z.strictObject(stampedFields)).max(MAX_BATCH_ENTRIES) });
 
-export const importedSchema = z.object({
+export const importResultSchema = z.object({
   kind: z.enum(['stored', 'duplicate', 'refused']),
   reason: z.string().optional(),
 });
-export type ImportedEntry = Readonly<z.infer<typeof importedSchema>>;
+export type ImportEntry = Readonly<z.infer<typeof importResultSchema>>;
 
 /** @throws HubError when the whole batch failed */
 export async function importEntries(
   engine: LogEngine,
   entries: readonly StampedEntry[],
-): Promise<readonly ImportedEntry[]> {
-  const stamp = (entry: StampedEntry): AcceptedEntry => ({ ...entry, content: jsonBytes(entry.content) });
+): Promise<readonly ImportEntry[]> {
+  const stamp = (entry: StampedEntry): AcceptedEntry => ({ ...entry, content: encodeJsonString(entry.content) });
   return (await proposeEntries(engine, entries, stamp)).map((each) =>
     each.kind === 'refused' ? { kind: 'refused', reason: each.error.message } : { kind: each.kind },
   );

@@ -1,20 +1,20 @@
 /** Redacts and hides again, in a restored log, the entries that were redacted or hidden after the backup. */
 import * as z from 'zod';
 import { entryKey } from '../../core/entry/entry';
-import { onFault } from '../../core/base/errors';
-import { markOrderMembers } from '../../core/protocol/requests';
+import { onHubError } from '../../core/base/errors';
+import { markRequestFields } from '../../core/protocol/requests';
 import type { AuditLine } from '../../core/protocol/responses';
 import { MARK_STATE } from '../monitoring/audit-log';
 import type { Withdrawn } from '../store/import';
-import { tailOf } from '../store/log-reader';
-import { type AuditHistory, textIn } from '../store/replay/audit-history';
+import { parseLineTail } from '../store/log-reader';
+import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import { type MarkRecord, toMarkRecord } from '../store/mark-record';
-import type { Redo } from '../store/replay/redo';
+import type { RedoItem } from '../store/replay/redo';
 import { HiddenEntries } from './hidden-entries';
 import type { LogEngine } from './log-engine';
-import { markEntries, OPERATOR, withdrawAgain } from './mark-entries';
+import { markEntries, OPERATOR, reapplyWithdrawals } from './mark-entries';
 
-const orderSchema = z.object(markOrderMembers);
+const orderSchema = z.object(markRequestFields);
 const recordSchema = z.object({
   event: z.literal(MARK_STATE),
   hub: z.string(),
@@ -47,18 +47,20 @@ function foldMarks(marks: readonly MarkRecord[]): Withdrawn {
 async function lastReceived(engine: LogEngine): Promise<string> {
   const { sequence } = engine.head();
   const [line] = sequence === 0 ? [] : await engine.readAfter(sequence - 1, 1);
-  return line === undefined ? '' : tailOf(line).received_at;
+  return line === undefined ? '' : parseLineTail(line).received_at;
 }
 
 /** The author's client sends a missing entry again, and only an entry in the log can be marked. */
-function redoMark(mark: keyof typeof COMMANDS, subject: string): Redo {
+function redoMark(mark: keyof typeof COMMANDS, subject: string): RedoItem {
   const message = `The backup lacks an entry that was ${mark}. If its author sends it again, run: ctx hub ${COMMANDS[mark]} ${subject}`;
   return { code: 'mark', subject, message };
 }
 
 /** Repeats a request that has no `mark_state` record. It may select more entries than the original did. */
-async function repeatEvent(engine: LogEngine, hidden: HiddenEntries, line: AuditLine): Promise<readonly Redo[]> {
-  const [origin, id, person, since] = ['origin', 'entry_id', 'person', 'since'].map((field) => textIn(line, field));
+async function repeatEvent(engine: LogEngine, hidden: HiddenEntries, line: AuditLine): Promise<readonly RedoItem[]> {
+  const [origin, id, person, since] = ['origin', 'entry_id', 'person', 'since'].map((field) =>
+    getTextField(line, field),
+  );
   const of = { origin, id, person, since };
   const order = orderSchema.safeParse({ mark: line['mark'], reason: 'Repeated after a restore', of }).data;
   if (order?.mark !== 'redacted' && order?.mark !== 'hidden') return [];
@@ -68,7 +70,7 @@ async function repeatEvent(engine: LogEngine, hidden: HiddenEntries, line: Audit
   const missing = redoMark(order.mark, id === undefined ? flags.join(' ') : entryKey({ origin: origin ?? '', id }));
   return markEntries(engine, hidden.sequences, order, OPERATOR).then(
     ({ count }) => (count < Number(line['count']) ? [missing] : []),
-    onFault(() => [missing], 'invalid'),
+    onHubError(() => [missing], 'invalid'),
   );
 }
 
@@ -77,16 +79,16 @@ export async function replayMarks(
   engine: LogEngine,
   replaced: Withdrawn,
   { lines, corrupt }: Pick<AuditHistory, 'lines' | 'corrupt'>,
-): Promise<{ readonly count: number; readonly redo: readonly Redo[] }> {
+): Promise<{ readonly count: number; readonly redo: readonly RedoItem[] }> {
   const backupEnd = await lastReceived(engine);
   const inBackup = (await engine.marks()).flatMap((line) => toMarkRecord(line) ?? []);
   const inAudit = lines.flatMap((line) => recordSchema.safeParse(line).data ?? []);
   const wanted = new Map(foldMarks([...inAudit.filter(({ hub }) => hub === engine.hubId), ...inBackup]));
   for (const [key, mark] of replaced) if (wanted.get(key) !== 'redacted') wanted.set(key, mark);
   for (const [key, mark] of foldMarks(inBackup)) if (wanted.get(key) === mark) wanted.delete(key);
-  const count = wanted.size === 0 ? 0 : await withdrawAgain(engine, wanted);
+  const count = wanted.size === 0 ? 0 : await reapplyWithdrawals(engine, wanted);
 
-  const redo: Redo[] = [];
+  const redo: RedoItem[] = [];
   for (const [key, mark] of wanted) {
     const [origin = '', id = ''] = key.split('/');
     if ((await engine.find({ origin, id })) === undefined) redo.push(redoMark(mark, key));

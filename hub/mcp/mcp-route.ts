@@ -4,29 +4,29 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createMcpHandler, McpServer } from '@modelcontextprotocol/server';
-import { toolAnswer } from '../../core/agent/tool-results';
-import { inputOf, READ_INPUT, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
+import { toToolResult } from '../../core/agent/tool-results';
+import { toInputSchema, READ_INPUT, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
 import type { AgentSearch } from '../web-data/entry-index';
 
 declare const CTX_VERSION: string;
 
 /** @throws HubError whose message the agent gets */
-export type AgentQuestion = (asked: AgentSearch | readonly string[]) => Promise<string>;
+export type AgentQuery = (asked: AgentSearch | readonly string[]) => Promise<string>;
 
-function serverFor(ask: AgentQuestion): McpServer {
+function serverFor(ask: AgentQuery): McpServer {
   const server = new McpServer(
     { name: 'ctx-hub', title: 'ctx Hub', version: CTX_VERSION },
     { instructions: 'What the projects of a team decided and learned. Search it before you choose a design.' },
   );
-  const search = { ...SEARCH_TOOL, inputSchema: inputOf(SEARCH_INPUT) };
-  server.registerTool('search_team_knowledge', search, (asked) => toolAnswer(() => ask(asked)));
-  const read = { ...READ_TOOL, inputSchema: inputOf(READ_INPUT) };
-  server.registerTool('get_team_entries', read, ({ ids }) => toolAnswer(() => ask(ids)));
+  const search = { ...SEARCH_TOOL, inputSchema: toInputSchema(SEARCH_INPUT) };
+  server.registerTool('search_team_knowledge', search, (asked) => toToolResult(() => ask(asked)));
+  const read = { ...READ_TOOL, inputSchema: toInputSchema(READ_INPUT) };
+  server.registerTool('get_team_entries', read, ({ ids }) => toToolResult(() => ask(ids)));
   return server;
 }
 
-export async function answerAgent(
-  ask: AgentQuestion,
+export async function handleMcpRequest(
+  ask: AgentQuery,
   { headers }: IncomingMessage,
   message: object,
   response: ServerResponse,

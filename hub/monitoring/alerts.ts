@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import type { HubError } from '../../core/base/errors';
 
 /** Everything that can be wrong with a running hub, and what to do then. A test makes each of them on a real hub. */
-export const TROUBLES = {
+export const ALERTS = {
   disk_full: 'Free space there. Writing then goes on by itself.',
   disk_low: 'Free space or use a larger disk.',
   disk_silent: 'Check the disk, or the network drive.',
@@ -19,52 +19,56 @@ export const TROUBLES = {
   membership: 'Wait until it has caught up.',
 } as const;
 
-export type TroubleName = keyof typeof TROUBLES;
+export type AlertName = keyof typeof ALERTS;
 
-export interface Fault {
-  readonly name: TroubleName;
+export interface AlertCause {
+  readonly name: AlertName;
   readonly what: string;
   /** If the usual advice does not fit. */
   readonly next?: string | undefined;
 }
 
-interface Trouble extends Fault {
+interface Alert extends AlertCause {
   readonly next: string;
   /** RFC 3339. */
   readonly since: string;
 }
 
-export const faultOf = (name: TroubleName, { fact, advice }: HubError): Fault => ({ name, what: fact, next: advice });
+export const toAlertCause = (name: AlertName, { fact, advice }: HubError): AlertCause => ({
+  name,
+  what: fact,
+  next: advice,
+});
 
 /** For people, on one line. */
-export const troubleText = ({ name, what, next = TROUBLES[name] }: Fault): string => `${what} ${next}`;
+export const formatAlert = ({ name, what, next = ALERTS[name] }: AlertCause): string => `${what} ${next}`;
 
 /** How often to look. Somebody who asks gets the state of that moment. */
 const LOOK_MS = 1_000;
 
-export class Troubles {
-  private readonly reported = new Map<string, Fault>();
-  private readonly sources: (() => readonly Fault[])[] = [];
-  private known: ReadonlyMap<TroubleName, Trouble> = new Map();
+export class Alerts {
+  private readonly reported = new Map<string, AlertCause>();
+  private readonly sources: (() => readonly AlertCause[])[] = [];
+  private known: ReadonlyMap<AlertName, Alert> = new Map();
   private readonly timer = setInterval(() => this.list(), LOOK_MS).unref();
 
   constructor(private readonly log: Logger) {}
 
   /** @param subject each has at most one fault; `undefined` ends it */
-  report(subject: string, fault: Fault | undefined): void {
+  report(subject: string, fault: AlertCause | undefined): void {
     if (fault === undefined) this.reported.delete(subject);
     else this.reported.set(subject, fault);
   }
 
-  follow(source: () => readonly Fault[]): void {
+  follow(source: () => readonly AlertCause[]): void {
     this.sources.push(source);
   }
 
-  list(): readonly Trouble[] {
+  list(): readonly Alert[] {
     const before = this.known;
-    const now = new Map<TroubleName, Trouble>();
+    const now = new Map<AlertName, Alert>();
     for (const fault of [...this.sources.flatMap((source) => source()), ...this.reported.values()]) {
-      const { name, what, next = TROUBLES[name] } = fault;
+      const { name, what, next = ALERTS[name] } = fault;
       const same = now.get(name);
       const since = before.get(name)?.since ?? new Date().toISOString();
       now.set(name, { name, what: same === undefined ? what : `${same.what} ${what}`, next, since });
@@ -73,7 +77,7 @@ export class Troubles {
     this.known = now;
     for (const trouble of now.values()) {
       if (before.get(trouble.name)?.next !== trouble.next)
-        this.log.warn({ trouble: trouble.name }, troubleText(trouble));
+        this.log.warn({ trouble: trouble.name }, formatAlert(trouble));
     }
     for (const { name, what, since } of before.values()) {
       if (!now.has(name)) this.log.info({ trouble: name, since }, `over: ${what}`);

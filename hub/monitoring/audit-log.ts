@@ -2,13 +2,13 @@
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
-import { cannot, ignoring } from '../../core/machine/files/file-errors';
-import { personIn } from '../../core/protocol/roles';
+import { rethrowFileError, ignoreErrno } from '../../core/machine/files/file-errors';
+import { getPersonName } from '../../core/protocol/roles';
 import type { AuditLine } from '../../core/protocol/responses';
-import { jsonIn } from '../../core/base/try-parse-json';
-import { type Failed, LOG_FILES, RotatingFile } from './logger';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import { type WriteErrorHandler, LOG_FILES, RotatingFile } from './logger';
 
-type AuditFacts = Readonly<Record<string, string | number>>;
+type AuditFields = Readonly<Record<string, string | number>>;
 
 export interface AuditQuery {
   readonly since?: string | undefined;
@@ -16,7 +16,7 @@ export interface AuditQuery {
   readonly person?: string | undefined;
 }
 
-export type Audit = Readonly<ReturnType<typeof openAudit>>;
+export type AuditLog = Readonly<ReturnType<typeof openAuditLog>>;
 
 /** Recovery records, which `ctx hub restore` replays and `ctx hub audit` doesn't show. */
 export const ACCESS_STATE = 'access_state';
@@ -31,34 +31,34 @@ export const MAX_VALUE_LENGTH = 256;
 /** This many lines fit into a frame. */
 export const MAX_AUDIT_LINES = 2_000;
 
-function line(event: string, facts: AuditFacts = {}): string {
+function line(event: string, info: AuditFields = {}): string {
   const short = (_: string, value: unknown): unknown =>
     typeof value === 'string' ? value.slice(0, MAX_VALUE_LENGTH) : value;
-  return `${JSON.stringify({ at: new Date().toISOString(), event, ...facts }, short)}\n`;
+  return `${JSON.stringify({ at: new Date().toISOString(), event, ...info }, short)}\n`;
 }
 
 /** Unlike {@link line}, it keeps long values whole. */
-function recordLines(event: string, lines: readonly AuditFacts[]): string {
+function recordLines(event: string, lines: readonly AuditFields[]): string {
   const at = new Date().toISOString();
-  return lines.map((facts) => `${JSON.stringify({ at, event, ...facts })}\n`).join('');
+  return lines.map((info) => `${JSON.stringify({ at, event, ...info })}\n`).join('');
 }
 
 export const auditPath = (dataDir: string): string => path.join(dataDir, 'audit.jsonl');
 
-export function openAudit(dataDir: string, failed: Failed) {
+export function openAuditLog(dataDir: string, failed: WriteErrorHandler) {
   const file = new RotatingFile(auditPath(dataDir), failed);
   return {
-    note: (event: string, facts?: AuditFacts): void => file.write(line(event, facts)),
-    record: (event: string, lines: readonly AuditFacts[]): void => file.write(recordLines(event, lines)),
-    read: (query: AuditQuery): Promise<readonly AuditLine[]> => readAudit(dataDir, query),
+    note: (event: string, info?: AuditFields): void => file.write(line(event, info)),
+    record: (event: string, lines: readonly AuditFields[]): void => file.write(recordLines(event, lines)),
+    read: (query: AuditQuery): Promise<readonly AuditLine[]> => readAuditLog(dataDir, query),
     close: (): void => file.close(),
   };
 }
 
 /** For containers, whose logs are collected from standard output. */
-export function auditToStdout(): Audit {
+export function createStdoutAuditLog(): AuditLog {
   return {
-    note: (event, facts) => void process.stdout.write(line(event, facts)),
+    note: (event, info) => void process.stdout.write(line(event, info)),
     record: (event, lines) => void process.stdout.write(recordLines(event, lines)),
     read: () => {
       const where = 'This hub writes its audit log to standard output (--audit stdout), so it cannot read it';
@@ -70,12 +70,12 @@ export function auditToStdout(): Audit {
 
 function isAbout(entry: AuditLine, person: string): boolean {
   const { by, person: whom, client } = entry;
-  return by === person || whom === person || (typeof client === 'string' && personIn(client) === person);
+  return by === person || whom === person || (typeof client === 'string' && getPersonName(client) === person);
 }
 
 /** Skips incomplete lines, which a crash may have left. */
-function parseAudit(text: string): readonly AuditLine[] {
-  return text.split('\n').flatMap((each) => (jsonIn(each) as AuditLine | undefined) ?? []);
+function parseAuditLog(text: string): readonly AuditLine[] {
+  return text.split('\n').flatMap((each) => (tryParseJson(each) as AuditLine | undefined) ?? []);
 }
 
 /** Omits what only a restore needs. */
@@ -86,12 +86,12 @@ function toEvents(lines: readonly AuditLine[]): readonly AuditLine[] {
 }
 
 /** The newest lines, oldest first. Reads only as many files as needed. */
-async function readAudit(dataDir: string, { since = '', person }: AuditQuery): Promise<readonly AuditLine[]> {
+async function readAuditLog(dataDir: string, { since = '', person }: AuditQuery): Promise<readonly AuditLine[]> {
   let found: readonly AuditLine[] = [];
   for (let age = 0; age < LOG_FILES && found.length < MAX_AUDIT_LINES; age++) {
     const file = age === 0 ? auditPath(dataDir) : `${auditPath(dataDir)}.${age}`;
-    const text = await fsp.readFile(file, 'utf8').catch(ignoring('ENOENT')).catch(cannot('read', file));
-    const lines = parseAudit(text ?? '');
+    const text = await fsp.readFile(file, 'utf8').catch(ignoreErrno('ENOENT')).catch(rethrowFileError('read', file));
+    const lines = parseAuditLog(text ?? '');
     const wanted = lines.filter((each) => each.at >= since && (person === undefined || isAbout(each, person)));
     found = [...toEvents(wanted), ...found];
     if ((lines[0]?.at ?? '') < since) break;

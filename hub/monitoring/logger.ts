@@ -4,10 +4,10 @@ import { type DestinationStream, type Logger, pino } from 'pino';
 import { NO_FOLLOW, NO_WAIT, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
 
 /** Gets `undefined` when everything could be written again. */
-export type Failed = (error: Error | undefined) => void;
+export type WriteErrorHandler = (error: Error | undefined) => void;
 
 /** @param failed called when a line could not be written. A full disk or a closed pipe must not end the hub. */
-export function openLog(destination: string | number, failed: Failed): Logger {
+export function createLogger(destination: string | number, failed: WriteErrorHandler): Logger {
   const stream: DestinationStream =
     typeof destination === 'number'
       ? pino.destination({ dest: destination, sync: true }).on('error', failed)
@@ -37,7 +37,7 @@ export class RotatingFile {
 
   constructor(
     private readonly file: string,
-    private readonly failed: Failed,
+    private readonly failed: WriteErrorHandler,
   ) {}
 
   write(line: string): void {
@@ -111,7 +111,7 @@ export class RotatingFile {
   }
 }
 
-const SAY_AGAIN_MS = 60_000;
+const REPEAT_INTERVAL_MS = 60_000;
 /** Refusals of further addresses within a minute are counted together. */
 const MAX_KEPT = 64;
 const OTHERS = 'other addresses';
@@ -120,27 +120,27 @@ const OTHERS = 'other addresses';
 type Refusal = Readonly<{ from: string; why: string; times: number; facts: Readonly<Record<string, string>> }>;
 
 /** Clients may retry many times a second: each refusal is logged at once, and then once a minute with its number. */
-export class Refusals {
+export class RejectionLog {
   /** Includes the number of refusals since the last report. */
   private readonly kept = new Map<string, Refusal>();
-  private readonly timer = setInterval(() => this.sayAgain(), SAY_AGAIN_MS).unref();
+  private readonly timer = setInterval(() => this.logRepeats(), REPEAT_INTERVAL_MS).unref();
 
   constructor(private readonly say: (refusal: Refusal) => void) {}
 
-  note(address: string, why: string, facts: Refusal['facts'] = {}): void {
+  record(address: string, why: string, info: Refusal['facts'] = {}): void {
     const isKept = this.kept.size < MAX_KEPT || this.kept.has(`${address} ${why}`);
     const from = isKept ? address : OTHERS;
     const before = this.kept.get(`${from} ${why}`);
-    if (before === undefined) this.say({ from, why, times: 1, facts });
-    this.kept.set(`${from} ${why}`, { from, why, times: before === undefined ? 0 : before.times + 1, facts });
+    if (before === undefined) this.say({ from, why, times: 1, facts: info });
+    this.kept.set(`${from} ${why}`, { from, why, times: before === undefined ? 0 : before.times + 1, facts: info });
   }
 
   close(): void {
     clearInterval(this.timer);
-    this.sayAgain();
+    this.logRepeats();
   }
 
-  private sayAgain(): void {
+  private logRepeats(): void {
     for (const [key, refusal] of this.kept) {
       if (refusal.times === 0) this.kept.delete(key);
       else {

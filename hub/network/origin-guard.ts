@@ -2,9 +2,9 @@
 import type { IncomingMessage } from 'node:http';
 import net, { type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { PAGE_HOST } from '../../core/protocol/web-api';
+import { WEB_UI_HOST } from '../../core/protocol/web-api';
 
-export interface WebGuard {
+export interface OriginGuard {
   /** Proxies that terminate TLS for the hub, and name the client's address. */
   readonly proxies: net.BlockList;
   /** Exact origins (`scheme://host:port`) of web pages that may connect. */
@@ -22,7 +22,7 @@ const LOOPBACK_HOST = /^((?:[a-z0-9-]+\.)*localhost|127\.0\.0\.1|\[::1\])(:\d{1,
 
 const isEncrypted = ({ socket }: ReceivedRequest): boolean => socket instanceof TLSSocket;
 
-function comesByProxy({ proxies }: WebGuard, request: ReceivedRequest): boolean {
+function comesByProxy({ proxies }: OriginGuard, request: ReceivedRequest): boolean {
   const address = plainIp(request.socket.remoteAddress ?? '');
   // The address is unknown if the connection has just ended.
   const family = net.isIP(address);
@@ -30,7 +30,7 @@ function comesByProxy({ proxies }: WebGuard, request: ReceivedRequest): boolean 
 }
 
 /** The address of the sender. Only the operator's proxy may name an address other than its own. */
-export function senderOf(guard: WebGuard, request: ReceivedRequest): string {
+export function getRemoteAddress(guard: OriginGuard, request: ReceivedRequest): string {
   const own = plainIp(request.socket.remoteAddress ?? '');
   if (!comesByProxy(guard, request)) return own;
   const named = String(request.headers['x-forwarded-for'] ?? '');
@@ -39,22 +39,25 @@ export function senderOf(guard: WebGuard, request: ReceivedRequest): string {
 }
 
 /** If both ends of a connection have the same address, only this machine receives the answers. */
-export function isFromThisMachine(guard: WebGuard, request: ReceivedRequest): boolean {
+export function isFromThisMachine(guard: OriginGuard, request: ReceivedRequest): boolean {
   const { remoteAddress = '', localAddress } = request.socket;
   return !comesByProxy(guard, request) && (LOOPBACK.test(plainIp(remoteAddress)) || remoteAddress === localAddress);
 }
 
 /** Whether a request comes from the hub's own page. Only the guard knows whether the host is this hub. */
-export const isOwnOrigin = (origin: string, host = ''): boolean =>
+export const isSameOrigin = (origin: string, host = ''): boolean =>
   origin === `https://${host}` || (LOOPBACK_HOST.test(host) && origin === `http://${host}`);
 
 /** Whether a `Host` header has a name that all programs on this machine share, rather than the page's own name. */
-export const isSharedName = (host: string): boolean =>
-  LOOPBACK_HOST.test(host) && host.replace(/:\d+$/, '').toLowerCase() !== PAGE_HOST;
+export const isSharedHostName = (host: string): boolean =>
+  LOOPBACK_HOST.test(host) && host.replace(/:\d+$/, '').toLowerCase() !== WEB_UI_HOST;
 
-export function refusedByGuard(guard: WebGuard, request: ReceivedRequest): 'origin' | 'host' | 'plain' | undefined {
+export function findGuardViolation(
+  guard: OriginGuard,
+  request: ReceivedRequest,
+): 'origin' | 'host' | 'plain' | undefined {
   const { origin, host = '', authorization = '' } = request.headers;
-  if (origin !== undefined && !guard.origins.has(origin) && !isOwnOrigin(origin, host)) return 'origin';
+  if (origin !== undefined && !guard.origins.has(origin) && !isSameOrigin(origin, host)) return 'origin';
   // Over TLS, the browser has checked that this is the host that the page named.
   if (isEncrypted(request) || comesByProxy(guard, request)) return undefined;
   if (!LOOPBACK.test(plainIp(request.socket.remoteAddress ?? ''))) return 'plain';

@@ -6,15 +6,15 @@ import type http from 'node:http';
 import type { Socket } from 'node:net';
 import tls from 'node:tls';
 import { HubError } from '../../core/base/errors';
-import { MIN_TLS_VERSION, NO_AUTHORITIES, trustOfKey } from '../../core/machine/tls-pinning';
+import { MIN_TLS_VERSION, EMPTY_CA_OPTIONS, computeKeyPin } from '../../core/machine/tls-pinning';
 import { createOnce, writeFileAtomic } from '../../core/machine/files/atomic-file';
-import { cannot, ignoring, onFile } from '../../core/machine/files/file-errors';
+import { rethrowFileError, ignoreErrno, withFileErrors } from '../../core/machine/files/file-errors';
 import { readSmallFile } from '../../core/machine/files/regular-file';
 import { PRIVATE_FILE_MODE, syncDirectory } from '../../core/machine/files/platform';
 import type { Trust } from '../../core/protocol/token';
 import { UPGRADE_TIMEOUT_MS } from '../config/limits';
 import { DAY_MS } from '../../core/base/units';
-import type { Fault } from '../monitoring/alerts';
+import type { AlertCause } from '../monitoring/alerts';
 
 export type CertificateFiles = Readonly<Record<'certFile' | 'keyFile', string>>;
 
@@ -30,7 +30,7 @@ export type OperatorCertificate = Readonly<ReturnType<typeof openCertificate>>;
 
 const EXPIRY_WARNING_DAYS = 14;
 
-export function newHubKey(): string {
+export function generateHubKey(): string {
   const { privateKey } = crypto.generateKeyPairSync('ec', { namedCurve: 'P-256' });
   return privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
 }
@@ -40,22 +40,25 @@ export const writeSecret = (file: string, text: string): Promise<void> =>
 
 /** Writes a file that several hubs may share, unless another hub has already written it. */
 export async function createSecret(file: string, text: string): Promise<void> {
-  const isNew = onFile('write', file, () => createOnce(file, text, true));
-  if (isNew) await syncDirectory(path.dirname(file)).catch(cannot('write', file));
+  const isNew = withFileErrors('write', file, () => createOnce(file, text, true));
+  if (isNew) await syncDirectory(path.dirname(file)).catch(rethrowFileError('write', file));
 }
 
 /** Reads such a file, or creates it at the first start. */
 export async function readSecret(file: string, make: () => string): Promise<string> {
-  const found = await fs.promises.readFile(file, 'utf8').catch(ignoring('ENOENT')).catch(cannot('read', file));
+  const found = await fs.promises
+    .readFile(file, 'utf8')
+    .catch(ignoreErrno('ENOENT'))
+    .catch(rethrowFileError('read', file));
   if (found !== undefined) return found;
   await createSecret(file, make());
   return fs.readFileSync(file, 'utf8');
 }
 
 export async function openHubKey(file: string): Promise<HubKey> {
-  const pem = await readSecret(file, newHubKey);
+  const pem = await readSecret(file, generateHubKey);
   try {
-    return hubKeyOf(pem);
+    return parseHubKey(pem);
   } catch (error) {
     const what = `${file} does not contain the hub's key (an EC key on P-256, in PEM)`;
     const next = 'Copy it back from a backup: with another key, every client has to join again.';
@@ -63,9 +66,9 @@ export async function openHubKey(file: string): Promise<HubKey> {
   }
 }
 
-export function hubKeyOf(pem: string): HubKey {
+export function parseHubKey(pem: string): HubKey {
   const key = crypto.createPrivateKey(pem);
-  return { cert: certificateOf(key), key: pem, trust: trustOfKey(crypto.createPublicKey(key)) };
+  return { cert: certificateOf(key), key: pem, trust: computeKeyPin(crypto.createPublicKey(key)) };
 }
 
 /** Encodes an ASN.1 value in DER. */
@@ -93,7 +96,7 @@ function certificateOf(key: crypto.KeyObject): string {
   return new X509Certificate(der(SEQUENCE, body, ECDSA_WITH_SHA256, signature)).toString();
 }
 
-/** An expired one must not keep everybody else out: see {@link expiryProblem}. @throws HubError `config` */
+/** An expired one must not keep everybody else out: see {@link checkExpiry}. @throws HubError `config` */
 export function openCertificate({ certFile, keyFile }: CertificateFiles) {
   const cert = readSmallFile(certFile);
   const key = readSmallFile(keyFile);
@@ -115,8 +118,8 @@ export function openCertificate({ certFile, keyFile }: CertificateFiles) {
   return { cert, key, validFrom: new Date(parsed.validFrom), validTo: new Date(parsed.validTo) };
 }
 
-export function expiryProblem({ validFrom, validTo }: OperatorCertificate, now: Date): Fault | undefined {
-  const is = (how: string): Fault => ({ name: 'certificate', what: `The TLS certificate for browsers ${how}.` });
+export function checkExpiry({ validFrom, validTo }: OperatorCertificate, now: Date): AlertCause | undefined {
+  const is = (how: string): AlertCause => ({ name: 'certificate', what: `The TLS certificate for browsers ${how}.` });
   if (validFrom > now) return is(`is not valid before ${validFrom.toISOString()}`);
   if (validTo < now) return is(`has expired (${validTo.toISOString()})`);
   const days = Math.floor((validTo.getTime() - now.getTime()) / DAY_MS);
@@ -159,7 +162,7 @@ export function addTls(server: http.Server, own: Certificate): (given: Certifica
   server.removeAllListeners('connection');
   const serve = (socket: Socket): void => answer.forEach((each) => each.call(server, socket));
   const secured = ({ cert, key }: Certificate): tls.SecureContextOptions => ({
-    ...NO_AUTHORITIES,
+    ...EMPTY_CA_OPTIONS,
     cert,
     key,
     minVersion: MIN_TLS_VERSION,

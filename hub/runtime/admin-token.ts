@@ -1,24 +1,24 @@
 /** `admin.token`: created at the first start, in plain text for the operator. The hub itself needs only its digest. */
 import fs from 'node:fs';
 import { HubError } from '../../core/base/errors';
-import { errnoOf } from '../../core/machine/files/file-errors';
+import { getErrno } from '../../core/machine/files/file-errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { parseToken, splitTrust, type Trust, withTrust } from '../../core/protocol/token';
 import { readSecret, writeSecret } from '../network/tls-certificate';
 import { dataFiles } from '../data-dir/data-directory';
-import { type KeptToken, mintToken } from '../server/authenticator';
+import { type StoredToken, mintToken } from '../server/authenticator';
 
 /** How soon a hub uses a token that another process made. */
 const CHECK_INTERVAL_MS = 500;
 
 export const adminTokenPath = (folder: string): string => dataFiles(folder).adminToken;
 
-function keptToken(text: string): KeptToken | undefined {
+function keptToken(text: string): StoredToken | undefined {
   const token = parseToken(splitTrust(text.trim()).token);
   return token?.kind === 'adm' ? { id: token.id, digest: sha256Hex(token.secret) } : undefined;
 }
 
-export async function makeAdminToken(folder: string, trust: Trust) {
+export async function createAdminToken(folder: string, trust: Trust) {
   const { id, digest, text } = mintToken('adm');
   const made = withTrust(text(), trust);
   await writeSecret(adminTokenPath(folder), `${made}\n`);
@@ -41,7 +41,7 @@ export async function openAdminToken(folder: string, trust: Trust) {
 }
 
 /** Any process that shares the folder may replace the token. @returns a function that ends the watch */
-export function watchAdminToken(folder: string, replaced: (admin: KeptToken) => void): () => void {
+export function watchAdminToken(folder: string, replaced: (admin: StoredToken) => void): () => void {
   const file = adminTokenPath(folder);
   const check = (): void => {
     try {
@@ -49,7 +49,7 @@ export function watchAdminToken(folder: string, replaced: (admin: KeptToken) => 
       if (kept !== undefined) replaced(kept);
     } catch (error) {
       // If the file is missing, the old token stays valid until the next start creates a new one.
-      if (errnoOf(error) === undefined) throw error;
+      if (getErrno(error) === undefined) throw error;
     }
   };
   // Polls, because the folder may be on a network drive, which reports no changes.

@@ -1,6 +1,6 @@
 /** Local control: what the operator on the hub's own machine can request (PROTOCOL.md, section "Wire"). */
 import * as z from 'zod';
-import { limitsSchema, parsedAs } from '../../core/protocol/schemas';
+import { limitsSchema, parseWithSchema } from '../../core/protocol/schemas';
 import type { StampedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { parseRequest } from '../../core/protocol/requests';
@@ -8,7 +8,7 @@ import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';
 import { importEntries, importSchema } from '../engine/propose-entries';
 import type { ControlAction } from '../server/http-routes';
-import { type Order, ORDERS } from '../server/people-admin';
+import { type PeopleRequest, ADMIN_REQUEST_KINDS } from '../server/people-admin';
 import type { SessionContext } from '../server/session';
 import type { AccessChange } from '../state/commands';
 import type { OpenedEngine } from './open-engine';
@@ -16,7 +16,7 @@ import type { OpenedEngine } from './open-engine';
 const client = z.object({ client_id: z.string() });
 const query = z.object({ since: z.string().optional(), person: z.string().optional() });
 
-export interface ControlParts extends Pick<SessionContext, 'people' | 'clients' | 'audit'> {
+export interface ControlDeps extends Pick<SessionContext, 'people' | 'clients' | 'audit'> {
   readonly opened: OpenedEngine;
   /** Starts to stop the hub; the answer is sent before it ends. */
   readonly stop: () => void;
@@ -28,26 +28,26 @@ export interface ControlParts extends Pick<SessionContext, 'people' | 'clients' 
 const taking =
   <T>(schema: z.ZodType<T>, act: (given: T) => Promise<object>): ControlAction =>
   (parameters) =>
-    act(parsedAs(schema, parameters, 'invalid', 'The request was not understood'));
+    act(parseWithSchema(schema, parameters, 'invalid', 'The request was not understood'));
 
-export const stopAction =
+export const createStopAction =
   (stop: () => void): ControlAction =>
   () => {
     stop();
     return Promise.resolve({ stopping: true });
   };
 
-export function controlActions(parts: ControlParts): ReadonlyMap<string, ControlAction> {
+export function createControlActions(parts: ControlDeps): ReadonlyMap<string, ControlAction> {
   const grant = async (client_id: string, change: AccessChange): Promise<object> => ({
     client_id,
     access: await parts.clients.grant(client_id, change, 'control'),
   });
-  const orders = ORDERS.filter((kind) => kind !== 'join').map((kind): [string, ControlAction] => [
+  const orders = ADMIN_REQUEST_KINDS.filter((kind) => kind !== 'join').map((kind): [string, ControlAction] => [
     kind,
     (parameters) => {
-      const order = parseRequest({ ...parameters, kind, request: 0 }) as Order;
+      const order = parseRequest({ ...parameters, kind, request: 0 }) as PeopleRequest;
       const identity = { kind: 'control', person: undefined, role: 'operator' } as const;
-      return parts.people.answer(order, identity, 'this machine');
+      return parts.people.handle(order, identity, 'this machine');
     },
   ]);
   const cluster = (): ClusterNode => {
@@ -63,7 +63,7 @@ export function controlActions(parts: ControlParts): ReadonlyMap<string, Control
     return { message };
   };
   const actions: Readonly<Record<string, ControlAction>> = {
-    stop: stopAction(() => parts.stop()),
+    stop: createStopAction(() => parts.stop()),
     client_approve: taking(client, ({ client_id }) => grant(client_id, { approve: true })),
     client_grant: taking(client.extend(limitsSchema.shape), ({ client_id, ...limits }) => grant(client_id, { limits })),
     audit_here: taking(query, async (asked) => ({ lines: await parts.audit.read(asked) })),

@@ -3,30 +3,30 @@ import fsp from 'node:fs/promises';
 import { HubError } from '../../core/base/errors';
 import {
   type CertificateFiles,
-  expiryProblem,
+  checkExpiry,
   openCertificate,
   type OperatorCertificate,
 } from '../network/tls-certificate';
-import type { Fault, Troubles } from '../monitoring/alerts';
-import type { Reserve } from '../data-dir/disk-reserve';
+import type { AlertCause, Alerts } from '../monitoring/alerts';
+import type { DiskReserve } from '../data-dir/disk-reserve';
 import type { LogEngine } from '../engine/log-engine';
 
 const CHECK_INTERVAL_MS = 2_000;
 const LOW_DISK_BYTES = 64 * 1024 * 1024;
 const LOW_DISK_SHARE = 0.02;
 
-export function watchDisk(engine: LogEngine, dataDir: string, reserve: Reserve, troubles: Troubles): () => void {
+export function watchDisk(engine: LogEngine, dataDir: string, reserve: DiskReserve, alerts: Alerts): () => void {
   const check = async (): Promise<void> => {
     try {
       const { bavail, blocks, bsize } = await fsp.statfs(dataDir);
       const free = bavail * bsize;
       const isLow = free < LOW_DISK_BYTES || bavail < blocks * LOW_DISK_SHARE;
       const what = `The disk of ${dataDir} is nearly full: ${Math.floor(free / (1024 * 1024))} MiB free.`;
-      troubles.report('disk', isLow ? { name: 'disk_low', what } : undefined);
+      alerts.report('disk', isLow ? { name: 'disk_low', what } : undefined);
       reserve.keep();
       await engine.check();
     } catch (error) {
-      troubles.report('disk', {
+      alerts.report('disk', {
         name: 'disk_silent',
         what: `The disk of ${dataDir} does not answer: ${String(error)}.`,
       });
@@ -45,7 +45,7 @@ const CERTIFICATE_CHECK_MS = 60_000;
 
 export function watchCertificate(
   files: CertificateFiles,
-  report: (fault: Fault | undefined) => void,
+  report: (fault: AlertCause | undefined) => void,
   use: (certificate: OperatorCertificate) => void,
   intervalMs = CERTIFICATE_CHECK_MS,
 ): () => void {
@@ -55,7 +55,7 @@ export function watchCertificate(
       const found = openCertificate(files);
       if (found.cert !== current) use(found);
       current = found.cert;
-      report(expiryProblem(found, new Date()));
+      report(checkExpiry(found, new Date()));
     } catch (error) {
       // While key and certificate do not match, the old certificate stays in use.
       if (!(error instanceof HubError)) throw error;

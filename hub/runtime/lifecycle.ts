@@ -5,29 +5,29 @@ import type { Logger } from 'pino';
 import { HubError } from '../../core/base/errors';
 import { processStartTime } from '../../core/machine/files/platform';
 import { removeHubFile, writeHubFile } from '../../core/machine/local-hub/hub-file';
-import { auditToStdout, openAudit } from '../monitoring/audit-log';
+import { createStdoutAuditLog, openAuditLog } from '../monitoring/audit-log';
 import { createSecret, openCertificate, openHubKey, writeSecret } from '../network/tls-certificate';
 import type { HubConfig } from '../config/config';
-import type { Failed } from '../monitoring/logger';
-import { Troubles } from '../monitoring/alerts';
+import type { WriteErrorHandler } from '../monitoring/logger';
+import { Alerts } from '../monitoring/alerts';
 import { dataFiles, lockDataDirectory, prepareDataDirectory } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';
-import { Reserve } from '../data-dir/disk-reserve';
-import { readWhole } from '../data-dir/durable-file';
+import { DiskReserve } from '../data-dir/disk-reserve';
+import { readWholeFile } from '../data-dir/durable-file';
 import { recordAccess } from '../engine/access-recorder';
 import { mintToken } from '../server/authenticator';
 import { openAdminToken, watchAdminToken } from './admin-token';
-import { formingHub } from './bootstrap-server';
+import { createBootstrapView } from './bootstrap-server';
 import { watchCertificate, watchDisk } from './health-checks';
 import { type OpenedEngine, openEngine } from './open-engine';
-import type { RunningHubParts } from './running-hub';
+import type { RunningHubDeps } from './running-hub';
 
 export type StartedHub = Awaited<ReturnType<typeof startHub>>;
 
 interface StartOptions {
   readonly config: HubConfig;
   readonly version: string;
-  readonly openLog: (failed: Failed) => Logger;
+  readonly openLog: (failed: WriteErrorHandler) => Logger;
   readonly onProgress: (doneBytes: number, allBytes: number) => void;
   /** Which nodes the first start of a cluster waits for, in words. */
   readonly onWaiting: (message: string) => void;
@@ -54,10 +54,10 @@ export async function startHub(options: StartOptions) {
 /** A hub that gets an empty folder for its secrets keeps those that it has: clients refuse a hub with another key. */
 async function copySecrets(dataDir: string, secrets: string): Promise<void> {
   const [own, shared] = [dataFiles(dataDir), dataFiles(secrets)];
-  if (secrets === dataDir || (await nodeDisk.facts(shared.hubKey)) !== undefined) return;
+  if (secrets === dataDir || (await nodeDisk.stat(shared.hubKey)) !== undefined) return;
   // The key comes last, because an interrupted copy is repeated only without it.
   for (const name of ['adminToken', 'hubKey'] as const) {
-    const bytes = await readWhole(nodeDisk, own[name]);
+    const bytes = await readWholeFile(nodeDisk, own[name]);
     if (bytes !== undefined) await createSecret(shared[name], bytes.toString());
   }
 }
@@ -78,7 +78,7 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
   const { config, version, crash, onWaiting } = options;
   const { dataDir, secrets } = config;
   process.umask(0o077);
-  const reserve = new Reserve(dataDir);
+  const reserve = new DiskReserve(dataDir);
   // A hub starts on a full disk, too, because its entries can still be read.
   reserve.release();
   await prepareDataDirectory(nodeDisk, dataDir);
@@ -87,18 +87,18 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
   const unwritten =
     (what: string) =>
     (error: Error | undefined): void =>
-      troubles.report(what, error && { name: 'hub_log', what: `${what} cannot be written: ${error.message}.` });
-  // The log reports a failure only when it writes, and nothing writes before `troubles` exists.
+      alerts.report(what, error && { name: 'hub_log', what: `${what} cannot be written: ${error.message}.` });
+  // The log reports a failure only when it writes, and nothing writes before `alerts` exists.
   const log = options.openLog(unwritten("The hub's log"));
-  const troubles = new Troubles(log);
-  atEnd(() => troubles.close());
-  const audit = config.auditToStdout ? auditToStdout() : openAudit(dataDir, unwritten('audit.jsonl'));
+  const alerts = new Alerts(log);
+  atEnd(() => alerts.close());
+  const audit = config.auditToStdout ? createStdoutAuditLog() : openAuditLog(dataDir, unwritten('audit.jsonl'));
   atEnd(audit.close);
   // Done before the log is read, which may take a while, so that a wrong certificate is reported at once.
   if (config.certificate !== undefined) openCertificate(config.certificate);
   await copySecrets(dataDir, secrets);
   const { hubKey } = dataFiles(secrets);
-  const hadKey = (await nodeDisk.facts(hubKey)) !== undefined;
+  const hadKey = (await nodeDisk.stat(hubKey)) !== undefined;
   let key = await openHubKey(hubKey);
   const { trust } = key;
 
@@ -119,7 +119,7 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
   const opened = await openEngine({
     ...options,
     reserve,
-    forming: formingHub({ ...shared, onWaiting, writeFile }),
+    forming: createBootstrapView({ ...shared, onWaiting, writeFile }),
     signal: AbortSignal.any([options.signal, stopping.signal]),
     key: () => key,
     takeKey: async (pem) => {
@@ -132,16 +132,16 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
   if (!hadKey && key.trust === trust && !config.newKey) await refuseNewKey(hubKey, opened);
   const { kept: admin, made: adminToken } = await openAdminToken(secrets, key.trust);
   if (adminToken !== undefined) audit.note('admin_token_made', { token_id: admin.id });
-  troubles.follow(opened.engine.troubles);
+  alerts.follow(opened.engine.alerts);
   const recording = await recordAccess(opened.engine, audit, key.trust);
   const recorded = { audit: recording.audit, opened: { ...opened, engine: recording.engine } };
-  const parts: RunningHubParts = { ...shared, ...recorded, version, troubles, key, admin };
+  const parts: RunningHubDeps = { ...shared, ...recorded, version, alerts, key, admin };
   return { parts, reserve, adminToken, stopRequested: stopping.signal, writeFile };
 }
 
 async function open(options: StartOptions, atEnd: (step: Step) => void, cleanUp: Step) {
   const { parts, reserve, adminToken, stopRequested, writeFile } = await prepare(options, atEnd);
-  const { config, version, log, audit, opened, troubles } = parts;
+  const { config, version, log, audit, opened, alerts } = parts;
   const { dataDir } = config;
   // Loaded only here, because it is large and other commands do not need it.
   const { RunningHub } = await import('./running-hub');
@@ -149,14 +149,14 @@ async function open(options: StartOptions, atEnd: (step: Step) => void, cleanUp:
   // Closing the hub closes its server and engine, in the right order.
   atEnd(() => hub.close());
   if (config.certificate !== undefined) {
-    const report = troubles.report.bind(troubles, 'certificate');
+    const report = alerts.report.bind(alerts, 'certificate');
     atEnd(watchCertificate(config.certificate, report, (certificate) => hub.useCertificate(certificate)));
   }
   const port = await hub.listen(config.host, config.port);
   const { address } = hub;
   await writeFile({ address, port });
   // Takes the reserve again, which the start may have needed until here.
-  atEnd(watchDisk(opened.engine, dataDir, reserve, troubles));
+  atEnd(watchDisk(opened.engine, dataDir, reserve, alerts));
   atEnd(() => removeHubFile(dataDir));
   if (config.database !== undefined) atEnd(watchAdminToken(config.secrets, (admin) => hub.replaceAdmin(admin)));
   audit.note('hub_start', { version, address });

@@ -2,7 +2,7 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { ErrorCode } from '../../core/base/errors';
 import type { ClusterNode } from '../cluster/open';
-import { TROUBLES, type Troubles } from '../monitoring/alerts';
+import { ALERTS, type Alerts } from '../monitoring/alerts';
 import type { LogEngine } from '../engine/log-engine';
 
 export class Metrics {
@@ -43,13 +43,13 @@ export class Metrics {
     });
   }
 
-  followTroubles(troubles: Troubles): void {
+  followAlerts(alerts: Alerts): void {
     new Gauge({
       ...this.named('trouble', '1 while the hub has this trouble.'),
       labelNames: ['name'],
       collect() {
-        for (const name of Object.keys(TROUBLES)) this.set({ name }, 0);
-        for (const { name } of troubles.list()) this.set({ name }, 1);
+        for (const name of Object.keys(ALERTS)) this.set({ name }, 0);
+        for (const { name } of alerts.list()) this.set({ name }, 1);
       },
     });
   }

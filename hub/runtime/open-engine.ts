@@ -1,17 +1,17 @@
 /** Opens the engine of a single hub, of a node of a cluster, or of a hub over a database. */
-import { refuseNode } from '../cluster/node-data';
+import { assertNotClusterNode } from '../cluster/node-data';
 import { type ClusterNode, openRaftEngine, type RaftEngineOptions } from '../cluster/open';
 import type { HubConfig } from '../config/config';
 import { nodeDisk } from '../data-dir/disk';
-import { noteInDatabase, refuseInDatabase, refuseOwnEntries } from '../data-dir/database-marker';
-import type { Reserve } from '../data-dir/disk-reserve';
+import { writeDatabaseMarker, assertNotInDatabase, assertNoLocalEntries } from '../data-dir/database-marker';
+import type { DiskReserve } from '../data-dir/disk-reserve';
 import { HiddenEntries } from '../engine/hidden-entries';
 import type { LogEngine } from '../engine/log-engine';
 import { openFileEngine } from '../engine/file-engine';
 
 type Options = Omit<RaftEngineOptions, 'disk' | 'folder' | 'config' | 'host' | 'port'> & {
   readonly config: HubConfig;
-  readonly reserve: Reserve;
+  readonly reserve: DiskReserve;
 };
 
 export interface OpenedEngine {
@@ -29,19 +29,19 @@ export async function openEngine(options: Options): Promise<OpenedEngine> {
 async function openParts(options: Options): Promise<Omit<OpenedEngine, 'hidden'>> {
   const { dataDir, cluster, database, advertise, host, port } = options.config;
   if (database !== undefined) {
-    await refuseOwnEntries(nodeDisk, dataDir);
+    await assertNoLocalEntries(nodeDisk, dataDir);
     // Loaded only here, because it is large and hubs without a database do not need it.
     const { openPostgresEngine } = await import('../engine/postgres/open');
     const own = { version: options.version, address: advertise };
     const engine = await openPostgresEngine({ ...options, ...database, own });
-    await noteInDatabase(nodeDisk, dataDir, database.url.place);
+    await writeDatabaseMarker(nodeDisk, dataDir, database.url.place);
     return { engine };
   }
-  await refuseInDatabase(nodeDisk, dataDir);
+  await assertNotInDatabase(nodeDisk, dataDir);
   if (cluster !== undefined) {
     return openRaftEngine({ ...options, disk: nodeDisk, folder: dataDir, config: cluster, host, port });
   }
-  await refuseNode(nodeDisk, dataDir, 'Start it with --cluster-secret-file <file>, as before.');
+  await assertNotClusterNode(nodeDisk, dataDir, 'Start it with --cluster-secret-file <file>, as before.');
   const engine = await openFileEngine({ ...options, folder: dataDir });
   return { engine: advertise === undefined ? engine : { ...engine, addresses: () => [advertise] } };
 }

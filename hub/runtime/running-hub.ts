@@ -1,31 +1,37 @@
 /** A hub that serves: engine, clients, feed, gate and server. It closes everything that it opens. */
 import type { Logger } from 'pino';
-import { hubAddress, parseHubAddress } from '../../core/protocol/hub-address';
+import { createHubAddress, parseHubAddress } from '../../core/protocol/hub-address';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { HEARTBEAT_INTERVAL_MS, MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES, MAX_FRAME_BYTES } from '../../core/base/limits';
-import { instanceOf } from '../../core/machine/local-hub/hub-file';
+import { deriveInstanceId } from '../../core/machine/local-hub/hub-file';
 import type { HubOverview } from '../../core/protocol/web-api';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
 import { type Hello, PROTOCOL_VERSION, type StatusInfo } from '../../core/protocol/responses';
-import type { Audit } from '../monitoring/audit-log';
+import type { AuditLog } from '../monitoring/audit-log';
 import type { HubKey, OperatorCertificate } from '../network/tls-certificate';
 import type { HubConfig } from '../config/config';
-import { type Fault, type Troubles, troubleText } from '../monitoring/alerts';
-import { reachableAddresses } from '../network/advertised-addresses';
+import { type AlertCause, type Alerts, formatAlert } from '../monitoring/alerts';
+import { findAdvertisedAddresses } from '../network/advertised-addresses';
 import { dataFiles } from '../data-dir/data-directory';
-import { freeBytes } from '../data-dir/disk';
+import { readFreeBytes } from '../data-dir/disk';
 import { LogSummary } from '../engine/log-summary';
-import { adminTokenPath, makeAdminToken } from './admin-token';
-import { auditOfNodes, nodesToken } from './remote-audit-logs';
-import { controlActions } from './control-actions';
+import { adminTokenPath, createAdminToken } from './admin-token';
+import { fetchRemoteAuditLogs, deriveNodeToken } from './remote-audit-logs';
+import { createControlActions } from './control-actions';
 import type { OpenedEngine } from './open-engine';
-import { HubSamples, type NodeNow, nodesIn, peopleOf } from '../web-data/hub-stats';
-import { PageIndex } from '../web-data/index-service';
-import { Authenticator, isSecret, type Identity, type KeptToken, type SessionIdentity } from '../server/authenticator';
+import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-data/hub-stats';
+import { IndexService } from '../web-data/index-service';
+import {
+  Authenticator,
+  hasBearerSecret,
+  type Identity,
+  type StoredToken,
+  type SessionIdentity,
+} from '../server/authenticator';
 import { ClientAdmin } from '../server/client-admin';
-import { DailyBytes } from '../server/daily-quota';
+import { DailyQuota } from '../server/daily-quota';
 import { Feed } from '../server/feed';
-import { Gate } from '../server/request-gate';
+import { RequestGate } from '../server/request-gate';
 import type { HubContext } from '../server/hub-context';
 import { HubServer } from '../server/hub-server';
 import type { Routes } from '../server/http-routes';
@@ -33,21 +39,21 @@ import { LastSeen } from '../server/last-seen';
 import type { SessionContext } from '../server/session';
 import { SessionTable } from '../server/session-table';
 import { PeopleAdmin } from '../server/people-admin';
-import { PageRoutes } from '../server/web-ui-routes';
-import { PageSignIn } from '../server/web-ui-sign-in';
-import { Rate } from '../server/rate-limiter';
+import { WebUiRoutes } from '../server/web-ui-routes';
+import { WebUiSignIn } from '../server/web-ui-sign-in';
+import { RateLimiter } from '../server/rate-limiter';
 import { Metrics } from './metrics';
 
-export interface RunningHubParts {
+export interface RunningHubDeps {
   readonly config: HubConfig;
   readonly version: string;
   readonly nonce: string;
   readonly opened: OpenedEngine;
-  readonly troubles: Troubles;
+  readonly alerts: Alerts;
   readonly key: HubKey;
-  readonly admin: KeptToken;
-  readonly control: KeptToken;
-  readonly audit: Audit;
+  readonly admin: StoredToken;
+  readonly control: StoredToken;
+  readonly audit: AuditLog;
   readonly log: Logger;
   readonly stop: () => void;
   readonly crash: (error: unknown) => void;
@@ -88,50 +94,50 @@ export class RunningHub {
   /** In the order in which they are closed, after the server. */
   private readonly parts: readonly ({ close: () => void | Promise<void> } | undefined)[];
   private stopping = false;
-  private admin: KeptToken;
+  private admin: StoredToken;
   private certificate: OperatorCertificate | undefined;
   /** `host:port`, once listening. */
   address = '';
 
-  constructor(private readonly given: RunningHubParts) {
-    const { log, config, crash, key, troubles, opened } = given;
+  constructor(private readonly given: RunningHubDeps) {
+    const { log, config, crash, key, alerts, opened } = given;
     const { engine, hidden } = opened;
-    this.instance = instanceOf(given.nonce);
+    this.instance = deriveInstanceId(given.nonce);
     this.admin = given.admin;
-    this.auth = new Authenticator(engine.clients, () => this.admin, given.control, nodesToken(key));
+    this.auth = new Authenticator(engine.clients, () => this.admin, given.control, deriveNodeToken(key));
     this.feed = new Feed(engine, hidden.sequences);
     const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
     engine.onClients(() => sessions.recheck());
-    const samples = new HubSamples(
+    const samples = new HubStats(
       { nodes: () => this.nodes(), head: () => engine.head().sequence, listeners: () => this.feed.counts().listeners },
       crash,
     );
     const context = this.openContext(samples);
-    const index = new PageIndex({
+    const index = new IndexService({
       file: dataFiles(config.dataDir).pageIndex,
       log: engine,
       hidden: hidden.sequences,
       warn: (err) => log.error({ err }, 'the thread of the page has failed; the next question starts it again'),
-      report: (fault) => troubles.report('search index', fault),
+      report: (fault) => alerts.report('search index', fault),
     });
     this.server = new HubServer({
       sessions,
       limits: config.limits,
       log,
-      troubles,
+      alerts,
       context,
       ownCertificate: key,
       peers: opened.cluster?.peerServer,
-      routes: this.routes(context, new PageRoutes(context, index, () => this.overview(context, samples))),
+      routes: this.routes(context, new WebUiRoutes(context, index, () => this.overview(context, samples))),
     });
     const { gate, lastSeen, quota } = context;
     this.parts = [gate, lastSeen, quota, index, samples, this.feed];
     this.followFigures(gate);
-    troubles.follow(() => this.sessionTroubles());
+    alerts.follow(() => this.sessionAlerts());
   }
 
   /** What sessions, the page and local control all work with. */
-  private openContext(samples: HubSamples): SessionContext {
+  private openContext(samples: HubStats): SessionContext {
     const { audit, log, config, crash, key, opened } = this.given;
     const { engine, hidden } = opened;
     const { auth, feed, metrics } = this;
@@ -143,14 +149,14 @@ export class RunningHub {
       ...context,
       clients,
       reach: () => ({
-        addresses: reachableAddresses(this.address, engine.addresses()),
+        addresses: findAdvertisedAddresses(this.address, engine.addresses()),
         // Behind a proxy, colleagues see its certificate instead of the key of this hub.
         trust: config.behindProxy ? CERTIFICATE_AUTHORITY : key.trust,
         certificate: this.certificate?.cert,
       }),
-      auditElsewhere: (query) => auditOfNodes(engine.otherAddresses(), query, key),
+      auditElsewhere: (query) => fetchRemoteAuditLogs(engine.otherAddresses(), query, key),
     });
-    const signIn = new PageSignIn(auth, engine.hubId, key.key);
+    const signIn = new WebUiSignIn(auth, engine.hubId, key.key);
     const { publishBurst, publishPerSecond, publishBytesPerDay } = config.limits;
     return {
       ...context,
@@ -159,9 +165,9 @@ export class RunningHub {
       clients,
       people,
       signIn,
-      gate: new Gate(config.guard, auth, audit, log, signIn, engine.refreshClients),
-      rate: new Rate(publishBurst, publishPerSecond),
-      quota: publishBurst === 0 ? undefined : new DailyBytes(engine, publishBytesPerDay),
+      gate: new RequestGate(config.guard, auth, audit, log, signIn, engine.refreshClients),
+      rate: new RateLimiter(publishBurst, publishPerSecond),
+      quota: publishBurst === 0 ? undefined : new DailyQuota(engine, publishBytesPerDay),
       lastSeen: new LastSeen(engine),
       clock: { now: () => Date.now(), monotonic: () => performance.now() },
       hello: (identity) => this.hello(identity),
@@ -171,18 +177,18 @@ export class RunningHub {
     };
   }
 
-  private async overview({ engine, people }: SessionContext, samples: HubSamples): Promise<HubOverview> {
+  private async overview({ engine, people }: SessionContext, samples: HubStats): Promise<HubOverview> {
     return {
       ...(await samples.overview()),
       database: engine.status().database,
-      problems: this.given.troubles.list().map(troubleText),
-      people: peopleOf(people.everybody(), (name) => engine.clients.person(name) !== undefined),
+      problems: this.given.alerts.list().map(formatAlert),
+      people: toPersonRows(people.listPeople(), (name) => engine.clients.person(name) !== undefined),
     };
   }
 
-  private routes(context: SessionContext, page: PageRoutes): Routes {
+  private routes(context: SessionContext, page: WebUiRoutes): Routes {
     const { gate, signIn, lastSeen } = context;
-    const { config, troubles, opened, crash, stop } = this.given;
+    const { config, alerts, opened, crash, stop } = this.given;
     // The operator on the hub's own machine can also read the admin token.
     const pageCode = () => ({
       code: signIn.newCode({ kind: 'admin', id: this.admin.id }),
@@ -192,9 +198,9 @@ export class RunningHub {
       gate,
       page,
       crash,
-      control: controlActions({ ...context, opened, stop, pageCode, rotateAdmin: () => this.rotateAdmin() }),
+      control: createControlActions({ ...context, opened, stop, pageCode, rotateAdmin: () => this.rotateAdmin() }),
       health: () => {
-        const names = troubles.list().map(({ name }) => name);
+        const names = alerts.list().map(({ name }) => name);
         return { ok: true, degraded: names.length > 0, instance: this.instance, troubles: names };
       },
       isReady: () => !this.stopping && opened.engine.status().writeFault === undefined,
@@ -202,23 +208,23 @@ export class RunningHub {
       hello: (identity) => {
         const untrusted = opened.engine.tokensUntrustedBecause();
         if (untrusted !== undefined) throw untrusted;
-        lastSeen.note(identity.id);
+        lastSeen.record(identity.id);
         return this.hello(identity);
       },
       metrics: () => this.metrics.text(),
-      readsMetrics: ({ headers }) => isSecret(headers.authorization, config.metricsToken),
+      readsMetrics: ({ headers }) => hasBearerSecret(headers.authorization, config.metricsToken),
     };
   }
 
   async listen(host: string, port: number): Promise<number> {
     const bound = await this.server.listen(host, port);
-    this.address = hubAddress(host, bound);
+    this.address = createHubAddress(host, bound);
     return bound;
   }
 
   status(identity: Identity): StatusInfo {
     const { opened, config, version } = this.given;
-    const troubles = this.given.troubles.list();
+    const alerts = this.given.alerts.list();
     const { engine, database, role } = opened.engine.status();
     return {
       hub: opened.engine.hubId,
@@ -235,8 +241,8 @@ export class RunningHub {
       sessions: this.sessions.size,
       listeners: this.feed.counts().listeners,
       clients: this.activeClients(),
-      problems: troubles.map(troubleText),
-      troubles,
+      problems: alerts.map(formatAlert),
+      troubles: alerts,
     };
   }
 
@@ -247,14 +253,14 @@ export class RunningHub {
   }
 
   /** Ends sessions with the old operator's token. */
-  replaceAdmin(admin: KeptToken): void {
+  replaceAdmin(admin: StoredToken): void {
     this.admin = admin;
     this.sessions.recheck();
   }
 
   private async rotateAdmin(): Promise<{ readonly token: string; readonly file: string }> {
     const { config, key, audit } = this.given;
-    const { kept, made } = await makeAdminToken(config.secrets, key.trust);
+    const { kept, made } = await createAdminToken(config.secrets, key.trust);
     this.replaceAdmin(kept);
     audit.note('admin_token_made', { token_id: kept.id });
     return { token: made, file: adminTokenPath(config.secrets) };
@@ -272,10 +278,10 @@ export class RunningHub {
   }
 
   /** Hubs that share a database know only themselves. */
-  private async nodes(): Promise<readonly NodeNow[]> {
+  private async nodes(): Promise<readonly NodeSample[]> {
     const { opened, config } = this.given;
-    if (opened.cluster !== undefined) return nodesIn(await opened.cluster.members());
-    const free_bytes = await freeBytes(config.dataDir);
+    if (opened.cluster !== undefined) return toNodeSamples(await opened.cluster.members());
+    const free_bytes = await readFreeBytes(config.dataDir);
     return [{ name: this.address, state: 'leads', behind: 0, free_bytes }];
   }
 
@@ -285,7 +291,7 @@ export class RunningHub {
 
   private hello(identity: SessionIdentity): Hello {
     const { engine } = this.given.opened;
-    const facts: Omit<Hello, 'time'> = {
+    const info: Omit<Hello, 'time'> = {
       kind: 'hello',
       versions: [PROTOCOL_VERSION],
       hub: engine.hubId,
@@ -303,10 +309,10 @@ export class RunningHub {
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.peopleOf(identity.project) } : {}),
     };
-    return { ...facts, etag: sha256Hex(JSON.stringify(facts)).slice(0, 32), time: rfc3339() };
+    return { ...info, etag: sha256Hex(JSON.stringify(info)).slice(0, 32), time: rfc3339() };
   }
 
-  private sessionTroubles(): readonly Fault[] {
+  private sessionAlerts(): readonly AlertCause[] {
     const { maxSessions } = this.given.config.limits;
     const { size } = this.sessions;
     if (size < maxSessions * NEARLY_ALL) return [];
@@ -314,9 +320,9 @@ export class RunningHub {
     return [{ name: 'sessions', what: `${size} of ${maxSessions} sessions are open: ${rest}.` }];
   }
 
-  private followFigures(gate: Gate): void {
+  private followFigures(gate: RequestGate): void {
     const { metrics, feed, sessions, server } = this;
-    const { opened, troubles, config } = this.given;
+    const { opened, alerts, config } = this.given;
     const { engine, cluster } = opened;
     metrics.follow('sessions', 'Open sessions.', () => sessions.size);
     metrics.follow('listeners', 'Sessions that listen.', () => feed.counts().listeners);
@@ -328,13 +334,13 @@ export class RunningHub {
     metrics.follow('log_sequence', 'Entries in the log.', () => engine.head().sequence);
     metrics.follow('write_fault', '1 while the hub cannot write.', () => (engine.status().writeFault ? 1 : 0));
     metrics.follow('leader', '1 while this hub orders the entries.', () => (engine.status().role === 'leader' ? 1 : 0));
-    metrics.follow('problems', 'Troubles that ctx hub status shows.', () => troubles.list().length);
-    metrics.followTroubles(troubles);
+    metrics.follow('problems', 'Troubles that ctx hub status shows.', () => alerts.list().length);
+    metrics.followAlerts(alerts);
     metrics.follow('sessions_limit', 'Sessions that may be open.', () => config.limits.maxSessions);
     if (config.database === undefined) {
       metrics.follow('log_bytes', 'Size of the log.', () => engine.durableEnd().length);
     }
-    metrics.follow('disk_free_bytes', 'Free space for the data directory.', () => freeBytes(config.dataDir));
+    metrics.follow('disk_free_bytes', 'Free space for the data directory.', () => readFreeBytes(config.dataDir));
     if (config.certificate !== undefined) {
       const end = (): number => (this.certificate?.validTo.getTime() ?? 0) / 1_000;
       metrics.follow('certificate_expires_timestamp_seconds', 'When the certificate expires.', end);

@@ -3,17 +3,17 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import type { Logger } from 'pino';
-import { jsonAnswer, type JsonFlag } from '../../core/command-line/program';
+import { formatJsonOutput, type JsonFlag } from '../../core/command-line/program';
 import { type ErrorCode, HubError } from '../../core/base/errors';
 import { showProgress } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { HubConfig } from '../config/config';
-import { openLog } from '../monitoring/logger';
+import { createLogger } from '../monitoring/logger';
 import { asIoError } from '../data-dir/disk';
 import { adminTokenPath } from './admin-token';
 import { type StartedHub, startHub } from './lifecycle';
 
-export interface CommandContext {
+export interface HubCommandContext {
   readonly io: ProgramIo;
   readonly version: string;
   /** The arguments after `ctx hub`. */
@@ -46,7 +46,7 @@ function announcement(
   const shown = showToken ? adminToken : undefined;
   if (asJson) {
     const about = { address, data_dir: dataDir, pid: process.pid, admin_token_file: file };
-    return jsonAnswer('hub_started', { ...about, ...(shown === undefined ? {} : { admin_token: shown }) });
+    return formatJsonOutput('hub_started', { ...about, ...(shown === undefined ? {} : { admin_token: shown }) });
   }
   const lines = [`ctx hub listening on ${address}`, `Data directory: ${dataDir}`];
   if (shown !== undefined) lines.push(`Admin token (shown once, kept in ${file}): ${shown}`);
@@ -60,7 +60,7 @@ function crashOn(log: () => Logger | undefined): (error: unknown) => void {
     if (error instanceof HubError) {
       log()?.fatal({ code: error.code }, error.message);
       process.stderr.write(`ctx: ${error.message}\n`);
-      process.exit(error.facts.exit);
+      process.exit(error.codeInfo.exit);
     }
     const err = error instanceof Error ? error : new Error(String(error));
     const logger = log();
@@ -73,7 +73,11 @@ function crashOn(log: () => Logger | undefined): (error: unknown) => void {
   return crash;
 }
 
-export async function serve(config: HubConfig, flags: ServeFlags, { io, version }: CommandContext): Promise<number> {
+export async function serveHub(
+  config: HubConfig,
+  flags: ServeFlags,
+  { io, version }: HubCommandContext,
+): Promise<number> {
   let log: Logger | undefined;
   const report = flags.daemonChild === true ? reportToParent : undefined;
   const crash = crashOn(() => log);
@@ -87,7 +91,7 @@ export async function serve(config: HubConfig, flags: ServeFlags, { io, version 
       signal: io.signal,
       onProgress: (done, all) => (report ? report({ kind: 'reading', done, all }) : progress.update(done, all)),
       onWaiting: (text) => report?.({ kind: 'waiting', text }),
-      openLog: (failed) => (log = openLog(report ? hubLogPath(config.dataDir) : STANDARD_ERROR, failed)),
+      openLog: (failed) => (log = createLogger(report ? hubLogPath(config.dataDir) : STANDARD_ERROR, failed)),
     });
   } catch (thrown) {
     const error = asIoError(thrown, `The hub of ${config.dataDir} cannot start`);
@@ -137,7 +141,7 @@ function reportToParent(report: Report): void {
 const SILENCE_DEADLINE_MS = 120_000;
 
 /** Starts the hub in its own process, and waits until it serves or reports why it cannot. */
-export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }: CommandContext): Promise<number> {
+export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }: HubCommandContext): Promise<number> {
   // The same command line for the child. Relative paths stay valid, because it has the same working directory.
   const own = argv.filter((each) => each !== '--daemon');
   const child = spawn(process.execPath, [path.join(__dirname, 'ctx.js'), 'hub', ...own, '--daemon-child'], {

@@ -1,19 +1,19 @@
 /** Turns an `Authorization` header into an identity. It never logs or returns the token. */
 import { randomBytes, timingSafeEqual } from 'node:crypto';
-import { type ClientAccess, NOTHING, type Readable, readableWith } from '../../core/protocol/read-access';
+import { type ClientAccess, NO_ACCESS, type ReadFilter, toReadFilter } from '../../core/protocol/read-access';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { Role } from '../../core/protocol/roles';
 import { formatToken, parseToken, splitTrust, type Token, type TokenKind } from '../../core/protocol/token';
 import type { ClientDirectory } from '../state/client-directory';
 
 /** Public id of a token, and the SHA-256 of its secret in hex, which is stored instead of the secret. */
-export interface KeptToken {
+export interface StoredToken {
   readonly id: string;
   readonly digest: string;
 }
 
 /** The role and digest are those at the start of a session. When they change, it ends. */
-interface Owner extends KeptToken {
+interface Owner extends StoredToken {
   readonly role: Role;
 }
 
@@ -50,11 +50,11 @@ interface ControlIdentity {
 type AdminIdentity = Owner & { readonly kind: 'admin'; readonly person: undefined; readonly page?: number };
 type InvitationIdentity = Owner & { readonly kind: 'invitation'; readonly person: string };
 export type SessionIdentity = ClientIdentity | MachineIdentity | InvitationIdentity | AdminIdentity;
-export type PageIdentity = ClientIdentity | AdminIdentity;
+export type WebIdentity = ClientIdentity | AdminIdentity;
 export type Identity = SessionIdentity | ControlIdentity;
 
 /** The name for the audit log: a person, or how somebody without a name proved to be the operator. */
-export const nameOf = (identity: Identity): string =>
+export const getAuditName = (identity: Identity): string =>
   identity.person ?? (identity.kind === 'client' ? identity.client : identity.kind);
 
 /** Hashed in place of an invalid token, so that both take the same time. */
@@ -68,9 +68,9 @@ export class Authenticator {
   constructor(
     private readonly clients: ClientDirectory,
     /** It can be replaced while the hub runs. */
-    private readonly admin: () => KeptToken | undefined,
-    private readonly control: KeptToken,
-    private readonly nodes?: KeptToken,
+    private readonly admin: () => StoredToken | undefined,
+    private readonly control: StoredToken,
+    private readonly nodes?: StoredToken,
   ) {}
 
   /** @returns undefined for an invalid token, whatever the reason */
@@ -104,12 +104,12 @@ export class Authenticator {
     return identity.kind === 'client' ? this.clients.active(identity.id)?.access : undefined;
   }
 
-  readable(identity: Identity): Readable {
+  readable(identity: Identity): ReadFilter {
     if (identity.kind === 'admin' || identity.kind === 'control') return {};
-    if (identity.kind === 'machine') return readableWith(this.clients.person(identity.person)?.access);
+    if (identity.kind === 'machine') return toReadFilter(this.clients.person(identity.person)?.access);
     const record = identity.kind === 'client' ? this.clients.active(identity.id) : undefined;
-    if (record === undefined) return NOTHING;
-    return readableWith(record.access, record.is_guest === true ? undefined : record.project);
+    if (record === undefined) return NO_ACCESS;
+    return toReadFilter(record.access, record.is_guest === true ? undefined : record.project);
   }
 
   private find(kind: TokenKind, id: string): Identity | undefined {
@@ -161,6 +161,6 @@ const sameDigest = (one: string, other: string): boolean =>
   one.length === other.length && timingSafeEqual(Buffer.from(one), Buffer.from(other));
 
 /** Whether the header carries a secret that the operator has chosen. */
-export function isSecret(authorization: string | undefined, secret: string | undefined): boolean {
+export function hasBearerSecret(authorization: string | undefined, secret: string | undefined): boolean {
   return secret !== undefined && sameDigest(sha256Hex(authorization ?? ''), sha256Hex(`Bearer ${secret}`));
 }

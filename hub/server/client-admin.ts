@@ -1,9 +1,9 @@
 /** Registers, approves and revokes clients, for sessions and local control. Every change is audited. */
-import { type ClientAccess, limitsText } from '../../core/protocol/read-access';
+import { type ClientAccess, formatReadLimits } from '../../core/protocol/read-access';
 import { isClientName, isProjectName } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { personIn } from '../../core/protocol/roles';
-import { done } from '../engine/log-engine';
+import { getPersonName } from '../../core/protocol/roles';
+import { executeCommand } from '../engine/log-engine';
 import { withGranted } from '../state/client-table';
 import { type AccessChange, PER_CLIENT_APPROVAL_VERSION } from '../state/commands';
 import type { ClientRecord } from '../state/records';
@@ -29,11 +29,11 @@ export class ClientAdmin {
 
   /** @param access what an operator on the hub's own machine lets it read */
   register(wanted: Wanted, client: string, access?: ClientAccess) {
-    const facts = { ...wanted, client, ...(access && { access }) };
+    const info = { ...wanted, client, ...(access && { access }) };
     // With approval, always use a new id. Otherwise another token could replace the one under review.
     return this.context.needsApproval && access === undefined
-      ? this.enter({ ...facts, access: { pending: true } }, 'admin')
-      : this.enter(facts, 'admin', () => true);
+      ? this.enter({ ...info, access: { pending: true } }, 'admin')
+      : this.enter(info, 'admin', () => true);
   }
 
   /** An operator approved the person. @param clientId the client of the same folder, which the new one replaces */
@@ -46,15 +46,15 @@ export class ClientAdmin {
   async grant(clientId: string, change: AccessChange, by: string): Promise<ClientAccess | undefined> {
     const { engine } = this.context;
     const minVersion = this.leavesPending(clientId, change) ? PER_CLIENT_APPROVAL_VERSION : undefined;
-    const { access } = await done(engine, { kind: 'grant', clientId, access: change, minVersion }, 'granted');
+    const { access } = await executeCommand(engine, { kind: 'grant', clientId, access: change, minVersion }, 'granted');
     const limits = 'approve' in change ? undefined : change.limits;
-    const facts = limits && { limits: limitsText(limits), all: String(limits.all === true) };
-    this.context.audit.note(limits === undefined ? 'approve' : 'grant', { client_id: clientId, by, ...facts });
+    const info = limits && { limits: formatReadLimits(limits), all: String(limits.all === true) };
+    this.context.audit.note(limits === undefined ? 'approve' : 'grant', { client_id: clientId, by, ...info });
     return access;
   }
 
   async revoke(clientId: string, by: string): Promise<void> {
-    await done(this.context.engine, { kind: 'revoke', clientId, at: new Date().toISOString() }, 'revoked');
+    await executeCommand(this.context.engine, { kind: 'revoke', clientId, at: new Date().toISOString() }, 'revoked');
     this.context.audit.note('revoke', { client_id: clientId, by });
   }
 
@@ -85,7 +85,7 @@ export class ClientAdmin {
     const id = known?.id ?? minted.id;
     const of = repository === undefined ? {} : { repository };
     const record = { id, ...facts, ...of, token_digest: minted.digest, created_at: new Date().toISOString() };
-    await done(engine, { kind: 'register', record }, 'registered');
+    await executeCommand(engine, { kind: 'register', record }, 'registered');
     const isReader = person !== undefined && clients.person(person)?.role === 'reader';
     const others = isReader ? [] : clients.peopleOf(project).filter((name) => name !== (person ?? client));
     // Those who share another repository under this name.
@@ -112,6 +112,6 @@ export class ClientAdmin {
     if (records.some((each) => isOwn(each) && each.is_guest !== true)) return false;
     if (records.some((each) => each.person !== person)) return true;
     // An import brings entries of projects that nobody has connected.
-    return [...(await summary.clientsOf(project))].some((client) => personIn(client) !== person);
+    return [...(await summary.clientsOf(project))].some((client) => getPersonName(client) !== person);
   }
 }

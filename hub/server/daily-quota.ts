@@ -2,16 +2,16 @@
  * Limits how much a person may publish per UTC day. It counts the log, so the limit covers all nodes together and
  * survives a restart.
  */
-import { HubError, onFault } from '../../core/base/errors';
-import { personIn } from '../../core/protocol/roles';
+import { HubError, onHubError } from '../../core/base/errors';
+import { getPersonName } from '../../core/protocol/roles';
 import { DAY_MS } from '../../core/base/units';
 import type { LogEngine } from '../engine/log-engine';
-import { type LogLine, pagesOf, tailOf } from '../store/log-reader';
-import { lastBefore } from './line-filter';
+import { type LogLine, readPages, parseLineTail } from '../store/log-reader';
+import { findLastBefore } from './line-filter';
 
 const MIB = 1024 * 1024;
 
-export class DailyBytes {
+export class DailyQuota {
   private day: string;
   private readonly bytes = new Map<string, number>();
   /** Settles when the entries from before the start are counted. */
@@ -28,7 +28,7 @@ export class DailyBytes {
     const last = source.head().sequence;
     this.close = source.onCommit((lines) => this.count(lines));
     // Unreadable lines are not counted. The store reports the reason.
-    this.counted = this.countUpTo(last).catch(onFault(() => undefined));
+    this.counted = this.countUpTo(last).catch(onHubError(() => undefined));
   }
 
   /**
@@ -40,8 +40,8 @@ export class DailyBytes {
     this.turn();
     if ((this.bytes.get(owner) ?? 0) + bytes <= this.limit) return;
     const retryAfterMs = DAY_MS - (this.now() % DAY_MS);
-    const most = `${Math.round(this.limit / MIB)} MiB in a day`;
-    const what = `${owner} can publish ${most}, and has. Try again tomorrow (UTC).`;
+    const limit = `${Math.round(this.limit / MIB)} MiB in a day`;
+    const what = `${owner} can publish ${limit}, and has. Try again tomorrow (UTC).`;
     throw new HubError('rate_limited', what, { retryAfterMs });
   }
 
@@ -58,10 +58,10 @@ export class DailyBytes {
   private count(lines: readonly LogLine[]): void {
     this.turn();
     for (const line of lines) {
-      const { client, received_at } = tailOf(line);
+      const { client, received_at } = parseLineTail(line);
       // A new node of a cluster gets the entries of all earlier days.
       if (!received_at.startsWith(this.day)) continue;
-      const person = personIn(client);
+      const person = getPersonName(client);
       const owner = this.source.clients.person(person) === undefined ? client : person;
       this.bytes.set(owner, (this.bytes.get(owner) ?? 0) + line.bytes.length);
     }
@@ -69,8 +69,8 @@ export class DailyBytes {
 
   private async countUpTo(last: number): Promise<void> {
     const { day } = this;
-    const after = (await lastBefore(this.source, `${day}T00:00:00Z`))?.sequence ?? 0;
-    for await (const lines of pagesOf(this.source, { after, last })) {
+    const after = (await findLastBefore(this.source, `${day}T00:00:00Z`))?.sequence ?? 0;
+    for await (const lines of readPages(this.source, { after, last })) {
       if (day !== this.day) return;
       this.count(lines);
     }

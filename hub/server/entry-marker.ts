@@ -2,11 +2,11 @@
 import { changesFlag } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { checkReason } from '../../core/protocol/secret-scanner';
-import type { MarkOrder } from '../../core/protocol/requests';
+import type { MarkRequest } from '../../core/protocol/requests';
 import type { MarkReport } from '../../core/protocol/responses';
-import { InTurn } from '../base/per-user-queue';
-import { isClientOf, markEntries, type Marker, OPERATOR } from '../engine/mark-entries';
-import { type Identity, nameOf } from './authenticator';
+import { PerUserQueue } from '../base/per-user-queue';
+import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
+import { type Identity, getAuditName } from './authenticator';
 import type { HubContext } from './hub-context';
 
 /**
@@ -17,15 +17,15 @@ const REMOTE_REDACTIONS = 20;
 
 export class EntryMarker {
   /** For orders that may read the whole log, and because the limit for taking back counts the log. */
-  private readonly turns = new InTurn();
+  private readonly turns = new PerUserQueue();
 
   constructor(private readonly context: HubContext) {}
 
   /** @throws HubError see {@link markEntries}. The caller has already checked who may send it. */
-  async mark(order: MarkOrder, identity: Identity): Promise<MarkReport> {
+  async mark(order: MarkRequest, identity: Identity): Promise<MarkReport> {
     const { engine, hidden, summary, audit } = this.context;
     checkReason(order.reason);
-    const by = nameOf(identity);
+    const by = getAuditName(identity);
     const apply = () => markEntries(engine, hidden.sequences, order, this.markerOf(identity), summary);
     const report = await (changesFlag(order.mark) ? apply() : this.turns.run(by, apply));
     const { origin, id, person, since } = order.of;
@@ -34,7 +34,7 @@ export class EntryMarker {
     return report;
   }
 
-  private markerOf(identity: Identity): Marker {
+  private markerOf(identity: Identity): MarkAuthor {
     if (identity.kind === 'control') return OPERATOR;
     const readable = this.context.auth.readable(identity);
     const redacting = (count: number): void => this.limit(identity, count);
@@ -48,8 +48,8 @@ export class EntryMarker {
 
   /** Counts the log, so the limit holds for all nodes together. @throws HubError `forbidden` */
   private limit(identity: Identity, count: number): void {
-    const name = nameOf(identity);
-    const lately = this.context.hidden.redactedLately().filter(({ client }) => isClientOf(client, name));
+    const name = getAuditName(identity);
+    const lately = this.context.hidden.recentlyRedacted().filter(({ client }) => isClientOf(client, name));
     const done = lately.reduce((sum, { entries }) => sum + (identity.role === 'operator' ? entries : 1), 0);
     if (done + count <= REMOTE_REDACTIONS) return;
     throw new HubError(

@@ -13,13 +13,19 @@ import {
   MIN_UNSENT_FEED_BYTES,
 } from '../config/limits';
 import type { LogLine, LogReader } from '../store/log-reader';
-import { type Hidden, isEverything, type LineFilter, partOf, toldCursor } from './line-filter';
+import {
+  type HiddenSequences,
+  matchesEverything,
+  type LineFilter,
+  getPartialFilter,
+  toReaderCursor,
+} from './line-filter';
 import { LineReader } from './line-reader';
-import { entriesFrame, type SessionSocket } from './session-socket';
+import { encodeEntriesFrame, type SessionSocket } from './session-socket';
 
 export type FeedSocket = Pick<SessionSocket, 'send' | 'offer' | 'drainedTo' | 'isOpen'>;
 
-export interface Listener {
+export interface FeedListener {
   readonly socket: FeedSocket;
   readonly owner: string;
   filter: LineFilter;
@@ -48,20 +54,20 @@ function* framesOf(lines: readonly LogLine[]): Generator<readonly LogLine[]> {
 
 interface Group {
   readonly filter: LineFilter;
-  readonly listeners: Set<Listener>;
+  readonly listeners: Set<FeedListener>;
 }
 
 export class Feed {
   readonly lines: LineReader;
   private readonly live = new Map<string, Group>();
-  private readonly lagging = new Set<Listener>();
+  private readonly lagging = new Set<FeedListener>();
   readonly close: () => void;
   /** Live listeners have everything up to here; newer lines wait in `fresh` for the next turn of the event loop. */
   private flushed: Cursor;
   private fresh: LogLine[] = [];
   private frames = 0;
 
-  constructor(log: LogReader, hidden: Hidden) {
+  constructor(log: LogReader, hidden: HiddenSequences) {
     this.lines = new LineReader(log, hidden);
     this.flushed = log.head();
     this.close = log.onCommit((lines) => {
@@ -78,12 +84,12 @@ export class Feed {
     cursor: Cursor | undefined,
     fail: (error: unknown) => void,
     owner = '',
-  ): Promise<Listener> {
+  ): Promise<FeedListener> {
     const { position, filter } = await this.lines.startingAt(cursor, wanted);
     return { socket, owner, filter, position, lastSentSequence: position, fail };
   }
 
-  end(listener: Listener): void {
+  end(listener: FeedListener): void {
     this.lagging.delete(listener);
     this.leave(listener);
   }
@@ -91,10 +97,10 @@ export class Feed {
   /** Sends the current cursor to listeners whose filter has removed everything for a while. */
   sendCursors(): void {
     for (const { filter, listeners } of this.live.values()) {
-      const isWaiting = ({ lastSentSequence }: Listener): boolean => lastSentSequence < this.flushed.sequence;
-      const waiting = isEverything(filter) ? [] : [...listeners].filter(isWaiting);
+      const isWaiting = ({ lastSentSequence }: FeedListener): boolean => lastSentSequence < this.flushed.sequence;
+      const waiting = matchesEverything(filter) ? [] : [...listeners].filter(isWaiting);
       if (waiting.length === 0) continue;
-      const frame = entriesFrame([], toldCursor(filter, this.flushed));
+      const frame = encodeEntriesFrame([], toReaderCursor(filter, this.flushed));
       for (const listener of waiting) this.write(listener, frame, this.flushed);
     }
   }
@@ -120,7 +126,7 @@ export class Feed {
   private deliver({ filter, listeners }: Group, part: readonly LogLine[], end: Cursor): void {
     if (listeners.size === 0) return;
     const wanted = this.lines.visible(filter, part);
-    const frame = wanted.length === 0 ? undefined : entriesFrame(wanted, toldCursor(filter, end));
+    const frame = wanted.length === 0 ? undefined : encodeEntriesFrame(wanted, toReaderCursor(filter, end));
     for (const listener of listeners) {
       if (frame === undefined) listener.position = end.sequence;
       else if (listener.socket.offer(frame, MAX_UNSENT_FEED_BYTES)) this.sent(listener, end);
@@ -128,18 +134,18 @@ export class Feed {
     }
   }
 
-  private write(listener: Listener, frame: Buffer, end: Cursor): void {
+  private write(listener: FeedListener, frame: Buffer, end: Cursor): void {
     listener.socket.send(frame);
     this.sent(listener, end);
   }
 
-  private sent(listener: Listener, end: Cursor): void {
+  private sent(listener: FeedListener, end: Cursor): void {
     listener.position = end.sequence;
     listener.lastSentSequence = end.sequence;
     this.frames++;
   }
 
-  private leave(listener: Listener): void {
+  private leave(listener: FeedListener): void {
     const { key } = listener.filter;
     const group = this.live.get(key);
     group?.listeners.delete(listener);
@@ -148,7 +154,7 @@ export class Feed {
   }
 
   /** Sends from the log until the listener has caught up. For a new one, call it after `listening` was answered. */
-  run(listener: Listener): void {
+  run(listener: FeedListener): void {
     this.leave(listener);
     this.lagging.add(listener);
     this.pump(listener).catch((error: unknown) => {
@@ -158,7 +164,7 @@ export class Feed {
   }
 
   /** Sends one range after the other, each when the previous one is almost sent, until the listener is live. */
-  private async pump(listener: Listener): Promise<void> {
+  private async pump(listener: FeedListener): Promise<void> {
     const isLagging = (): boolean => this.lagging.has(listener) && listener.socket.isOpen();
     for (;;) {
       const share = Math.floor(MAX_UNSENT_FEED_BYTES_TOTAL / Math.max(1, this.lagging.size));
@@ -174,18 +180,22 @@ export class Feed {
       if (range.last === position) {
         throw new HubError('store_failed', `The log after sequence ${position} could not be read.`);
       }
-      if (!range.isWhole) listener.filter = partOf(listener.filter);
+      if (!range.isWhole) listener.filter = getPartialFilter(listener.filter);
       const { filter } = listener;
       const end = range.lines.at(-1);
       if (end !== undefined) {
-        this.write(listener, entriesFrame(this.lines.visible(filter, range.lines), toldCursor(filter, end)), end);
+        this.write(
+          listener,
+          encodeEntriesFrame(this.lines.visible(filter, range.lines), toReaderCursor(filter, end)),
+          end,
+        );
       }
       listener.position = range.last;
     }
     this.join(listener);
   }
 
-  private join(listener: Listener): void {
+  private join(listener: FeedListener): void {
     const { filter } = listener;
     this.lagging.delete(listener);
     const group = this.live.get(filter.key) ?? { filter, listeners: new Set() };

@@ -17,9 +17,9 @@ const REFUSALS = {
   503: { code: 'going_away', message: 'The hub has too many open sessions. Try again in a moment.' },
 } as const;
 
-export type RefusalStatus = keyof typeof REFUSALS;
+export type RejectionStatus = keyof typeof REFUSALS;
 
-function refusal(status: RefusalStatus, message: string = REFUSALS[status].message) {
+function refusal(status: RejectionStatus, message: string = REFUSALS[status].message) {
   const body = `${JSON.stringify({ error: { ...REFUSALS[status], message } })}\n`;
   const headers = {
     connection: 'close',
@@ -33,19 +33,19 @@ function refusal(status: RefusalStatus, message: string = REFUSALS[status].messa
 }
 
 /** Refuses an upgrade and ends its connection. @param message instead of the usual one */
-export function refuseUpgrade(stream: Duplex, status: RefusalStatus, message?: string): void {
+export function rejectUpgrade(stream: Duplex, status: RejectionStatus, message?: string): void {
   const { body, headers } = refusal(status, message);
   const head = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
   const first = `HTTP/1.1 ${status} ${http.STATUS_CODES[status] ?? ''}\r\n`;
   stream.end(`${first}${head.join('')}\r\n${body}`, () => stream.destroy());
 }
 
-export function refuse(response: ServerResponse, status: RefusalStatus): void {
+export function rejectRequest(response: ServerResponse, status: RejectionStatus): void {
   const { body, headers } = refusal(status);
   response.writeHead(status, headers).end(body);
 }
 
-export function answerText(response: ServerResponse, status: number, type: string, body: string): void {
+export function sendText(response: ServerResponse, status: number, type: string, body: string): void {
   response
     .writeHead(status, {
       'content-type': type,
@@ -56,14 +56,14 @@ export function answerText(response: ServerResponse, status: number, type: strin
     .end(body);
 }
 
-export const answerJson = (response: ServerResponse, status: number, value: object): void =>
-  answerText(response, status, 'application/json', `${JSON.stringify(value)}\n`);
+export const sendJson = (response: ServerResponse, status: number, value: object): void =>
+  sendText(response, status, 'application/json', `${JSON.stringify(value)}\n`);
 
 /** An answer, or the status of a refusal; nothing if it was answered already. */
-export type Reply = object | RefusalStatus | undefined;
+export type Reply = object | RejectionStatus | undefined;
 
 /** Answers when the work is done. @param crash for unexpected errors, but not those of the connection */
-export function reply(
+export function sendReply(
   work: Promise<Reply>,
   request: IncomingMessage,
   response: ServerResponse,
@@ -71,19 +71,19 @@ export function reply(
 ): void {
   work.then(
     (found) => {
-      if (typeof found === 'number') refuse(response, found);
-      else if (found !== undefined) answerJson(response, 200, found);
+      if (typeof found === 'number') rejectRequest(response, found);
+      else if (found !== undefined) sendJson(response, 200, found);
     },
     (error: unknown) => {
       if (error instanceof HubError) {
-        answerJson(response, error.facts.http, { error: toWireError(error, error.code) });
+        sendJson(response, error.codeInfo.http, { error: toWireError(error, error.code) });
       } else if (request.errored === null || error !== request.errored) crash(error);
     },
   );
 }
 
 /** Reads the body as a JSON object. @returns undefined if it is longer @throws HubError `invalid` */
-export async function parametersIn(
+export async function readJsonBody(
   request: IncomingMessage,
   maxBytes: number,
 ): Promise<Readonly<Record<string, unknown>> | undefined> {

@@ -4,15 +4,15 @@ import type { Hello, StatusInfo } from '../../core/protocol/responses';
 import { MAX_CONTROL_BODY_BYTES } from '../config/limits';
 import { isFromThisMachine } from '../network/origin-guard';
 import type { Identity, SessionIdentity } from './authenticator';
-import type { Gate } from './request-gate';
-import { answerJson, answerText, parametersIn, refuse, type Reply, reply } from './http-responses';
-import type { PageRoutes } from './web-ui-routes';
-import { mayDo } from './permissions';
+import type { RequestGate } from './request-gate';
+import { sendJson, sendText, readJsonBody, rejectRequest, type Reply, sendReply } from './http-responses';
+import type { WebUiRoutes } from './web-ui-routes';
+import { hasPermission } from './permissions';
 
 export type ControlAction = (parameters: Readonly<Record<string, unknown>>) => Promise<object>;
 
 export interface Routes {
-  readonly gate: Gate;
+  readonly gate: RequestGate;
   readonly health: () => { readonly ok: boolean };
   readonly isReady: () => boolean;
   /** `hello`, `status` and `metrics` are undefined until the hub serves. */
@@ -22,14 +22,14 @@ export interface Routes {
   /** Whether the request has the token for metrics only. */
   readonly readsMetrics?: (request: IncomingMessage) => boolean;
   readonly control: ReadonlyMap<string, ControlAction>;
-  readonly page?: PageRoutes;
+  readonly page?: WebUiRoutes;
   readonly crash: (error: unknown) => void;
 }
 
 async function control(action: ControlAction | undefined, request: IncomingMessage): Promise<Reply> {
   if (action === undefined) return 404;
   if (request.method !== 'POST') return 405;
-  const parameters = await parametersIn(request, MAX_CONTROL_BODY_BYTES);
+  const parameters = await readJsonBody(request, MAX_CONTROL_BODY_BYTES);
   return parameters === undefined ? 413 : action(parameters);
 }
 
@@ -41,7 +41,7 @@ async function answer(routes: Routes, request: IncomingMessage, response: Server
   const { gate, status, metrics, isReady } = routes;
   const path = request.url ?? '';
   const giveFigures = async (figures: () => Promise<string>): Promise<undefined> => {
-    answerText(response, 200, 'text/plain; version=0.0.4', await figures());
+    sendText(response, 200, 'text/plain; version=0.0.4', await figures());
     return undefined;
   };
   if (path === '/metrics' && metrics !== undefined && routes.readsMetrics?.(request) === true)
@@ -52,11 +52,11 @@ async function answer(routes: Routes, request: IncomingMessage, response: Server
   const [, action] = KNOWN_PATH.exec(path) ?? [];
   const isOperator = identity.kind === 'control' && isFromThisMachine(gate.guard, request);
   const isNode = identity.kind === 'control' && identity.isNode === true;
-  if (isNode ? action !== FOR_NODES : !mayDo(identity, path === '/v1/hello' ? 'status' : 'figures')) return 403;
+  if (isNode ? action !== FOR_NODES : !hasPermission(identity, path === '/v1/hello' ? 'status' : 'figures')) return 403;
   if (action !== undefined) return isNode || isOperator ? control(routes.control.get(action), request) : 403;
   if (request.method !== 'GET') return 405;
   if (path === '/readyz') {
-    answerJson(response, isReady() ? 200 : 503, { ready: isReady() });
+    sendJson(response, isReady() ? 200 : 503, { ready: isReady() });
     return undefined;
   }
   if (path === '/v1/hello') {
@@ -69,16 +69,18 @@ async function answer(routes: Routes, request: IncomingMessage, response: Server
   return status === undefined ? 503 : { schemaVersion: 1, kind: 'hub_status', status: status(identity) };
 }
 
-export function httpRoutes(routes: Routes): (request: IncomingMessage, response: ServerResponse) => void {
+export function createHttpHandler(routes: Routes): (request: IncomingMessage, response: ServerResponse) => void {
   return (request, response) => {
     request.on('error', () => response.destroy());
-    if (!routes.gate.passesGuard(request)) return refuse(response, 403);
+    if (!routes.gate.passesGuard(request)) return rejectRequest(response, 403);
     if (request.url === '/healthz') {
       const health = routes.health();
-      return request.method === 'GET' ? answerJson(response, health.ok ? 200 : 503, health) : refuse(response, 405);
+      return request.method === 'GET'
+        ? sendJson(response, health.ok ? 200 : 503, health)
+        : rejectRequest(response, 405);
     }
-    if (routes.page?.answer(request, response) === true) return undefined;
-    if (!KNOWN_PATH.test(request.url ?? '')) return refuse(response, 404);
-    return reply(answer(routes, request, response), request, response, routes.crash);
+    if (routes.page?.handle(request, response) === true) return undefined;
+    if (!KNOWN_PATH.test(request.url ?? '')) return rejectRequest(response, 404);
+    return sendReply(answer(routes, request, response), request, response, routes.crash);
   };
 }

@@ -1,5 +1,5 @@
 /** What the parts of a serving hub share. */
-import type { Audit } from '../monitoring/audit-log';
+import type { AuditLog } from '../monitoring/audit-log';
 import type { HiddenEntries } from '../engine/hidden-entries';
 import type { LogEngine } from '../engine/log-engine';
 import type { LogSummary } from '../engine/log-summary';
@@ -9,7 +9,7 @@ export interface HubContext {
   readonly engine: LogEngine;
   readonly hidden: HiddenEntries;
   readonly summary: LogSummary;
-  readonly audit: Audit;
+  readonly audit: AuditLog;
   readonly auth: Authenticator;
   /** What the admin token registers may read nothing until the operator has approved it. */
   readonly needsApproval: boolean;

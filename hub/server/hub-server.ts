@@ -9,8 +9,8 @@ import { HubError } from '../../core/base/errors';
 import { MAX_FRAME_BYTES } from '../../core/base/limits';
 import { SUBPROTOCOL } from '../../core/protocol/responses';
 import { addTls, type Certificate } from '../network/tls-certificate';
-import { type Troubles, troubleText } from '../monitoring/alerts';
-import { senderOf } from '../network/origin-guard';
+import { type Alerts, formatAlert } from '../monitoring/alerts';
+import { getRemoteAddress } from '../network/origin-guard';
 import {
   CLOSE_TIMEOUT_MS,
   MAX_HEADER_BYTES,
@@ -21,8 +21,8 @@ import {
 } from '../config/limits';
 import { isPeerPath, type PeerServer } from '../cluster/peers/peer-server';
 import type { SessionIdentity } from './authenticator';
-import { type RefusalStatus, refuseUpgrade } from './http-responses';
-import { httpRoutes, type Routes } from './http-routes';
+import { type RejectionStatus, rejectUpgrade } from './http-responses';
+import { createHttpHandler, type Routes } from './http-routes';
 import { Session, type SessionContext } from './session';
 import { SessionSocket } from './session-socket';
 import type { SessionTable } from './session-table';
@@ -33,7 +33,7 @@ interface HubServerParts {
   readonly sessions: SessionTable;
   readonly context: SessionContext;
   readonly log: Logger;
-  readonly troubles: Troubles;
+  readonly alerts: Alerts;
   readonly peers: PeerServer | undefined;
   readonly ownCertificate: Certificate;
 }
@@ -69,7 +69,7 @@ export class HubServer {
 
   constructor(private readonly parts: HubServerParts) {
     this.connections = new Connections(parts.limits.maxSessions);
-    this.http = http.createServer(HTTP_OPTIONS, httpRoutes(parts.routes));
+    this.http = http.createServer(HTTP_OPTIONS, createHttpHandler(parts.routes));
     this.useCertificate = addTls(this.http, parts.ownCertificate);
     this.ws = new WebSocketServer({
       noServer: true,
@@ -106,18 +106,18 @@ export class HubServer {
     stream.on('error', () => stream.destroy());
     const { peers, context } = this.parts;
     const { url = '/' } = request;
-    if (!context.gate.passesGuard(request)) return refuseUpgrade(stream, 403);
+    if (!context.gate.passesGuard(request)) return rejectUpgrade(stream, 403);
     if (peers !== undefined && isPeerPath(url)) {
       return peers.upgrade(request, stream, head, () => this.connections.admitted(request.socket));
     }
     // A token in the URL is ignored.
-    if (url !== '/' && url !== '') return refuseUpgrade(stream, url.startsWith('/?') ? 401 : 404);
+    if (url !== '/' && url !== '') return rejectUpgrade(stream, url.startsWith('/?') ? 401 : 404);
     this.identify(request)
       .then((identity) => this.admit(identity, request, stream, head))
       .catch((error: unknown) => context.crash(error));
   }
 
-  private async identify(request: IncomingMessage): Promise<SessionIdentity | RefusalStatus> {
+  private async identify(request: IncomingMessage): Promise<SessionIdentity | RejectionStatus> {
     const { gate } = this.parts.context;
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
@@ -128,25 +128,25 @@ export class HubServer {
 
   /** Checks the limits and counts the session in one step, or connections that have waited together would all pass. */
   private admit(
-    identity: SessionIdentity | RefusalStatus,
+    identity: SessionIdentity | RejectionStatus,
     request: IncomingMessage,
     stream: Duplex,
     head: Buffer,
   ): void {
     const { context, sessions, limits } = this.parts;
-    if (typeof identity === 'number') return refuseUpgrade(stream, identity);
-    if (context.isStopping() || sessions.size >= limits.maxSessions) return refuseUpgrade(stream, 503, this.whyBusy());
-    if (sessions.isFull(identity, limits.maxSessionsPerToken)) return refuseUpgrade(stream, 429);
+    if (typeof identity === 'number') return rejectUpgrade(stream, identity);
+    if (context.isStopping() || sessions.size >= limits.maxSessions) return rejectUpgrade(stream, 503, this.whyBusy());
+    if (sessions.isFull(identity, limits.maxSessionsPerToken)) return rejectUpgrade(stream, 429);
     this.connections.admitted(request.socket);
-    const from = senderOf(context.gate.guard, request);
+    const from = getRemoteAddress(context.gate.guard, request);
     this.ws.handleUpgrade(request, stream, head, (ws) => this.open(ws, stream, identity, from));
   }
 
   /** For somebody who has shown a valid token. */
   private whyBusy(): string {
     if (this.parts.context.isStopping()) return 'The hub is stopping. Try again in a moment.';
-    const full = this.parts.troubles.list().find(({ name }) => name === 'sessions');
-    return `The hub has no free session. Try again later${full === undefined ? '' : `, or tell its operator: ${troubleText(full)}`}`;
+    const full = this.parts.alerts.list().find(({ name }) => name === 'sessions');
+    return `The hub has no free session. Try again later${full === undefined ? '' : `, or tell its operator: ${formatAlert(full)}`}`;
   }
 
   private open(ws: WebSocket, stream: Duplex, identity: SessionIdentity, from: string): void {

@@ -1,5 +1,5 @@
 /** Notes on which day each client and machine was connected, for all nodes. */
-import { onFault } from '../../core/base/errors';
+import { onHubError } from '../../core/base/errors';
 import type { LogEngine } from '../engine/log-engine';
 
 /** Clients that connect within this time share one command. */
@@ -13,7 +13,7 @@ export class LastSeen {
 
   constructor(private readonly engine: LogEngine) {}
 
-  note(id: string): void {
+  record(id: string): void {
     const { clients } = this.engine;
     const known = clients.find(id) ?? clients.machine(id);
     if (known === undefined || known.last_seen === today()) return;
@@ -30,6 +30,6 @@ export class LastSeen {
     const ids = [...this.waiting];
     this.waiting.clear();
     // If it fails, the next heartbeat of the sessions records them again.
-    await this.engine.propose({ kind: 'seen', ids, day: today() }).catch(onFault(() => undefined));
+    await this.engine.propose({ kind: 'seen', ids, day: today() }).catch(onHubError(() => undefined));
   }
 }

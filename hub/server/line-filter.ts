@@ -6,63 +6,67 @@
  * is missing. A repaired hub does not know these cursors, so such a reader begins again, and gets what the repair has
  * brought back.
  */
-import { mayRead, type Readable, readableWith, type ReadLimits } from '../../core/protocol/read-access';
+import { canRead, type ReadFilter, toReadFilter, type ReadLimits } from '../../core/protocol/read-access';
 import type { Cursor } from '../../core/protocol/log-line';
-import { type LogLine, type LogReader, markIn, tailOf } from '../store/log-reader';
+import { type LogLine, type LogReader, parseMark, parseLineTail } from '../store/log-reader';
 
 export interface LineFilter {
   readonly key: string;
   /** What the reader asks for, as far as it is granted. */
-  readonly wanted: Readable;
+  readonly wanted: ReadFilter;
   /** Everything that the reader may read, even if it does not ask for it. */
-  readonly granted: Readable;
+  readonly granted: ReadFilter;
   /** Whether the reader has been led past a damaged part of the log. */
   readonly isPart?: boolean;
 }
 
-export const partOf = (filter: LineFilter): LineFilter =>
+export const getPartialFilter = (filter: LineFilter): LineFilter =>
   filter.isPart === true ? filter : { ...filter, key: `${filter.key}/part`, isPart: true };
 
 /** The same cursor for a reader that lacks something, and back: the hash in its digest is reversed. */
-export function turned({ sequence, digest }: Cursor): Cursor {
+export function reverseCursorHash({ sequence, digest }: Cursor): Cursor {
   const dot = digest.indexOf('.') + 1;
   return { sequence, digest: digest.slice(0, dot) + Buffer.from(digest.slice(dot)).reverse().toString() };
 }
 
 /** The cursor that a reader with this filter is told. */
-export const toldCursor = ({ isPart }: LineFilter, { sequence, digest }: Cursor): Cursor =>
-  isPart === true ? turned({ sequence, digest }) : { sequence, digest };
+export const toReaderCursor = ({ isPart }: LineFilter, { sequence, digest }: Cursor): Cursor =>
+  isPart === true ? reverseCursorHash({ sequence, digest }) : { sequence, digest };
 
 const listed = (all: ReadonlySet<string> | undefined): string => (all === undefined ? '*' : [...all].sort().join(' '));
-const keyOf = ({ types, origins }: Readable): string => `${listed(types)}:${listed(origins)}`;
+const keyOf = ({ types, origins }: ReadFilter): string => `${listed(types)}:${listed(origins)}`;
 
 type Names = ReadonlySet<string> | undefined;
 const common = (a: Names, b: Names): Names =>
   a === undefined || b === undefined ? (a ?? b) : new Set([...a].filter((each) => b.has(each)));
 
 /** @param project always gets its own entries, whatever origins it asks for */
-export function filterOf(asked: ReadLimits, granted = readableWith(), project?: string): LineFilter {
-  const { types, origins } = readableWith(asked, project);
+export function createLineFilter(asked: ReadLimits, granted = toReadFilter(), project?: string): LineFilter {
+  const { types, origins } = toReadFilter(asked, project);
   const wanted = { types: common(types, granted.types), origins: common(origins, granted.origins) };
   return { key: `${keyOf(wanted)}/${keyOf(granted)}`, wanted, granted };
 }
 
-export const isEverything = ({ wanted }: LineFilter): boolean =>
+export const matchesEverything = ({ wanted }: LineFilter): boolean =>
   wanted.types === undefined && wanted.origins === undefined;
 
 /**
  * Marks go to every client that may have the entry, even if it no longer asks for that type. No other client gets them.
  */
-export function letsThrough({ wanted, granted }: LineFilter, line: LogLine): boolean {
-  return line.type === 'mark' ? mayRead(granted, markIn(line)) : mayRead(wanted, line);
+export function matchesLine({ wanted, granted }: LineFilter, line: LogLine): boolean {
+  return line.type === 'mark' ? canRead(granted, parseMark(line)) : canRead(wanted, line);
 }
 
 /** Sequences that no reader gets. */
-export type Hidden = ReadonlySet<number>;
+export type HiddenSequences = ReadonlySet<number>;
 
-export function filtered(filter: LineFilter, lines: readonly LogLine[], hidden: Hidden): readonly LogLine[] {
+export function filterLines(
+  filter: LineFilter,
+  lines: readonly LogLine[],
+  hidden: HiddenSequences,
+): readonly LogLine[] {
   const shown = hidden.size === 0 ? lines : lines.filter(({ sequence }) => !hidden.has(sequence));
-  return isEverything(filter) ? shown : shown.filter((line) => letsThrough(filter, line));
+  return matchesEverything(filter) ? shown : shown.filter((line) => matchesLine(filter, line));
 }
 
 /**
@@ -70,7 +74,7 @@ export function filtered(filter: LineFilter, lines: readonly LogLine[], hidden: 
  * in order except where a clock was set back, so a few short reads find the position.
  * @returns undefined if no entry is older
  */
-export async function lastBefore(
+export async function findLastBefore(
   { head, readAfter }: Pick<LogReader, 'head' | 'readAfter'>,
   time: string,
 ): Promise<Cursor | undefined> {
@@ -81,7 +85,7 @@ export async function lastBefore(
     const [line] = await readAfter(middle, 1);
     // A repair may have left a gap there.
     if (line === undefined || line.sequence > end) end = middle;
-    else if (Date.parse(tailOf(line).received_at) < Date.parse(time)) found = line;
+    else if (Date.parse(parseLineTail(line).received_at) < Date.parse(time)) found = line;
     else end = middle;
   }
   return found === undefined ? undefined : { sequence: found.sequence, digest: found.digest };

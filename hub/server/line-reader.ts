@@ -1,9 +1,16 @@
 /** Reads the log for listeners and for `sync`, in ranges of limited size, and past its damaged parts. */
 import { HubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
-import { InTurn } from '../base/per-user-queue';
+import { PerUserQueue } from '../base/per-user-queue';
 import type { LogLine, LogReader } from '../store/log-reader';
-import { filtered, type Hidden, type LineFilter, partOf, toldCursor, turned } from './line-filter';
+import {
+  filterLines,
+  type HiddenSequences,
+  type LineFilter,
+  getPartialFilter,
+  toReaderCursor,
+  reverseCursorHash,
+} from './line-filter';
 
 const READ_BYTES = 256 * 1024;
 const PAGE_BYTES = 512 * 1024;
@@ -13,15 +20,15 @@ const SCAN_BYTES = 4 * 1024 * 1024;
 const bytesOf = (lines: readonly LogLine[]): number => lines.reduce((sum, line) => sum + line.bytes.length, 0);
 
 export class LineReader {
-  private readonly turns = new InTurn();
+  private readonly turns = new PerUserQueue();
 
   constructor(
     private readonly log: LogReader,
-    private readonly hidden: Hidden,
+    private readonly hidden: HiddenSequences,
   ) {}
 
   visible(filter: LineFilter, lines: readonly LogLine[]): readonly LogLine[] {
-    return filtered(filter, lines, this.hidden);
+    return filterLines(filter, lines, this.hidden);
   }
 
   /** After the cursor, or at the beginning of the log without one. @throws HubError `diverged` if it is not of this log */
@@ -32,8 +39,8 @@ export class LineReader {
     // Nobody can tell whether the log still has this line.
     const isUnknown = position > 0 && (await log.readDamaged?.(position - 1)) !== undefined;
     if (!isUnknown && (await log.knows(cursor))) return { position, filter };
-    if (isUnknown || (log.isDamaged?.() === true && (await log.knows(turned(cursor))))) {
-      return { position, filter: partOf(filter) };
+    if (isUnknown || (log.isDamaged?.() === true && (await log.knows(reverseCursorHash(cursor))))) {
+      return { position, filter: getPartialFilter(filter) };
     }
     throw new HubError(
       'diverged',
@@ -71,15 +78,15 @@ export class LineReader {
       const range = await this.read(owner, position, READ_BYTES);
       if (range.last === position) break;
       const read = range.lines.filter((line) => line.sequence <= last);
-      if (!range.isWhole) filter = partOf(filter);
+      if (!range.isWhole) filter = getPartialFilter(filter);
       const wanted = this.visible(filter, read);
       lines.push(...wanted);
       scanned += bytesOf(read);
       kept += bytesOf(wanted);
       position = Math.min(range.last, last);
       const tip = read.at(-1);
-      if (tip !== undefined) end = toldCursor(filter, tip);
+      if (tip !== undefined) end = toReaderCursor(filter, tip);
     }
-    return { lines, cursor: end ?? to ?? toldCursor(filter, this.log.head()), more: position < last };
+    return { lines, cursor: end ?? to ?? toReaderCursor(filter, this.log.head()), more: position < last };
   }
 }

@@ -3,46 +3,52 @@ import { randomBytes } from 'node:crypto';
 import { isWithin, type ReadLimits } from '../../core/protocol/read-access';
 import { HubError } from '../../core/base/errors';
 import { parseHubAddress } from '../../core/protocol/hub-address';
-import { accessLine, type Invitation, invitationLine, invitationToken } from '../../core/protocol/invitation';
+import {
+  formatAccessString,
+  type Invitation,
+  formatInvitation,
+  deriveInvitationToken,
+} from '../../core/protocol/invitation';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { isPersonName, personIn, repositoryClient } from '../../core/protocol/roles';
+import { isPersonName, getPersonName, repositoryClientName } from '../../core/protocol/roles';
 import { DAY_MS } from '../../core/base/units';
 import type { Request } from '../../core/protocol/requests';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
-import type { AgentInfo, Answer, AuditLine, PersonInfo } from '../../core/protocol/responses';
+import type { AgentInfo, HubResponse, AuditLine, PersonInfo } from '../../core/protocol/responses';
 import { type AuditQuery, MAX_AUDIT_LINES } from '../monitoring/audit-log';
-import { addressByName, isOnlyHere } from '../network/advertised-addresses';
-import { done } from '../engine/log-engine';
+import { findCertifiedAddress, isLoopbackOnly } from '../network/advertised-addresses';
+import { executeCommand } from '../engine/log-engine';
 import { isClientOf } from '../engine/mark-entries';
 import { RESTRICTED_TOKEN_VERSION } from '../state/commands';
-import { guestsOf, type Leaver } from '../state/people';
+import { findInvitees, type RemovalTarget } from '../state/people';
 import type { ClientRecord, MachineRecord, PersonRecord } from '../state/records';
 import { groupBy } from '../../core/base/group-by';
-import { type Identity, nameOf } from './authenticator';
+import { type Identity, getAuditName } from './authenticator';
 import type { ClientAdmin } from './client-admin';
 import { EntryMarker } from './entry-marker';
 import type { HubContext } from './hub-context';
 
-export const ORDERS = [
+export const ADMIN_REQUEST_KINDS = [
   ...(['join', 'person_invite', 'person_list', 'person_role', 'person_remove'] as const),
   ...(['client_list', 'client_revoke', 'mark', 'audit'] as const),
 ];
-type OrderKind = (typeof ORDERS)[number];
-export type Order = Extract<Request, { kind: OrderKind }>;
-type Wanted<K extends OrderKind> = Extract<Order, { kind: K }>;
+type OrderKind = (typeof ADMIN_REQUEST_KINDS)[number];
+export type PeopleRequest = Extract<Request, { kind: OrderKind }>;
+type Wanted<K extends OrderKind> = Extract<PeopleRequest, { kind: K }>;
 type Joining = Wanted<'join'>['machine'] & Pick<MachineRecord, 'is_agent'>;
-type WithoutNumber<A> = A extends Answer ? Omit<A, 'request'> : never;
-type OrderAnswer = WithoutNumber<Answer>;
+type WithoutNumber<A> = A extends HubResponse ? Omit<A, 'request'> : never;
+type OrderAnswer = WithoutNumber<HubResponse>;
 
-export const isOrder = (request: Request): request is Order => (ORDERS as readonly string[]).includes(request.kind);
+export const isPeopleRequest = (request: Request): request is PeopleRequest =>
+  (ADMIN_REQUEST_KINDS as readonly string[]).includes(request.kind);
 
 const DEFAULT_VALID_MS = 7 * DAY_MS;
 const MAX_VALID_MS = 90 * DAY_MS;
 /** Of those who share as the same project: a whole company may, and each of them would name all others. */
 const NAMED_OTHERS = 4;
 
-export interface OtherLines {
+export interface RemoteAuditLines {
   readonly lines: readonly AuditLine[];
   /** Addresses of the processes that did not answer. */
   readonly missing: readonly string[];
@@ -52,7 +58,7 @@ interface PeopleAdminParts extends HubContext {
   readonly clients: ClientAdmin;
   /** How colleagues reach the hub and recognize it, and the certificate for everybody else, in PEM. */
   readonly reach: () => Pick<Invitation, 'addresses' | 'trust'> & { readonly certificate: string | undefined };
-  readonly auditElsewhere: (query: AuditQuery) => Promise<OtherLines>;
+  readonly auditElsewhere: (query: AuditQuery) => Promise<RemoteAuditLines>;
 }
 
 const now = (): string => new Date().toISOString();
@@ -77,7 +83,7 @@ function requireOwnMachine({ kind }: Identity, what: string): void {
   throw new HubError('forbidden', `Only on the hub's own machine can you ${what}. Run the same command there.`);
 }
 
-const textOf = ({ name, machine }: Leaver): string => (machine === undefined ? name : `${name}@${machine}`);
+const textOf = ({ name, machine }: RemovalTarget): string => (machine === undefined ? name : `${name}@${machine}`);
 
 const isActive = ({ revoked_at }: ClientRecord): boolean => revoked_at === undefined;
 
@@ -102,7 +108,7 @@ export class PeopleAdmin {
   }
 
   /** @throws HubError if the request is refused. The caller has already checked who may send it. */
-  async answer(request: Order, identity: Identity, address: string): Promise<OrderAnswer> {
+  async handle(request: PeopleRequest, identity: Identity, address: string): Promise<OrderAnswer> {
     const { clients, engine } = this.parts;
     switch (request.kind) {
       case 'mark':
@@ -115,7 +121,7 @@ export class PeopleAdmin {
         return { kind: 'clients', clients: all, agents: engine.clients.table.people.flatMap(agentsOf) };
       }
       case 'client_revoke':
-        await clients.revoke(request.client_id, nameOf(identity));
+        await clients.revoke(request.client_id, getAuditName(identity));
         return { kind: 'revoked', client_id: request.client_id };
       case 'join':
         if (identity.kind !== 'invitation') throw new Error('the right was checked before');
@@ -123,7 +129,7 @@ export class PeopleAdmin {
       case 'person_invite':
         return this.invite(request, identity, address);
       case 'person_list':
-        return { kind: 'people', people: this.everybody() };
+        return { kind: 'people', people: this.listPeople() };
       case 'person_role':
         return this.changeRole(request, identity);
       case 'person_remove':
@@ -146,7 +152,7 @@ export class PeopleAdmin {
     const joining = { ...machine, name, joined_at: now() };
     const isRepeated = engine.clients.machine(machine.id) !== undefined;
     const command = { kind: 'join', invitationId, machine: joining, from } as const;
-    const { person } = await done(engine, command, 'person');
+    const { person } = await executeCommand(engine, command, 'person');
     const entered = person.machines.find(({ id }) => id === machine.id)?.name ?? name;
     if (!isRepeated) audit.note('join', { by: person.name, machine: entered, from });
     return { kind: 'joined', client: `${person.name}@${entered}`, role: person.role } as const;
@@ -167,12 +173,12 @@ export class PeopleAdmin {
     }
     const limits = this.limitsFor(name, by);
     const code = randomBytes(16).toString('base64url');
-    const { id, secret } = invitationToken(code, sha256Hex);
+    const { id, secret } = deriveInvitationToken(code, sha256Hex);
     const at = Date.now();
     const expires_at = new Date(at + valid_ms).toISOString();
     const adopted = engine.clients
       .list()
-      .filter((each) => isActive(each) && each.person === undefined && personIn(each.client) === name);
+      .filter((each) => isActive(each) && each.person === undefined && getPersonName(each.client) === name);
     const invitation = {
       id,
       token_digest: sha256Hex(secret),
@@ -182,12 +188,12 @@ export class PeopleAdmin {
     };
     // If an old node would reject the agent's join, fail now and leave no person or invitation behind.
     const minVersion = request.machine && RESTRICTED_TOKEN_VERSION;
-    const { person } = await done(engine, { kind: 'invite', name, role, invitation, minVersion }, 'person');
+    const { person } = await executeCommand(engine, { kind: 'invite', name, role, invitation, minVersion }, 'person');
     if (limits !== undefined && known === undefined) {
       // Nobody has the line yet, so nobody can join before the limits hold.
-      await done(engine, { kind: 'grant', clientId: name, access: { limits } }, 'granted');
+      await executeCommand(engine, { kind: 'grant', clientId: name, access: { limits } }, 'granted');
     }
-    audit.note('invite', { by: nameOf(by), person: name, role: person.role, expires_at });
+    audit.note('invite', { by: getAuditName(by), person: name, role: person.role, expires_at });
     const joined = request.machine && (await this.join({ ...request.machine, is_agent: true }, id, from));
     const { addresses, trust, certificate } = reach();
     const wanted = (request.addresses ?? []).map((each) => parseHubAddress(each).text);
@@ -196,12 +202,12 @@ export class PeopleAdmin {
       kind: 'invited',
       name,
       role: person.role,
-      line: invitationLine({ addresses: all, code, trust }),
+      line: formatInvitation({ addresses: all, code, trust }),
       expires_at,
-      only_here: wanted.length === 0 && isOnlyHere(addresses),
+      only_here: wanted.length === 0 && isLoopbackOnly(addresses),
       adopted: adopted.map(({ client, project }) => `${client} (${project})`),
       ...(joined && { client: joined.client }),
-      agent_address: trust === CERTIFICATE_AUTHORITY ? all[0] : certificate && addressByName(all, certificate),
+      agent_address: trust === CERTIFICATE_AUTHORITY ? all[0] : certificate && findCertifiedAddress(all, certificate),
     };
   }
 
@@ -209,11 +215,11 @@ export class PeopleAdmin {
   private async inviteRepository(project: string, by: Identity): Promise<OrderAnswer> {
     requireOwnMachine(by, 'let in a repository');
     const { clients, reach } = this.parts;
-    const name = repositoryClient(project);
+    const name = repositoryClientName(project);
     const { token } = await clients.register({ project }, name, { origins: [project] });
     const { addresses, trust } = reach();
-    const line = accessLine(addresses, token, trust);
-    const only_here = isOnlyHere(addresses);
+    const line = formatAccessString(addresses, token, trust);
+    const only_here = isLoopbackOnly(addresses);
     return { kind: 'invited', name, role: 'writer', line, expires_at: '', only_here, adopted: [] };
   }
 
@@ -233,7 +239,7 @@ export class PeopleAdmin {
     if (types === undefined && origins === undefined) return undefined;
     const own = this.readsOf(by.person);
     const isKnown = clients.person(name) !== undefined;
-    const adopted = clients.list().filter((each) => each.person === undefined && personIn(each.client) === name);
+    const adopted = clients.list().filter((each) => each.person === undefined && getPersonName(each.client) === name);
     // Each of them also reads its own project.
     const there = isKnown
       ? [this.readsOf(name)]
@@ -248,20 +254,20 @@ export class PeopleAdmin {
   private async changeRole({ name, role }: Wanted<'person_role'>, by: Identity): Promise<OrderAnswer> {
     if (role === 'operator') requireOwnMachine(by, 'make somebody an operator');
     const { engine } = this.parts;
-    const { person } = await done(engine, { kind: 'role', name, role }, 'person');
-    this.parts.audit.note('role', { by: nameOf(by), person: name, role });
+    const { person } = await executeCommand(engine, { kind: 'role', name, role }, 'person');
+    this.parts.audit.note('role', { by: getAuditName(by), person: name, role });
     const own = engine.clients.list().filter((each) => each.person === name);
     return { kind: 'person', person: this.infoOf(person, own) };
   }
 
   private async remove({ name, machine, invited }: Wanted<'person_remove'>, by: Identity): Promise<OrderAnswer> {
-    const guests = guestsOf(this.parts.engine.clients.table, { name, machine });
+    const guests = findInvitees(this.parts.engine.clients.table, { name, machine });
     const leaving = [{ name, machine }, ...(invited === true ? guests : [])];
-    await Promise.all(leaving.map((each) => this.removeOne(each, nameOf(by))));
+    await Promise.all(leaving.map((each) => this.removeOne(each, getAuditName(by))));
     return { kind: 'removed', removed: leaving.map(textOf), invited: invited === true ? [] : guests.map(textOf) };
   }
 
-  private async removeOne(leaver: Leaver, by: string): Promise<void> {
+  private async removeOne(leaver: RemovalTarget, by: string): Promise<void> {
     const { engine, audit, clients } = this.parts;
     const { name, machine } = leaver;
     const person = engine.clients.person(name);
@@ -270,7 +276,7 @@ export class PeopleAdmin {
     const left = (): readonly ClientRecord[] =>
       engine.clients.list().filter((each) => isActive(each) && isClientOf(each.client, textOf(leaver)));
     if ((person !== undefined && isKnown) || left().length === 0) {
-      await done(engine, { kind: 'remove', name, at: now(), machine }, 'person');
+      await executeCommand(engine, { kind: 'remove', name, at: now(), machine }, 'person');
     }
     audit.note('remove', { by, person: name, ...(machine === undefined ? {} : { machine }) });
     // A restore repeats what the audit log says about them.
@@ -278,10 +284,10 @@ export class PeopleAdmin {
   }
 
   /** Goes through the clients once, because there may be thousands of them and of people. */
-  everybody(): readonly PersonInfo[] {
+  listPeople(): readonly PersonInfo[] {
     const { clients } = this.parts.engine;
     const people = new Map(clients.table.people.map((person) => [person.name, person]));
-    const ownerOf = ({ person, client }: ClientRecord): string => person ?? personIn(client);
+    const ownerOf = ({ person, client }: ClientRecord): string => person ?? getPersonName(client);
     const owned = groupBy(clients.list(), ownerOf);
     for (const each of clients.list()) {
       const name = ownerOf(each);
@@ -300,7 +306,7 @@ export class PeopleAdmin {
     const projects = [...new Set(clients.filter(isActive).map(({ project }) => project))];
     const others = projects.map((project) => {
       const some = this.parts.engine.clients.peopleOf(project).slice(0, NAMED_OTHERS + 1);
-      return [project, some.filter((each) => personIn(each) !== name).slice(0, NAMED_OTHERS)] as const;
+      return [project, some.filter((each) => getPersonName(each) !== name).slice(0, NAMED_OTHERS)] as const;
     });
     return {
       name,

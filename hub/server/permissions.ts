@@ -1,6 +1,6 @@
 /** The only place that decides who may ask a hub for what, by a session, the hub's page or HTTP. */
 import { HubError } from '../../core/base/errors';
-import { includesRole, repositoryClient, type Role } from '../../core/protocol/roles';
+import { includesRole, repositoryClientName, type Role } from '../../core/protocol/roles';
 import type { RequestKind } from '../../core/protocol/requests';
 import type { Identity, SessionIdentity } from './authenticator';
 
@@ -9,10 +9,10 @@ type Means = SessionIdentity['kind'] | 'page' | 'repository' | 'agent';
 
 /** What the hub's page and monitoring ask for besides the requests of sessions. */
 type HttpDeed = 'page_entries' | 'page_hub' | 'page_mark' | 'page_invite' | 'page_remove' | 'mcp' | 'figures';
-type Deed = RequestKind | HttpDeed;
+type Action = RequestKind | HttpDeed;
 
 /** The least role that each means needs. Other means do not allow it at all. */
-export const RIGHTS: Readonly<Record<Deed, Readonly<Partial<Record<Means, Role>>>>> = {
+export const PERMISSIONS: Readonly<Record<Action, Readonly<Partial<Record<Means, Role>>>>> = {
   publish: { client: 'writer', repository: 'writer' },
   // A machine has no project, so nothing there is its own.
   mark: { client: 'writer', machine: 'operator', admin: 'operator' },
@@ -53,31 +53,31 @@ const NEEDED: Readonly<Record<Means, string>> = {
 function meansOf(identity: SessionIdentity): Means {
   if ('page' in identity) return 'page';
   if (identity.kind === 'machine' && identity.isAgent) return 'agent';
-  const isRepository = identity.kind === 'client' && identity.client === repositoryClient(identity.project);
+  const isRepository = identity.kind === 'client' && identity.client === repositoryClientName(identity.project);
   return isRepository ? 'repository' : identity.kind;
 }
 
 /** Local control may do everything: whoever can read its secret can read the whole data directory. */
-export function mayDo(identity: Identity, deed: Deed): boolean {
+export function hasPermission(identity: Identity, deed: Action): boolean {
   if (identity.kind === 'control') return identity.isNode !== true;
-  const least = RIGHTS[deed][meansOf(identity)];
+  const least = PERMISSIONS[deed][meansOf(identity)];
   return least !== undefined && includesRole(identity.role, least);
 }
 
 /** @throws HubError `forbidden` that says what is needed */
-export function requireRight(identity: SessionIdentity, deed: Deed): void {
-  if (!mayDo(identity, deed)) throw new HubError('forbidden', whyNot(identity, deed));
+export function requirePermission(identity: SessionIdentity, deed: Action): void {
+  if (!hasPermission(identity, deed)) throw new HubError('forbidden', whyNot(identity, deed));
 }
 
-function whyNot(identity: SessionIdentity, deed: Deed): string {
+function whyNot(identity: SessionIdentity, deed: Action): string {
   const { person = 'This client', role } = identity;
   const means = meansOf(identity);
-  const least = RIGHTS[deed][means];
+  const least = PERMISSIONS[deed][means];
   if (means === 'agent') {
     return `${person}'s token can only read. To do more, join with an invitation of your own: ctx hub invite <your name>`;
   }
   if (least === undefined) {
-    const needed = (Object.keys(RIGHTS[deed]) as Means[]).map((each) => NEEDED[each]).join(' or ');
+    const needed = (Object.keys(PERMISSIONS[deed]) as Means[]).map((each) => NEEDED[each]).join(' or ');
     return `This token may not send "${deed}": that needs ${needed}.`;
   }
   if (means === 'machine' && deed === 'mark') {
@@ -102,7 +102,7 @@ const COSTS: Readonly<Partial<Record<RequestKind, number>>> = {
 };
 
 /** @param kind a request other than `publish` */
-export function costOf(kind: RequestKind, { kind: means }: SessionIdentity): number {
+export function getRequestCost(kind: RequestKind, { kind: means }: SessionIdentity): number {
   // Whoever sets up a hub registers many clients.
   return COSTS[kind === 'register' && means === 'admin' ? 'person_invite' : kind] ?? 0;
 }

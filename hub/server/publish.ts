@@ -1,7 +1,7 @@
 /** Answers `publish`: checks the entries for secrets, stamps them, proposes them together, and returns a result for each. */
 import type { PublishedEntry } from '../../core/entry/entry';
 import { HubError, toWireCode } from '../../core/base/errors';
-import { jsonBytes } from '../../core/protocol/log-line';
+import { encodeJsonString } from '../../core/protocol/log-line';
 import { checkForSecrets, type FoundSecret } from '../../core/protocol/secret-scanner';
 import { type PublishResult, toWireError } from '../../core/protocol/responses';
 import { proposeEntries } from '../engine/propose-entries';
@@ -18,7 +18,7 @@ function stamp(entry: PublishedEntry, identity: ClientIdentity): AcceptedEntry {
   }
   const { id, type, timestamp, meta, supersedes } = entry;
   const { project: origin, client } = identity;
-  const stamped = { id, type, content: jsonBytes(entry.content), timestamp, origin, client };
+  const stamped = { id, type, content: encodeJsonString(entry.content), timestamp, origin, client };
   // Avoids spread syntax, which would take longer than the rest of this function.
   if (meta === undefined && supersedes === undefined) return stamped;
   return { ...stamped, ...(meta && { meta }), ...(supersedes !== undefined && { supersedes }) };
@@ -31,7 +31,7 @@ function resultOf(result: EntryResult): PublishResult {
 }
 
 /** @throws HubError when the whole batch failed: `disk_full`, `store_failed`, `no_leader`, … */
-export async function publish(
+export async function handlePublish(
   { engine, hidden, audit }: HubContext,
   identity: ClientIdentity,
   entries: readonly PublishedEntry[],

@@ -5,7 +5,7 @@ import type { SessionIdentity } from './authenticator';
 /** Above this number of buckets, all are removed. */
 const MAX_BUCKETS = 10_000;
 
-export class Rate {
+export class RateLimiter {
   private readonly buckets = new Map<string, { filled: number; filledAt: number }>();
 
   /** @param burst what may happen at once. 0 means no limit. */

@@ -5,36 +5,36 @@
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { onFault } from '../../core/base/errors';
-import type { Audit } from '../monitoring/audit-log';
+import { onHubError } from '../../core/base/errors';
+import type { AuditLog } from '../monitoring/audit-log';
 import { AUTH_FAILURE_DELAY_MS, FREE_AUTH_FAILURES_PER_MINUTE, MAX_DELAYED_AUTH_FAILURES } from '../config/limits';
-import { Refusals } from '../monitoring/logger';
-import { refusedByGuard, senderOf, type WebGuard } from '../network/origin-guard';
+import { RejectionLog } from '../monitoring/logger';
+import { findGuardViolation, getRemoteAddress, type OriginGuard } from '../network/origin-guard';
 import type { Authenticator, Identity } from './authenticator';
-import type { PageSignIn } from './web-ui-sign-in';
-import { Rate } from './rate-limiter';
+import type { WebUiSignIn } from './web-ui-sign-in';
+import { RateLimiter } from './rate-limiter';
 
-export class Gate {
+export class RequestGate {
   failures = 0;
   private delayed = 0;
   /**
    * Slows down guessing: after a few failures of an address, each further one is answered later. Valid tokens are never
    * delayed, so nobody can lock others out.
    */
-  private readonly guesses = new Rate(FREE_AUTH_FAILURES_PER_MINUTE, FREE_AUTH_FAILURES_PER_MINUTE / 60);
+  private readonly guesses = new RateLimiter(FREE_AUTH_FAILURES_PER_MINUTE, FREE_AUTH_FAILURES_PER_MINUTE / 60);
   /** Combines equal refusals into one log line, so that many refusals cannot fill the disk. */
-  readonly refusals: Refusals;
+  readonly refusals: RejectionLog;
 
   constructor(
-    readonly guard: WebGuard,
+    readonly guard: OriginGuard,
     private readonly auth: Authenticator,
-    audit: Audit,
+    audit: AuditLog,
     log: Logger,
     /** Absent until there is a page. */
-    private readonly page?: PageSignIn,
+    private readonly page?: WebUiSignIn,
     private readonly refreshClients?: () => Promise<void>,
   ) {
-    this.refusals = new Refusals(({ from, why, times, facts }) => {
+    this.refusals = new RejectionLog(({ from, why, times, facts }) => {
       audit.note('refused', { from, why, times, ...facts });
       log.warn({ from, why, times }, 'requests were refused');
     });
@@ -47,8 +47,8 @@ export class Gate {
   /** Protects against web pages in a browser, and against readers on the network. */
   passesGuard(request: IncomingMessage): boolean {
     const { host = '', origin = '' } = request.headers;
-    const why = refusedByGuard(this.guard, request);
-    if (why !== undefined) this.refusals.note(senderOf(this.guard, request), why, { host, origin });
+    const why = findGuardViolation(this.guard, request);
+    if (why !== undefined) this.refusals.record(getRemoteAddress(this.guard, request), why, { host, origin });
     return why === undefined;
   }
 
@@ -63,15 +63,15 @@ export class Gate {
     // The client may have registered at another hub process a moment ago.
     return this.refreshClients().then(
       find,
-      onFault(() => 503),
+      onHubError(() => 503),
     );
   }
 
   /** Resolves when it is time to answer; never if too many are already waiting: then it ends the connection. */
   async failed(request: IncomingMessage): Promise<401> {
-    const from = senderOf(this.guard, request);
+    const from = getRemoteAddress(this.guard, request);
     this.failures++;
-    this.refusals.note(from, 'token');
+    this.refusals.record(from, 'token');
     if (this.guesses.take(from, 1, performance.now()) === 0) return 401;
     if (this.delayed >= MAX_DELAYED_AUTH_FAILURES) {
       request.socket.destroy();

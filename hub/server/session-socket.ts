@@ -37,7 +37,7 @@ export class SessionSocket {
   }
 
   /** Why the connection is dead. @param checkMs until the next check, which would be too late */
-  trouble(checkMs: number): 'stalled' | 'silent' | undefined {
+  checkLiveness(checkMs: number): 'stalled' | 'silent' | undefined {
     const now = performance.now();
     const sent = (this.stream.bytesWritten ?? 0) - this.stream.writableLength;
     if (sent !== this.sentBytes) [this.sentBytes, this.sentAt] = [sent, now];
@@ -60,9 +60,9 @@ export class SessionSocket {
   }
 
   /** Like `send`, unless more than `mostUnsent` bytes are unsent. @returns whether the frame was accepted */
-  offer(frame: Uint8Array, mostUnsent: number): boolean {
+  offer(frame: Uint8Array, maxUnsent: number): boolean {
     this.flush();
-    if (this.stream.writableLength > mostUnsent) return false;
+    if (this.stream.writableLength > maxUnsent) return false;
     // Checking the state is enough: a broken stream ignores writes.
     if (this.ws.readyState === WebSocket.OPEN) this.write(frame);
     return true;
@@ -136,7 +136,7 @@ function emptyFrame(length: number): { frame: Buffer; at: number } {
   return { frame, at };
 }
 
-export function textFrame(text: string): Buffer {
+export function encodeTextFrame(text: string): Buffer {
   const { frame, at } = emptyFrame(Buffer.byteLength(text));
   frame.write(text, at);
   return frame;
@@ -158,8 +158,8 @@ function linesFrame(before: string, cursor: Cursor, after: string, lines: readon
   return frame;
 }
 
-export const entriesFrame = (lines: readonly LogLine[], cursor: Cursor): Buffer =>
+export const encodeEntriesFrame = (lines: readonly LogLine[], cursor: Cursor): Buffer =>
   linesFrame('{"kind":"entries",', cursor, '', lines);
 
-export const pageFrame = (request: number, lines: readonly LogLine[], cursor: Cursor, more: boolean): Buffer =>
+export const encodePageFrame = (request: number, lines: readonly LogLine[], cursor: Cursor, more: boolean): Buffer =>
   linesFrame(`{"kind":"page","request":${request},`, cursor, `,"more":${more}`, lines);

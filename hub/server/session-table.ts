@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { HEARTBEAT_INTERVAL_MS } from '../../core/base/limits';
-import { CLOSE_TIMEOUT_MS, LAST_ANSWERS_MS, MAX_SESSIONS_PER_PERSON } from '../config/limits';
+import { CLOSE_TIMEOUT_MS, SHUTDOWN_DRAIN_MS, MAX_SESSIONS_PER_PERSON } from '../config/limits';
 import type { SessionIdentity } from './authenticator';
 import type { Session } from './session';
 
@@ -26,7 +26,7 @@ export class SessionTable {
     this.timer = setInterval(() => {
       const isBeat = ++checks % CHECKS_PER_BEAT === 0;
       for (const { identity, socket } of this.sessions) {
-        const why = socket.trouble(CHECK_INTERVAL_MS);
+        const why = socket.checkLiveness(CHECK_INTERVAL_MS);
         if (why !== undefined) {
           log.info({ client_id: identity.id, why }, 'session cut');
           socket.ws.terminate();
@@ -34,7 +34,7 @@ export class SessionTable {
       }
       if (!isBeat) return;
       onBeat();
-      for (const session of this.sessions) session.noteSeen();
+      for (const session of this.sessions) session.recordSeen();
     }, CHECK_INTERVAL_MS).unref();
   }
 
@@ -72,7 +72,7 @@ export class SessionTable {
   async drain(message: string): Promise<void> {
     const answered = Promise.all([...this.sessions].map((session) => session.whenIdle()));
     // A client that reads nothing would keep the hub from stopping.
-    await Promise.race([answered, delay(LAST_ANSWERS_MS, undefined, { ref: false })]);
+    await Promise.race([answered, delay(SHUTDOWN_DRAIN_MS, undefined, { ref: false })]);
     for (const session of this.sessions) session.goAway(message);
     const deadline = performance.now() + CLOSE_TIMEOUT_MS;
     while (this.sessions.size > 0 && performance.now() < deadline) await delay(10);

@@ -9,33 +9,33 @@ import type { Clock } from '../../core/base/program-io';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { parseStrictJson } from '../../core/protocol/strict-json';
 import { parseRequest, type Request } from '../../core/protocol/requests';
-import { type Answer, type Hello, type StatusInfo, toWireError } from '../../core/protocol/responses';
-import { MAX_PENDING_REQUEST_BYTES, MAX_PENDING_REQUESTS, MAX_UNSENT_ANSWER_BYTES } from '../config/limits';
-import { type ClientIdentity, nameOf, type SessionIdentity } from './authenticator';
+import { type HubResponse, type Hello, type StatusInfo, toWireError } from '../../core/protocol/responses';
+import { MAX_PENDING_REQUEST_BYTES, MAX_PENDING_REQUESTS, MAX_UNSENT_RESPONSE_BYTES } from '../config/limits';
+import { type ClientIdentity, getAuditName, type SessionIdentity } from './authenticator';
 import type { ClientAdmin } from './client-admin';
-import type { DailyBytes } from './daily-quota';
-import type { Feed, Listener } from './feed';
-import type { Gate } from './request-gate';
+import type { DailyQuota } from './daily-quota';
+import type { Feed, FeedListener } from './feed';
+import type { RequestGate } from './request-gate';
 import type { HubContext } from './hub-context';
 import type { LastSeen } from './last-seen';
-import { filterOf, lastBefore, type LineFilter } from './line-filter';
-import type { PageSignIn } from './web-ui-sign-in';
-import { isOrder, type Order, type PeopleAdmin } from './people-admin';
-import { publish } from './publish';
-import type { Rate } from './rate-limiter';
-import { costOf, requireRight } from './permissions';
-import { entriesFrame, pageFrame, type SessionSocket, textFrame } from './session-socket';
+import { createLineFilter, findLastBefore, type LineFilter } from './line-filter';
+import type { WebUiSignIn } from './web-ui-sign-in';
+import { isPeopleRequest, type PeopleRequest, type PeopleAdmin } from './people-admin';
+import { handlePublish } from './publish';
+import type { RateLimiter } from './rate-limiter';
+import { getRequestCost, requirePermission } from './permissions';
+import { encodeEntriesFrame, encodePageFrame, type SessionSocket, encodeTextFrame } from './session-socket';
 
 export interface SessionContext extends HubContext {
   readonly feed: Feed;
   readonly clients: ClientAdmin;
   readonly people: PeopleAdmin;
   readonly lastSeen: LastSeen;
-  readonly gate: Gate;
-  readonly signIn: PageSignIn;
-  readonly rate: Rate;
+  readonly gate: RequestGate;
+  readonly signIn: WebUiSignIn;
+  readonly rate: RateLimiter;
   /** Undefined without limits. */
-  readonly quota: DailyBytes | undefined;
+  readonly quota: DailyQuota | undefined;
   readonly clock: Clock;
   readonly hello: (identity: SessionIdentity) => Hello;
   readonly status: (identity: SessionIdentity) => StatusInfo;
@@ -63,7 +63,7 @@ export class Session {
   private readonly pending = new Map<number, number>();
   private pendingBytes = 0;
   private paused = false;
-  private listener: Listener | undefined;
+  private listener: FeedListener | undefined;
   /** A session reads one page at a time, to save memory. */
   private readonly pages = new SerialQueue();
   private idle: (() => void)[] = [];
@@ -83,8 +83,8 @@ export class Session {
 
   start(): void {
     if (this.isOver()) return;
-    this.socket.send(textFrame(JSON.stringify(this.context.hello(this.identity))));
-    this.noteSeen();
+    this.socket.send(encodeTextFrame(JSON.stringify(this.context.hello(this.identity))));
+    this.recordSeen();
   }
 
   receive(data: Buffer): void {
@@ -132,14 +132,14 @@ export class Session {
 
   goAway(message: string): void {
     const addresses = this.context.engine.otherAddresses();
-    this.socket.send(textFrame(JSON.stringify({ kind: 'going_away', message, addresses })));
+    this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'going_away', message, addresses })));
     this.socket.close(1001, message);
   }
 
   endWith(error: unknown): void {
     this.ended();
     const known = this.fail(null, error);
-    if (known !== undefined) this.socket.close(known.facts.close, known.message);
+    if (known !== undefined) this.socket.close(known.codeInfo.close, known.message);
   }
 
   ended(): void {
@@ -147,10 +147,10 @@ export class Session {
   }
 
   /** Call this at the start and from time to time, because a session may last for days. */
-  noteSeen(): void {
+  recordSeen(): void {
     const { clock, lastSeen } = this.context;
     if ('page' in this.identity && clock.now() > this.identity.page) this.endWith(REVOKED);
-    else lastSeen.note(this.identity.id);
+    else lastSeen.record(this.identity.id);
   }
 
   private begin(request: Request, bytes: number): void {
@@ -158,7 +158,7 @@ export class Session {
     if (this.pending.has(number)) {
       throw new HubError('invalid', `Request number ${number} is still in progress. Use a new number.`);
     }
-    requireRight(this.identity, request.kind);
+    requirePermission(this.identity, request.kind);
     if (this.context.isStopping()) throw new HubError('going_away', 'The hub is stopping. Try again in a moment.');
     this.pending.set(number, bytes);
     this.pendingBytes += bytes;
@@ -177,8 +177,8 @@ export class Session {
   private throttle(): void {
     // A closing socket reports at once that it has drained, but it still has the bytes.
     if (!this.socket.isOpen()) return;
-    const full = this.socket.unsentBytes() > MAX_UNSENT_ANSWER_BYTES;
-    if (full) void this.socket.drainedTo(MAX_UNSENT_ANSWER_BYTES / 2).then(() => this.throttle());
+    const full = this.socket.unsentBytes() > MAX_UNSENT_RESPONSE_BYTES;
+    if (full) void this.socket.drainedTo(MAX_UNSENT_RESPONSE_BYTES / 2).then(() => this.throttle());
     const isBusy = this.pending.size >= MAX_PENDING_REQUESTS || this.pendingBytes >= MAX_PENDING_REQUEST_BYTES;
     const wanted = isBusy || full;
     if (wanted === this.paused) return;
@@ -189,8 +189,8 @@ export class Session {
 
   private async handle(request: Request): Promise<void> {
     const { context, identity } = this;
-    this.spend(costOf(request.kind, identity));
-    if (isOrder(request)) return this.administer(request);
+    this.spend(getRequestCost(request.kind, identity));
+    if (isPeopleRequest(request)) return this.administer(request);
     switch (request.kind) {
       case 'publish':
         return this.publish(request);
@@ -209,11 +209,11 @@ export class Session {
     }
   }
 
-  private async administer(request: Order): Promise<void> {
+  private async administer(request: PeopleRequest): Promise<void> {
     const { identity, from } = this;
     this.isTakingRights = request.kind === 'person_remove' || request.kind === 'person_role';
     try {
-      const answer = await this.context.people.answer(request, identity, from);
+      const answer = await this.context.people.handle(request, identity, from);
       this.answer({ ...answer, request: request.request });
     } finally {
       this.isTakingRights = false;
@@ -230,10 +230,10 @@ export class Session {
     const { quota, hidden, count } = this.context;
     const identity = this.asClient();
     try {
-      const repeated = entries.filter(({ id }) => hidden.isTakenBack({ origin: identity.project, id }));
+      const repeated = entries.filter(({ id }) => hidden.isRedacted({ origin: identity.project, id }));
       this.spend(entries.length + repeated.length * REDACTED_ENTRIES);
       await quota?.require(identity.person ?? identity.client, this.pending.get(request) ?? 0);
-      const results = await publish(this.context, identity, entries);
+      const results = await handlePublish(this.context, identity, entries);
       for (const result of results) if ('error' in result) count('refused entry', result.error.code);
       this.answer({ kind: 'published', request, results });
     } catch (error) {
@@ -256,11 +256,11 @@ export class Session {
       );
     }
     const own = this.identity.kind === 'client' ? this.identity.project : undefined;
-    return filterOf(request, auth.readable(this.identity), own);
+    return createLineFilter(request, auth.readable(this.identity), own);
   }
 
   private async startOf({ cursor, since }: ReadRequest): Promise<Cursor | undefined> {
-    return cursor ?? (since === undefined ? undefined : lastBefore(this.context.engine, since));
+    return cursor ?? (since === undefined ? undefined : findLastBefore(this.context.engine, since));
   }
 
   private async listen(request: ReadRequest): Promise<void> {
@@ -277,7 +277,7 @@ export class Session {
       filter,
       start,
       (error) => this.endWith(error),
-      nameOf(this.identity),
+      getAuditName(this.identity),
     );
     // Either may have happened during the check of the cursor.
     requireOnlyOne();
@@ -285,22 +285,22 @@ export class Session {
     this.listener = listener;
     this.answer({ kind: 'listening', request: request.request, head: engine.head() });
     // Even if no entries follow, the client needs its position.
-    if (start !== undefined && request.cursor === undefined) this.socket.send(entriesFrame([], start));
+    if (start !== undefined && request.cursor === undefined) this.socket.send(encodeEntriesFrame([], start));
     feed.run(listener);
   }
 
   private async sync(request: Asked<'sync'>): Promise<void> {
     try {
-      await this.socket.drainedTo(MAX_UNSENT_ANSWER_BYTES);
+      await this.socket.drainedTo(MAX_UNSENT_RESPONSE_BYTES);
       if (!this.socket.isOpen()) return;
       const { lines } = this.context.feed;
       const page = await lines.page(
         this.filter(request),
-        nameOf(this.identity),
+        getAuditName(this.identity),
         await this.startOf(request),
         request.to,
       );
-      this.socket.send(pageFrame(request.request, page.lines, page.cursor, page.more));
+      this.socket.send(encodePageFrame(request.request, page.lines, page.cursor, page.more));
     } catch (error) {
       this.fail(request.request, error);
     }
@@ -316,8 +316,8 @@ export class Session {
     this.answer({ kind: 'registered', request, token, client_id: clientId, hub: engine.hubId, ...others });
   }
 
-  private answer(answer: Answer): void {
-    this.socket.sendSoon(textFrame(JSON.stringify(answer)));
+  private answer(answer: HubResponse): void {
+    this.socket.sendSoon(encodeTextFrame(JSON.stringify(answer)));
   }
 
   private fail(request: number | null, error: unknown): HubError | undefined {
@@ -327,7 +327,9 @@ export class Session {
     }
     this.context.count('error', error.code);
     if (error.code === 'forbidden') {
-      this.context.gate.refusals.note(this.from, `forbidden to ${nameOf(this.identity)}`, { message: error.message });
+      this.context.gate.refusals.record(this.from, `forbidden to ${getAuditName(this.identity)}`, {
+        message: error.message,
+      });
     }
     this.answer({ kind: 'error', request, error: toWireError(error, toWireCode(error.code)) });
     return error;

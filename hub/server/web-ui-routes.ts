@@ -6,22 +6,22 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { isEntryType, isProjectName } from '../../core/entry/entry';
 import {
-  type EntryQuestion,
+  type EntryQuery,
   type HubOverview,
-  PAGE_HOST,
+  WEB_UI_HOST,
   type ProjectRow,
   type SignedIn,
 } from '../../core/protocol/web-api';
-import { personIn } from '../../core/protocol/roles';
+import { getPersonName } from '../../core/protocol/roles';
 import { parseRequest } from '../../core/protocol/requests';
-import { isSharedName, senderOf } from '../network/origin-guard';
-import type { PageIndex, PageReader } from '../web-data/index-service';
-import type { AgentQuestion } from '../mcp/mcp-route';
+import { isSharedHostName, getRemoteAddress } from '../network/origin-guard';
+import type { IndexService, WebReader } from '../web-data/index-service';
+import type { AgentQuery } from '../mcp/mcp-route';
 import type { SessionIdentity } from './authenticator';
-import { parametersIn, refuse, type Reply, reply } from './http-responses';
-import { InTurn } from '../base/per-user-queue';
-import { isOrder } from './people-admin';
-import { costOf, mayDo, requireRight } from './permissions';
+import { readJsonBody, rejectRequest, type Reply, sendReply } from './http-responses';
+import { PerUserQueue } from '../base/per-user-queue';
+import { isPeopleRequest } from './people-admin';
+import { getRequestCost, hasPermission, requirePermission } from './permissions';
 import type { SessionContext } from './session';
 
 /** Built from `hub/web-ui` (esbuild.mjs): text by path, each file with a hash in its name, and the shell at `/`. */
@@ -51,9 +51,9 @@ const SECURITY_HEADERS = {
 const packed = new Map<string, Buffer>();
 
 function answerFile(path: string, request: IncomingMessage, response: ServerResponse): void {
-  if (request.method !== 'GET' && request.method !== 'HEAD') return refuse(response, 405);
+  if (request.method !== 'GET' && request.method !== 'HEAD') return rejectRequest(response, 405);
   const file = CTX_PAGE[path];
-  if (file === undefined) return refuse(response, 404);
+  if (file === undefined) return rejectRequest(response, 404);
   const zips = /\bgzip\b/.test(String(request.headers['accept-encoding']));
   let body = zips ? packed.get(path) : Buffer.from(file.text);
   if (body === undefined) packed.set(path, (body = gzipSync(file.text, { level: 9 })));
@@ -70,7 +70,7 @@ function answerFile(path: string, request: IncomingMessage, response: ServerResp
 }
 
 /** @returns undefined for a query that the hub's page never sends */
-function questionOf(given: URLSearchParams): EntryQuestion | undefined {
+function questionOf(given: URLSearchParams): EntryQuery | undefined {
   const [type, project, from, to] = ['type', 'project', 'from', 'to'].map((name) => given.get(name) ?? undefined);
   const after = Number(given.get('after') ?? 0);
   if (type !== undefined && !isEntryType(type)) return undefined;
@@ -79,19 +79,19 @@ function questionOf(given: URLSearchParams): EntryQuestion | undefined {
   return { from, to, q: (given.get('q') ?? '').slice(0, MAX_QUESTION), type, project, after };
 }
 
-export class PageRoutes {
-  private readonly turns = new InTurn(MAX_WAITING);
+export class WebUiRoutes {
+  private readonly turns = new PerUserQueue(MAX_WAITING);
 
   constructor(
     private readonly parts: SessionContext,
-    private readonly index: PageIndex,
+    private readonly index: IndexService,
     private readonly overview: () => Promise<HubOverview>,
   ) {}
 
   /** @returns whether the page has this address */
-  answer(request: IncomingMessage, response: ServerResponse): boolean {
+  handle(request: IncomingMessage, response: ServerResponse): boolean {
     const [path = '', query = ''] = (request.url ?? '').split('?', 2);
-    const send = (work: Promise<Reply>): void => reply(work, request, response, this.parts.crash);
+    const send = (work: Promise<Reply>): void => sendReply(work, request, response, this.parts.crash);
     if (path === '/mcp') send(this.answerAgent(request, response));
     else if (DATA.test(path)) send(this.answerData(path, new URLSearchParams(query), request, response));
     else if (SHELL.test(path)) this.answerShell(request, response);
@@ -103,8 +103,8 @@ export class PageRoutes {
   private answerShell(request: IncomingMessage, response: ServerResponse): void {
     const { host = '' } = request.headers;
     // Cookies of other host names would be sent to every program on this machine.
-    if (!isSharedName(host)) return answerFile('/', request, response);
-    const location = `http://${PAGE_HOST}${/:\d+$/.exec(host)?.[0] ?? ''}${request.url ?? '/'}`;
+    if (!isSharedHostName(host)) return answerFile('/', request, response);
+    const location = `http://${WEB_UI_HOST}${/:\d+$/.exec(host)?.[0] ?? ''}${request.url ?? '/'}`;
     response.writeHead(302, { ...SECURITY_HEADERS, location, 'cache-control': 'no-store' }).end();
   }
 
@@ -127,9 +127,9 @@ export class PageRoutes {
     const renewed = signIn.renewed(request.headers);
     if (renewed !== undefined) response.setHeader('set-cookie', renewed);
     if (path === SIGN_IN) return this.signedIn(identity);
-    const isOperator = mayDo(identity, 'page_hub');
+    const isOperator = hasPermission(identity, 'page_hub');
     if (path === '/v1/hub') return !isOperator ? 404 : isOrder ? this.follow(identity, request) : this.overview();
-    if (!mayDo(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
+    if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
     // What somebody may read can change while the question waits.
     const find = (): Promise<Reply> => this.find(path, query, { ...auth.readable(identity), isOperator });
     return this.turns.run(identity.person ?? identity.id, find);
@@ -141,33 +141,33 @@ export class PageRoutes {
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
     if (identity === undefined || identity.kind === 'control') return gate.failed(request);
-    if (!mayDo(identity, 'mcp') || auth.access(identity)?.pending === true) return 403;
+    if (!hasPermission(identity, 'mcp') || auth.access(identity)?.pending === true) return 403;
     if (engine.tokensUntrustedBecause() !== undefined) return 503;
-    const message = await parametersIn(request, MAX_BODY_BYTES);
+    const message = await readJsonBody(request, MAX_BODY_BYTES);
     if (message === undefined) return 413;
-    lastSeen.note(identity.id);
+    lastSeen.record(identity.id);
     // Most hubs have no such agents, and need not load this.
-    const { answerAgent } = await import('../mcp/mcp-route');
-    const ask: AgentQuestion = (asked) =>
-      this.turns.run(identity.person ?? identity.id, () => this.index.agentAnswer(asked, auth.readable(identity)));
-    return answerAgent(ask, request, message, response);
+    const { handleMcpRequest } = await import('../mcp/mcp-route');
+    const ask: AgentQuery = (asked) =>
+      this.turns.run(identity.person ?? identity.id, () => this.index.queryForAgent(asked, auth.readable(identity)));
+    return handleMcpRequest(ask, request, message, response);
   }
 
   /** An operator's request as in a session, with the same rules and the same answer. */
   private async follow(identity: SessionIdentity, request: IncomingMessage): Promise<Reply> {
     const { auth, gate, people, rate } = this.parts;
-    const parameters = await parametersIn(request, MAX_BODY_BYTES);
+    const parameters = await readJsonBody(request, MAX_BODY_BYTES);
     if (parameters === undefined) return 413;
     // The operator may have been removed while the body was on its way.
     if (!auth.isCurrent(identity) || auth.role(identity) !== 'operator') return 401;
     const order = parseRequest({ ...parameters, request: 0 });
-    if (!isOrder(order) || !(order.kind in ORDERS)) return 400;
-    requireRight(identity, ORDERS[order.kind as keyof typeof ORDERS]);
-    rate.spend(identity, costOf(order.kind, identity), performance.now());
-    return people.answer(order, identity, senderOf(gate.guard, request));
+    if (!isPeopleRequest(order) || !(order.kind in ORDERS)) return 400;
+    requirePermission(identity, ORDERS[order.kind as keyof typeof ORDERS]);
+    rate.spend(identity, getRequestCost(order.kind, identity), performance.now());
+    return people.handle(order, identity, getRemoteAddress(gate.guard, request));
   }
 
-  private async find(path: string, query: URLSearchParams, reader: PageReader): Promise<Reply> {
+  private async find(path: string, query: URLSearchParams, reader: WebReader): Promise<Reply> {
     if (path === '/v1/projects') return this.projects(reader);
     if (path === '/v1/overview') return this.index.overview(reader);
     if (path !== '/v1/entries') return (await this.index.entry(Number(path.slice(12)), reader)) ?? 404;
@@ -175,9 +175,10 @@ export class PageRoutes {
     return question === undefined ? 400 : this.index.list(question, reader);
   }
 
-  private async projects(reader: PageReader): Promise<readonly ProjectRow[]> {
+  private async projects(reader: WebReader): Promise<readonly ProjectRow[]> {
     const rows = await this.index.projects(reader);
-    const peopleOf = (project: string): readonly string[] => this.parts.engine.clients.peopleOf(project).map(personIn);
+    const peopleOf = (project: string): readonly string[] =>
+      this.parts.engine.clients.peopleOf(project).map(getPersonName);
     return rows.map((row) => ({ ...row, people: [...new Set(peopleOf(row.project))] }));
   }
 
@@ -195,7 +196,7 @@ export class PageRoutes {
       return {};
     }
     if (request.method !== 'POST') return 405;
-    const parameters = await parametersIn(request, MAX_BODY_BYTES);
+    const parameters = await readJsonBody(request, MAX_BODY_BYTES);
     if (parameters === undefined) return 413;
     const { code } = parameters;
     const found = signIn.redeem(typeof code === 'string' ? code : '');

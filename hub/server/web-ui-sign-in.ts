@@ -5,8 +5,8 @@
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
-import { isOwnOrigin } from '../network/origin-guard';
-import type { Authenticator, PageIdentity } from './authenticator';
+import { isSameOrigin } from '../network/origin-guard';
+import type { Authenticator, WebIdentity } from './authenticator';
 import { DAY_MS } from '../../core/base/units';
 
 const CODE_MS = 60_000;
@@ -19,7 +19,7 @@ const IDLE_MS = 30 * DAY_MS;
 /** An operator's rights end this long after the code was used. */
 const OPERATOR_MS = DAY_MS / 2;
 
-type Owner = Pick<PageIdentity, 'kind' | 'id'>;
+type Owner = Pick<WebIdentity, 'kind' | 'id'>;
 
 /** People may type a code in lower case, with spaces, or with similar letters. */
 function normalCode(text: string): string {
@@ -28,7 +28,7 @@ function normalCode(text: string): string {
 
 const COOKIE = /^((client|admin)\.([0-9a-f]{16})\.([0-9a-z]{1,11})\.([0-9a-z]{1,11}))\.([\w-]{43})$/;
 
-export class PageSignIn {
+export class WebUiSignIn {
   private readonly codes = new Map<string, { readonly owner: Owner; readonly until: number }>();
   private readonly name: string;
 
@@ -53,7 +53,7 @@ export class PageSignIn {
   }
 
   /** Uses up a code. @returns the `Set-Cookie` header and its owner, or undefined if the code does not work */
-  redeem(text: string): { readonly cookie: string; readonly identity: PageIdentity } | undefined {
+  redeem(text: string): { readonly cookie: string; readonly identity: WebIdentity } | undefined {
     const code = normalCode(text);
     const found = this.codes.get(code);
     this.codes.delete(code);
@@ -68,7 +68,7 @@ export class PageSignIn {
   }
 
   /** Who sent the cookie, if the request comes from the hub's own page. */
-  identify(headers: IncomingHttpHeaders): PageIdentity | undefined {
+  identify(headers: IncomingHttpHeaders): WebIdentity | undefined {
     const read = this.isOwnPage(headers) ? this.read(headers) : undefined;
     if (read === undefined) return undefined;
     const { identity, since } = read;
@@ -88,16 +88,16 @@ export class PageSignIn {
   isOwnPage(headers: IncomingHttpHeaders): boolean {
     const site = headers['sec-fetch-site'];
     if (site !== undefined && site !== 'same-origin') return false;
-    return headers.origin === undefined ? site !== undefined : isOwnOrigin(headers.origin, headers.host);
+    return headers.origin === undefined ? site !== undefined : isSameOrigin(headers.origin, headers.host);
   }
 
-  private ownerOf(owner: Owner): PageIdentity | undefined {
+  private ownerOf(owner: Owner): WebIdentity | undefined {
     const identity = this.auth.ownerOf(owner);
     return identity?.kind === 'client' || identity?.kind === 'admin' ? identity : undefined;
   }
 
   /** @param since when its code was used */
-  private cookieFor(identity: PageIdentity, since: number): string {
+  private cookieFor(identity: WebIdentity, since: number): string {
     const text = [identity.kind, identity.id, since.toString(36), Date.now().toString(36)].join('.');
     return this.setCookie(`${text}.${this.proofOf(text, identity)}`, IDLE_MS / 1_000);
   }
@@ -106,7 +106,7 @@ export class PageSignIn {
     return `${this.name}=${value}; Path=/; Max-Age=${seconds}; HttpOnly; Secure; SameSite=Strict`;
   }
 
-  private proofOf(text: string, { digest }: PageIdentity): string {
+  private proofOf(text: string, { digest }: WebIdentity): string {
     return createHmac('sha256', this.key).update(`ctx-page-cookie.v1\n${text}\n${digest}`).digest('base64url');
   }
 

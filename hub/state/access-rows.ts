@@ -1,5 +1,5 @@
 /** The client table as the audit log stores it: one row per client or person, with fingerprints in place of digests. */
-import { jsonIn } from '../../core/base/try-parse-json';
+import { tryParseJson } from '../../core/base/try-parse-json';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { ClientTable } from './client-table';
 import { type ClientRecord, type PersonRecord, personSchema, recordSchema, withCurrentName } from './records';
@@ -15,9 +15,9 @@ export const DISABLED_DIGEST = '0'.repeat(64);
 const FINGERPRINT_CHARS = 16;
 const fingerprintOf = (digest: string): string => digest.slice(0, FINGERPRINT_CHARS);
 
-export const isPerson = (row: AccessRow): row is PersonRecord => 'machines' in row;
+export const isPersonRow = (row: AccessRow): row is PersonRecord => 'machines' in row;
 
-export function rowsById({ records, people }: ClientTable): ReadonlyMap<string, AccessRow> {
+export function indexRowsById({ records, people }: ClientTable): ReadonlyMap<string, AccessRow> {
   return new Map<string, AccessRow>([
     ...records.map((record) => [record.id, record] as const),
     ...people.map((person) => [`person:${person.name}`, person] as const),
@@ -25,11 +25,11 @@ export function rowsById({ records, people }: ClientTable): ReadonlyMap<string, 
 }
 
 export function applyRows(table: ClientTable, changes: RowChanges): ClientTable {
-  const rows = [...new Map([...rowsById(table), ...changes]).values()].filter((row) => row !== undefined);
+  const rows = [...new Map([...indexRowsById(table), ...changes]).values()].filter((row) => row !== undefined);
   return {
     version: table.version,
-    records: rows.filter((row): row is ClientRecord => !isPerson(row)),
-    people: rows.filter(isPerson),
+    records: rows.filter((row): row is ClientRecord => !isPersonRow(row)),
+    people: rows.filter(isPersonRow),
   };
 }
 
@@ -45,13 +45,13 @@ function canonicalize(key: string, value: unknown): unknown {
 const encoded = new WeakMap<AccessRow, string>();
 
 function encodeRow(row: AccessRow): string {
-  const text = encoded.get(row) ?? JSON.stringify(isPerson(row) ? row : withCurrentName(row), canonicalize);
+  const text = encoded.get(row) ?? JSON.stringify(isPersonRow(row) ? row : withCurrentName(row), canonicalize);
   encoded.set(row, text);
   return text;
 }
 
 export const encodeRows = (table: ClientTable): ReadonlyMap<string, string> =>
-  new Map([...rowsById(table)].map(([id, row]) => [id, encodeRow(row)]));
+  new Map([...indexRowsById(table)].map(([id, row]) => [id, encodeRow(row)]));
 
 export const hashAccess = (table: ClientTable): string =>
   sha256Hex([...encodeRows(table).values()].sort().join('\n')).slice(0, FINGERPRINT_CHARS);
@@ -66,7 +66,7 @@ export function indexDigests(tables: readonly ClientTable[]): ReadonlyMap<string
 }
 
 /** Whether the digest is a placeholder: the token is disabled, or only its fingerprint is known. */
-export const isUnusable = ({ token_digest }: { readonly token_digest: string }): boolean =>
+export const isPlaceholderDigest = ({ token_digest }: { readonly token_digest: string }): boolean =>
   token_digest.endsWith(DISABLED_DIGEST.slice(FINGERPRINT_CHARS));
 
 /** @param digests from {@link indexDigests}; other tokens get a placeholder @returns undefined for a corrupt row */
@@ -74,6 +74,6 @@ export function decodeRow(text: string, digests: ReadonlyMap<string, string>): A
   const resolved = text.replaceAll(/(?<="token_digest":")[0-9a-f]+/g, (fingerprint) => {
     return digests.get(fingerprint) ?? fingerprintOf(fingerprint).padEnd(DISABLED_DIGEST.length, '0');
   });
-  const value = jsonIn(resolved);
+  const value = tryParseJson(resolved);
   return recordSchema.safeParse(value).data ?? personSchema.safeParse(value).data;
 }

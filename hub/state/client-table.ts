@@ -1,5 +1,5 @@
 /** The registered clients and the people as an immutable value. Every change returns a new version. */
-import { normalAccess, type ClientAccess } from '../../core/protocol/read-access';
+import { normalizeAccess, type ClientAccess } from '../../core/protocol/read-access';
 import { HubError } from '../../core/base/errors';
 import type { AccessChange } from './commands';
 import type { ClientRecord, PersonRecord } from './records';
@@ -15,7 +15,7 @@ export interface ClientTable {
 export const NO_CLIENTS: ClientTable = { version: 0, records: [], people: [] };
 
 function withAccess<T extends { readonly access?: ClientAccess }>(record: T, access: ClientAccess | undefined): T {
-  const limits = normalAccess(access ?? {});
+  const limits = normalizeAccess(access ?? {});
   if (limits !== undefined) return { ...record, access: limits };
   const free: { access?: ClientAccess } = { ...record };
   delete free.access;
@@ -32,9 +32,9 @@ const MAX_FOLDERS = 20;
 export function withRegistered(table: ClientTable, record: ClientRecord): ClientTable {
   const isSame = (old: ClientRecord): boolean =>
     old.revoked_at === undefined && old.project === record.project && old.client === record.client;
-  const most = record.person === undefined ? 1 : MAX_FOLDERS;
+  const limit = record.person === undefined ? 1 : MAX_FOLDERS;
   const same = table.records.filter((old) => old.id !== record.id && isSame(old));
-  const leaving = new Set(same.slice(0, Math.max(0, same.length - most + 1)));
+  const leaving = new Set(same.slice(0, Math.max(0, same.length - limit + 1)));
   const replaced = (old: ClientRecord): boolean => old.id === record.id || leaving.has(old);
   const own = table.records.find((old) => replaced(old) && old.access !== undefined)?.access;
   const before = record.person === undefined ? own : personNamed(table, record.person)?.access;
@@ -80,7 +80,7 @@ export function withGranted(table: ClientTable, id: string, change: AccessChange
   if (found?.revoked_at !== undefined) {
     return new HubError('invalid', `Client ${id} is revoked. It can register again: ctx connection register`);
   }
-  const access = normalAccess(changedAccess((person ?? found)?.access ?? {}, change));
+  const access = normalizeAccess(changedAccess((person ?? found)?.access ?? {}, change));
   const isMeant = (record: ClientRecord): boolean =>
     record === found || (person !== undefined && record.person === person.name && record.revoked_at === undefined);
   // Approval is for one client, because the admin token may have registered another one under this person's name.

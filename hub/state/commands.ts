@@ -2,9 +2,9 @@
 import * as z from 'zod';
 import { accessSchema, limitsSchema } from '../../core/protocol/schemas';
 import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry/entry';
-import { repositoryClient, ROLES } from '../../core/protocol/roles';
-import { stampedMarkSchema, stampedMembers } from '../../core/protocol/requests';
-import { fromWireError, type Sent, wireError } from '../../core/protocol/responses';
+import { repositoryClientName, ROLES } from '../../core/protocol/roles';
+import { stampedMarkSchema, stampedFields } from '../../core/protocol/requests';
+import { fromWireError, type DeepReadonly, wireErrorSchema } from '../../core/protocol/responses';
 import {
   type ClientRecord,
   invitationSchema,
@@ -20,19 +20,17 @@ const id = z.string().refine(isEntryId, 'is not a valid id');
 const time = z.string().refine(isTimestamp, 'is not a valid time');
 
 /** Only the fields that the log needs: the node that accepted the entry has checked all other rules. */
-const accepted = z
-  .object({ ...stampedMembers, id, timestamp: time, supersedes: id.optional() })
-  .omit({ content: true });
+const accepted = z.object({ ...stampedFields, id, timestamp: time, supersedes: id.optional() }).omit({ content: true });
 
 const accessChange = z.union([
   z.strictObject({ approve: z.literal(true) }),
   z.strictObject({ limits: z.strictObject(limitsSchema.shape) }),
 ]);
 /** Every node applies the change to its own record. What it omits stays, unless `all` removes the previous limits. */
-export type AccessChange = Sent<z.infer<typeof accessChange>>;
+export type AccessChange = DeepReadonly<z.infer<typeof accessChange>>;
 
 /** A mark with everything except its position in the log. */
-export type StampedMark = Sent<z.infer<typeof stampedMarkSchema>>;
+export type StampedMark = DeepReadonly<z.infer<typeof stampedMarkSchema>>;
 
 /** Set by the proposer when the version that a command needs depends on its context and not on its fields. */
 const minVersion = z.int().min(1).optional();
@@ -69,7 +67,7 @@ export interface AcceptedEntry extends Omit<StampedEntry, 'content'> {
 
 export type Command =
   | { readonly kind: 'publish'; readonly entries: readonly AcceptedEntry[] }
-  | Exclude<Sent<z.infer<typeof commandSchema>>, { readonly kind: 'publish' }>;
+  | Exclude<DeepReadonly<z.infer<typeof commandSchema>>, { readonly kind: 'publish' }>;
 
 /**
  * The newest command version that this program knows. Version 2 adds the `unflagged` mark, agent, repository and guest
@@ -83,14 +81,14 @@ export const RESTRICTED_TOKEN_VERSION = 2;
 export const PER_CLIENT_APPROVAL_VERSION = 2;
 
 function clientSince(record: ClientRecord): number {
-  const isRepository = withCurrentName(record).client === repositoryClient(record.project);
+  const isRepository = withCurrentName(record).client === repositoryClientName(record.project);
   return isRepository || record.is_guest === true ? RESTRICTED_TOKEN_VERSION : 1;
 }
 
 const machineSince = ({ is_agent }: MachineRecord): number => (is_agent === true ? RESTRICTED_TOKEN_VERSION : 1);
 
 /** The oldest version that applies a command correctly. A command is proposed only when all nodes know that version. */
-export function commandSince(command: Command): number {
+export function getCommandVersion(command: Command): number {
   switch (command.kind) {
     case 'mark':
       return command.mark.mark.kind === 'unflagged' ? 2 : 1;
@@ -119,7 +117,7 @@ interface TokenOwners {
 const requiredVersions = new WeakMap<TokenOwners, number>();
 
 /** The oldest version that enforces the restrictions of all active tokens. Older nodes must not serve these clients. */
-export function requiredVersion(table: TokenOwners): number {
+export function getMinNodeVersion(table: TokenOwners): number {
   const cached = requiredVersions.get(table);
   if (cached !== undefined) return cached;
   const clients = table.records.filter(({ revoked_at }) => revoked_at === undefined);
@@ -130,7 +128,7 @@ export function requiredVersion(table: TokenOwners): number {
 }
 
 /** Keys of the entries that the commands refer to. A plan looks them up in the log. */
-export function keysIn(commands: readonly Command[]): readonly string[] {
+export function getEntryKeys(commands: readonly Command[]): readonly string[] {
   const keys: string[] = [];
   for (const command of commands) {
     if (command.kind === 'publish') for (const entry of command.entries) keys.push(entryKey(entry));
@@ -141,14 +139,14 @@ export function keysIn(commands: readonly Command[]): readonly string[] {
   return keys;
 }
 
-const error = wireError.transform(fromWireError);
+const error = wireErrorSchema.transform(fromWireError);
 
 /** One per published entry, in order. The error is `id_conflict`, `invalid` or `too_large`, with the outcome `refused`. */
 const entryResult = z.discriminatedUnion('kind', [
   z.object({ kind: z.enum(['stored', 'duplicate']), id: z.string(), sequence: z.int() }),
   z.object({ kind: z.literal('refused'), id: z.string(), error }),
 ]);
-export type EntryResult = Sent<z.infer<typeof entryResult>>;
+export type EntryResult = DeepReadonly<z.infer<typeof entryResult>>;
 
 export const resultSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('published'), entries: z.array(entryResult) }),
@@ -161,4 +159,4 @@ export const resultSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('seen') }),
   z.object({ kind: z.literal('refused'), error }),
 ]);
-export type CommandResult = Sent<z.infer<typeof resultSchema>>;
+export type CommandResult = DeepReadonly<z.infer<typeof resultSchema>>;

@@ -1,15 +1,15 @@
 /** Decides what a batch of commands does. `plan` changes nothing; `commit` does, when the plan is durable. Pure. */
-import { contentHashOf, type Cursor, encodeLine, jsonBytes, type LineFields } from '../../core/protocol/log-line';
+import { hashContent, type Cursor, encodeLine, encodeJsonString, type LineFields } from '../../core/protocol/log-line';
 import { sha256 } from '../../core/machine/files/sha256';
 import { entryKey, type LineType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { ClientDirectory } from './client-directory';
 import { withGranted, withRegistered, withRevoked, type ClientTable } from './client-table';
 import type { AcceptedEntry, Command, CommandResult, EntryResult, StampedMark } from './commands';
-import { registrationFault, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
+import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 
 /** What deduplication needs to know of an entry in the log. */
-export interface KnownEntry {
+export interface IndexedEntry {
   readonly sequence: number;
   readonly type: string;
   readonly supersedes: string | undefined;
@@ -18,7 +18,7 @@ export interface KnownEntry {
 }
 
 /** Looks up an entry of the log by its key. Returns an error when the log cannot be read. */
-type KnownEntries = (key: string) => KnownEntry | HubError | undefined;
+type KnownEntries = (key: string) => IndexedEntry | HubError | undefined;
 
 export interface LogLine {
   readonly id: string;
@@ -32,7 +32,7 @@ export interface LogLine {
 
 export type Plan = ReturnType<HubState['plan']>;
 
-export const unknownEntry = (origin: string, id: string): HubError =>
+export const createUnknownEntryError = (origin: string, id: string): HubError =>
   new HubError('invalid', `There is no entry ${origin}/${id} on this hub.`);
 
 function personNamed({ people }: ClientTable, wanted: string | undefined): CommandResult {
@@ -44,7 +44,7 @@ function personNamed({ people }: ClientTable, wanted: string | undefined): Comma
 class Draft {
   readonly lines: LogLine[] = [];
   readonly redacted: number[] = [];
-  private readonly fresh = new Map<string, KnownEntry>();
+  private readonly fresh = new Map<string, IndexedEntry>();
   private readonly batchFirst: number;
 
   constructor(
@@ -66,7 +66,7 @@ class Draft {
         return this.mark(command.mark);
       case 'register': {
         const { record } = command;
-        const registered = registrationFault(clients, record) ?? withRegistered(clients, record);
+        const registered = validateRegistration(clients, record) ?? withRegistered(clients, record);
         return this.change(registered, () => ({ kind: 'registered', record }));
       }
       case 'revoke': {
@@ -107,7 +107,7 @@ class Draft {
     if (known instanceof HubError) return { kind: 'refused', id, error: known };
     if (known === undefined) return { kind: 'stored', id, sequence: this.append(entry) };
     const isSame = known.type === entry.type && known.supersedes === entry.supersedes;
-    if (isSame && known.contentHash === contentHashOf(sha256, entry.content)) {
+    if (isSame && known.contentHash === hashContent(sha256, entry.content)) {
       // The repeated command contains the text again, and may have brought it into the Raft log, for example.
       if (known.isBlank === true) this.redacted.push(known.sequence);
       return { kind: 'duplicate', id, sequence: known.sequence };
@@ -116,7 +116,7 @@ class Draft {
     return { kind: 'refused', id, error: new HubError('id_conflict', what) };
   }
 
-  private find(entry: Pick<AcceptedEntry, 'origin' | 'id'>): KnownEntry | HubError | undefined {
+  private find(entry: Pick<AcceptedEntry, 'origin' | 'id'>): IndexedEntry | HubError | undefined {
     const key = entryKey(entry);
     return this.fresh.get(key) ?? this.known(key);
   }
@@ -130,12 +130,12 @@ class Draft {
     for (const id of ids) {
       const entry = this.find({ origin, id });
       if (entry instanceof HubError) return { kind: 'refused', error: entry };
-      if (entry?.type !== type) return { kind: 'refused', error: unknownEntry(origin, id) };
+      if (entry?.type !== type) return { kind: 'refused', error: createUnknownEntryError(origin, id) };
       sequences.push(entry.sequence);
     }
     if (kind === 'redacted') this.redacted.push(...sequences);
     const mark = { kind, origin, type, ids, sequences };
-    const sequence = this.append({ ...stamped, content: jsonBytes(stamped.content), type: 'mark', mark });
+    const sequence = this.append({ ...stamped, content: encodeJsonString(stamped.content), type: 'mark', mark });
     return { kind: 'marked', sequence };
   }
 

@@ -1,8 +1,8 @@
 /** People, machines and invitations in the client table. Pure, so that all nodes decide the same. */
 import { HubError } from '../../core/base/errors';
-import { commonLimits } from '../../core/protocol/read-access';
-import { personIn, type Role } from '../../core/protocol/roles';
-import { DAY_MS, timeText } from '../../core/base/units';
+import { intersectLimits } from '../../core/protocol/read-access';
+import { getPersonName, type Role } from '../../core/protocol/roles';
+import { DAY_MS, formatUtcTime } from '../../core/base/units';
 import type { ClientTable } from './client-table';
 import type { Command } from './commands';
 import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from './records';
@@ -34,9 +34,9 @@ function activePerson(table: ClientTable, name: string): PersonRecord | HubError
 /** Clients that the admin token registered under this name now belong to the person, who gets their limits. */
 function withAdopted(table: ClientTable, person: PersonRecord): ClientTable {
   const isTheirs = (record: ClientRecord): boolean =>
-    record.person === undefined && personIn(record.client) === person.name;
+    record.person === undefined && getPersonName(record.client) === person.name;
   const theirs = table.records.filter((record) => isTheirs(record) && record.revoked_at === undefined);
-  const access = commonLimits(theirs.flatMap((record) => record.access ?? []));
+  const access = intersectLimits(theirs.flatMap((record) => record.access ?? []));
   const records = table.records.map((record) => (isTheirs(record) ? { ...record, person: person.name } : record));
   return withPerson(table, access === undefined ? person : { ...person, access }, records);
 }
@@ -46,7 +46,7 @@ const isMachineOf = ({ name, machines }: PersonRecord, client: string): boolean 
 
 /** Whether the client still belongs to an operator. The order of an operator may arrive after the removal. */
 function isOperator(table: ClientTable, client: string): boolean {
-  const person = activePerson(table, personIn(client));
+  const person = activePerson(table, getPersonName(client));
   if (person instanceof HubError || person.role !== 'operator') return false;
   const isTheirs = (record: ClientRecord): boolean =>
     record.person === person.name && record.client === client && record.revoked_at === undefined;
@@ -58,7 +58,7 @@ export function withInvited(table: ClientTable, { name, role, invitation }: Orde
   if (by !== undefined && !isOperator(table, by)) return refused(`${by} is no longer an operator of this hub.`);
   const known = table.people.find((each) => each.name === name);
   if (known === undefined) {
-    const invited = by === undefined ? {} : { invited_by: personIn(by) };
+    const invited = by === undefined ? {} : { invited_by: getPersonName(by) };
     const person = { name, role: role ?? 'writer', created_at, ...invited, machines: [], invitations: [invitation] };
     return withAdopted(table, person);
   }
@@ -104,12 +104,14 @@ export function withJoined(table: ClientTable, { invitationId, machine, from }: 
     if (joined?.id === machine.id && joined.token_digest === machine.token_digest) return table;
     const end = joined === undefined ? '' : ` (ctx hub remove ${person.name}@${joined.name})`;
     return refused(
-      `This invitation was used on ${timeText(used.at)} from ${used.from}. If that was not you, somebody else has read it: tell the ` +
+      `This invitation was used on ${formatUtcTime(used.at)} from ${used.from}. If that was not you, somebody else has read it: tell the ` +
         `operator of the hub at once, who can remove that machine${end} and invite you again.`,
     );
   }
   if (Date.parse(expires_at) <= Date.parse(machine.joined_at)) {
-    return refused(`This invitation expired on ${timeText(expires_at)}. Ask the person who invited you for a new one.`);
+    return refused(
+      `This invitation expired on ${formatUtcTime(expires_at)}. Ask the person who invited you for a new one.`,
+    );
   }
   // The machine chose the id itself. With the id of another machine, it would replace that one.
   if (table.people.some(({ machines }) => machines.some(({ id }) => id === machine.id))) {
@@ -133,16 +135,16 @@ export function withRole(table: ClientTable, name: string, role: Role): ClientTa
 }
 
 /** A whole person with all machines, or only one machine. */
-export type Leaver = Omit<Order<'remove'>, 'at'>;
+export type RemovalTarget = Omit<Order<'remove'>, 'at'>;
 
 /** @param by such as `ada@laptop` */
-const isBy = ({ name, machine }: Leaver, by = ''): boolean =>
-  machine === undefined ? personIn(by) === name : by === `${name}@${machine}`;
+const isBy = ({ name, machine }: RemovalTarget, by = ''): boolean =>
+  machine === undefined ? getPersonName(by) === name : by === `${name}@${machine}`;
 
 /** Everybody whom this person or machine invited, and whom those invited: also machines of people who stay. */
-export function guestsOf({ people }: ClientTable, host: Leaver): readonly Leaver[] {
-  const found: Leaver[] = [host];
-  const isNew = ({ name, machine }: Leaver): boolean =>
+export function findInvitees({ people }: ClientTable, host: RemovalTarget): readonly RemovalTarget[] {
+  const found: RemovalTarget[] = [host];
+  const isNew = ({ name, machine }: RemovalTarget): boolean =>
     !found.some((each) => each.name === name && (each.machine === undefined || each.machine === machine));
   // The list grows during this loop.
   for (const each of found) {
@@ -208,8 +210,8 @@ function newProjects({ records }: ClientTable, person: string, at: string): numb
 }
 
 /** Nobody may use another person's name, with any token. @returns why the client must not be registered */
-export function registrationFault(table: ClientTable, record: ClientRecord): HubError | undefined {
-  const named = personIn(record.client);
+export function validateRegistration(table: ClientTable, record: ClientRecord): HubError | undefined {
+  const named = getPersonName(record.client);
   const person = table.people.find(({ name }) => name === (record.person ?? named));
   if (record.person === undefined) {
     if (person === undefined) return undefined;

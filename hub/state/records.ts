@@ -2,8 +2,8 @@
 import * as z from 'zod';
 import { accessSchema, projectSchema } from '../../core/protocol/schemas';
 import { isClientName } from '../../core/entry/entry';
-import { isPersonName, repositoryClient, ROLES } from '../../core/protocol/roles';
-import type { Sent } from '../../core/protocol/responses';
+import { isPersonName, repositoryClientName, ROLES } from '../../core/protocol/roles';
+import type { DeepReadonly } from '../../core/protocol/responses';
 
 /** Public part of a token. */
 const tokenId = z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hex digits');
@@ -38,7 +38,7 @@ const record = z.looseObject({
 export function withCurrentName<R extends Pick<ClientRecord, 'project' | 'client' | 'person' | 'access'>>(given: R): R {
   const { project, client, person, access: reads } = given;
   const isOlder = client === `repository@${project}` && person === undefined && reads?.origins?.join() === project;
-  return isOlder ? { ...given, client: repositoryClient(project) } : given;
+  return isOlder ? { ...given, client: repositoryClientName(project) } : given;
 }
 
 export const recordSchema = record.overwrite(withCurrentName);
@@ -83,7 +83,7 @@ export const personSchema = z.looseObject({
 });
 
 /** The members that this version knows. */
-type Known<T extends z.ZodObject> = Sent<z.infer<z.ZodObject<T['shape']>>>;
+type Known<T extends z.ZodObject> = DeepReadonly<z.infer<z.ZodObject<T['shape']>>>;
 
 export type ClientRecord = Known<typeof record>;
 export type MachineRecord = Known<typeof machineSchema>;

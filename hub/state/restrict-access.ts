@@ -1,7 +1,7 @@
 /** Combines two versions of the client table whose order is unknown, so that no token can do more than in either. */
-import { type ClientAccess, normalAccess } from '../../core/protocol/read-access';
+import { type ClientAccess, normalizeAccess } from '../../core/protocol/read-access';
 import { includesRole } from '../../core/protocol/roles';
-import { type AccessRow, applyRows, DISABLED_DIGEST, isPerson, type RowChanges, rowsById } from './access-rows';
+import { type AccessRow, applyRows, DISABLED_DIGEST, isPersonRow, type RowChanges, indexRowsById } from './access-rows';
 import type { ClientTable } from './client-table';
 import type { ClientRecord, PersonRecord } from './records';
 
@@ -16,7 +16,7 @@ export function restrictReads<T extends AccessRow>(row: T, other: ClientAccess =
   // A limit can't be empty, but a client that awaits approval reads nothing.
   const isEmpty = types?.length === 0 || origins?.length === 0;
   const pending = own.pending ?? other.pending;
-  const access = normalAccess(isEmpty ? { ...own, pending: true } : { types, origins, pending });
+  const access = normalizeAccess(isEmpty ? { ...own, pending: true } : { types, origins, pending });
   return access === undefined ? row : { ...row, access };
 }
 
@@ -50,12 +50,12 @@ function restrictPerson(person: PersonRecord, other: PersonRecord): PersonRecord
 /** Applies only what the changes take away. */
 export function restrictRows(table: ClientTable, changes: RowChanges): ClientTable {
   const restricted = new Map<string, AccessRow | undefined>();
-  for (const [id, row] of rowsById(table)) {
+  for (const [id, row] of indexRowsById(table)) {
     if (!changes.has(id)) continue;
     const other = changes.get(id);
     if (other === undefined) restricted.set(id, undefined);
-    else if (isPerson(row) && isPerson(other)) restricted.set(id, restrictPerson(row, other));
-    else if (!isPerson(row) && !isPerson(other)) restricted.set(id, restrictClient(row, other));
+    else if (isPersonRow(row) && isPersonRow(other)) restricted.set(id, restrictPerson(row, other));
+    else if (!isPersonRow(row) && !isPersonRow(other)) restricted.set(id, restrictClient(row, other));
   }
   return applyRows(table, restricted);
 }

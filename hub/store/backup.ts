@@ -1,18 +1,18 @@
 /** Copies a hub's data up to one point of its log, while it runs. meta.json comes last, after a check. */
 import path from 'node:path';
-import { HubError, messageOf } from '../../core/base/errors';
+import { HubError, getErrorMessage } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { checkClients, encodeClients, withoutAppliedIndex } from '../data-dir/clients-file';
 import { dataFiles, type DataFiles, writeHubId } from '../data-dir/data-directory';
 import { type Disk, type DiskFile, isDiskFull } from '../data-dir/disk';
 import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
-import { closeAfter, copyRange, createFile, readWhole, writeFully, writeNew } from '../data-dir/durable-file';
+import { closeAfter, copyRange, createFile, readWholeFile, writeFully, writeNewFile } from '../data-dir/durable-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
-import { emptyLog, watermarkOf } from './integrity/hash-chain';
+import { emptyLogEnd, toWatermark } from './integrity/hash-chain';
 import { examineLog } from './integrity/diagnose';
-import { openFinished } from './integrity/interrupted-writes';
-import { joined, type LogLine, markIn } from './log-reader';
-import { redactCopy, takenBackBy, takenBackIn } from './redaction';
+import { openRecoveredLog } from './integrity/interrupted-writes';
+import { concatLines, type LogLine, parseMark } from './log-reader';
+import { redactCopy, getRedactedSequences, readRedactedSequences } from './redaction';
 
 const AUDIT = /^audit\.jsonl(\.\d)?$/;
 const COPIED = /^(hub\.(id|key)|(clients|meta)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
@@ -27,25 +27,25 @@ interface Target {
 export type BackupReport = Readonly<Record<'entries' | 'bytes' | 'sequence', number>>;
 
 async function makeTarget({ disk, target }: Target): Promise<void> {
-  const facts = await disk.facts(target);
-  if (facts === undefined) {
+  const info = await disk.stat(target);
+  if (info === undefined) {
     const parent = path.dirname(target);
     // A missing parent may be a disk that is not mounted. Creating it would put the backup on the wrong disk.
     const missing = `There is no folder ${parent}. Create it first, or name another place for the backup.`;
-    if ((await disk.facts(parent)) === undefined) throw new HubError('cannot_create', missing);
+    if ((await disk.stat(parent)) === undefined) throw new HubError('cannot_create', missing);
     await disk.makeFolder(target);
     await disk.syncFolder(parent);
     return;
   }
-  if (facts.kind === 'folder' && (await disk.list(target)).length === 0) return;
+  if (info.kind === 'folder' && (await disk.list(target)).length === 0) return;
   throw new HubError('cannot_create', `${target} already exists and is not empty. Name a new folder for the backup.`);
 }
 
 /** Who did what, and above all who was removed: a restore needs it when the data directory is lost. */
 async function copyAudit(disk: Disk, from: string, to: string): Promise<void> {
   for (const name of (await disk.list(from)).filter((each) => AUDIT.test(each))) {
-    const lines = await readWhole(disk, path.join(from, name));
-    if (lines !== undefined) await writeNew(disk, path.join(to, name), lines);
+    const lines = await readWholeFile(disk, path.join(from, name));
+    if (lines !== undefined) await writeNewFile(disk, path.join(to, name), lines);
   }
 }
 
@@ -77,7 +77,7 @@ async function backUp(
     for (const name of left) await disk.remove(path.join(target, name)).catch(() => undefined);
     if (error instanceof HubError) throw error;
     const code = isDiskFull(error) ? 'disk_full' : 'io_failed';
-    const what = `The backup to ${target} failed: ${messageOf(error)}. It left no files behind.`;
+    const what = `The backup to ${target} failed: ${getErrorMessage(error)}. It left no files behind.`;
     throw new HubError(code, what, { cause: error });
   }
 }
@@ -91,27 +91,27 @@ export async function backUpData(
   // The position in a Raft log means nothing without that log.
   const meta = { ...(await requireMeta(disk, from)), raft: undefined, closed: true, watermark: point, log_inode: 0 };
   const fill = async (to: DataFiles): Promise<Meta> => {
-    await closeAfter(await openFinished(disk, from), (log) =>
+    await closeAfter(await openRecoveredLog(disk, from), (log) =>
       createFile(disk, to.entries, (copy) =>
         copyRange(log, 0, point.length, copy, 0, (done) => onProgress?.(done / 2, point.length)),
       ),
     );
-    const hubId = await readWhole(disk, from.hubId);
+    const hubId = await readWholeFile(disk, from.hubId);
     if (hubId === undefined) throw new HubError('bad_data', `${from.hubId} is missing. Copy it back from a backup.`);
-    await writeNew(disk, to.hubId, hubId);
+    await writeNewFile(disk, to.hubId, hubId);
     // The audit log comes first: a restore assumes that the clients include every change in this copy.
     await copyAudit(disk, folder, to.folder);
     await checkClients(disk, from);
-    const clients = await readWhole(disk, from.clients);
+    const clients = await readWholeFile(disk, from.clients);
     const copy = clients === undefined ? encodeClients(NO_CLIENTS) : withoutAppliedIndex(from.clients, clients);
-    await writeNew(disk, to.clients, copy);
+    await writeNewFile(disk, to.clients, copy);
     // Clients recognize the restored hub by its key.
-    const key = await readWhole(disk, from.hubKey);
-    if (key !== undefined) await writeNew(disk, to.hubKey, key);
+    const key = await readWholeFile(disk, from.hubKey);
+    if (key !== undefined) await writeNewFile(disk, to.hubKey, key);
     return meta;
   };
   const advice = ` For details, run: ctx hub verify --data-dir ${folder}`;
-  return backUp(options, fill, () => takenBackIn(disk, from), advice);
+  return backUp(options, fill, () => readRedactedSequences(disk, from), advice);
 }
 
 /** A hub that keeps its entries in a database. Its backup is a data directory, which starts without a database. */
@@ -130,7 +130,7 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
   const { disk, hubId, key, folder, clients, lines, now } = options;
   const created_at = now.toISOString();
   const gaps: Gap[] = [];
-  let end = watermarkOf(emptyLog(hubId));
+  let end = toWatermark(emptyLogEnd(hubId));
   const write = async (file: DiskFile): Promise<void> => {
     for await (const page of lines) {
       for (const { sequence, digest, bytes } of page) {
@@ -139,7 +139,7 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
         if (lost.first <= lost.last) gaps.push({ ...lost, next_sha256: sha256Hex(bytes) });
         end = { ...end, sequence, digest };
       }
-      const bytes = joined(page);
+      const bytes = concatLines(page);
       await writeFully(file, bytes, end.length);
       end = { ...end, length: end.length + bytes.length };
     }
@@ -147,10 +147,10 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
   const fill = async (to: DataFiles): Promise<Meta> => {
     await createFile(disk, to.entries, write);
     await writeHubId(disk, to, hubId);
-    if (key !== undefined) await writeNew(disk, to.hubKey, key);
-    await writeNew(disk, to.clients, encodeClients(clients));
+    if (key !== undefined) await writeNewFile(disk, to.hubKey, key);
+    await writeNewFile(disk, to.clients, encodeClients(clients));
     if (folder !== undefined) await copyAudit(disk, folder, to.folder);
     return { format: DATA_FORMAT, hub_id: hubId, created_at, closed: true, log_inode: 0, watermark: end, gaps };
   };
-  return backUp(options, fill, async () => new Set(takenBackBy((await options.marks()).map(markIn))));
+  return backUp(options, fill, async () => new Set(getRedactedSequences((await options.marks()).map(parseMark))));
 }

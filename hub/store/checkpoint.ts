@@ -6,7 +6,7 @@ import { cursorSchema } from '../../core/protocol/schemas';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { DataFiles } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
-import { readWhole, replaceWhole } from '../data-dir/durable-file';
+import { readWholeFile, replaceWholeFile } from '../data-dir/durable-file';
 import type { LogEnd } from './integrity/hash-chain';
 import { IdTable } from './id-table';
 import { LineTable } from './line-table';
@@ -23,18 +23,18 @@ const headerSchema = z.object({
   end: cursorSchema.extend({ length: z.int().min(0), lines: z.int().min(0) }),
 });
 
-export interface Tables {
+export interface IndexTables {
   readonly lines: LineTable;
   readonly ids: IdTable;
   /** Ordinals of the lines that are marks. */
   readonly marks: number[];
 }
 
-export interface Checkpoint extends Tables {
+export interface Checkpoint extends IndexTables {
   readonly end: LogEnd;
 }
 
-export function emptyTables(): Tables {
+export function createEmptyTables(): IndexTables {
   return { lines: new LineTable(), ids: new IdTable(randomInt(2 ** 32)), marks: [] };
 }
 
@@ -47,12 +47,12 @@ export async function writeCheckpoint(disk: Disk, files: DataFiles, hubId: strin
   ids.each((print, ordinal) => (prints[ordinal] = print));
   const header = { format: CHECKPOINT_FORMAT, hub_id: hubId, seed: ids.seed, blocks: crcs.length, marks, end };
   const body = Buffer.concat([Buffer.from(`${JSON.stringify(header)}\n`), ...[lengths, crcs, prints].map(asBytes)]);
-  await replaceWhole(disk, files.index, Buffer.concat([Buffer.from(sha256Hex(body)), body]));
+  await replaceWholeFile(disk, files.index, Buffer.concat([Buffer.from(sha256Hex(body)), body]));
 }
 
 /** @returns undefined unless there is a valid checkpoint of this hub */
 export async function readCheckpoint(disk: Disk, files: DataFiles, hubId: string): Promise<Checkpoint | undefined> {
-  const bytes = (await readWhole(disk, files.index)) ?? Buffer.alloc(0);
+  const bytes = (await readWholeFile(disk, files.index)) ?? Buffer.alloc(0);
   const body = bytes.subarray(HASH_CHARS);
   const headerEnd = body.indexOf(LF);
   if (headerEnd === -1 || sha256Hex(body) !== bytes.toString('latin1', 0, HASH_CHARS)) return undefined;

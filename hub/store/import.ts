@@ -8,19 +8,19 @@ import {
   type EntryMeta,
   isEntryId,
   normalizeContent,
-  projectNameFrom,
+  toProjectName,
   type StampedEntry,
 } from '../../core/entry/entry';
-import { HubError, messageOf } from '../../core/base/errors';
+import { HubError, getErrorMessage } from '../../core/base/errors';
 import { LF } from '../../core/protocol/log-line';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { metaSchema, stampedMembers } from '../../core/protocol/requests';
-import { shapeFault } from '../../core/protocol/schemas';
+import { metaSchema, stampedFields } from '../../core/protocol/requests';
+import { describeSchemaError } from '../../core/protocol/schemas';
 import { nodeDisk } from '../data-dir/disk';
-import { MAX_LINE_BYTES, stretchesIn, tooLong } from './integrity/read-chunks';
-import { marksIn } from './log-reader';
+import { MAX_LINE_BYTES, readFileChunks, describeOversizedLine } from './integrity/read-chunks';
+import { parseMarks } from './log-reader';
 
-const stampedSchema = z.object(stampedMembers);
+const stampedSchema = z.object(stampedFields);
 
 /** A mark, or an entry whose text was taken back. */
 const emptySchema = z.union([
@@ -31,27 +31,27 @@ const emptySchema = z.union([
 export type ImportLine = { readonly lineNumber: number; readonly entry: StampedEntry };
 export type BadImportLine = { readonly lineNumber: number; readonly reason: string };
 
-function entryOf(text: string, original: OriginalEntries): StampedEntry | string {
+function entryOf(text: string, original: LegacyEntryConverter): StampedEntry | string {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
-    return messageOf(error);
+    return getErrorMessage(error);
   }
   if (emptySchema.safeParse(value).success) return 'it has no text: there is nothing to import';
   // The original hub recorded no client.
   if (typeof value === 'object' && value !== null && !('client' in value)) {
     const parsed = originalSchema.safeParse(value);
-    return parsed.success ? original.fit(parsed.data) : shapeFault(parsed.error);
+    return parsed.success ? original.convert(parsed.data) : describeSchemaError(parsed.error);
   }
   const parsed = stampedSchema.safeParse(value);
-  return parsed.success ? (parsed.data as StampedEntry) : shapeFault(parsed.error);
+  return parsed.success ? (parsed.data as StampedEntry) : describeSchemaError(parsed.error);
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
-function lineOf(bytes: Uint8Array, original: OriginalEntries): StampedEntry | string | undefined {
-  if (bytes.length > MAX_LINE_BYTES) return tooLong(bytes.length);
+function lineOf(bytes: Uint8Array, original: LegacyEntryConverter): StampedEntry | string | undefined {
+  if (bytes.length > MAX_LINE_BYTES) return describeOversizedLine(bytes.length);
   let text: string;
   try {
     text = decoder.decode(bytes); // Drops the byte order mark that some editors write.
@@ -64,11 +64,11 @@ function lineOf(bytes: Uint8Array, original: OriginalEntries): StampedEntry | st
 /** @param original converts entries of the original hub @param onRead called with the number of bytes read so far */
 export async function* readImport(
   file: string,
-  original: OriginalEntries,
+  original: LegacyEntryConverter,
   onRead: (bytes: number) => void,
 ): AsyncGenerator<ImportLine | BadImportLine> {
   let lineNumber = 0;
-  for await (const { bytes, offset, fault } of stretchesIn(nodeDisk, await fs.realpath(file))) {
+  for await (const { bytes, offset, fault } of readFileChunks(nodeDisk, await fs.realpath(file))) {
     onRead(offset + bytes.length);
     if (bytes.length === 0 && fault !== undefined) yield { lineNumber: ++lineNumber, reason: fault };
     for (let start = 0; start < bytes.length;) {
@@ -86,10 +86,10 @@ export async function* readImport(
 export type Withdrawn = ReadonlyMap<string, 'redacted' | 'hidden'>;
 
 /** What the marks in a log or journal withdraw; it may still contain the texts. @param before from older logs */
-export async function withdrawnIn(file: string, before: Withdrawn = new Map()): Promise<Withdrawn> {
+export async function readWithdrawals(file: string, before: Withdrawn = new Map()): Promise<Withdrawn> {
   const gone = new Map(before);
-  for await (const { bytes } of stretchesIn(nodeDisk, await fs.realpath(file))) {
-    for (const { kind, origin, ids } of marksIn(bytes)) {
+  for await (const { bytes } of readFileChunks(nodeDisk, await fs.realpath(file))) {
+    for (const { kind, origin, ids } of parseMarks(bytes)) {
       for (const key of ids.map((id) => entryKey({ origin, id }))) {
         // A text that was taken back stays so, even if the entry is later hidden or shown.
         if (kind === 'redacted' || (kind === 'hidden' && gone.get(key) !== 'redacted')) gone.set(key, kind);
@@ -137,7 +137,7 @@ function metaFrom({ author, meta }: OriginalEntry): EntryMeta | undefined {
 }
 
 /** Converts entries of the original hub (PROTOCOL.md). Only the lines before count, so a second import agrees. */
-export class OriginalEntries {
+export class LegacyEntryConverter {
   /** New name of each renamed project, by its old name. */
   readonly projects = new Map<string, string>();
   /** Number of entries whose id, or whose text, was changed. */
@@ -146,9 +146,9 @@ export class OriginalEntries {
   /** By the id in the file. Several texts may share an id. */
   private readonly versions = new Map<string, Version>();
 
-  fit(line: OriginalEntry): StampedEntry {
+  convert(line: OriginalEntry): StampedEntry {
     const { type, timestamp } = line;
-    const origin = projectNameFrom(line.origin);
+    const origin = toProjectName(line.origin);
     const content = contentFrom(line.content);
     const { id, supersedes } = this.versionOf(line.id, { type, origin, content });
     const meta = metaFrom(line);

@@ -8,7 +8,7 @@ const GROWTH = 1.25;
 const BLOCK_LINES = 64;
 const BLOCK_BYTES = 64 * 1024;
 
-export interface Block {
+export interface LineBlock {
   readonly number: number;
   /** Ordinals of its first line, and of the first line after it. */
   readonly first: number;
@@ -20,7 +20,7 @@ export interface Block {
 
 export class LineTable {
   /** The last one changes while the log grows. */
-  readonly blocks: Block[] = [];
+  readonly blocks: LineBlock[] = [];
   private lengths = new Uint32Array(FIRST_LINES);
   count = 0;
   length = 0;
@@ -67,16 +67,16 @@ export class LineTable {
     return this.lengths.subarray(first, ordinal).reduce((sum, length) => sum + length, offset);
   }
 
-  blockOf(ordinal: number): Block {
+  blockOf(ordinal: number): LineBlock {
     return this.lastBlock('first', ordinal);
   }
 
-  blockAt(offset: number): Block {
+  blockAt(offset: number): LineBlock {
     return this.lastBlock('offset', offset);
   }
 
   /** The last block that begins there or before. */
-  private lastBlock(key: 'first' | 'offset', place: number): Block {
+  private lastBlock(key: 'first' | 'offset', place: number): LineBlock {
     let [low, high] = [0, this.blocks.length - 1];
     while (low < high) {
       const middle = (low + high + 1) >>> 1;

@@ -2,16 +2,16 @@
  * `entries.jsonl` while the hub runs: appends each batch completely or not at all. After a failed fsync nobody knows what
  * is on disk, so nothing is appended until the next start has read the file.
  */
-import { HubError, messageOf } from '../../core/base/errors';
-import { type Fault, faultOf, TROUBLES } from '../monitoring/alerts';
+import { HubError, getErrorMessage } from '../../core/base/errors';
+import { type AlertCause, toAlertCause, ALERTS } from '../monitoring/alerts';
 import { isDiskFull, type DiskFile } from '../data-dir/disk';
 import { readFully, writeFully } from '../data-dir/durable-file';
 
 const TRIAL_BYTES = 64 * 1024;
 
-export function fullDisk(cause: unknown): HubError {
-  const what = `The hub's disk is full (${messageOf(cause)}): nothing was stored.`;
-  return new HubError('disk_full', what, { cause, advice: TROUBLES.disk_full });
+export function createDiskFullError(cause: unknown): HubError {
+  const what = `The hub's disk is full (${getErrorMessage(cause)}): nothing was stored.`;
+  return new HubError('disk_full', what, { cause, advice: ALERTS.disk_full });
 }
 
 export class LogFile {
@@ -32,9 +32,9 @@ export class LogFile {
     return this.fault?.message;
   }
 
-  get troubles(): readonly Fault[] {
-    if (this.fault !== undefined) return [faultOf('write_failed', this.fault)];
-    return this.full === undefined ? [] : [faultOf('disk_full', this.full)];
+  get alerts(): readonly AlertCause[] {
+    if (this.fault !== undefined) return [toAlertCause('write_failed', this.fault)];
+    return this.full === undefined ? [] : [toAlertCause('disk_full', this.full)];
   }
 
   /**
@@ -46,7 +46,7 @@ export class LogFile {
   async append(batch: Uint8Array, sync?: 'lazily'): Promise<void> {
     // Unknown, not refused: the batch may be a retry, and the failed write may have left it on disk.
     if (this.fault !== undefined) throw this.fault;
-    await this.checkPlace();
+    await this.checkPath();
     const size = await this.file.size();
     if (size > this.length) {
       // Another hub writes to it, and its lines must not be overwritten.
@@ -57,8 +57,8 @@ export class LogFile {
       await writeFully(this.file, batch, this.length);
     } catch (error) {
       await this.rollBack(error);
-      if (isDiskFull(error)) throw (this.full = fullDisk(error));
-      const what = `The hub could not write ${this.path} (${messageOf(error)}): nothing was stored.`;
+      if (isDiskFull(error)) throw (this.full = createDiskFullError(error));
+      const what = `The hub could not write ${this.path} (${getErrorMessage(error)}): nothing was stored.`;
       throw new HubError('store_failed', what, { cause: error });
     }
     this.full = undefined;
@@ -68,7 +68,7 @@ export class LogFile {
   }
 
   async rewrite(work: (file: DiskFile) => Promise<void>): Promise<void> {
-    await this.checkPlace();
+    await this.checkPath();
     await work(this.file);
   }
 
@@ -85,7 +85,7 @@ export class LogFile {
   }
 
   /** What is written to a file that was moved or removed is lost. @throws HubError `store_failed`, outcome `unknown` */
-  async checkPlace(): Promise<void> {
+  async checkPath(): Promise<void> {
     const what = await this.displaced().catch((error: unknown) => {
       throw this.fail('the hub cannot check whether it is still in its place', error);
     });
@@ -122,20 +122,22 @@ export class LogFile {
       await this.file.truncate(this.length);
       await this.file.sync();
     } catch (error) {
-      throw this.fail(`a failed write (${messageOf(reason)}) could not be undone`, error);
+      throw this.fail(`a failed write (${getErrorMessage(reason)}) could not be undone`, error);
     }
   }
 
   /** Marks the store as failed. Only a restart, which reads the file, can find out what is on disk. */
   fail(what: string, cause: unknown): HubError {
-    const fact = `${this.path}: ${what} (${messageOf(cause)}). Writing has stopped.`;
-    const options = { cause, outcome: 'unknown', advice: TROUBLES.write_failed } as const;
+    const fact = `${this.path}: ${what} (${getErrorMessage(cause)}). Writing has stopped.`;
+    const options = { cause, outcome: 'unknown', advice: ALERTS.write_failed } as const;
     return (this.fault = new HubError('store_failed', fact, options));
   }
 
   async read(from: number, to: number): Promise<Uint8Array> {
     const bytes = await readFully(this.file, from, to - from).catch((cause: unknown) => {
-      throw new HubError('store_failed', `${this.path} cannot be read at byte ${from}: ${messageOf(cause)}`, { cause });
+      throw new HubError('store_failed', `${this.path} cannot be read at byte ${from}: ${getErrorMessage(cause)}`, {
+        cause,
+      });
     });
     if (bytes.length === to - from) return bytes;
     throw new HubError('store_failed', `${this.path} ends at byte ${from + bytes.length}, before byte ${to}.`);

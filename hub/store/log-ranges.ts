@@ -2,35 +2,42 @@
 import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { entryKey } from '../../core/entry/entry';
-import { HubError, onFault } from '../../core/base/errors';
-import { asciiAt, CONTENT_HASH_CHARS, type Cursor, isBlank, SPACE, splitLine } from '../../core/protocol/log-line';
-import { type Fault, TROUBLES, troubleText } from '../monitoring/alerts';
+import { HubError, onHubError } from '../../core/base/errors';
+import {
+  readAscii,
+  CONTENT_HASH_CHARS,
+  type Cursor,
+  isRedactedLine,
+  SPACE,
+  splitLine,
+} from '../../core/protocol/log-line';
+import { type AlertCause, ALERTS, formatAlert } from '../monitoring/alerts';
 import type { Meta } from '../data-dir/meta-file';
-import type { KnownEntry } from '../state/hub-state';
-import { ChainChecker, emptyLog } from './integrity/hash-chain';
-import type { TextPlace } from './integrity/interrupted-writes';
-import type { Tables } from './checkpoint';
-import type { Block } from './line-table';
+import type { IndexedEntry } from '../state/hub-state';
+import { ChainChecker, emptyLogEnd } from './integrity/hash-chain';
+import type { TextLocation } from './integrity/interrupted-writes';
+import type { IndexTables } from './checkpoint';
+import type { LineBlock } from './line-table';
 import type { LogFile } from './log-file';
-import { type LogLine, type PartRead, StoredLine, tailOf } from './log-reader';
-import { blankTexts, placeOf } from './redaction';
+import { type LogLine, type PartialRead, StoredLine, parseLineTail } from './log-reader';
+import { blankTexts, locateText } from './redaction';
 
-export function knownEntry(line: StoredLine): KnownEntry {
+export function toIndexedEntry(line: StoredLine): IndexedEntry {
   const { bytes, parts } = line;
   return {
     sequence: parts.sequence,
-    type: asciiAt(bytes, parts.typeStart, parts.typeEnd),
-    supersedes: tailOf(line).supersedes,
-    contentHash: asciiAt(bytes, parts.contentHashStart, parts.contentHashStart + CONTENT_HASH_CHARS),
-    isBlank: isBlank(bytes, parts),
+    type: readAscii(bytes, parts.typeStart, parts.typeEnd),
+    supersedes: parseLineTail(line).supersedes,
+    contentHash: readAscii(bytes, parts.contentHashStart, parts.contentHashStart + CONTENT_HASH_CHARS),
+    isBlank: isRedactedLine(bytes, parts),
   };
 }
 
-type ReadBlock = Block & { readonly bytes: Uint8Array };
-type FoundText = { readonly sequence: number; readonly place: TextPlace; readonly isBlank: boolean };
+type ReadBlock = LineBlock & { readonly bytes: Uint8Array };
+type FoundText = { readonly sequence: number; readonly place: TextLocation; readonly isBlank: boolean };
 
 export class LogRanges {
-  private readonly damaged = new Map<number, Fault>();
+  private readonly damaged = new Map<number, AlertCause>();
   /** Settles when the texts that are being taken back are blank. */
   private rewriting: Promise<void> | undefined;
   private rewrites = 0;
@@ -38,17 +45,17 @@ export class LogRanges {
 
   constructor(
     readonly log: LogFile,
-    protected readonly tables: Tables,
+    protected readonly tables: IndexTables,
     private readonly atStart: Meta,
     protected readonly warn: (message: string) => void,
   ) {}
 
-  get isDamaged(): boolean {
+  get isCorrupt(): boolean {
     return this.damaged.size > 0;
   }
 
-  get troubles(): readonly Fault[] {
-    return [...this.log.troubles, ...this.damaged.values()];
+  get alerts(): readonly AlertCause[] {
+    return [...this.log.alerts, ...this.damaged.values()];
   }
 
   protected index(bytes: Uint8Array, added: readonly LogLine[]): void {
@@ -84,17 +91,18 @@ export class LogRanges {
   }
 
   /** The good lines after `sequence` in a damaged block, and the last sequence of that block. */
-  async readDamaged(sequence: number): Promise<PartRead | undefined> {
+  async readCorrupt(sequence: number): Promise<PartialRead | undefined> {
     const { lines } = this.tables;
     const first = this.linesUpTo(sequence);
     const block = first < lines.count ? lines.blockOf(first) : undefined;
     if (block === undefined || !this.damaged.has(block.number)) return undefined;
     const lineAt = (ordinal: number): Promise<StoredLine | undefined> =>
-      this.readOne(ordinal).catch(onFault(() => undefined));
+      this.readOne(ordinal).catch(onHubError(() => undefined));
     const bytes = await this.log.read(block.offset, block.endOffset);
     const good: LogLine[] = [];
     // Each line is proven by what the one before it says of itself.
-    let before: Cursor | undefined = block.first === 0 ? emptyLog(this.atStart.hub_id) : await lineAt(block.first - 1);
+    let before: Cursor | undefined =
+      block.first === 0 ? emptyLogEnd(this.atStart.hub_id) : await lineAt(block.first - 1);
     for (let [ordinal, at] = [block.first, 0]; ordinal < block.end; ordinal++) {
       const end = at + lines.lengthOf(ordinal) - 1;
       const line = typeof splitLine(bytes, at, end) === 'string' ? undefined : new StoredLine(bytes.subarray(at, end));
@@ -144,7 +152,7 @@ export class LogRanges {
     return found;
   }
 
-  private async readBlock({ first }: Block): Promise<ReadBlock> {
+  private async readBlock({ first }: LineBlock): Promise<ReadBlock> {
     const [block] = await this.blocksOf(first, first + 1);
     if (block === undefined) throw new Error(`no line ${first} in the log`);
     return block;
@@ -160,16 +168,16 @@ export class LogRanges {
   private faultIn(block: ReadBlock): HubError | undefined {
     if (crc32(block.bytes) !== block.crc) this.noteDamage(block, 'its bytes have changed since the hub verified them');
     const fault = this.damaged.get(block.number);
-    return fault && new HubError('store_failed', fault.what, { advice: TROUBLES.log_damaged });
+    return fault && new HubError('store_failed', fault.what, { advice: ALERTS.log_damaged });
   }
 
   /** Stops serving the block. */
-  private noteDamage({ number, first, end, offset, endOffset }: Block, reason: string): void {
+  private noteDamage({ number, first, end, offset, endOffset }: LineBlock, reason: string): void {
     if (this.damaged.has(number)) return;
     const where = `lines ${first + 1} to ${end} at bytes ${offset} to ${endOffset}`;
     const what = `${this.log.path} is damaged (${where}: ${reason}); that part is not served.`;
     this.damaged.set(number, { name: 'log_damaged', what });
-    this.warn(troubleText({ name: 'log_damaged', what }));
+    this.warn(formatAlert({ name: 'log_damaged', what }));
   }
 
   /** After a start from the checkpoint, reads the lines that the start did not read, while the hub serves. */
@@ -178,7 +186,7 @@ export class LogRanges {
       if (this.isClosing) return;
       await this.readBlock(block)
         .then((read) => void this.faultIn(read))
-        .catch(onFault(({ message }) => this.noteDamage(block, message)));
+        .catch(onHubError(({ message }) => this.noteDamage(block, message)));
       // Other work gets its turn.
       await setImmediate();
     }
@@ -205,15 +213,19 @@ export class LogRanges {
       if (ordinal < 0 || this.damaged.has(lines.blockOf(ordinal).number)) continue;
       const { bytes, parts } = await this.readOne(ordinal);
       if (parts.sequence !== sequence) continue;
-      places.push({ sequence, place: placeOf(bytes, parts, lines.offsetOf(ordinal)), isBlank: isBlank(bytes, parts) });
+      places.push({
+        sequence,
+        place: locateText(bytes, parts, lines.offsetOf(ordinal)),
+        isBlank: isRedactedLine(bytes, parts),
+      });
     }
     return places;
   }
 
   /** Blanks the texts, and blocks reads meanwhile. @throws the disk's error, or HubError for a damaged block */
-  protected async blank(places: readonly TextPlace[]): Promise<void> {
+  protected async blank(places: readonly TextLocation[]): Promise<void> {
     const { lines } = this.tables;
-    const blocks = new Map<Block, ReadBlock>();
+    const blocks = new Map<LineBlock, ReadBlock>();
     for (const { offset, length } of places) {
       const block = lines.blockAt(offset);
       const read = blocks.get(block) ?? (await this.readBlock(block));
@@ -245,14 +257,14 @@ export class LogRanges {
   }
 
   /** Finds the entries with these keys, by key. */
-  async known(keys: readonly string[]): Promise<ReadonlyMap<string, KnownEntry | HubError>> {
-    const found = new Map<string, KnownEntry | HubError>();
+  async known(keys: readonly string[]): Promise<ReadonlyMap<string, IndexedEntry | HubError>> {
+    const found = new Map<string, IndexedEntry | HubError>();
     for (const key of keys) {
       // Nearly every key is new, and then there is nothing to read or wait for.
       if (this.tables.ids.candidates(key) === undefined) continue;
       const entry = await this.find(key)
-        .then((line) => line && knownEntry(line))
-        .catch(onFault((fault) => fault));
+        .then((line) => line && toIndexedEntry(line))
+        .catch(onHubError((fault) => fault));
       if (entry !== undefined) found.set(key, entry);
     }
     return found;

@@ -1,10 +1,10 @@
 /** How everybody reads the log: ranges of encoded lines, and a wake-up per committed batch. */
 import { isMark, type LineType, type Mark, type StoredEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { type Cursor, LF, type LineParts, nameAt, splitLine } from '../../core/protocol/log-line';
+import { type Cursor, LF, type LineParts, readEntryName, splitLine } from '../../core/protocol/log-line';
 import type { LogLine } from '../state/hub-state';
-import { jsonIn } from '../../core/base/try-parse-json';
-import { digestText, typeAt } from './integrity/hash-chain';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import { readDigest, readLineType } from './integrity/hash-chain';
 
 export type { LogLine };
 
@@ -22,11 +22,11 @@ export class StoredLine implements LogLine {
   }
 
   get id(): string {
-    return nameAt(this.bytes, this.parts).id;
+    return readEntryName(this.bytes, this.parts).id;
   }
 
   get origin(): string {
-    return nameAt(this.bytes, this.parts).origin;
+    return readEntryName(this.bytes, this.parts).origin;
   }
 
   get sequence(): number {
@@ -34,24 +34,24 @@ export class StoredLine implements LogLine {
   }
 
   get type(): LineType {
-    const type = typeAt(this.bytes, this.parts);
+    const type = readLineType(this.bytes, this.parts);
     if (type === undefined) throw new HubError('store_failed', `Line ${this.sequence} of the log has an unknown type.`);
     return type;
   }
 
   get digest(): string {
-    return digestText(this.bytes, this.parts);
+    return readDigest(this.bytes, this.parts);
   }
 }
 
 /** The members of a line after its content. */
-export function tailOf(line: LogLine): Pick<StoredEntry, 'client' | 'received_at' | 'supersedes'> {
+export function parseLineTail(line: LogLine): Pick<StoredEntry, 'client' | 'received_at' | 'supersedes'> {
   const { bytes, parts } = line instanceof StoredLine ? line : new StoredLine(line.bytes);
   return JSON.parse(`{${Buffer.from(bytes.subarray(parts.tailStart, parts.tailEnd)).toString('utf8')}}`) as StoredEntry;
 }
 
 /** In memory of its own, because the page hands it over to a thread. A small Buffer would share Node's pool. */
-export function joined(lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Array {
+export function concatLines(lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Array {
   const batch = new Uint8Array(lines.reduce((length, { bytes }) => length + bytes.length + 1, 0));
   let offset = 0;
   for (const { bytes } of lines) {
@@ -62,25 +62,25 @@ export function joined(lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Array {
   return batch;
 }
 
-export const markIn = ({ bytes }: Pick<LogLine, 'bytes'>): Mark =>
+export const parseMark = ({ bytes }: Pick<LogLine, 'bytes'>): Mark =>
   (JSON.parse(Buffer.from(bytes).toString('utf8')) as { readonly mark: Mark }).mark;
 
 /** Quotes within a content have a backslash before them, so only a mark has this. */
 const MARK = Buffer.from('","type":"mark",');
 
-export function marksIn(lines: Buffer): readonly Mark[] {
+export function parseMarks(lines: Buffer): readonly Mark[] {
   const found: Mark[] = [];
   for (let at = lines.indexOf(MARK); at !== -1; at = lines.indexOf(MARK, at + 1)) {
     const line = lines.toString('utf8', lines.lastIndexOf(LF, at) + 1, lines.indexOf(LF, at));
     // The check of the line reports invalid JSON.
-    const { mark } = (jsonIn(line) ?? {}) as { readonly mark?: unknown };
+    const { mark } = (tryParseJson(line) ?? {}) as { readonly mark?: unknown };
     if (isMark(mark)) found.push(mark);
   }
   return found;
 }
 
 /** What can still be read of a damaged part of the log. */
-export interface PartRead {
+export interface PartialRead {
   readonly lines: readonly LogLine[];
   /** The last sequence of that part. */
   readonly last: number;
@@ -93,7 +93,7 @@ export interface LogReader {
   readonly readAfter: (sequence: number, maxBytes: number) => Promise<readonly LogLine[]>;
   readonly isDamaged?: () => boolean;
   /** @returns undefined if the log is not known to be damaged right after `sequence` */
-  readonly readDamaged?: (sequence: number) => Promise<PartRead | undefined>;
+  readonly readDamaged?: (sequence: number) => Promise<PartialRead | undefined>;
   /** Whether the cursor belongs to this log's history, and not to its future. */
   readonly knows: (cursor: Cursor) => Promise<boolean>;
   readonly find: (entry: Pick<LogLine, 'origin' | 'id'>) => Promise<LogLine | undefined>;
@@ -112,7 +112,7 @@ interface PageRange {
 }
 
 /** Reads the log in order, by default all of it. */
-export async function* pagesOf(
+export async function* readPages(
   log: Pick<LogReader, 'readAfter' | 'head'>,
   { after = 0, last = log.head().sequence, onRead }: PageRange = {},
 ): AsyncGenerator<readonly LogLine[]> {

@@ -1,6 +1,6 @@
 /** The part of a mark that a restore needs: which entries it redacts, hides or shows again. It has no text. */
 import type { Mark } from '../../core/entry/entry';
-import { type LogLine, markIn, tailOf } from './log-reader';
+import { type LogLine, parseMark, parseLineTail } from './log-reader';
 
 export interface MarkRecord extends Pick<Mark, 'origin' | 'ids'>, Pick<LogLine, 'id' | 'sequence'> {
   readonly kind: 'redacted' | 'hidden' | 'shown';
@@ -10,7 +10,7 @@ export interface MarkRecord extends Pick<Mark, 'origin' | 'ids'>, Pick<LogLine, 
 /** @returns undefined for an entry or a flag */
 export function toMarkRecord(line: LogLine): MarkRecord | undefined {
   if (line.type !== 'mark') return undefined;
-  const { kind, origin, ids } = markIn(line);
+  const { kind, origin, ids } = parseMark(line);
   if (kind !== 'redacted' && kind !== 'hidden' && kind !== 'shown') return undefined;
-  return { id: line.id, sequence: line.sequence, received_at: tailOf(line).received_at, kind, origin, ids };
+  return { id: line.id, sequence: line.sequence, received_at: parseLineTail(line).received_at, kind, origin, ids };
 }

@@ -1,24 +1,31 @@
 /** Opens a data directory: creates a new one, refuses files that do not belong together, and recovers the log. */
 import { crc32 } from 'node:zlib';
-import { keyAt, splitLine } from '../../core/protocol/log-line';
-import { openClients, whoCanConnect } from '../data-dir/clients-file';
+import { readEntryKey, splitLine } from '../../core/protocol/log-line';
+import { openClients, describeActiveClients } from '../data-dir/clients-file';
 import {
   type DataFiles,
-  holdsAnything,
+  hasData,
   prepareDataDirectory,
   readHubId,
   RepairableError,
   writeHubId,
 } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
-import { DATA_FORMAT, identityFault, type Meta, type MetaFile, readMeta, writeMeta } from '../data-dir/meta-file';
-import type { Reserve } from '../data-dir/disk-reserve';
-import { closeAfter, readFully, writeNew } from '../data-dir/durable-file';
+import {
+  DATA_FORMAT,
+  findIdentityMismatch,
+  type Meta,
+  type MetaFile,
+  readMeta,
+  writeMeta,
+} from '../data-dir/meta-file';
+import type { DiskReserve } from '../data-dir/disk-reserve';
+import { closeAfter, readFully, writeNewFile } from '../data-dir/durable-file';
 import type { ClientTable } from '../state/client-table';
-import { digestText, emptyLog, typeAt, watermarkOf } from './integrity/hash-chain';
+import { readDigest, emptyLogEnd, readLineType, toWatermark } from './integrity/hash-chain';
 import { recoverLog } from './integrity/startup-recovery';
 import type { SurveyOptions } from './integrity/find-corruption';
-import { type Checkpoint, emptyTables, readCheckpoint } from './checkpoint';
+import { type Checkpoint, createEmptyTables, readCheckpoint } from './checkpoint';
 import { LogFile } from './log-file';
 import { resumeRedaction } from './redaction';
 import { Store } from './store';
@@ -32,7 +39,7 @@ export interface StoreOptions extends Pick<SurveyOptions, 'onProgress'> {
   readonly fullVerifyBytes?: number;
   /** Refuses a `clients.json` that was edited by hand, because in a cluster the Raft log decides who may connect. */
   readonly refuseClientEdits?: boolean | undefined;
-  readonly reserve?: Reserve | undefined;
+  readonly reserve?: DiskReserve | undefined;
 }
 
 /** Takes about half a second to read. */
@@ -40,11 +47,11 @@ const FULL_VERIFY_BYTES = 64 * 1024 * 1024;
 
 async function createFiles(disk: Disk, files: DataFiles, now: Date): Promise<Meta> {
   const hubId = (await readHubId(disk, files)) ?? (await writeHubId(disk, files));
-  if ((await disk.facts(files.entries)) === undefined) {
-    await writeNew(disk, files.entries, new Uint8Array(0));
+  if ((await disk.stat(files.entries)) === undefined) {
+    await writeNewFile(disk, files.entries, new Uint8Array(0));
     await disk.syncFolder(files.folder);
   }
-  const watermark = watermarkOf(emptyLog(hubId));
+  const watermark = toWatermark(emptyLogEnd(hubId));
   const created_at = now.toISOString();
   const meta: Meta = { format: DATA_FORMAT, hub_id: hubId, created_at, closed: true, watermark, gaps: [] };
   // Written last: a directory with meta.json is complete, and one without it has never been used.
@@ -54,9 +61,9 @@ async function createFiles(disk: Disk, files: DataFiles, now: Date): Promise<Met
 
 async function openMeta({ disk, now }: StoreOptions, files: DataFiles): Promise<MetaFile> {
   const found = await readMeta(disk, files);
-  const entries = await disk.facts(files.entries);
+  const entries = await disk.stat(files.entries);
   if (found === undefined) {
-    if (!(await holdsAnything(disk, files))) {
+    if (!(await hasData(disk, files))) {
       return { meta: await createFiles(disk, files, new Date(now())), edited: false };
     }
     const what = `${files.folder} has been in use (entries.jsonl has ${entries?.size ?? 0} bytes)`;
@@ -66,7 +73,7 @@ async function openMeta({ disk, now }: StoreOptions, files: DataFiles): Promise<
       files,
     );
   }
-  const fault = await identityFault(disk, files, found.meta);
+  const fault = await findIdentityMismatch(disk, files, found.meta);
   if (fault !== undefined) throw fault;
   if (entries === undefined) {
     const { sequence, length } = found.meta.watermark;
@@ -82,7 +89,7 @@ async function usableCheckpoint(
   files: DataFiles,
   { hub_id }: Meta,
 ): Promise<Checkpoint | undefined> {
-  const size = (await disk.facts(files.entries))?.size ?? 0;
+  const size = (await disk.stat(files.entries))?.size ?? 0;
   const checkpoint = size <= fullVerifyBytes ? undefined : await readCheckpoint(disk, files, hub_id);
   if (checkpoint === undefined || checkpoint.end.length > size) return undefined;
   const { lines, end } = checkpoint;
@@ -93,14 +100,14 @@ async function usableCheckpoint(
     readFully(file, block.offset, block.endOffset - block.offset),
   );
   const parts = splitLine(bytes, lines.offsetOf(lines.count - 1) - block.offset, bytes.length - 1);
-  const fits = crc32(bytes) === block.crc && typeof parts !== 'string' && digestText(bytes, parts) === end.digest;
+  const fits = crc32(bytes) === block.crc && typeof parts !== 'string' && readDigest(bytes, parts) === end.digest;
   return fits ? checkpoint : undefined;
 }
 
 /** A copied directory also brings back rights that were removed after the copy was made. */
 function copyNotice({ entries }: DataFiles, clients: ClientTable): string {
   return (
-    `${entries} is a copy, such as from a backup. These can connect: ${whoCanConnect(clients)}. People who were removed since the copy was made ` +
+    `${entries} is a copy, such as from a backup. These can connect: ${describeActiveClients(clients)}. People who were removed since the copy was made ` +
     'are back: remove them again (ctx hub remove <name>, ctx hub client revoke <id>). Also take back again what was taken back since. ' +
     '"ctx hub restore" does this by itself.'
   );
@@ -112,7 +119,7 @@ export async function openStore(options: StoreOptions): Promise<Store> {
   const { meta, edited } = await openMeta(options, files);
   await resumeRedaction(disk, files);
   const checkpoint = await usableCheckpoint(options, files, meta);
-  const { lines, ids, marks } = checkpoint ?? emptyTables();
+  const { lines, ids, marks } = checkpoint ?? createEmptyTables();
   const { file, end } = await recoverLog({
     disk,
     files,
@@ -123,8 +130,8 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     from: checkpoint?.end,
     onLines: (bytes, found) => {
       found.forEach((parts, i) => {
-        ids.add(keyAt(bytes, parts), lines.count + i);
-        if (typeAt(bytes, parts) === 'mark') marks.push(lines.count + i);
+        ids.add(readEntryKey(bytes, parts), lines.count + i);
+        if (readLineType(bytes, parts) === 'mark') marks.push(lines.count + i);
       });
       lines.append(
         bytes,
@@ -138,7 +145,7 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     }
     const clients = await openClients(disk, files, refuseClientEdits ? 'raft' : (meta.clients ?? 0), warn);
     // In a cluster the Raft log decides who may connect, so a copied folder does no harm.
-    const logInode = refuseClientEdits ? meta.log_inode : (await disk.facts(files.entries))?.inode;
+    const logInode = refuseClientEdits ? meta.log_inode : (await disk.stat(files.entries))?.inode;
     if (meta.log_inode !== undefined && meta.log_inode !== logInode) warn(copyNotice(files, clients));
     const log = new LogFile(file, files.entries, end.length);
     const tables = { lines, ids, marks };

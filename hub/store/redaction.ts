@@ -6,41 +6,53 @@
  */
 import path from 'node:path';
 import {
-  asciiAt,
+  readAscii,
   CONTENT_HASH_CHARS,
-  endOfString,
+  findStringEnd,
   LF,
   type LineParts,
-  nameAt,
+  readEntryName,
   SPACE,
 } from '../../core/protocol/log-line';
 import type { Mark } from '../../core/entry/entry';
 import type { DataFiles } from '../data-dir/data-directory';
 import type { Disk, DiskFile } from '../data-dir/disk';
-import { closeAfter, readFully, readWhole, removeIfThere, replaceWhole, writeFully } from '../data-dir/durable-file';
-import { stretchesIn } from './integrity/read-chunks';
-import { CONTENT, placesIn, readRedacting, type TextPlace } from './integrity/interrupted-writes';
-import { marksIn } from './log-reader';
+import {
+  closeAfter,
+  readFully,
+  readWholeFile,
+  removeIfExists,
+  replaceWholeFile,
+  writeFully,
+} from '../data-dir/durable-file';
+import { readFileChunks } from './integrity/read-chunks';
+import {
+  CONTENT_PREFIX,
+  filterValidLocations,
+  readPendingRedaction,
+  type TextLocation,
+} from './integrity/interrupted-writes';
+import { parseMarks } from './log-reader';
 
-export function placeOf(bytes: Uint8Array, parts: LineParts, offset: number): TextPlace {
+export function locateText(bytes: Uint8Array, parts: LineParts, offset: number): TextLocation {
   const { start, contentStart, contentEnd, contentHashStart } = parts;
   return {
-    ...nameAt(bytes, parts),
+    ...readEntryName(bytes, parts),
     offset: offset + contentStart - start,
     length: contentEnd - contentStart,
-    content_sha256: asciiAt(bytes, contentHashStart, contentHashStart + CONTENT_HASH_CHARS),
+    content_sha256: readAscii(bytes, contentHashStart, contentHashStart + CONTENT_HASH_CHARS),
   };
 }
 
 /** Records the places. This must be durable before a text in the log is changed. */
-export async function beginRedaction(disk: Disk, files: DataFiles, places: readonly TextPlace[]): Promise<void> {
-  const before = (await readRedacting(disk, files)) ?? [];
-  await replaceWhole(disk, files.redacting, Buffer.from(JSON.stringify([...before, ...places])));
-  await removeIfThere(disk, files.index);
+export async function beginRedaction(disk: Disk, files: DataFiles, places: readonly TextLocation[]): Promise<void> {
+  const before = (await readPendingRedaction(disk, files)) ?? [];
+  await replaceWholeFile(disk, files.redacting, Buffer.from(JSON.stringify([...before, ...places])));
+  await removeIfExists(disk, files.index);
   await disk.syncFolder(files.folder);
 }
 
-type Range = Pick<TextPlace, 'offset' | 'length'>;
+type Range = Pick<TextLocation, 'offset' | 'length'>;
 
 /** Blanks the texts. The caller has checked that each place holds its text, or is already half blank. */
 export async function blankTexts(log: DiskFile, places: readonly Range[]): Promise<void> {
@@ -49,29 +61,29 @@ export async function blankTexts(log: DiskFile, places: readonly Range[]): Promi
 }
 
 export async function endRedaction(disk: Disk, files: DataFiles): Promise<void> {
-  await removeIfThere(disk, files.redacting);
+  await removeIfExists(disk, files.redacting);
   await disk.syncFolder(files.folder);
 }
 
 /** Finishes what the last run began. Call it before anything else reads the log, because a text may be half blank. */
 export async function resumeRedaction(disk: Disk, files: DataFiles): Promise<void> {
-  const places = await readRedacting(disk, files);
-  if (places === undefined || (await disk.facts(files.entries)) === undefined) return;
-  await removeIfThere(disk, files.index);
+  const places = await readPendingRedaction(disk, files);
+  if (places === undefined || (await disk.stat(files.entries)) === undefined) return;
+  await removeIfExists(disk, files.index);
   await closeAfter(await disk.open(files.entries, 'update'), async (log) => {
-    const there = await placesIn(log, places);
+    const there = await filterValidLocations(log, places);
     await blankCopies(disk, files, there, ({ offset, length }) => readFully(log, offset, length));
     await blankTexts(log, there);
   });
 }
 
-export const takenBackBy = (marks: readonly Mark[]): readonly number[] =>
+export const getRedactedSequences = (marks: readonly Mark[]): readonly number[] =>
   marks.flatMap(({ kind, sequences = [] }) => (kind === 'redacted' ? sequences : []));
 
-export async function takenBackIn(disk: Disk, files: DataFiles): Promise<ReadonlySet<number>> {
+export async function readRedactedSequences(disk: Disk, files: DataFiles): Promise<ReadonlySet<number>> {
   const found = new Set<number>();
-  for await (const { bytes } of stretchesIn(disk, files.entries)) {
-    for (const sequence of takenBackBy(marksIn(bytes))) found.add(sequence);
+  for await (const { bytes } of readFileChunks(disk, files.entries)) {
+    for (const sequence of getRedactedSequences(parseMarks(bytes))) found.add(sequence);
   }
   return found;
 }
@@ -82,9 +94,9 @@ const AFTER_TEXT = Buffer.from('","content_sha256":"');
 export async function redactCopy(disk: Disk, to: DataFiles, taken: ReadonlySet<number>): Promise<void> {
   if (taken.size === 0) return;
   const places: Range[] = [];
-  for await (const { bytes, offset } of stretchesIn(disk, to.entries)) {
+  for await (const { bytes, offset } of readFileChunks(disk, to.entries)) {
     for (let start = 0, end = bytes.indexOf(LF); end !== -1; start = end + 1, end = bytes.indexOf(LF, start)) {
-      const text = bytes.indexOf(CONTENT, start) + CONTENT.length;
+      const text = bytes.indexOf(CONTENT_PREFIX, start) + CONTENT_PREFIX.length;
       // Quotes within a text are escaped, but the backslash may already be blank.
       const textEnd = bytes.indexOf(AFTER_TEXT, text);
       if (textEnd === -1 || textEnd > end) continue;
@@ -103,14 +115,14 @@ const DISCARDED = path.join('raft', 'discarded.jsonl');
 export async function blankCopies(
   disk: Disk,
   files: DataFiles,
-  places: readonly TextPlace[],
-  textAt: (place: TextPlace) => Promise<Uint8Array>,
+  places: readonly TextLocation[],
+  textAt: (place: TextLocation) => Promise<Uint8Array>,
 ): Promise<void> {
   const names = (await disk.list(files.folder)).filter((name) => COPIES.test(name));
-  let texts: readonly (readonly [TextPlace, Uint8Array])[] | undefined;
+  let texts: readonly (readonly [TextLocation, Uint8Array])[] | undefined;
   for (const name of [...names, DISCARDED]) {
     const copy = path.join(files.folder, name);
-    const bytes = await readWhole(disk, copy);
+    const bytes = await readWholeFile(disk, copy);
     if (bytes === undefined || bytes.length === 0) continue;
     texts ??= await Promise.all(places.map(async (place) => [place, await textAt(place)] as const));
     const found = texts.flatMap(([place, text]) => copiesIn(bytes, place, text));
@@ -119,23 +131,23 @@ export async function blankCopies(
 }
 
 /** Finds contents of lines with the same id, even if torn, and equal contents of lines whose id is damaged. */
-function copiesIn(bytes: Buffer, { id, origin }: TextPlace, text: Uint8Array): readonly Range[] {
+function copiesIn(bytes: Buffer, { id, origin }: TextLocation, text: Uint8Array): readonly Range[] {
   const found: Range[] = [];
   const named = Buffer.from(`{"id":"${id}",`);
   for (let at = bytes.indexOf(named); at !== -1; at = bytes.indexOf(named, at + 1)) {
     const newline = bytes.indexOf(LF, at);
     const lineEnd = newline === -1 ? bytes.length : newline;
-    const content = bytes.indexOf(CONTENT, at);
+    const content = bytes.indexOf(CONTENT_PREFIX, at);
     if (content === -1 || content >= lineEnd) continue;
-    const offset = content + CONTENT.length;
-    const close = endOfString(bytes.subarray(0, lineEnd), offset);
+    const offset = content + CONTENT_PREFIX.length;
+    const close = findStringEnd(bytes.subarray(0, lineEnd), offset);
     const rest = close === -1 ? '' : bytes.toString('utf8', close, lineEnd);
     const stated = /"origin":"([^"]*)"/.exec(rest)?.[1] ?? origin;
     if (stated === origin) found.push({ offset, length: (close === -1 ? lineEnd : close) - offset });
   }
-  const same = Buffer.concat([CONTENT, text, Buffer.from('"')]);
+  const same = Buffer.concat([CONTENT_PREFIX, text, Buffer.from('"')]);
   for (let at = bytes.indexOf(same); at !== -1; at = bytes.indexOf(same, at + same.length)) {
-    found.push({ offset: at + CONTENT.length, length: text.length });
+    found.push({ offset: at + CONTENT_PREFIX.length, length: text.length });
   }
   return found;
 }

@@ -3,21 +3,28 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { auditPath } from '../monitoring/audit-log';
-import { hubKeyOf } from '../network/tls-certificate';
+import { parseHubKey } from '../network/tls-certificate';
 import { readClients, writeClients } from '../data-dir/clients-file';
 import { type DataFiles, dataFiles, prepareDataDirectory, readHubId, writeHubId } from '../data-dir/data-directory';
 import type { Disk } from '../data-dir/disk';
 import { type Meta, writeMeta } from '../data-dir/meta-file';
-import { closeAfter, copyRange, createFile, readWhole, removeIfThere, replaceWhole } from '../data-dir/durable-file';
+import {
+  closeAfter,
+  copyRange,
+  createFile,
+  readWholeFile,
+  removeIfExists,
+  replaceWholeFile,
+} from '../data-dir/durable-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
-import { requireSound } from './integrity/diagnose';
+import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
-import { readHistory, rotatedFiles } from './replay/audit-history';
-import type { Redo } from './replay/redo';
+import { readAuditHistory, listRotatedFiles } from './replay/audit-history';
+import type { RedoItem } from './replay/redo';
 
 function auditFilesIn(folder: string): readonly string[] {
   const file = auditPath(folder);
-  return [...rotatedFiles(file), ...(fs.existsSync(file) ? [file] : [])];
+  return [...listRotatedFiles(file), ...(fs.existsSync(file) ? [file] : [])];
 }
 
 /** The latest time up to which the backup is known to include every access change. */
@@ -25,20 +32,20 @@ async function findBackupTime(folder: string, meta: Meta, { records, people }: C
   // A database backup has no client version. It reads the clients when it starts, and copies the audit log later.
   if (meta.clients === undefined) return meta.created_at;
   const times = [
-    (await readHistory(auditFilesIn(folder).slice(-1))).last,
+    (await readAuditHistory(auditFilesIn(folder).slice(-1))).last,
     ...records.map(({ created_at, revoked_at }) => revoked_at ?? created_at),
     ...people.flatMap(({ invitations }) => invitations.map(({ created_at, used }) => used?.at ?? created_at)),
   ];
   return times.sort().at(-1) ?? '';
 }
 
-const NEW_ADMIN_TOKEN: Redo = {
+const NEW_ADMIN_TOKEN: RedoItem = {
   code: 'admin_token',
   message:
     'Backups have no admin token. Unless the hub has a separate --secrets folder, its next start creates one: update scripts that use it.',
 };
 
-const REPLACED_KEY: Redo = {
+const REPLACED_KEY: RedoItem = {
   code: 'hub_key',
   message:
     'The hub key was replaced after the backup, so the old one was not restored. Copy the current hub.key into the data directory, or start the hub with --new-key.',
@@ -55,21 +62,22 @@ export async function planRestore(
   now: Date,
   onProgress?: (done: number, all: number) => void,
 ) {
-  const { meta, end } = await requireSound({ disk, folder: backup, onProgress }, 'Nothing was restored.');
+  const { meta, end } = await requireIntact({ disk, folder: backup, onProgress }, 'Nothing was restored.');
   const from = dataFiles(backup);
   const to = await prepareDataDirectory(disk, dataDir);
   const isSameHub = (await readHubId(disk, to)) === meta.hub_id;
-  if (!isSameHub && ((await disk.facts(to.entries))?.size ?? 0) > 0) {
+  if (!isSameHub && ((await disk.stat(to.entries))?.size ?? 0) > 0) {
     throw new HubError('config', `${dataDir} holds the entries of another hub. Name another --data-dir.`);
   }
   const clientsIn = async (file: string): Promise<ClientTable | undefined> => (await readClients(disk, file))?.table;
   const own = isSameHub ? ((await clientsIn(to.clients)) ?? (await clientsIn(to.knownClients))) : undefined;
-  const isNode = (await disk.facts(path.join(to.folder, 'raft'))) !== undefined;
+  const isNode = (await disk.stat(path.join(to.folder, 'raft'))) !== undefined;
   const inBackup = (await clientsIn(from.clients)) ?? NO_CLIENTS;
   const localFiles = auditFilesIn(to.folder);
-  const local = await readHistory(localFiles);
-  const otherFiles = auditFiles.flatMap((file) => [...rotatedFiles(file), file]);
-  const history = otherFiles.length === 0 ? local : await readHistory([...new Set([...localFiles, ...otherFiles])]);
+  const local = await readAuditHistory(localFiles);
+  const otherFiles = auditFiles.flatMap((file) => [...listRotatedFiles(file), file]);
+  const history =
+    otherFiles.length === 0 ? local : await readAuditHistory([...new Set([...localFiles, ...otherFiles])]);
   const localLines = new Set(local.lines.map((line) => JSON.stringify(line)));
   const access = restoreAccess({
     hubId: meta.hub_id,
@@ -82,11 +90,11 @@ export async function planRestore(
   });
 
   // Keep the hub's key, which may be newer than the backup's. A new data directory has a key that no client knows.
-  const keepsKey = isSameHub && (await disk.facts(to.hubKey)) !== undefined;
-  const key = keepsKey ? undefined : await readWhole(disk, from.hubKey);
+  const keepsKey = isSameHub && (await disk.stat(to.hubKey)) !== undefined;
+  const key = keepsKey ? undefined : await readWholeFile(disk, from.hubKey);
   // A replaced key may have leaked.
-  const isReplaced = key !== undefined && access.key !== undefined && hubKeyOf(key.toString()).trust !== access.key;
-  const hasAdminToken = (await disk.facts(to.adminToken)) !== undefined;
+  const isReplaced = key !== undefined && access.key !== undefined && parseHubKey(key.toString()).trust !== access.key;
+  const hasAdminToken = (await disk.stat(to.adminToken)) !== undefined;
   const source = history.last === '' ? 'the backup' : 'the backup and the audit log';
   return {
     from,
@@ -102,19 +110,19 @@ export async function planRestore(
 }
 
 /** @returns the folder with the replaced files, if there were any */
-export async function restore(disk: Disk, plan: RestorePlan, now: Date): Promise<string | undefined> {
+export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Promise<string | undefined> {
   const { from, to, meta, end, key, clients } = plan;
   const copy = `${to.entries}.restoring`;
-  await removeIfThere(disk, copy);
+  await removeIfExists(disk, copy);
   await closeAfter(await disk.open(from.entries, 'read'), (log) =>
     createFile(disk, copy, (target) => copyRange(log, 0, end.length, target, 0)),
   );
   const kept = await setAside(disk, to, now);
   await disk.rename(copy, to.entries);
   await writeHubId(disk, to, meta.hub_id);
-  if (key !== undefined) await replaceWhole(disk, to.hubKey, key);
+  if (key !== undefined) await replaceWholeFile(disk, to.hubKey, key);
   await writeClients(disk, to, clients);
-  const log_inode = (await disk.facts(to.entries))?.inode;
+  const log_inode = (await disk.stat(to.entries))?.inode;
   const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: clients.version };
   await writeMeta(disk, to, { ...meta, ...changes });
   return kept;
@@ -125,7 +133,7 @@ async function setAside(disk: Disk, files: DataFiles, now: Date): Promise<string
   const there: string[] = [];
   // meta.json goes first: without it, no hub starts on the remaining files.
   for (const file of [meta, entries, index, path.join(folder, 'raft')]) {
-    if ((await disk.facts(file)) !== undefined) there.push(file);
+    if ((await disk.stat(file)) !== undefined) there.push(file);
   }
   if (there.length === 0) return undefined;
   const target = path.join(folder, `before-restore-${now.toISOString().replaceAll(':', '-')}`);

@@ -1,21 +1,21 @@
 /** The hub's store while it runs: makes batches durable and reads the log. The engine makes one append at a time. */
 import type { Cursor } from '../../core/protocol/log-line';
-import { HubError, onFault } from '../../core/base/errors';
-import { refuseOverEdit, writeClients } from '../data-dir/clients-file';
+import { HubError, onHubError } from '../../core/base/errors';
+import { assertClientsNotEdited, writeClients } from '../data-dir/clients-file';
 import type { DataFiles } from '../data-dir/data-directory';
 import { type Disk, isDiskFull } from '../data-dir/disk';
 import { type Meta, type Watermark, writeMeta } from '../data-dir/meta-file';
-import type { Reserve } from '../data-dir/disk-reserve';
-import { removeIfThere, ReplaceError } from '../data-dir/durable-file';
+import type { DiskReserve } from '../data-dir/disk-reserve';
+import { removeIfExists, ReplaceError } from '../data-dir/durable-file';
 import type { ClientTable } from '../state/client-table';
 import { HubState } from '../state/hub-state';
-import { emptyLog, type LogEnd, watermarkOf } from './integrity/hash-chain';
-import { readRedacting } from './integrity/interrupted-writes';
-import { type Checkpoint, type Tables, writeCheckpoint } from './checkpoint';
+import { emptyLogEnd, type LogEnd, toWatermark } from './integrity/hash-chain';
+import { readPendingRedaction } from './integrity/interrupted-writes';
+import { type Checkpoint, type IndexTables, writeCheckpoint } from './checkpoint';
 import type { LogFile } from './log-file';
 import { LogRanges } from './log-ranges';
-import { joined, type LogLine, markIn } from './log-reader';
-import { beginRedaction, blankCopies, endRedaction, takenBackBy } from './redaction';
+import { concatLines, type LogLine, parseMark } from './log-reader';
+import { beginRedaction, blankCopies, endRedaction, getRedactedSequences } from './redaction';
 
 interface StoreParts {
   readonly disk: Disk;
@@ -24,13 +24,13 @@ interface StoreParts {
   /** Inode of the log's file; undefined if the disk has no inodes. */
   readonly logInode: number | undefined;
   readonly log: LogFile;
-  readonly tables: Tables;
+  readonly tables: IndexTables;
   readonly end: LogEnd;
   readonly clients: ClientTable;
   readonly warn: (message: string) => void;
   /** What the start did not read. */
   readonly checkpoint: Checkpoint | undefined;
-  readonly reserve: Reserve | undefined;
+  readonly reserve: DiskReserve | undefined;
 }
 
 const CHECKPOINT_EVERY_BYTES = 64 * 1024 * 1024;
@@ -51,7 +51,7 @@ export class Store extends LogRanges {
     this.files = files;
     this.hubId = meta.hub_id;
     this.meta = meta;
-    this.durableEnd = watermarkOf(parts.end);
+    this.durableEnd = toWatermark(parts.end);
     this.checkpointLength = checkpoint?.end.length ?? 0;
     this.initialClients = clients;
     this.verified = checkpoint && this.verifyAll();
@@ -69,7 +69,7 @@ export class Store extends LogRanges {
   async append(lines: readonly LogLine[], sync?: 'lazily'): Promise<void> {
     // From now on, the log need not end at the watermark.
     if (this.meta.closed && this.log.failure === undefined) await this.replaceMeta({ closed: false });
-    const batch = joined(lines);
+    const batch = concatLines(lines);
     await this.log.append(batch, sync);
     this.index(batch, lines);
     const last = lines.at(-1);
@@ -89,7 +89,7 @@ export class Store extends LogRanges {
     if (this.log.failure !== undefined) throw new HubError('store_failed', this.log.failure, { outcome: 'unknown' });
     await this.replacing('clients.json', async () => {
       const { reserve } = this.parts;
-      if (when === 'unless edited') await refuseOverEdit(this.parts.disk, this.files);
+      if (when === 'unless edited') await assertClientsNotEdited(this.parts.disk, this.files);
       const write = (): Promise<void> => writeClients(this.parts.disk, this.files, table);
       await write().catch(async (error: unknown) => {
         // Somebody may have to be shut out now, although the disk is full.
@@ -99,7 +99,7 @@ export class Store extends LogRanges {
     });
     if (when !== 'unless edited') return;
     // Only now: after a crash in between, the file is newer than this says, which is no fault.
-    await this.replaceMeta({ clients: table.version }).catch(onFault(() => undefined, 'disk_full'));
+    await this.replaceMeta({ clients: table.version }).catch(onHubError(() => undefined, 'disk_full'));
   }
 
   private async replacing(name: string, replace: () => Promise<void>): Promise<void> {
@@ -118,7 +118,7 @@ export class Store extends LogRanges {
   /** Notices a removed log even if nothing is written for a long time. */
   async checkStillThere(): Promise<void> {
     if (this.log.failure !== undefined) return;
-    await this.log.checkPlace().catch(onFault(({ message }) => this.warn(message)));
+    await this.log.checkPath().catch(onHubError(({ message }) => this.warn(message)));
   }
 
   /** Removes the position in the Raft log, because this directory has no such log or begins a new one. */
@@ -134,7 +134,7 @@ export class Store extends LogRanges {
   async writeWatermark(state: 'in use' | 'closed', raft: unknown = this.meta.raft): Promise<void> {
     const closed = state === 'closed';
     if (this.log.failure !== undefined) return;
-    await this.log.checkPlace();
+    await this.log.checkPath();
     await this.log.flush();
     const { meta, durableEnd: watermark } = this;
     const log_inode = this.parts.logInode;
@@ -143,7 +143,7 @@ export class Store extends LogRanges {
       await this.replaceMeta({ closed, watermark, log_inode, raft });
     }
     const grown = this.log.length - this.checkpointLength;
-    if (grown >= CHECKPOINT_EVERY_BYTES || (closed && grown > 0) || this.isDamaged) await this.writeCheckpoint();
+    if (grown >= CHECKPOINT_EVERY_BYTES || (closed && grown > 0) || this.isCorrupt) await this.writeCheckpoint();
   }
 
   /** Writes the cache. A failure is only a warning: the next start is slower. */
@@ -152,7 +152,7 @@ export class Store extends LogRanges {
     const { disk } = this.parts;
     try {
       // The next start must read a damaged log completely, to find and name the damage.
-      if (this.isDamaged) await removeIfThere(disk, files.index);
+      if (this.isCorrupt) await removeIfExists(disk, files.index);
       else {
         const end = { ...this.durableEnd, lines: tables.lines.count };
         await writeCheckpoint(disk, files, this.hubId, { ...tables, end });
@@ -186,14 +186,14 @@ export class Store extends LogRanges {
 
   /** Takes back texts that are marked but not yet blank, because the process was killed in between. */
   async redactMarked(): Promise<void> {
-    const texts = await this.textsOf(takenBackBy((await this.marks()).map(markIn)));
+    const texts = await this.textsOf(getRedactedSequences((await this.marks()).map(parseMark)));
     const left = texts.filter(({ isBlank }) => !isBlank).map(({ sequence }) => sequence);
     if (left.length > 0) await this.redact(left);
   }
 
   /** Whether texts are blank in the log, but the engine may still have copies. */
   async isRedacting(): Promise<boolean> {
-    return (await readRedacting(this.parts.disk, this.files)) !== undefined;
+    return (await readPendingRedaction(this.parts.disk, this.files)) !== undefined;
   }
 
   /** Call this when the engine has no copies left. @throws HubError like {@link redact} */
@@ -210,7 +210,7 @@ export class Store extends LogRanges {
   }
 
   async knows({ sequence, digest }: Cursor): Promise<boolean> {
-    if (sequence === 0) return digest === emptyLog(this.hubId).digest;
+    if (sequence === 0) return digest === emptyLogEnd(this.hubId).digest;
     if (sequence === this.durableEnd.sequence) return digest === this.durableEnd.digest;
     return (await this.digestAt(sequence)) === digest;
   }

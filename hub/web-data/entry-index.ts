@@ -4,67 +4,77 @@
  * with the full-text index that every machine has. Runs in its own thread, see worker-client.ts.
  */
 import type * as z from 'zod';
-import { mayRead, type Readable } from '../../core/protocol/read-access';
+import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { SEARCH_INPUT } from '../../core/agent/tool-definitions';
-import { entriesOf, listOf, NO_SUCH_ENTRY, NOTHING_FOUND, TELL_USER } from '../../core/agent/tool-results';
-import { ENTRY_TYPES, entryKey, type Flag, type StoredEntry, titleOf } from '../../core/entry/entry';
-import { HubError } from '../../core/base/errors';
-import { oneLine, visibleText } from '../../core/entry/untrusted-text';
-import type { Cursor } from '../../core/protocol/log-line';
-import type { Sqlite, Value } from '../../core/machine/database/sqlite';
-import { candidatesFor, entriesNamed, type FoundEntry } from '../../core/machine/cache-db/queries';
-import { readingIn, ReceivedEntries, writtenAt } from '../../core/machine/cache-db/entry-cache';
 import {
-  BEST,
+  formatFullEntries,
+  formatHitList,
+  NO_SUCH_ENTRY,
+  NOTHING_FOUND,
+  TELL_USER,
+} from '../../core/agent/tool-results';
+import { ENTRY_TYPES, entryKey, type Flag, type StoredEntry, getTitle } from '../../core/entry/entry';
+import { HubError } from '../../core/base/errors';
+import { toSingleLine, escapeInvisible } from '../../core/entry/untrusted-text';
+import type { Cursor } from '../../core/protocol/log-line';
+import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
+import {
+  selectSearchCandidates,
+  selectEntriesByReference,
+  type CachedEntry,
+} from '../../core/machine/cache-db/queries';
+import { selectSyncProgress, EntryCache, getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
+import {
+  MAX_SEARCH_RESULTS,
   type EntryLink,
   type EntryList,
-  type EntryQuestion,
+  type EntryQuery,
   type EntryRow,
   type Overview,
   type ProjectRow,
-  type WholeEntry,
+  type EntryDetail,
 } from '../../core/protocol/web-api';
-import { termFinder } from '../../core/search/query';
-import { type Hit, markedWords, parseQuestion, type Question, searchAmong } from '../../core/search/search';
-import { standingOf } from '../../core/entry/status';
-import { sortIntake } from '../../core/sync/validate-incoming';
-import { beginningOf, entryFields, passageOf } from './excerpts';
+import { createTermFinder } from '../../core/search/query';
+import { type Hit, highlightTerms, parseQuery, type Query, searchInMemory } from '../../core/search/search';
+import { getEntryStatus } from '../../core/entry/status';
+import { classifyIncoming } from '../../core/sync/validate-incoming';
+import { extractSummary, parseEntryFields, extractPassage } from './excerpts';
 import {
-  byTypeOrder,
+  sumByType,
   countEntries,
-  type Counted,
-  CURRENT,
-  entriesWhere,
-  INDEXES,
-  limitsOf,
-  linkTo,
-  newestEntries,
-  newestFor,
-  originOf,
-  overviewOf,
-  projectRows,
-  READABLE,
-  ROWS,
-  stateUpTo,
-  sumOf,
-  sums,
-  titledContent,
+  type EntryCount,
+  CURRENT_CONDITION,
+  selectEntriesWhere,
+  INDEX_STATEMENTS,
+  toLimitParams,
+  toEntryLink,
+  selectRecentEntries,
+  selectNewestVersion,
+  getOrigin,
+  buildOverview,
+  buildProjectRows,
+  READABLE_CONDITION,
+  OVERVIEW_ROWS,
+  computeStateKey,
+  sumEntryCounts,
+  sumByKey,
+  addReferenceTitles,
 } from './index-queries';
 
 const OTHERS = 3;
 
-type Limits = Omit<EntryQuestion, 'q'>;
+type Limits = Omit<EntryQuery, 'q'>;
 
-const isWithin = ({ type, origin, day }: Counted, limits: Limits): boolean =>
+const isWithin = ({ type, origin, day }: EntryCount, limits: Limits): boolean =>
   (limits.type ?? type) === type && (limits.project ?? origin) === origin && isWithinDays(day, limits);
 const isWithinDays = (day: string, { from = '', to = '9' }: Limits): boolean => day >= from && day <= to;
 
-const one = ({ origin, type }: StoredEntry): Counted => ({ origin, type, day: '', count: 1 });
+const one = ({ origin, type }: StoredEntry): EntryCount => ({ origin, type, day: '', count: 1 });
 
 /** What an agent asks for. */
 export type AgentSearch = Readonly<z.infer<z.ZodObject<typeof SEARCH_INPUT>>>;
 
-export interface AgentAnswer {
+export interface AgentResult {
   readonly text: string;
   /** Of the entries in the text. */
   readonly sequences: readonly number[];
@@ -76,17 +86,19 @@ const flagsOf = (sql: Sqlite, { origin, id }: StoredEntry): readonly Flag[] =>
     .map(({ flag }) => JSON.parse(String(flag)) as Flag);
 
 /** Somebody who may not read the newest version gets the one before it. */
-function newestId(sql: Sqlite, entry: StoredEntry, newest: string | undefined, reader: Readable): string | undefined {
-  return newest !== undefined && (reader.types === undefined || newestFor(sql, entry, reader)) ? newest : undefined;
+function newestId(sql: Sqlite, entry: StoredEntry, newest: string | undefined, reader: ReadFilter): string | undefined {
+  return newest !== undefined && (reader.types === undefined || selectNewestVersion(sql, entry, reader))
+    ? newest
+    : undefined;
 }
 
 /** Best first. */
 function search(
   sql: Sqlite,
-  question: Question,
-  reader: Readable,
+  question: Query,
+  reader: ReadFilter,
   limits: Limits,
-  limit = limits.after + BEST,
+  limit = limits.after + MAX_SEARCH_RESULTS,
 ): Hit<StoredEntry & { readonly superseded_by: string | undefined }>[] {
   const { type, project, from: since, to } = limits;
   // Every instant of that day comes before this.
@@ -94,58 +106,58 @@ function search(
   const types = ENTRY_TYPES.filter((each) => (type ?? each) === each && reader.types?.has(each) !== false);
   if (types.length === 0 || reader.origins?.size === 0) return [];
   const filter = { types, project, origins: reader.origins, since, until, limit };
-  const { found, others } = candidatesFor(sql, question, filter, { own: [], types });
+  const { found, others } = selectSearchCandidates(sql, question, filter, { own: [], types });
   const entries = found.flatMap(({ entry, newest, standing }) => {
-    const date = writtenAt(entry);
+    const date = getUtcTimestamp(entry);
     if (!isWithinDays(date.slice(0, 10), limits)) return [];
     return [{ ...entry, standing, date, superseded_by: newestId(sql, entry, newest, reader) }];
   });
-  return searchAmong(question, entries, filter, others).filter(({ entry }) => mayRead(reader, entry));
+  return searchInMemory(question, entries, filter, others).filter(({ entry }) => canRead(reader, entry));
 }
 
-function sorted(lines: Uint8Array): ReturnType<typeof sortIntake> {
+function sorted(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
   const text = Buffer.from(lines).toString('utf8');
   const parsed = text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as StoredEntry]));
-  return sortIntake(parsed, { origin: '', types: ENTRY_TYPES });
+  return classifyIncoming(parsed, { origin: '', types: ENTRY_TYPES });
 }
 
 /** What a reader means by a number or an id, perhaps with the project before it. */
-const entriesMeant = (sql: Sqlite, named: string, reader: Readable): readonly FoundEntry[] =>
-  entriesNamed(sql, { own: [], types: ENTRY_TYPES }, named).filter(
-    ({ entry }) => [entry.id, entryKey(entry), String(entry.sequence)].includes(named) && mayRead(reader, entry),
+const entriesMeant = (sql: Sqlite, named: string, reader: ReadFilter): readonly CachedEntry[] =>
+  selectEntriesByReference(sql, { own: [], types: ENTRY_TYPES }, named).filter(
+    ({ entry }) => [entry.id, entryKey(entry), String(entry.sequence)].includes(named) && canRead(reader, entry),
   );
 
-function forAgent<E extends StoredEntry>(sql: Sqlite, entry: E, reader: Readable) {
+function forAgent<E extends StoredEntry>(sql: Sqlite, entry: E, reader: ReadFilter) {
   const [flag] = flagsOf(sql, entry);
   const name = entriesMeant(sql, entry.id, reader).length > 1 ? entryKey(entry) : entry.id;
-  return { ...entry, name, title: titleOf(entry.content), date: writtenAt(entry), ...(flag && { flag }) };
+  return { ...entry, name, title: getTitle(entry.content), date: getUtcTimestamp(entry), ...(flag && { flag }) };
 }
 
-function rowFor(question: Question | undefined): (entry: StoredEntry) => EntryRow {
-  const [terms, termsIn] = [new Set(question?.terms), question && termFinder(question.terms)];
-  const marked = (text: string): readonly string[] => markedWords(text, terms);
+function rowFor(question: Query | undefined): (entry: StoredEntry) => EntryRow {
+  const [terms, termsIn] = [new Set(question?.terms), question && createTermFinder(question.terms)];
+  const marked = (text: string): readonly string[] => highlightTerms(text, terms);
   return (entry) => {
     const { origin, content } = entry;
-    const passage = termsIn === undefined ? beginningOf(content) : passageOf(content, termsIn, marked);
-    const link = linkTo(entry);
-    return { ...link, origin, standing: standingOf(entry), title: marked(link.title), passage: marked(passage) };
+    const passage = termsIn === undefined ? extractSummary(content) : extractPassage(content, termsIn, marked);
+    const link = toEntryLink(entry);
+    return { ...link, origin, standing: getEntryStatus(entry), title: marked(link.title), passage: marked(passage) };
   };
 }
 
 export class EntryIndex {
-  private readonly entries: ReceivedEntries;
+  private readonly entries: EntryCache;
   /** For each reader. To count all entries again for each new one would take longer than any search. */
-  private readonly counted = new Map<string, { last: number; state: string; counted: readonly Counted[] }>();
+  private readonly counted = new Map<string, { last: number; state: string; counted: readonly EntryCount[] }>();
 
   constructor(file: string) {
-    this.entries = new ReceivedEntries(file);
+    this.entries = new EntryCache(file);
   }
 
   /** @returns how far the log was read, and where the entries begin that are here */
   async open(): Promise<{ readonly cursor: Cursor | undefined; readonly first: number }> {
     const { cursor } = await this.entries.begin(undefined, false);
     const first = await this.entries.read((sql) => {
-      sql.exec(INDEXES);
+      sql.exec(INDEX_STATEMENTS);
       return sql.all('select min(sequence) first from entries')[0]?.['first'];
     });
     return { cursor, first: Number(first ?? (cursor?.sequence ?? 0) + 1) };
@@ -156,38 +168,38 @@ export class EntryIndex {
     await this.entries.remove();
     await this.open();
     const marks = sorted(lines).marks.filter(({ kind }) => kind !== 'shown');
-    await this.entries.take({ after: 0, entries: [], marks, cursor });
+    await this.entries.applyBatch({ after: 0, entries: [], marks, cursor });
   }
 
   /** Adds the next lines of the log. @returns `behind` when everything must be read again */
   take(after: number, cursor: Cursor, lines: Uint8Array): Promise<'taken' | 'behind'> {
     const { others: entries, marks } = sorted(lines);
-    return this.entries.take({ after, entries, marks, cursor });
+    return this.entries.applyBatch({ after, entries, marks, cursor });
   }
 
   fill(lines: Uint8Array): Promise<void> {
     return this.entries.fill(sorted(lines).others);
   }
 
-  list(wanted: EntryQuestion, reader: Readable): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
+  list(wanted: EntryQuery, reader: ReadFilter): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
     const { q, type, project, after } = wanted;
-    const question = parseQuestion(q);
+    const question = parseQuery(q);
     const isSearch = question.terms.length > 0 || question.phrases.length > 0;
     return this.read((sql) => {
       const all = this.count(sql, reader);
       const hits = (limits: Limits): readonly StoredEntry[] =>
         search(sql, question, reader, limits).map(({ entry }) => entry);
-      const countedOf = (limits: Limits): readonly Counted[] =>
+      const countedOf = (limits: Limits): readonly EntryCount[] =>
         isSearch ? hits(limits).map(one) : all.filter((each) => isWithin(each, limits));
       const found = isSearch ? hits(wanted) : undefined;
       const counted = found?.map(one) ?? countedOf(wanted);
-      const rows = found?.slice(after, after + ROWS) ?? newestEntries(sql, wanted, reader);
+      const rows = found?.slice(after, after + OVERVIEW_ROWS) ?? selectRecentEntries(sql, wanted, reader);
       const first = after === 0 ? rows[0] : undefined;
       return {
-        total: sumOf(counted),
-        all: sumOf(all),
-        types: byTypeOrder(type === undefined ? counted : countedOf({ ...wanted, type: undefined })),
-        projects: sums(project === undefined ? counted : countedOf({ ...wanted, project: undefined }), originOf),
+        total: sumEntryCounts(counted),
+        all: sumEntryCounts(all),
+        types: sumByType(type === undefined ? counted : countedOf({ ...wanted, type: undefined })),
+        projects: sumByKey(project === undefined ? counted : countedOf({ ...wanted, project: undefined }), getOrigin),
         rows: rows.map(rowFor(isSearch ? question : undefined)),
         first: first === undefined ? undefined : this.readWhole(sql, first, reader),
       };
@@ -195,68 +207,68 @@ export class EntryIndex {
   }
 
   /** @param entry one that the reader may read, as it is in the log */
-  entry(entry: StoredEntry, isHidden: boolean, reader: Readable): Promise<WholeEntry> {
+  entry(entry: StoredEntry, isHidden: boolean, reader: ReadFilter): Promise<EntryDetail> {
     return this.read((sql) => this.readWhole(sql, entry, reader, isHidden));
   }
 
-  projects(nowMs: number, reader: Readable): Promise<readonly Omit<ProjectRow, 'people'>[]> {
-    return this.read((sql) => projectRows(this.count(sql, reader), nowMs));
+  projects(nowMs: number, reader: ReadFilter): Promise<readonly Omit<ProjectRow, 'people'>[]> {
+    return this.read((sql) => buildProjectRows(this.count(sql, reader), nowMs));
   }
 
-  overview(nowMs: number, reader: Readable): Promise<Overview> {
-    return this.read((sql) => overviewOf(sql, this.count(sql, reader), nowMs, reader));
+  overview(nowMs: number, reader: ReadFilter): Promise<Overview> {
+    return this.read((sql) => buildOverview(sql, this.count(sql, reader), nowMs, reader));
   }
 
   /** The same text as from `ctx mcp`. */
-  find({ query, since: from, limit, ...limits }: AgentSearch, reader: Readable): Promise<AgentAnswer> {
+  find({ query, since: from, limit, ...limits }: AgentSearch, reader: ReadFilter): Promise<AgentResult> {
     return this.read((sql) => {
-      const found = search(sql, parseQuestion(query), reader, { ...limits, from, after: 0 }, limit);
+      const found = search(sql, parseQuery(query), reader, { ...limits, from, after: 0 }, limit);
       const hits = found.map(({ entry, line }) => ({ entry: forAgent(sql, entry, reader), line }));
-      const text = hits.length === 0 ? NOTHING_FOUND : listOf(hits, 'best first', TELL_USER);
+      const text = hits.length === 0 ? NOTHING_FOUND : formatHitList(hits, 'best first', TELL_USER);
       return { text, sequences: hits.map(({ entry }) => entry.sequence) };
     });
   }
 
   /** @param ids ids or numbers @throws HubError `bad_data` when the reader finds none of them */
-  whole(ids: readonly string[], reader: Readable): Promise<AgentAnswer> {
+  whole(ids: readonly string[], reader: ReadFilter): Promise<AgentResult> {
     return this.read((sql) => {
       const named = ids.map((id) => entriesMeant(sql, id, reader));
       const found = named.flat().map(({ entry, newest }) => {
-        const content = titledContent(sql, entry, reader);
+        const content = addReferenceTitles(sql, entry, reader);
         return { ...forAgent(sql, entry, reader), content, superseded_by: newestId(sql, entry, newest, reader) };
       });
       if (found.length === 0) throw new HubError('bad_data', NO_SUCH_ENTRY);
       const missing = ids.filter((_, at) => named[at]?.length === 0);
-      return { text: entriesOf(found, missing, TELL_USER), sequences: found.map(({ sequence }) => sequence) };
+      return { text: formatFullEntries(found, missing, TELL_USER), sequences: found.map(({ sequence }) => sequence) };
     });
   }
 
   private async read<T>(work: (sql: Sqlite) => T): Promise<T> {
-    const answer = await this.entries.read((sql) => readingIn(sql) && { found: work(sql) });
+    const answer = await this.entries.read((sql) => selectSyncProgress(sql) && { found: work(sql) });
     if (answer === undefined) throw new HubError('io_failed', 'The hub cannot write its index of the entries.');
     return answer.found;
   }
 
-  private count(sql: Sqlite, reader: Readable): readonly Counted[] {
-    const key = limitsOf(reader).join(' ');
+  private count(sql: Sqlite, reader: ReadFilter): readonly EntryCount[] {
+    const key = toLimitParams(reader).join(' ');
     const known = this.counted.get(key);
-    const kept = known?.state === stateUpTo(sql, known?.last ?? 0) ? known : undefined;
+    const kept = known?.state === computeStateKey(sql, known?.last ?? 0) ? known : undefined;
     const counted = (kept?.counted ?? []).concat(countEntries(sql, reader, kept?.last ?? 0));
-    const last = readingIn(sql)?.cursor?.sequence ?? 0;
-    this.counted.set(key, { last, state: stateUpTo(sql, last), counted });
+    const last = selectSyncProgress(sql)?.cursor?.sequence ?? 0;
+    this.counted.set(key, { last, state: computeStateKey(sql, last), counted });
     return counted;
   }
 
-  private readWhole(sql: Sqlite, entry: StoredEntry, reader: Readable, isHidden = false): WholeEntry {
+  private readWhole(sql: Sqlite, entry: StoredEntry, reader: ReadFilter, isHidden = false): EntryDetail {
     const { id, origin, client, timestamp, digest, sequence, supersedes, content } = entry;
-    const find = (which: string, value: Value): readonly EntryLink[] =>
-      entriesWhere(sql, reader, `origin = ? and ${which}`, origin, value).map(linkTo);
-    const newest = newestFor(sql, entry, reader);
+    const find = (which: string, value: SqlValue): readonly EntryLink[] =>
+      selectEntriesWhere(sql, reader, `origin = ? and ${which}`, origin, value).map(toEntryLink);
+    const newest = selectNewestVersion(sql, entry, reader);
     const flags = flagsOf(sql, entry).map(({ kind }) => kind);
-    const { status, fields } = entryFields(visibleText(titledContent(sql, entry, reader)));
+    const { status, fields } = parseEntryFields(escapeInvisible(addReferenceTitles(sql, entry, reader)));
     return {
-      ...linkTo(entry),
-      title: oneLine(titleOf(content)),
+      ...toEntryLink(entry),
+      title: toSingleLine(getTitle(content)),
       id,
       origin,
       client,
@@ -264,12 +276,12 @@ export class EntryIndex {
       digest,
       status,
       fields,
-      last: readingIn(sql)?.cursor?.sequence ?? sequence,
-      standing: standingOf(entry),
+      last: selectSyncProgress(sql)?.cursor?.sequence ?? sequence,
+      standing: getEntryStatus(entry),
       flags: [...(isHidden ? (['hidden'] as const) : []), ...flags],
-      replaces: supersedes === undefined ? undefined : find(`id = ? and ${READABLE}`, supersedes)[0],
-      replaced_by: newest && linkTo(newest),
-      others: find(`sequence < ? and ${CURRENT} order by sequence desc limit ${OTHERS}`, sequence),
+      replaces: supersedes === undefined ? undefined : find(`id = ? and ${READABLE_CONDITION}`, supersedes)[0],
+      replaced_by: newest && toEntryLink(newest),
+      others: find(`sequence < ? and ${CURRENT_CONDITION} order by sequence desc limit ${OTHERS}`, sequence),
     };
   }
 }

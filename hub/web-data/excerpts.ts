@@ -1,22 +1,22 @@
 /** The parts of an entry's text: its fields, and short plain passages for lists. Linear in the length of the text. */
 import { scanBlocks } from '../../core/markdown/blocks';
-import { fieldKey, fieldsIn } from '../../core/markdown/fields';
-import { titleOf } from '../../core/entry/entry';
-import { oneLine } from '../../core/entry/untrusted-text';
+import { fieldKey, findFields } from '../../core/markdown/fields';
+import { getTitle } from '../../core/entry/entry';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { EntryField } from '../../core/protocol/web-api';
 import type { TermFinder } from '../../core/search/query';
 
 /** Nothing of the text is left out, because people review here what agents read. */
-export function entryFields(content: string) {
-  const title = titleOf(content);
+export function parseEntryFields(content: string) {
+  const title = getTitle(content);
   // A long title is cut above the entry.
-  const start = oneLine(title).endsWith('…') ? 0 : title.length;
+  const start = toSingleLine(title).endsWith('…') ? 0 : title.length;
   const opaque = scanBlocks(content).filter(({ kind }) => kind === 'code' || kind === 'html');
-  const found = fieldsIn(content, { start, end: content.length }, opaque);
+  const found = findFields(content, { start, end: content.length }, opaque);
   const before = content.slice(start, found[0]?.span.start ?? content.length).trim();
   const named = found.map(({ name, value }) => ({ name, text: value }));
   const status = named.find(({ name }) => fieldKey(name) === 'status')?.text;
-  const shown = status === undefined ? undefined : oneLine(plainText(status), 40);
+  const shown = status === undefined ? undefined : toSingleLine(plainText(status), 40);
   const fields = [{ name: '', text: before }, ...named].filter(
     ({ name, text }) => name + text !== '' && (fieldKey(name) !== 'status' || text !== shown),
   );
@@ -44,18 +44,22 @@ const PASSAGE = 200;
 const LEAD = 30;
 
 /** Describes an entry in one line that does not repeat its title. */
-export function beginningOf(content: string): string {
-  const { fields } = entryFields(content.slice(0, BEGINNING));
+export function extractSummary(content: string): string {
+  const { fields } = parseEntryFields(content.slice(0, BEGINNING));
   const rank = ({ name }: EntryField): number =>
     (TELLING.indexOf(fieldKey(name)) + TELLING.length + 1) % (TELLING.length + 1);
-  const title = titleOf(content).toLowerCase();
+  const title = getTitle(content).toLowerCase();
   const texts = fields.toSorted((a, b) => rank(a) - rank(b)).map(({ text }) => plainText(text));
-  return oneLine(texts.find((text) => !text.toLowerCase().startsWith(title)) ?? '', PASSAGE);
+  return toSingleLine(texts.find((text) => !text.toLowerCase().startsWith(title)) ?? '', PASSAGE);
 }
 
 /** The passage below the title that has the most words of a query. @param marked splits a text at these words */
-export function passageOf(content: string, termsIn: TermFinder, marked: (text: string) => readonly string[]): string {
-  const text = plainText(content.slice(titleOf(content).length));
+export function extractPassage(
+  content: string,
+  termsIn: TermFinder,
+  marked: (text: string) => readonly string[],
+): string {
+  const text = plainText(content.slice(getTitle(content).length));
   let [best, most] = ['', 0];
   for (const line of text.split('\n')) {
     const { length } = termsIn(line);
@@ -63,5 +67,5 @@ export function passageOf(content: string, termsIn: TermFinder, marked: (text: s
   }
   const start = text.indexOf(best) + (marked(best)[0]?.length ?? 0);
   const from = start <= LEAD ? 0 : text.indexOf(' ', start - LEAD) + 1;
-  return `${from === 0 ? '' : '… '}${oneLine(text.slice(from), PASSAGE)}`;
+  return `${from === 0 ? '' : '… '}${toSingleLine(text.slice(from), PASSAGE)}`;
 }

@@ -2,14 +2,20 @@
  * The page's data about the hub itself: the state of its nodes, and one sample every few seconds for the last hour. The
  * number of samples is fixed and they are in memory, so looking at a hub costs it nothing.
  */
-import { type HubNode, type HubOverview, type PersonRow, SAMPLE_MS, SAMPLES } from '../../core/protocol/web-api';
+import {
+  type HubNode,
+  type HubOverview,
+  type PersonRow,
+  SAMPLE_INTERVAL_MS,
+  MAX_SAMPLES,
+} from '../../core/protocol/web-api';
 import type { PersonInfo } from '../../core/protocol/responses';
 import type { PeerRow } from '../cluster/member-status';
 
-export type NodeNow = Omit<HubNode, 'lane'>;
+export type NodeSample = Omit<HubNode, 'lane'>;
 
 interface Measures {
-  readonly nodes: () => Promise<readonly NodeNow[]>;
+  readonly nodes: () => Promise<readonly NodeSample[]>;
   readonly head: () => number;
   readonly listeners: () => number;
 }
@@ -26,9 +32,9 @@ function spread(times: readonly number[]): readonly [number, number] | null {
   return sorted.length === 0 ? null : [at(0.5), at(0.99)];
 }
 
-const withNext = <T>(series: readonly T[], next: T): readonly T[] => [...series, next].slice(-SAMPLES);
+const withNext = <T>(series: readonly T[], next: T): readonly T[] => [...series, next].slice(-MAX_SAMPLES);
 
-export class HubSamples {
+export class HubStats {
   /** By the name of the node, see {@link HubNode.lane}. */
   private lanes = new Map<string, string>();
   private series: Pick<HubOverview, 'publish' | 'shared' | 'listening'> = { publish: [], shared: [], listening: [] };
@@ -42,7 +48,7 @@ export class HubSamples {
     crash: (error: unknown) => void,
   ) {
     this.head = measures.head();
-    this.timer = setInterval(() => void this.take().catch(crash), SAMPLE_MS).unref();
+    this.timer = setInterval(() => void this.take().catch(crash), SAMPLE_INTERVAL_MS).unref();
   }
 
   /** Called after a publish succeeded or was refused, with the time that it took. */
@@ -73,8 +79,8 @@ export class HubSamples {
       shared: withNext(shared, head - this.head),
       listening: withNext(listening, this.measures.listeners()),
     };
-    const laneOf = ({ name, state }: NodeNow): string => (this.lanes.get(name) ?? '') + LETTERS[state];
-    this.lanes = new Map(nodes.map((node) => [node.name, laneOf(node).slice(-SAMPLES)]));
+    const laneOf = ({ name, state }: NodeSample): string => (this.lanes.get(name) ?? '') + LETTERS[state];
+    this.lanes = new Map(nodes.map((node) => [node.name, laneOf(node).slice(-MAX_SAMPLES)]));
     this.times = [];
     this.head = head;
     this.takenAt = Date.now();
@@ -85,7 +91,7 @@ export class HubSamples {
 const BEHIND = 16;
 
 /** The nodes of a cluster, as `ctx hub peer list` shows them. */
-export function nodesIn(rows: readonly PeerRow[]): readonly NodeNow[] {
+export function toNodeSamples(rows: readonly PeerRow[]): readonly NodeSample[] {
   const hosts = rows.map(({ address }) => address.replace(/:\d+$/, ''));
   const areUnique = new Set(hosts).size === hosts.length;
   return rows.map(({ address, reachable, role, lag = 0, free_bytes, sync_ms, round_trip_ms, why }, at) => {
@@ -103,7 +109,10 @@ export function nodesIn(rows: readonly PeerRow[]): readonly NodeNow[] {
 }
 
 /** Everybody who shares or reads: first those who have not joined yet, then those seen last. */
-export function peopleOf(people: readonly PersonInfo[], isInvited: (name: string) => boolean): readonly PersonRow[] {
+export function toPersonRows(
+  people: readonly PersonInfo[],
+  isInvited: (name: string) => boolean,
+): readonly PersonRow[] {
   const rows = people.flatMap(({ name, role, projects, last_seen, machines, open_invitations, removed_at }) => {
     if (removed_at !== undefined) return [];
     const invited = machines.length > 0 ? undefined : open_invitations.at(-1);

@@ -1,13 +1,13 @@
 /** What a reader of the page gets from the index: no older versions, and nothing that they may not read. */
-import type { Readable } from '../../core/protocol/read-access';
-import { noteIn } from '../../core/markdown/metadata-fields';
-import { ENTRY_TYPES, type EntryType, type Flag, type StoredEntry, titleOf } from '../../core/entry/entry';
-import { oneLine, plainTitle } from '../../core/entry/untrusted-text';
-import type { Sqlite, Value } from '../../core/machine/database/sqlite';
-import { entryIn, writtenAt } from '../../core/machine/cache-db/entry-cache';
+import type { ReadFilter } from '../../core/protocol/read-access';
+import { getMetadataField } from '../../core/markdown/metadata-fields';
+import { ENTRY_TYPES, type EntryType, type Flag, type StoredEntry, getTitle } from '../../core/entry/entry';
+import { toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
+import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
+import { parseStoredEntry, getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
 import {
   type EntryLink,
-  type EntryQuestion,
+  type EntryQuery,
   type Overview,
   OVERVIEW_WEEKS,
   type OverviewRow,
@@ -15,46 +15,51 @@ import {
   type ProjectRow,
 } from '../../core/protocol/web-api';
 import { DAY_MS } from '../../core/base/units';
-import { findingsOf } from '../../core/review/findings';
+import { computeFindings } from '../../core/review/findings';
 import { withTitles } from '../../core/review/references';
-import { standingOf } from '../../core/entry/status';
+import { getEntryStatus } from '../../core/entry/status';
 import { groupBy } from '../../core/base/group-by';
 
 /** They have all that lists and counts need, so that these read no texts. */
-export const INDEXES = `
+export const INDEX_STATEMENTS = `
   create index if not exists by_time on entries (written, sequence, type, origin, newest);
   create index if not exists by_kind on entries (origin, type, written, newest);`;
 
-/** Every query begins with this, and its values with {@link limitsOf}. */
+/** Every query begins with this, and its values with {@link toLimitParams}. */
 const FOR_READER = 'with recursive reader (types, origins) as (values (?, ?))';
 const among = (column: string, limit: 'types' | 'origins'): string =>
   `((select ${limit} from reader) is null or ${column} in (select value from json_each((select ${limit} from reader))))`;
-export const READABLE = `${among('type', 'types')} and ${among('origin', 'origins')}`;
+export const READABLE_CONDITION = `${among('type', 'types')} and ${among('origin', 'origins')}`;
 /** Somebody who may not read the newest version gets the one before it. */
-export const CURRENT = `${READABLE} and (newest is null or ((select types from reader) is not null and not exists (
+export const CURRENT_CONDITION = `${READABLE_CONDITION} and (newest is null or ((select types from reader) is not null and not exists (
   select 1 from entries later where later.origin = entries.origin and later.supersedes = entries.id
   and later.sequence > entries.sequence and ${among('later.type', 'types')})))`;
 
-const jsonOf = (names: ReadonlySet<string> | undefined): Value =>
+const jsonOf = (names: ReadonlySet<string> | undefined): SqlValue =>
   names === undefined ? null : JSON.stringify([...names]);
-export const limitsOf = ({ types, origins }: Readable): readonly [types: Value, origins: Value] => [
+export const toLimitParams = ({ types, origins }: ReadFilter): readonly [types: SqlValue, origins: SqlValue] => [
   jsonOf(types),
   jsonOf(origins),
 ];
 
 /** @param rest of the query, after `where` */
-export const entriesWhere = (sql: Sqlite, reader: Readable, rest: string, ...values: readonly Value[]): StoredEntry[] =>
+export const selectEntriesWhere = (
+  sql: Sqlite,
+  reader: ReadFilter,
+  rest: string,
+  ...values: readonly SqlValue[]
+): StoredEntry[] =>
   sql
-    .all(`${FOR_READER} select line from entries where ${rest}`, ...limitsOf(reader), ...values)
-    .map(({ line }) => entryIn(line));
+    .all(`${FOR_READER} select line from entries where ${rest}`, ...toLimitParams(reader), ...values)
+    .map(({ line }) => parseStoredEntry(line));
 
-export function linkTo(entry: StoredEntry): EntryLink {
+export function toEntryLink(entry: StoredEntry): EntryLink {
   const { sequence, type, content, received_at } = entry;
-  return { sequence, type, received_at, written_at: writtenAt(entry), title: plainTitle(titleOf(content)) };
+  return { sequence, type, received_at, written_at: getUtcTimestamp(entry), title: toPlainTitle(getTitle(content)) };
 }
 
 /** Entries of one project, type and day. */
-export interface Counted {
+export interface EntryCount {
   readonly origin: string;
   readonly type: EntryType;
   /** `YYYY-MM-DD` */
@@ -63,69 +68,70 @@ export interface Counted {
 }
 
 /** @param after a sequence; only later entries are counted */
-export function countEntries(sql: Sqlite, reader: Readable, after: number): readonly Counted[] {
+export function countEntries(sql: Sqlite, reader: ReadFilter, after: number): readonly EntryCount[] {
   const text = `${FOR_READER} select origin, type, substr(written, 1, 10) day, count(*) count
     from entries ${after === 0 ? 'indexed by by_kind' : 'not indexed'}
-    where ${CURRENT} and sequence > ? group by origin, type, day`;
-  return sql.all(text, ...limitsOf(reader), after) as unknown as readonly Counted[];
+    where ${CURRENT_CONDITION} and sequence > ? group by origin, type, day`;
+  return sql.all(text, ...toLimitParams(reader), after) as unknown as readonly EntryCount[];
 }
 
 /** Changes when an entry up to that sequence is added, removed or replaced, but not when later ones are only added. */
-export function stateUpTo(sql: Sqlite, sequence: number): string {
+export function computeStateKey(sql: Sqlite, sequence: number): string {
   const text = `select (select value ->> 'epoch' from state) epoch, (select min(sequence) from entries) first,
     (select entries from totals) - (select count(*) from entries where sequence > ?) entries,
     (select count(*) from entries indexed by replaced where newest is not null) replaced`;
   return JSON.stringify(sql.all(text, sequence));
 }
 
-export const originOf = ({ origin }: Counted): string => origin;
-export const sumOf = (counted: readonly Counted[]): number => counted.reduce((sum, { count }) => sum + count, 0);
+export const getOrigin = ({ origin }: EntryCount): string => origin;
+export const sumEntryCounts = (counted: readonly EntryCount[]): number =>
+  counted.reduce((sum, { count }) => sum + count, 0);
 
 /** Adds up, largest first. */
-export function sums<K extends string>(
-  counted: readonly Counted[],
-  keyOf: (each: Counted) => K,
+export function sumByKey<K extends string>(
+  counted: readonly EntryCount[],
+  keyOf: (each: EntryCount) => K,
 ): (readonly [K, number])[] {
   const found = new Map<K, number>();
   for (const each of counted) found.set(keyOf(each), (found.get(keyOf(each)) ?? 0) + each.count);
   return [...found].sort(([a, most], [b, more]) => more - most || (a < b ? -1 : 1));
 }
 
-export const byTypeOrder = (counted: readonly Counted[]): (readonly [EntryType, number])[] =>
-  sums(counted, ({ type }) => type).sort(([a], [b]) => ENTRY_TYPES.indexOf(a) - ENTRY_TYPES.indexOf(b));
+export const sumByType = (counted: readonly EntryCount[]): (readonly [EntryType, number])[] =>
+  sumByKey(counted, ({ type }) => type).sort(([a], [b]) => ENTRY_TYPES.indexOf(a) - ENTRY_TYPES.indexOf(b));
 
-export const ROWS = 24;
+export const OVERVIEW_ROWS = 24;
 
-/** The last {@link ROWS} that were written; the newest first. */
-export function newestEntries(sql: Sqlite, limits: Omit<EntryQuestion, 'q'>, reader: Readable): StoredEntry[] {
+/** The last {@link OVERVIEW_ROWS} that were written; the newest first. */
+export function selectRecentEntries(sql: Sqlite, limits: Omit<EntryQuery, 'q'>, reader: ReadFilter): StoredEntry[] {
   const { type = null, project = null, from = '', to = '9', after } = limits;
   const order = 'order by written desc, sequence desc';
-  const wanted = `select sequence from entries indexed by by_time where ${CURRENT} and written between ? and ? || 'U'
-    and type = coalesce(?, type) and origin = coalesce(?, origin) ${order} limit ${ROWS} offset ?`;
-  return entriesWhere(sql, reader, `sequence in (${wanted}) ${order}`, from, to, type, project, after);
+  const wanted = `select sequence from entries indexed by by_time where ${CURRENT_CONDITION} and written between ? and ? || 'U'
+    and type = coalesce(?, type) and origin = coalesce(?, origin) ${order} limit ${OVERVIEW_ROWS} offset ?`;
+  return selectEntriesWhere(sql, reader, `sequence in (${wanted}) ${order}`, from, to, type, project, after);
 }
 
 /** The newest version that the reader gets. @returns `undefined` when it is the entry itself */
-export function newestFor(
+export function selectNewestVersion(
   sql: Sqlite,
   { id, origin, sequence }: StoredEntry,
-  reader: Readable,
+  reader: ReadFilter,
 ): StoredEntry | undefined {
   const [newest] = sql.all(
     `${FOR_READER}, version (id, sequence) as (values (?, ?) union
        select entries.id, entries.sequence from version join entries on origin = ? and supersedes = version.id
-       where entries.sequence > version.sequence and ${READABLE})
+       where entries.sequence > version.sequence and ${READABLE_CONDITION})
      select line from version join entries using (sequence) where sequence > ? order by sequence desc limit 1`,
-    ...[...limitsOf(reader), id, sequence, origin, sequence],
+    ...[...toLimitParams(reader), id, sequence, origin, sequence],
   );
-  return newest && entryIn(newest['line']);
+  return newest && parseStoredEntry(newest['line']);
 }
 
 /* All entries together, by project and by week. */
 
 const DECIDED = 5;
 /** Of the flagged entries, and of the oldest tasks. */
-const MOST_LOOKED_AT = 200;
+const MAX_SCANNED = 200;
 
 const WEEK_MS = 7 * DAY_MS;
 /** Weeks begin on Monday, and 1970 began on a Thursday. */
@@ -134,20 +140,20 @@ const weekOf = (ms: number): number => Math.floor((ms + WEEK_START_MS) / WEEK_MS
 const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 /** Those that wrote last come first. */
-export function projectRows(counted: readonly Counted[], nowMs: number): readonly Omit<ProjectRow, 'people'>[] {
-  const rows = [...groupBy(counted, originOf)].map(([project, entries]) => {
+export function buildProjectRows(counted: readonly EntryCount[], nowMs: number): readonly Omit<ProjectRow, 'people'>[] {
+  const rows = [...groupBy(counted, getOrigin)].map(([project, entries]) => {
     const weeks = new Array<number>(PROJECT_WEEKS).fill(0);
     for (const { day, count } of entries) {
       const at = PROJECT_WEEKS - 1 - weekOf(nowMs) + weekOf(Date.parse(day));
       if (at >= 0) weeks[at] = (weeks[at] ?? 0) + count;
     }
     const last_at = entries.reduce((last, { day }) => (day > last ? day : last), '');
-    return { project, weeks, total: sumOf(entries), last_at, types: byTypeOrder(entries) };
+    return { project, weeks, total: sumEntryCounts(entries), last_at, types: sumByType(entries) };
   });
   return rows.sort((a, b) => (a.last_at < b.last_at ? 1 : -1));
 }
 
-export function overviewOf(sql: Sqlite, all: readonly Counted[], nowMs: number, reader: Readable): Overview {
+export function buildOverview(sql: Sqlite, all: readonly EntryCount[], nowMs: number, reader: ReadFilter): Overview {
   const first = weekOf(nowMs) - OVERVIEW_WEEKS + 1;
   const weeks = Array.from({ length: OVERVIEW_WEEKS }, (_, at) => ({
     day: dayOf((first + at) * WEEK_MS - WEEK_START_MS),
@@ -161,53 +167,59 @@ export function overviewOf(sql: Sqlite, all: readonly Counted[], nowMs: number, 
   }
   const look = toLookAt(sql, nowMs, reader);
   const decided = (['decision', 'convention'] as const)
-    .flatMap((type) => newestEntries(sql, { type, after: 0 }, reader))
-    .filter((entry) => standingOf(entry) === 'holds' && !look.some(({ sequence }) => sequence === entry.sequence))
-    .sort((a, b) => (writtenAt(a) < writtenAt(b) ? 1 : -1))
+    .flatMap((type) => selectRecentEntries(sql, { type, after: 0 }, reader))
+    .filter((entry) => getEntryStatus(entry) === 'holds' && !look.some(({ sequence }) => sequence === entry.sequence))
+    .sort((a, b) => (getUtcTimestamp(a) < getUtcTimestamp(b) ? 1 : -1))
     .slice(0, DECIDED)
-    .map((entry) => ({ ...linkTo(entry), origin: entry.origin, note: replacedBy(sql, entry, reader) }));
-  return { projects: new Set(counted.map(originOf)).size, weeks, decided, look };
+    .map((entry) => ({ ...toEntryLink(entry), origin: entry.origin, note: replacedBy(sql, entry, reader) }));
+  return { projects: new Set(counted.map(getOrigin)).size, weeks, decided, look };
 }
 
 /** The content for display, with the titles of the referenced entries that the reader may see. */
-export const titledContent = (sql: Sqlite, entry: StoredEntry, reader: Readable): string =>
+export const addReferenceTitles = (sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string =>
   withTitles(entry.content, ({ origin = entry.origin, id }) => {
-    const [found] = entriesWhere(sql, reader, `+origin = ? and id = ? and ${READABLE}`, origin, id);
-    return found && titleOf((newestFor(sql, found, reader) ?? found).content);
+    const [found] = selectEntriesWhere(sql, reader, `+origin = ? and id = ? and ${READABLE_CONDITION}`, origin, id);
+    return found && getTitle((selectNewestVersion(sql, found, reader) ?? found).content);
   });
 
 /** The title of what an entry replaced. A new version with the same title says nothing new. */
-function replacedBy(sql: Sqlite, entry: StoredEntry, reader: Readable): string | undefined {
+function replacedBy(sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string | undefined {
   const { origin, supersedes, content } = entry;
-  const named = noteIn(titledContent(sql, entry, reader), 'replaces')?.replace(/(?:^| )\([^()]*\)$/, '');
-  const wanted = `origin = ? and id = ? and ${READABLE}`;
-  const [older] = supersedes === undefined ? [] : entriesWhere(sql, reader, wanted, origin, supersedes);
-  const title = named ?? (older === undefined ? '' : titleOf(older.content));
-  return title === '' || title === titleOf(content) ? undefined : `replaces “${oneLine(title)}”`;
+  const named = getMetadataField(addReferenceTitles(sql, entry, reader), 'replaces')?.replace(/(?:^| )\([^()]*\)$/, '');
+  const wanted = `origin = ? and id = ? and ${READABLE_CONDITION}`;
+  const [older] = supersedes === undefined ? [] : selectEntriesWhere(sql, reader, wanted, origin, supersedes);
+  const title = named ?? (older === undefined ? '' : getTitle(older.content));
+  return title === '' || title === getTitle(content) ? undefined : `replaces “${toSingleLine(title)}”`;
 }
 
 /** By the rules of `ctx review`, as far as they need no files of the project. */
-function toLookAt(sql: Sqlite, nowMs: number, reader: Readable): readonly OverviewRow[] {
+function toLookAt(sql: Sqlite, nowMs: number, reader: ReadFilter): readonly OverviewRow[] {
   const flagged = `${FOR_READER} select line, flag from flags cross join entries using (origin, id)
-    where ${CURRENT} limit ${MOST_LOOKED_AT}`;
-  const tasks = `type = 'task' and ${CURRENT} order by written limit ${MOST_LOOKED_AT}`;
+    where ${CURRENT_CONDITION} limit ${MAX_SCANNED}`;
+  const tasks = `type = 'task' and ${CURRENT_CONDITION} order by written limit ${MAX_SCANNED}`;
   const known = new Map<number, StoredEntry & { readonly title: string; readonly flag?: Flag }>();
-  for (const entry of entriesWhere(sql, reader, tasks)) {
-    known.set(entry.sequence, { ...entry, title: titleOf(entry.content) });
+  for (const entry of selectEntriesWhere(sql, reader, tasks)) {
+    known.set(entry.sequence, { ...entry, title: getTitle(entry.content) });
   }
-  for (const { line, flag } of sql.all(flagged, ...limitsOf(reader))) {
-    const entry = entryIn(line);
-    known.set(entry.sequence, { ...entry, title: titleOf(entry.content), flag: JSON.parse(String(flag)) as Flag });
+  for (const { line, flag } of sql.all(flagged, ...toLimitParams(reader))) {
+    const entry = parseStoredEntry(line);
+    known.set(entry.sequence, { ...entry, title: getTitle(entry.content), flag: JSON.parse(String(flag)) as Flag });
   }
-  const found = findingsOf([...known.values()], {
+  const found = computeFindings([...known.values()], {
     history: undefined,
     since: (entry) => {
-      const [day = ''] = [writtenAt(entry), noteIn(entry.content, 'confirmed') ?? ''].toSorted().toReversed();
+      const [day = ''] = [getUtcTimestamp(entry), getMetadataField(entry.content, 'confirmed') ?? '']
+        .toSorted()
+        .toReversed();
       return Date.parse(`${day.slice(0, 10)}T23:59:59`);
     },
     replacedBy: () => [],
     isUnsent: () => false,
     now: new Date(nowMs),
   });
-  return found.map(({ entry, why }) => ({ ...linkTo(entry), origin: entry.origin, note: why[0]?.replace(/\.$/, '') }));
+  return found.map(({ entry, why }) => ({
+    ...toEntryLink(entry),
+    origin: entry.origin,
+    note: why[0]?.replace(/\.$/, ''),
+  }));
 }

@@ -6,32 +6,32 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { mayRead, type Readable } from '../../core/protocol/read-access';
+import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { StoredEntry } from '../../core/entry/entry';
-import { HubError, onFault } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
-import type { EntryList, EntryQuestion, Overview, ProjectRow, WholeEntry } from '../../core/protocol/web-api';
-import { isShown } from '../../core/sync/validate-incoming';
-import type { Fault } from '../monitoring/alerts';
-import { freeBytes } from '../data-dir/disk';
-import { joined, type LogLine, type LogReader } from '../store/log-reader';
+import type { EntryList, EntryQuery, Overview, ProjectRow, EntryDetail } from '../../core/protocol/web-api';
+import { isValidEntry } from '../../core/sync/validate-incoming';
+import type { AlertCause } from '../monitoring/alerts';
+import { readFreeBytes } from '../data-dir/disk';
+import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentSearch } from './entry-index';
-import { IndexThread } from './worker-client';
+import { IndexWorker } from './worker-client';
 
 /** A question that arrives meanwhile waits for this much. */
 const PAGE_BYTES = 256 * 1024;
 const SLICE = 200;
 /** A message for each new entry would slow down those who publish. */
-const MOST_FRESH = 256;
+const MAX_FRESH = 256;
 /** After that, the answer lacks the newest entries, and says so. */
-const MOST_WAIT_MS = 2_000;
+const MAX_WAIT_MS = 2_000;
 const FREE_BYTES = 128 * 1024 * 1024;
 const IDLE_MS = 10 * 60_000;
 /** How often a failed index is tried again, so that its alert clears even if no user has the web UI open. */
 const RETRY_MS = 30_000;
 const STILL_READING = 'The hub still reads its entries, so some are missing. Ask again in a minute.';
 
-export interface PageReader extends Readable {
+export interface WebReader extends ReadFilter {
   /** Operators can open hidden entries by their number, to show them again. */
   readonly isOperator: boolean;
 }
@@ -44,11 +44,11 @@ interface IndexParts {
   /** The page shows less than it should; the hub goes on. */
   readonly warn: (error: unknown) => void;
   /** Raises the health alert for an unusable index, or clears it. */
-  readonly report: (fault: Fault | undefined) => void;
+  readonly report: (fault: AlertCause | undefined) => void;
 }
 
-export class PageIndex {
-  private readonly thread: IndexThread;
+export class IndexService {
+  private readonly thread: IndexWorker;
   /** How far the index has read the log; undefined = not known yet. */
   private cursor: Cursor | undefined;
   /** Entries before this sequence are not in the index yet. */
@@ -66,14 +66,14 @@ export class PageIndex {
 
   constructor(private readonly parts: IndexParts) {
     const { file, log, warn } = parts;
-    this.thread = new IndexThread(file, (error) => {
+    this.thread = new IndexWorker(file, (error) => {
       this.cursor = undefined;
       warn(error);
     });
     this.idle = setInterval(() => void this.rest(), IDLE_MS).unref();
     this.unsubscribe = log.onCommit((lines) => {
       const behind = log.head().sequence - (this.cursor?.sequence ?? 0);
-      const isDue = this.thread.isRunning && behind >= MOST_FRESH;
+      const isDue = this.thread.isRunning && behind >= MAX_FRESH;
       // A text that was taken back must not stay in the file.
       if (isDue || (lines.some(({ type }) => type === 'mark') && fs.existsSync(file))) void this.read();
     });
@@ -81,7 +81,7 @@ export class PageIndex {
     if (fs.existsSync(file)) void this.read();
   }
 
-  async list(question: EntryQuestion, reader: Readable): Promise<EntryList> {
+  async list(question: EntryQuery, reader: ReadFilter): Promise<EntryList> {
     const found = await this.answer(() => this.thread.call('list', question, reader));
     const { log, hidden } = this.parts;
     const incomplete = this.first > 1 || (this.cursor?.sequence ?? 0) < log.head().sequence;
@@ -91,27 +91,27 @@ export class PageIndex {
   }
 
   /** @returns `undefined` when there is none that this reader may read */
-  async entry(sequence: number, reader: PageReader): Promise<WholeEntry | undefined> {
+  async entry(sequence: number, reader: WebReader): Promise<EntryDetail | undefined> {
     const { log, hidden } = this.parts;
     const isHidden = hidden.has(sequence);
     if (sequence < 1 || sequence > log.head().sequence || (isHidden && !reader.isOperator)) return undefined;
     const [stored] = await log.readAfter(sequence - 1, 1);
     if (stored?.sequence !== sequence) return undefined;
     const entry = JSON.parse(Buffer.from(stored.bytes).toString('utf8')) as StoredEntry;
-    if (!isShown(entry) || !mayRead(reader, entry)) return undefined;
+    if (!isValidEntry(entry) || !canRead(reader, entry)) return undefined;
     return this.answer(() => this.thread.call('entry', entry, isHidden, reader));
   }
 
-  projects(reader: Readable): Promise<readonly Omit<ProjectRow, 'people'>[]> {
+  projects(reader: ReadFilter): Promise<readonly Omit<ProjectRow, 'people'>[]> {
     return this.answer(() => this.thread.call('projects', Date.now(), reader));
   }
 
-  overview(reader: Readable): Promise<Overview> {
+  overview(reader: ReadFilter): Promise<Overview> {
     return this.answer(() => this.thread.call('overview', Date.now(), reader));
   }
 
   /** @throws HubError see {@link EntryIndex.whole} */
-  async agentAnswer(asked: AgentSearch | readonly string[], reader: Readable): Promise<string> {
+  async queryForAgent(asked: AgentSearch | readonly string[], reader: ReadFilter): Promise<string> {
     const { text, sequences } = await this.answer(() =>
       'query' in asked ? this.thread.call('find', asked, reader) : this.thread.call('whole', asked, reader),
     );
@@ -136,7 +136,7 @@ export class PageIndex {
       this.cursor = undefined;
       return this.follow().then(ask);
     };
-    return this.follow().then(ask).catch(onFault(again, 'io_failed'));
+    return this.follow().then(ask).catch(onHubError(again, 'io_failed'));
   }
 
   private async follow(): Promise<void> {
@@ -145,7 +145,7 @@ export class PageIndex {
     this.idle.refresh();
     const read = this.read();
     const enough = isFirst ? read.then(() => this.filling) : read;
-    await Promise.race([enough, delay(MOST_WAIT_MS, undefined, { ref: false })]);
+    await Promise.race([enough, delay(MAX_WAIT_MS, undefined, { ref: false })]);
     if (this.cursor === undefined) await read;
   }
 
@@ -171,7 +171,7 @@ export class PageIndex {
 
   /** The hub itself reports an unreadable log, and a full disk. The page shows what is there. */
   private quietly(work: Promise<void>): Promise<void> {
-    return work.catch(onFault(() => undefined)).catch(this.parts.warn);
+    return work.catch(onHubError(() => undefined)).catch(this.parts.warn);
   }
 
   /** Awaits a change to the index. Failure raises an alert, because searches would silently miss entries. */
@@ -214,7 +214,7 @@ export class PageIndex {
     if (cursor !== undefined && (await log.knows(cursor))) return cursor;
     const head = log.head();
     const marks = (await log.marks()).filter(({ sequence }) => sequence <= head.sequence);
-    await this.monitor(this.thread.call('begin', head, joined(marks)));
+    await this.monitor(this.thread.call('begin', head, concatLines(marks)));
     this.first = head.sequence + 1;
     // The first answer has the newest entries.
     await this.fillSome();
@@ -224,7 +224,7 @@ export class PageIndex {
   private async fillOlder(): Promise<void> {
     while (this.first > 1 && !this.isClosed) {
       // The log needs the rest.
-      if ((await freeBytes(path.dirname(this.parts.file))) < FREE_BYTES) return;
+      if ((await readFreeBytes(path.dirname(this.parts.file))) < FREE_BYTES) return;
       await this.fillSome();
     }
   }
@@ -244,6 +244,6 @@ export class PageIndex {
   }
 
   private visible(lines: readonly LogLine[]): Uint8Array {
-    return joined(lines.filter(({ sequence }) => !this.parts.hidden.has(sequence)));
+    return concatLines(lines.filter(({ sequence }) => !this.parts.hidden.has(sequence)));
   }
 }

@@ -7,13 +7,13 @@ import type { EntryIndex } from './entry-index';
 
 type Kind = 'open' | 'begin' | 'take' | 'fill' | 'list' | 'entry' | 'projects' | 'overview' | 'find' | 'whole';
 
-export interface ToThread {
+export interface WorkerRequest {
   readonly number: number;
   readonly kind: Kind;
   readonly given: readonly unknown[];
 }
 
-export interface FromThread {
+export interface WorkerResponse {
   readonly number: number;
   readonly answer?: unknown;
   readonly refusal?: Pick<HubError, 'code' | 'message'>;
@@ -26,7 +26,7 @@ interface Waiting {
 
 const STOPPING = new HubError('going_away', 'The hub is stopping. Try again in a moment.');
 
-export class IndexThread {
+export class IndexWorker {
   private worker: Worker | undefined;
   private hasEnded = false;
   private asked = 0;
@@ -51,7 +51,7 @@ export class IndexThread {
     const buffers = given.flatMap((each: unknown) => (each instanceof Uint8Array ? [each.buffer as ArrayBuffer] : []));
     return new Promise<unknown>((resolve, reject) => {
       this.waiting.set(number, { resolve, reject });
-      worker.postMessage({ number, kind, given } satisfies ToThread, buffers);
+      worker.postMessage({ number, kind, given } satisfies WorkerRequest, buffers);
     }) as ReturnType<EntryIndex[K]>;
   }
 
@@ -80,7 +80,7 @@ export class IndexThread {
       workerData: this.file,
       resourceLimits: { maxYoungGenerationSizeMb: 2 },
     });
-    worker.on('message', ({ number, answer, refusal }: FromThread) => {
+    worker.on('message', ({ number, answer, refusal }: WorkerResponse) => {
       const asked = this.waiting.get(number);
       this.waiting.delete(number);
       if (refusal === undefined) asked?.resolve(answer);

@@ -5,13 +5,13 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { HubError } from '../../core/base/errors';
 import { EntryIndex } from './entry-index';
-import type { FromThread, ToThread } from './worker-client';
+import type { WorkerResponse, WorkerRequest } from './worker-client';
 
 const index = new EntryIndex(workerData as string) as unknown as Readonly<
-  Record<ToThread['kind'], (...given: readonly unknown[]) => Promise<unknown>>
+  Record<WorkerRequest['kind'], (...given: readonly unknown[]) => Promise<unknown>>
 >;
 
-async function answerTo({ kind, given }: ToThread): Promise<Omit<FromThread, 'number'>> {
+async function answerTo({ kind, given }: WorkerRequest): Promise<Omit<WorkerResponse, 'number'>> {
   try {
     return { answer: await index[kind](...given) };
   } catch (error) {
@@ -20,8 +20,8 @@ async function answerTo({ kind, given }: ToThread): Promise<Omit<FromThread, 'nu
   }
 }
 
-parentPort?.on('message', (message: ToThread) => {
+parentPort?.on('message', (message: WorkerRequest) => {
   void answerTo(message).then((answer) => {
-    parentPort?.postMessage({ number: message.number, ...answer } satisfies FromThread);
+    parentPort?.postMessage({ number: message.number, ...answer } satisfies WorkerResponse);
   });
 });

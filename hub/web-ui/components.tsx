@@ -1,9 +1,9 @@
 /** Components and helpers shared by several screens: icons, internal links, compact entry lists and date formats. */
 import type { ComponentChildren, JSX, RenderableProps } from 'preact';
-import { type EntryType, typeFacts } from '../../core/entry/entry-types';
-import type { EntryLink, MarkedText } from '../../core/protocol/web-api';
+import { type EntryType, getTypeInfo } from '../../core/entry/entry-types';
+import type { EntryLink, HighlightedText } from '../../core/protocol/web-api';
 import { DAY_MS } from '../../core/base/units';
-import { entryHref, go } from './state';
+import { entryHref, navigate } from './state';
 
 /** Paths in a 16 × 16 square. */
 const ICONS = {
@@ -30,12 +30,12 @@ export const Icon = ({ name }: { readonly name: keyof typeof ICONS }): JSX.Eleme
 );
 
 export const TypeIcon = ({ type }: { readonly type: EntryType }): JSX.Element => (
-  <span class="type" role="img" aria-label={typeFacts(type).name}>
+  <span class="type" role="img" aria-label={getTypeInfo(type).name}>
     <Icon name={type} />
   </span>
 );
 
-export const Marked = ({ text }: { readonly text: MarkedText }): JSX.Element => (
+export const Highlighted = ({ text }: { readonly text: HighlightedText }): JSX.Element => (
   <bdi>{text.map((part, index) => (index % 2 === 0 ? part : <mark key={index}>{part}</mark>))}</bdi>
 );
 
@@ -52,24 +52,24 @@ export function Link({ href, current, label, ...props }: RenderableProps<LinkPro
   const follow = (event: MouseEvent): void => {
     if (event.metaKey || event.ctrlKey || event.shiftKey || event.button !== 0) return;
     event.preventDefault();
-    go(href);
+    navigate(href);
   };
   return <a {...props} href={href} aria-label={label} onClick={follow} aria-current={current === true || undefined} />;
 }
 
-export interface BriefProps<E extends EntryLink> {
+export interface EntryBriefProps<E extends EntryLink> {
   readonly entries: readonly E[];
-  readonly factsOf: (entry: E) => ComponentChildren;
+  readonly renderDetails: (entry: E) => ComponentChildren;
 }
 
-export const Brief = <E extends EntryLink>({ entries, factsOf }: BriefProps<E>): JSX.Element => (
+export const EntryBrief = <E extends EntryLink>({ entries, renderDetails }: EntryBriefProps<E>): JSX.Element => (
   <ul class="brief">
     {entries.map((entry) => (
       <li key={entry.sequence}>
         <Link href={entryHref(entry.sequence)}>
           <TypeIcon type={entry.type} />
           <bdi>{entry.title}</bdi>
-          <small>{factsOf(entry)}</small>
+          <small>{renderDetails(entry)}</small>
         </Link>
       </li>
     ))}
@@ -90,29 +90,29 @@ const weekday = format({ weekday: 'long', day: 'numeric', month: 'long' });
 /** Six months. For older dates, the year is more useful than the day. */
 const LONG_MS = 182 * DAY_MS;
 
-export const timeOf = (time: string | number): string => clock.format(new Date(time));
+export const formatTime = (time: string | number): string => clock.format(new Date(time));
 
 /** Formats a date by age: `15:33` or `today`, then `Dec 16`, then `Mar 2025`. */
-export function shortDate(text: string): string {
+export function formatShortDate(text: string): string {
   const date = dateOf(text);
   if (date.toDateString() === new Date().toDateString()) return text.includes('T') ? clock.format(date) : 'today';
   return Date.now() - date.getTime() < LONG_MS ? shortDay.format(date) : monthAndYear.format(date);
 }
 
-export const monthOf = (text: string): string => month.format(dateOf(text));
-export const wholeDay = (text: string): string => dayAndYear.format(dateOf(text));
-export const longDate = (text: string): string => `${wholeDay(text)}, ${timeOf(text)}`;
+export const formatMonth = (text: string): string => month.format(dateOf(text));
+export const formatFullDay = (text: string): string => dayAndYear.format(dateOf(text));
+export const formatLongDate = (text: string): string => `${formatFullDay(text)}, ${formatTime(text)}`;
 
-export function dayName(text: string): string {
+export function formatDayName(text: string): string {
   const date = new Date(text);
   const ago = (days: number): string => new Date(Date.now() - days * DAY_MS).toDateString();
   if (date.toDateString() === ago(0)) return 'Today';
   if (date.toDateString() === ago(1)) return 'Yesterday';
-  return Date.now() - date.getTime() < LONG_MS ? weekday.format(date) : wholeDay(text);
+  return Date.now() - date.getTime() < LONG_MS ? weekday.format(date) : formatFullDay(text);
 }
 
-export const number = (value: number): string => value.toLocaleString('en-US');
-export const plural = (count: number, one: string, many = `${one}s`): string =>
-  `${number(count)} ${count === 1 ? one : many}`;
-export const entriesIn = (count: number): string => plural(count, 'entry', 'entries');
-export const sumOf = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + count, 0);
+export const formatNumber = (value: number): string => value.toLocaleString('en-US');
+export const formatCount = (count: number, one: string, many = `${one}s`): string =>
+  `${formatNumber(count)} ${count === 1 ? one : many}`;
+export const formatEntryCount = (count: number): string => formatCount(count, 'entry', 'entries');
+export const sumCounts = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + count, 0);

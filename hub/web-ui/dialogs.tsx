@@ -2,9 +2,9 @@
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren, JSX, RenderableProps, TargetedSubmitEvent } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { WholeEntry } from '../../core/protocol/web-api';
-import { messageOf } from '../../core/base/errors';
-import { entriesIn, Icon } from './components';
+import type { EntryDetail } from '../../core/protocol/web-api';
+import { getErrorMessage } from '../../core/base/errors';
+import { formatEntryCount, Icon } from './components';
 import * as state from './state';
 
 export function Dialog({ title, children }: RenderableProps<{ readonly title: string }>): JSX.Element {
@@ -18,7 +18,7 @@ export function Dialog({ title, children }: RenderableProps<{ readonly title: st
   );
 }
 
-export const Close = ({ children = 'Close' }: { readonly children?: string }): JSX.Element => (
+export const CloseButton = ({ children = 'Close' }: { readonly children?: string }): JSX.Element => (
   <button type="button" onClick={(event) => event.currentTarget.closest('dialog')?.close()}>
     {children}
   </button>
@@ -32,7 +32,7 @@ interface QuestionProps {
 }
 
 /** A form dialog that replaces the form with the result after it is submitted. */
-export function Question({ title, verb, send, children }: RenderableProps<QuestionProps>): JSX.Element {
+export function ConfirmDialog({ title, verb, send, children }: RenderableProps<QuestionProps>): JSX.Element {
   const result = useSignal<ComponentChildren>(undefined);
   const problem = useSignal('');
   const isBusy = useSignal(false);
@@ -43,7 +43,7 @@ export function Question({ title, verb, send, children }: RenderableProps<Questi
     try {
       result.value = await send(Object.fromEntries(new FormData(event.currentTarget) as Iterable<[string, string]>));
     } catch (error) {
-      problem.value = messageOf(error);
+      problem.value = getErrorMessage(error);
     }
     isBusy.value = false;
   };
@@ -54,7 +54,7 @@ export function Question({ title, verb, send, children }: RenderableProps<Questi
           {children}
           <p role="alert">{problem.value}</p>
           <div class="buttons">
-            <Close>Cancel</Close>
+            <CloseButton>Cancel</CloseButton>
             <button type="submit" class="main" disabled={isBusy.value}>
               {verb}
             </button>
@@ -64,7 +64,7 @@ export function Question({ title, verb, send, children }: RenderableProps<Questi
         <div role="status">
           {result.value}
           <div class="buttons">
-            <Close />
+            <CloseButton />
           </div>
         </div>
       )}
@@ -72,12 +72,16 @@ export function Question({ title, verb, send, children }: RenderableProps<Questi
   );
 }
 
-function Redact({ entry: { sequence, origin, id } }: { readonly entry: WholeEntry }): JSX.Element {
+function Redact({ entry: { sequence, origin, id } }: { readonly entry: EntryDetail }): JSX.Element {
   const send = async (): Promise<JSX.Element> => {
-    const { count, copies = [] } = await state.order('mark', { mark: 'redacted', reason: '', of: { origin, id } });
+    const { count, copies = [] } = await state.sendAdminRequest('mark', {
+      mark: 'redacted',
+      reason: '',
+      of: { origin, id },
+    });
     return (
       <>
-        <p>Redacted {entriesIn(count)}.</p>
+        <p>Redacted {formatEntryCount(count)}.</p>
         {copies.length === 0 ? null : (
           <p>
             These entries still contain a copy of its title or text:{' '}
@@ -92,7 +96,7 @@ function Redact({ entry: { sequence, origin, id } }: { readonly entry: WholeEntr
     );
   };
   return (
-    <Question title={`Redact entry #${sequence}?`} verb="Redact" send={send}>
+    <ConfirmDialog title={`Redact entry #${sequence}?`} verb="Redact" send={send}>
       <p class="notice">
         <b>If it contains a secret, rotate the secret first.</b> Someone may already have read it.
       </p>
@@ -101,23 +105,23 @@ function Redact({ entry: { sequence, origin, id } }: { readonly entry: WholeEntr
         To confirm, type {sequence}
         <input name="number" required pattern={String(sequence)} inputMode="numeric" autocomplete="off" />
       </label>
-    </Question>
+    </ConfirmDialog>
   );
 }
 
-export function OperatorActions({ entry }: { readonly entry: WholeEntry }): JSX.Element {
+export function OperatorActions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { sequence, origin, id, flags } = entry;
   const isHidden = flags.includes('hidden');
   const setHidden = (): void => {
     // Keep the entry open after it leaves the list, so one click can unhide it.
-    state.go(state.entryHref(sequence), true);
+    state.navigate(state.entryHref(sequence), true);
     state
-      .order('mark', { mark: isHidden ? 'shown' : 'hidden', reason: '', of: { origin, id } })
+      .sendAdminRequest('mark', { mark: isHidden ? 'shown' : 'hidden', reason: '', of: { origin, id } })
       .catch((error: unknown) => {
         state.dialog.value = (
           <Dialog title="Couldn’t update the entry">
-            <p>{messageOf(error)}</p>
-            <Close />
+            <p>{getErrorMessage(error)}</p>
+            <CloseButton />
           </Dialog>
         );
       });

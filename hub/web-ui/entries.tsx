@@ -2,33 +2,33 @@
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { typeFacts } from '../../core/entry/entry-types';
+import { getTypeInfo } from '../../core/entry/entry-types';
 import { groupBy } from '../../core/base/group-by';
-import { BEST, type EntryLink, type EntryRow, type WholeEntry } from '../../core/protocol/web-api';
-import { personIn } from '../../core/protocol/roles';
+import { MAX_SEARCH_RESULTS, type EntryLink, type EntryRow, type EntryDetail } from '../../core/protocol/web-api';
+import { getPersonName } from '../../core/protocol/roles';
 import { OperatorActions } from './dialogs';
 import { FacetMenu } from './facets';
 import type { Markdown } from './markdown';
 import {
-  Brief,
-  dayName,
-  entriesIn,
+  EntryBrief,
+  formatDayName,
+  formatEntryCount,
   Icon,
   Link,
-  longDate,
-  Marked,
-  shortDate,
-  timeOf,
+  formatLongDate,
+  Highlighted,
+  formatShortDate,
+  formatTime,
   TypeIcon,
-  wholeDay,
+  formatFullDay,
 } from './components';
 import * as state from './state';
 
 /* List. */
 
 function SearchField(): JSX.Element {
-  const { all, incomplete } = state.list.value ?? {};
-  const what = all === undefined ? 'entries' : `${incomplete === true ? 'the newest ' : ''}${entriesIn(all)}`;
+  const { all, incomplete } = state.entryList.value ?? {};
+  const what = all === undefined ? 'entries' : `${incomplete === true ? 'the newest ' : ''}${formatEntryCount(all)}`;
   return (
     <div class="search" role="search">
       <Icon name="search" />
@@ -42,7 +42,7 @@ function SearchField(): JSX.Element {
         autocomplete="off"
         spellcheck={false}
         maxLength={400}
-        onInput={(event) => state.go(state.listHref({ q: event.currentTarget.value }), true)}
+        onInput={(event) => state.navigate(state.listHref({ q: event.currentTarget.value }), true)}
       />
       <kbd aria-hidden="true">/</kbd>
     </div>
@@ -52,24 +52,24 @@ function SearchField(): JSX.Element {
 function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
   const { sequence, type, origin, written_at, standing, title, passage } = row;
   const kind = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
-  const time = timeOf(written_at);
+  const time = formatTime(written_at);
   // Omit the time for date-only entries, such as imported ones.
-  const when = isSearch ? shortDate(written_at) : time === '00:00' ? '' : time;
+  const when = isSearch ? formatShortDate(written_at) : time === '00:00' ? '' : time;
   return (
     <li>
       <Link
         href={state.entryHref(sequence)}
         class={`row ${kind} ${standing}`}
-        current={sequence === state.entry.value?.sequence}
+        current={sequence === state.selectedEntry.value?.sequence}
       >
         <TypeIcon type={type} />
         <span class="title">
-          <Marked text={title} />
+          <Highlighted text={title} />
         </span>
         <time dateTime={written_at}>{when}</time>
         <span class="passage">
           <b>{origin}</b> {standing === 'holds' ? null : <i>{standing === 'past' ? 'obsolete' : standing}</i>}{' '}
-          <Marked text={passage} />
+          <Highlighted text={passage} />
         </span>
       </Link>
     </li>
@@ -97,18 +97,18 @@ function EmptyState({ all }: { readonly all: number }): JSX.Element {
 
 /** Search results, or the newest entries grouped by day. */
 function Results(): JSX.Element {
-  const found = state.list.value;
+  const found = state.entryList.value;
   if (!found) return <></>;
   const { total, rows, incomplete, all } = found;
   if (total === 0 && !incomplete) return <EmptyState all={all} />;
   const isSearch = state.filters.value.q !== '';
-  const groups = isSearch ? [['Results', rows] as const] : groupBy(rows, (row) => dayName(row.written_at));
+  const groups = isSearch ? [['Results', rows] as const] : groupBy(rows, (row) => formatDayName(row.written_at));
   const fresh = rows.filter(state.isNew).length;
   const isMore = rows.length < total;
   const about = isSearch ? (
     <>
       <span role="status">
-        {total < BEST ? `${entriesIn(total)}, most relevant first` : 'Most relevant'}
+        {total < MAX_SEARCH_RESULTS ? `${formatEntryCount(total)}, most relevant first` : 'Most relevant'}
         {incomplete ? '. The hub is still indexing…' : ''}
       </span>
       <Link href={state.listHref({ q: '' })}>Clear</Link>
@@ -150,8 +150,8 @@ function DateRange(): JSX.Element {
   return (
     <p class="above">
       <span>
-        Written{from === undefined ? '' : ` from ${wholeDay(from)}`}
-        {to === undefined ? '' : ` to ${wholeDay(to)}`}
+        Written{from === undefined ? '' : ` from ${formatFullDay(from)}`}
+        {to === undefined ? '' : ` to ${formatFullDay(to)}`}
       </span>
       <Link href={state.listHref({ from: undefined, to: undefined })}>All dates</Link>
     </p>
@@ -215,20 +215,20 @@ async function copy(what: string, text: string): Promise<void> {
 const linkTo = ({ sequence }: EntryLink): string => `${location.origin}/e/${sequence}`;
 
 export function copyLink(): void {
-  const entry = state.entry.peek();
+  const entry = state.selectedEntry.peek();
   if (entry) void copy('link', linkTo(entry));
 }
 
-function asMarkdown(entry: WholeEntry): string {
+function asMarkdown(entry: EntryDetail): string {
   const { title, origin, client, written_at, sequence, status, fields } = entry;
   const all = [...(status === undefined ? [] : [{ name: 'Status', text: status }]), ...fields];
   const body = all.map(({ name, text }) => (name === '' ? text : `**${name}**: ${text}`));
-  const source = `${origin} #${sequence} (${personIn(client)}, ${written_at.slice(0, 10)})`;
+  const source = `${origin} #${sequence} (${getPersonName(client)}, ${written_at.slice(0, 10)})`;
   return `${[`## ${title}`, ...body, `**Source**: ${source}, ${linkTo(entry)}`].join('\n\n')}\n`;
 }
 
 /** The sender, timestamps and log position. Collapsed by default because they are rarely needed. */
-function Details({ entry }: { readonly entry: WholeEntry }): JSX.Element {
+function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { client, origin, received_at, timestamp, sequence, last, digest } = entry;
   return (
     <details>
@@ -240,7 +240,7 @@ function Details({ entry }: { readonly entry: WholeEntry }): JSX.Element {
         </dd>
         <dt>Received</dt>
         <dd>
-          {longDate(received_at)} <small>written {longDate(timestamp)}</small>
+          {formatLongDate(received_at)} <small>written {formatLongDate(timestamp)}</small>
         </dd>
         <dt>Position</dt>
         <dd>
@@ -258,7 +258,7 @@ const NOTICES = {
   wrong: 'Marked as wrong.',
 };
 
-function EntryArticle({ entry }: { readonly entry: WholeEntry }): JSX.Element {
+function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { sequence, title, origin, client, written_at, status, fields, replaces, replaced_by: newer, others } = entry;
   const isPast = entry.standing === 'past' && newer === undefined;
   return (
@@ -280,8 +280,8 @@ function EntryArticle({ entry }: { readonly entry: WholeEntry }): JSX.Element {
       </h1>
       <p class="facts">
         <Link href={state.listHref({ q: '', type: undefined, project: origin })}>{origin}</Link>
-        <span>{personIn(client)}</span>
-        <time dateTime={written_at}>{wholeDay(written_at)}</time>
+        <span>{getPersonName(client)}</span>
+        <time dateTime={written_at}>{formatFullDay(written_at)}</time>
         {status === undefined ? null : <span>{status}</span>}
       </p>
       {replaces === undefined ? null : (
@@ -303,19 +303,19 @@ function EntryArticle({ entry }: { readonly entry: WholeEntry }): JSX.Element {
       {others.length === 0 ? null : (
         <section class="others">
           <h2>More from {origin}</h2>
-          <Brief entries={others} factsOf={(other) => shortDate(other.written_at)} />
+          <EntryBrief entries={others} renderDetails={(other) => formatShortDate(other.written_at)} />
         </section>
       )}
     </article>
   );
 }
 
-function Actions({ entry }: { readonly entry: WholeEntry }): JSX.Element {
+function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   return (
     <>
       <span class="kind">
         <Icon name={entry.type} />
-        {typeFacts(entry.type).name} #{entry.sequence}
+        {getTypeInfo(entry.type).name} #{entry.sequence}
       </span>
       <button type="button" onClick={copyLink} aria-keyshortcuts="c">
         <Icon name="link" />
@@ -325,7 +325,7 @@ function Actions({ entry }: { readonly entry: WholeEntry }): JSX.Element {
         <Icon name="copy" />
         <span>{copied.value === 'markdown' ? 'Copied' : 'Markdown'}</span>
       </button>
-      {state.me.value?.operator === true ? <OperatorActions entry={entry} /> : null}
+      {state.currentUser.value?.operator === true ? <OperatorActions entry={entry} /> : null}
       <span class="unseen" role="status">
         {copied.value === '' ? '' : 'Copied'}
       </span>
@@ -334,7 +334,7 @@ function Actions({ entry }: { readonly entry: WholeEntry }): JSX.Element {
 }
 
 function Pane(): JSX.Element {
-  const entry = state.entry.value;
+  const entry = state.selectedEntry.value;
   const pane = useRef<HTMLElement>(null);
   useEffect(() => pane.current?.scrollTo(0, 0), [entry?.sequence]);
   if (entry === undefined) return <section class="entry" aria-label="Entry" />;
@@ -348,7 +348,7 @@ function Pane(): JSX.Element {
         {entry === null ? null : <Actions entry={entry} />}
       </header>
       {entry === null ? (
-        <p class="nothing">Entry #{state.chosen.value} doesn’t exist, or you don’t have access to it.</p>
+        <p class="nothing">Entry #{state.selectedSequence.value} doesn’t exist, or you don’t have access to it.</p>
       ) : (
         <EntryArticle entry={entry} />
       )}
@@ -356,7 +356,7 @@ function Pane(): JSX.Element {
   );
 }
 
-export const Entries = (): JSX.Element => (
+export const EntriesScreen = (): JSX.Element => (
   <main class="reading">
     <List />
     <Pane />

@@ -1,8 +1,8 @@
 /** Type and project filters, shown next to the entry list, or above it on small screens. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { type EntryType, typeFacts } from '../../core/entry/entry-types';
-import { Icon, Link, number } from './components';
+import { type EntryType, getTypeInfo } from '../../core/entry/entry-types';
+import { Icon, Link, formatNumber } from './components';
 import * as state from './state';
 
 type Facet = 'type' | 'project';
@@ -12,7 +12,7 @@ const FEW = 11;
 
 export function Facets(): JSX.Element {
   const all = useSignal(false);
-  const found = state.list.value;
+  const found = state.entryList.value;
   const chosen = state.filters.value;
   if (!found || state.screen.value !== 'entries') return <></>;
   const few = found.projects.slice(0, all.value ? undefined : FEW);
@@ -21,14 +21,14 @@ export function Facets(): JSX.Element {
       <Link href={state.listHref({ [key]: value === chosen[key] ? undefined : value })} current={value === chosen[key]}>
         {icon && <Icon name={icon} />}
         <span>{name}</span>
-        <small>{number(count)}</small>
+        <small>{formatNumber(count)}</small>
       </Link>
     </li>
   );
   return (
     <div class="facets">
       <h2>Type</h2>
-      <ul>{found.types.map(([type, count]) => choice('type', type, count, typeFacts(type).plural, type))}</ul>
+      <ul>{found.types.map(([type, count]) => choice('type', type, count, getTypeInfo(type).plural, type))}</ul>
       <h2>Project</h2>
       <ul>
         {few.map(([project, count]) => choice('project', project, count, project))}
@@ -47,7 +47,7 @@ export function Facets(): JSX.Element {
 /** The filter menu for small screens. It closes after a selection. */
 export function FacetMenu(): JSX.Element {
   const { type, project } = state.filters.value;
-  const chosen = `${type === undefined ? 'All types' : typeFacts(type).plural}, ${project ?? 'all projects'}`;
+  const chosen = `${type === undefined ? 'All types' : getTypeInfo(type).plural}, ${project ?? 'all projects'}`;
   return (
     <details class="menu" key={chosen}>
       <summary>{chosen}</summary>

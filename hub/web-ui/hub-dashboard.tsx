@@ -2,9 +2,9 @@
 import { signal } from '@preact/signals';
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { type HubNode, type HubOverview, SAMPLE_MS, SAMPLES } from '../../core/protocol/web-api';
-import { entriesIn, number, plural, sumOf, timeOf } from './components';
-import { People } from './people';
+import { type HubNode, type HubOverview, SAMPLE_INTERVAL_MS, MAX_SAMPLES } from '../../core/protocol/web-api';
+import { formatEntryCount, formatNumber, formatCount, sumCounts, formatTime } from './components';
+import { PeopleSection } from './people';
 import * as state from './state';
 
 const REFRESH_MS = 15_000;
@@ -42,7 +42,7 @@ function summarizeHealth({ nodes, head, problems, database }: HubOverview): read
   return lagging.length === 0
     ? [
         `${nodes.length} nodes in sync at #${head}, ${leader} is the leader`,
-        `The cluster can tolerate ${plural(spare, 'node failure')}.`,
+        `The cluster can tolerate ${formatCount(spare, 'node failure')}.`,
       ]
     : [
         `${nodes.length} nodes at #${head}, ${leader} is the leader`,
@@ -52,7 +52,7 @@ function summarizeHealth({ nodes, head, problems, database }: HubOverview): read
 
 const GIB = 1024 ** 3;
 const bytes = (count: number): string =>
-  `${count < 10 * GIB ? (count / GIB).toFixed(1) : number(Math.round(count / GIB))} GiB`;
+  `${count < 10 * GIB ? (count / GIB).toFixed(1) : formatNumber(Math.round(count / GIB))} GiB`;
 
 /** Alerts for this node and its peers, each with a suggested fix. */
 function noticesOf({ nodes, problems }: HubOverview): readonly (readonly [subject: string, text: string])[] {
@@ -75,8 +75,8 @@ const pointed = signal<number | undefined>(undefined);
 
 function point(event: PointerEvent): void {
   const chart = (event.target as Element).closest('td')?.querySelector('svg')?.getBoundingClientRect();
-  const index = chart && Math.round(((chart.right - event.clientX) / chart.width) * SAMPLES);
-  pointed.value = index && Math.min(SAMPLES - 1, Math.max(0, index));
+  const index = chart && Math.round(((chart.right - event.clientX) / chart.width) * MAX_SAMPLES);
+  pointed.value = index && Math.min(MAX_SAMPLES - 1, Math.max(0, index));
 }
 
 /** A column segment: its color and vertical extent, from 0 (bottom) to 1 (top). */
@@ -92,7 +92,7 @@ interface ChartProps {
 const Chart = ({ label, height, columns }: ChartProps): JSX.Element => (
   <svg
     class="chart"
-    viewBox={`0 0 ${SAMPLES} 1`}
+    viewBox={`0 0 ${MAX_SAMPLES} 1`}
     preserveAspectRatio="none"
     role="img"
     aria-label={label}
@@ -100,20 +100,27 @@ const Chart = ({ label, height, columns }: ChartProps): JSX.Element => (
   >
     {columns.map((parts, index) =>
       parts.map(([color, from, to]) => (
-        <rect key={color} class={color} x={SAMPLES - columns.length + index} y={1 - to} width={1} height={to - from} />
+        <rect
+          key={color}
+          class={color}
+          x={MAX_SAMPLES - columns.length + index}
+          y={1 - to}
+          width={1}
+          height={to - from}
+        />
       )),
     )}
-    {pointed.value === undefined ? null : <path d={`M${SAMPLES - pointed.value} 0V1`} />}
+    {pointed.value === undefined ? null : <path d={`M${MAX_SAMPLES - pointed.value} 0V1`} />}
   </svg>
 );
 
 const NODE_STATES = { leads: 'leader', follows: 'in sync', behind: 'catching up', away: 'offline' };
-const percent = (samples: number): string => `${(100 * samples) / SAMPLES}%`;
+const percent = (samples: number): string => `${(100 * samples) / MAX_SAMPLES}%`;
 
 function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.Element {
   // Find the most recent outage that the node recovered from.
   const gap = [...lane.matchAll(/[^-](-+)(?=[^-])/g)].at(-1);
-  const gapEnd = gap === undefined ? 0 : SAMPLES - lane.length + gap.index + gap[0].length;
+  const gapEnd = gap === undefined ? 0 : MAX_SAMPLES - lane.length + gap.index + gap[0].length;
   // The leader has the thicker line.
   const columns = Array.from(lane, (letter): readonly Part[] =>
     letter === '-' ? [] : letter === 'l' ? [['l', 0.32, 0.68]] : [[letter, 0.44, 0.56]],
@@ -122,8 +129,8 @@ function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.
     <div class="lane">
       <Chart height={22} label={`${name}: ${NODE_STATES[state]}`} columns={columns} />
       {gap?.[1] === undefined ? null : (
-        <span style={gapEnd < SAMPLES / 2 ? { left: percent(gapEnd) } : { right: percent(SAMPLES - gapEnd) }}>
-          offline for {plural(Math.ceil((gap[1].length * SAMPLE_MS) / 60_000), 'minute')}
+        <span style={gapEnd < MAX_SAMPLES / 2 ? { left: percent(gapEnd) } : { right: percent(MAX_SAMPLES - gapEnd) }}>
+          offline for {formatCount(Math.ceil((gap[1].length * SAMPLE_INTERVAL_MS) / 60_000), 'minute')}
         </span>
       )}
     </div>
@@ -152,7 +159,7 @@ const ms = (time: number): string => `${time < 10 ? time.toFixed(1) : Math.round
 
 function describeNode({ state, behind, free_bytes, write_ms, network_ms }: HubNode, isAlone: boolean): string {
   if (state === 'away') return 'Not responding';
-  const status = { leads: isAlone ? '' : 'Leader', follows: 'in sync', behind: `${entriesIn(behind)} behind` };
+  const status = { leads: isAlone ? '' : 'Leader', follows: 'in sync', behind: `${formatEntryCount(behind)} behind` };
   const details = [
     status[state],
     free_bytes === undefined ? '' : `${bytes(free_bytes)} free`,
@@ -188,18 +195,18 @@ function Charts({ overview }: { readonly overview: HubOverview }): JSX.Element {
   const moment = pointed.value;
   const then = <T,>(values: readonly T[]): T | undefined => (moment === undefined ? undefined : values.at(-1 - moment));
   const times = moment === undefined ? publish.findLast((sample) => sample !== null) : then(publish);
-  const during = moment === undefined ? 'in the last hour' : `in ${SAMPLE_MS / 1_000} seconds`;
+  const during = moment === undefined ? 'in the last hour' : `in ${SAMPLE_INTERVAL_MS / 1_000} seconds`;
   const connected = then(listening) ?? listening.at(-1) ?? 0;
   return (
     <table class="charts" onPointerMove={point} onPointerLeave={() => (pointed.value = undefined)}>
       <thead>
         <tr>
-          <th scope="col">{moment === undefined ? 'Last hour' : timeOf(end - moment * SAMPLE_MS)}</th>
+          <th scope="col">{moment === undefined ? 'Last hour' : formatTime(end - moment * SAMPLE_INTERVAL_MS)}</th>
           <th scope="col">
             <span class="unseen">Over time</span>
             <div class="axis">
               {Array.from({ length: TICKS }, (_, tick) => (
-                <span key={tick}>{timeOf(end - SAMPLES * SAMPLE_MS * (1 - tick / TICKS))}</span>
+                <span key={tick}>{formatTime(end - MAX_SAMPLES * SAMPLE_INTERVAL_MS * (1 - tick / TICKS))}</span>
               ))}
               <span>now</span>
             </div>
@@ -220,10 +227,10 @@ function Charts({ overview }: { readonly overview: HubOverview }): JSX.Element {
           </div>
           <Chart height={62} label="Write latency" columns={publish.map(timesOf)} />
         </Row>
-        <Row name="Shared" words={`${entriesIn(then(shared) ?? sumOf(shared))} ${during}`}>
+        <Row name="Shared" words={`${formatEntryCount(then(shared) ?? sumCounts(shared))} ${during}`}>
           <Counts counts={shared} label="Entries shared" />
         </Row>
-        <Row name="Connections" words={plural(connected, 'live connection')}>
+        <Row name="Connections" words={formatCount(connected, 'live connection')}>
           <Counts counts={listening} label="Live connections" />
         </Row>
       </tbody>
@@ -231,10 +238,10 @@ function Charts({ overview }: { readonly overview: HubOverview }): JSX.Element {
   );
 }
 
-export function Hub(): JSX.Element {
-  const overview = state.hub.value;
+export function HubScreen(): JSX.Element {
+  const overview = state.hubOverview.value;
   useEffect(() => {
-    const timer = setInterval(() => document.hidden || void state.load('/v1/hub'), REFRESH_MS);
+    const timer = setInterval(() => document.hidden || void state.loadResource('/v1/hub'), REFRESH_MS);
     return () => clearInterval(timer);
   }, []);
   if (!overview) return <main class="wide-screen" />;
@@ -251,7 +258,7 @@ export function Hub(): JSX.Element {
         </p>
       ))}
       <Charts overview={overview} />
-      <People people={overview.people} />
+      <PeopleSection people={overview.people} />
     </main>
   );
 }

@@ -2,31 +2,31 @@
 import { signal } from '@preact/signals';
 import { type JSX, render } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { invitesTo } from '../../core/protocol/invitation-link';
-import { PAGE_HOST } from '../../core/protocol/web-api';
-import { personIn } from '../../core/protocol/roles';
-import { Close, Dialog } from './dialogs';
-import { copyLink, Entries } from './entries';
+import { isInvitationTo } from '../../core/protocol/invitation-link';
+import { WEB_UI_HOST } from '../../core/protocol/web-api';
+import { getPersonName } from '../../core/protocol/roles';
+import { CloseButton, Dialog } from './dialogs';
+import { copyLink, EntriesScreen } from './entries';
 import { Facets } from './facets';
-import { Hub } from './hub-dashboard';
-import { Overview } from './overview';
-import { Icon, Link, timeOf } from './components';
-import { Projects } from './projects';
-import { Invited, SignIn, Waiting } from './sign-in';
+import { HubScreen } from './hub-dashboard';
+import { OverviewScreen } from './overview';
+import { Icon, Link, formatTime } from './components';
+import { ProjectsScreen } from './projects';
+import { InvitationScreen, SignIn, AwaitingApproval } from './sign-in';
 import * as state from './state';
 
 /* Layout. */
 
 /** Each screen's shortcut is `g` followed by the first letter of its name. */
 const SCREENS = [
-  { name: 'Entries', href: '/', screen: 'entries', View: Entries },
-  { name: 'Overview', href: '/overview', screen: 'overview', View: Overview },
-  { name: 'Projects', href: '/projects', screen: 'projects', View: Projects },
-  { name: 'Hub', href: '/hub', screen: 'hub', View: Hub },
+  { name: 'Entries', href: '/', screen: 'entries', View: EntriesScreen },
+  { name: 'Overview', href: '/overview', screen: 'overview', View: OverviewScreen },
+  { name: 'Projects', href: '/projects', screen: 'projects', View: ProjectsScreen },
+  { name: 'Hub', href: '/hub', screen: 'hub', View: HubScreen },
 ] as const;
 
 function Side(): JSX.Element {
-  const me = state.me.value;
+  const me = state.currentUser.value;
   const since = state.offlineSince.value;
   return (
     <nav class="side" aria-label="Screens">
@@ -50,11 +50,11 @@ function Side(): JSX.Element {
       <Facets />
       <div class="state">
         <span role="status" class={since === undefined ? 'live' : 'offline'}>
-          {since === undefined ? 'Live' : `Offline since ${timeOf(since.getTime())}`}
+          {since === undefined ? 'Live' : `Offline since ${formatTime(since.getTime())}`}
         </span>
         {me ? (
           <button type="button" onClick={() => void state.signOut()} title={`Signed in as ${me.name}. Sign out`}>
-            {personIn(me.name)}
+            {getPersonName(me.name)}
             <span class="unseen">: sign out</span>
           </button>
         ) : null}
@@ -101,17 +101,17 @@ function Keys(): JSX.Element {
       <label>
         <input type="checkbox" checked={!lettersOff.value} onChange={toggle} /> Enable single-key shortcuts
       </label>
-      <Close />
+      <CloseButton />
     </Dialog>
   );
 }
 
 function step(by: number): void {
-  const rows = state.list.peek()?.rows ?? [];
-  const index = rows.findIndex(({ sequence }) => sequence === state.entry.peek()?.sequence);
+  const rows = state.entryList.peek()?.rows ?? [];
+  const index = rows.findIndex(({ sequence }) => sequence === state.selectedEntry.peek()?.sequence);
   const next = rows[Math.max(0, index + by)];
   if (next === undefined) return;
-  state.go(state.entryHref(next.sequence), true);
+  state.navigate(state.entryHref(next.sequence), true);
   if (index + by > rows.length - 5) void state.loadMore();
   requestAnimationFrame(() => document.querySelector('.row[aria-current]')?.scrollIntoView({ block: 'nearest' }));
 }
@@ -130,14 +130,20 @@ function letter(key: string): boolean {
     '/': () => focusOn('#search'),
     '?': () => (state.dialog.value = <Keys />),
   };
-  const action = afterG ? screen && ((): void => state.go(screen.href)) : actions[key];
+  const action = afterG ? screen && ((): void => state.navigate(screen.href)) : actions[key];
   afterG = false;
   action?.();
   return action !== undefined;
 }
 
 addEventListener('keydown', (event) => {
-  if (event.metaKey || event.ctrlKey || event.altKey || state.dialog.peek() !== undefined || state.me.peek() === null)
+  if (
+    event.metaKey ||
+    event.ctrlKey ||
+    event.altKey ||
+    state.dialog.peek() !== undefined ||
+    state.currentUser.peek() === null
+  )
     return;
   const { target, key } = event;
   const inField = target instanceof HTMLInputElement;
@@ -146,15 +152,15 @@ addEventListener('keydown', (event) => {
   if (inField && key === 'ArrowDown') step(1);
   else if (inField && key === 'ArrowUp') step(-1);
   else if (key === 'Enter' && !isOnLink && state.screen.peek() === 'entries') {
-    const entry = state.entry.peek();
-    if (inField && entry) state.go(state.entryHref(entry.sequence));
+    const entry = state.selectedEntry.peek();
+    if (inField && entry) state.navigate(state.entryHref(entry.sequence));
     requestAnimationFrame(() => focusOn('#title'));
   } else if (key === 'Escape') {
     if (!inField) {
-      if (state.chosen.peek() > 0) state.go(state.listHref());
+      if (state.selectedSequence.peek() > 0) state.navigate(state.listHref());
       requestAnimationFrame(() => focusOn('#search'));
     } else if (target.value === '') target.blur();
-    else state.go(state.listHref({ q: '' }), true);
+    else state.navigate(state.listHref({ q: '' }), true);
   } else done = !inField && !lettersOff.peek() && letter(key);
   if (done) event.preventDefault();
 });
@@ -164,28 +170,28 @@ addEventListener('keydown', (event) => {
 /** Reads the sign-in code from the URL fragment, which is never sent to a server, and immediately removes it. */
 function takeCode(): string {
   const code = location.hash.slice(1);
-  if (code !== '') state.go(location.pathname + location.search, true);
+  if (code !== '') state.navigate(location.pathname + location.search, true);
   return code;
 }
 
 const linked = signal(takeCode());
 /** On the hub's own machine, the web UI uses a dedicated hostname. */
-const hubNames = location.hostname === PAGE_HOST ? ['127.0.0.1', 'localhost', '[::1]'] : [location.hostname];
+const hubNames = location.hostname === WEB_UI_HOST ? ['127.0.0.1', 'localhost', '[::1]'] : [location.hostname];
 /** Anyone can put any invitation in a link, so accept only invitations to this hub. */
-const invitation = invitesTo(hubNames, linked.peek()) ? linked.peek() : undefined;
+const invitation = isInvitationTo(hubNames, linked.peek()) ? linked.peek() : undefined;
 
 function Page(): JSX.Element {
   const current = SCREENS.find(({ screen }) => screen === state.screen.value);
   useEffect(() => {
-    const title = current?.screen === 'entries' ? state.entry.value?.title : undefined;
+    const title = current?.screen === 'entries' ? state.selectedEntry.value?.title : undefined;
     document.title = `${title ?? current?.name ?? 'Sign in'} · ctx Hub`;
   });
-  if (invitation !== undefined) return <Invited line={invitation} />;
-  if (state.me.value === null || (current === undefined && linked.value === '')) return <SignIn />;
-  if (state.forbidden.value) return <Waiting />;
+  if (invitation !== undefined) return <InvitationScreen line={invitation} />;
+  if (state.currentUser.value === null || (current === undefined && linked.value === '')) return <SignIn />;
+  if (state.forbidden.value) return <AwaitingApproval />;
   const { View } = current ?? SCREENS[0];
   return (
-    <div class={state.chosen.value > 0 ? 'frame open' : 'frame'}>
+    <div class={state.selectedSequence.value > 0 ? 'frame open' : 'frame'}>
       <Side />
       <View />
       {state.dialog.value}
@@ -195,15 +201,15 @@ function Page(): JSX.Element {
 
 async function start(): Promise<void> {
   if (invitation !== undefined) {
-    state.forgetAll();
+    state.clearState();
     return;
   }
   if (linked.peek() !== '') {
     const worked = await state.signIn(linked.peek()).catch(() => false);
     linked.value = '';
-    if (!worked) state.forgetAll();
+    if (!worked) state.clearState();
   }
-  await state.start();
+  await state.startApp();
 }
 
 const root = document.getElementById('page');

@@ -4,7 +4,7 @@
  */
 import { Lexer, type Token, type Tokens } from 'marked';
 import type { ComponentChildren, JSX } from 'preact';
-import { decoded, linkTarget, MAX_DEPTH } from '../../core/entry/untrusted-markdown';
+import { decodeEntities, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 
 /** Shows a link's or image's URL and title, which would otherwise be visible only in the source. */
 const addressOf = ({ href, title }: Tokens.Link | Tokens.Image): JSX.Element => (
@@ -12,7 +12,7 @@ const addressOf = ({ href, title }: Tokens.Link | Tokens.Image): JSX.Element => 
 );
 
 function linkOf(link: Tokens.Link, children: ComponentChildren): JSX.Element {
-  const url = linkTarget(link.href);
+  const url = toSafeLink(link.href);
   const isBare = link.text === link.href && !link.title;
   return (
     <>
@@ -67,7 +67,7 @@ const PLAIN: Readonly<Partial<Record<string, 'p' | 'h3' | 'strong' | 'em' | 'del
 };
 
 function elementOf(token: Token, depth: number): ComponentChildren {
-  if (depth > MAX_DEPTH) return token.raw;
+  if (depth > MAX_MARKDOWN_DEPTH) return token.raw;
   const { type, tokens, text, lang } = token as Tokens.Generic & { readonly text: string; readonly lang?: string };
   const inner = contentOf(tokens ?? [], depth + 1);
   const Plain = PLAIN[type];
@@ -81,9 +81,9 @@ function elementOf(token: Token, depth: number): ComponentChildren {
       return <p class="host">{token.raw.trim()}</p>;
     case 'text':
     case 'escape':
-      return tokens === undefined ? decoded(text) : inner;
+      return tokens === undefined ? decodeEntities(text) : inner;
     case 'codespan':
-      return <code>{decoded(text)}</code>;
+      return <code>{decodeEntities(text)}</code>;
     case 'code':
       return (
         <pre tabIndex={0}>
@@ -104,7 +104,7 @@ function elementOf(token: Token, depth: number): ComponentChildren {
     case 'image':
       return (
         <>
-          <span class="picture">{decoded(text)}</span>
+          <span class="picture">{decodeEntities(text)}</span>
           {addressOf(token as Tokens.Image)}
         </>
       );

@@ -1,21 +1,21 @@
 /** The Overview screen: a year of activity across all projects, recent decisions and entries that need review. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { ENTRY_TYPES, typeFacts } from '../../core/entry/entry-types';
+import { ENTRY_TYPES, getTypeInfo } from '../../core/entry/entry-types';
 import type { Overview as Found, OverviewRow } from '../../core/protocol/web-api';
 import { DAY_MS } from '../../core/base/units';
-import { Close, Dialog } from './dialogs';
+import { CloseButton, Dialog } from './dialogs';
 import {
-  Brief,
-  type BriefProps,
-  entriesIn,
+  EntryBrief,
+  type EntryBriefProps,
+  formatEntryCount,
   Link,
-  monthOf,
-  number,
-  plural,
-  shortDate,
-  sumOf,
-  wholeDay,
+  formatMonth,
+  formatNumber,
+  formatCount,
+  formatShortDate,
+  sumCounts,
+  formatFullDay,
 } from './components';
 import * as state from './state';
 
@@ -37,26 +37,26 @@ function move(event: KeyboardEvent): void {
 }
 
 function Year({ weeks }: Pick<Found, 'weeks'>): JSX.Element {
-  const step = stepFor(Math.max(...weeks.map(({ counts }) => sumOf(counts))));
+  const step = stepFor(Math.max(...weeks.map(({ counts }) => sumCounts(counts))));
   const partOf = (count: number): string => `${(100 * count) / (step * LINES)}%`;
-  const last = weeks.findLast(({ counts }) => sumOf(counts) > 0);
+  const last = weeks.findLast(({ counts }) => sumCounts(counts) > 0);
   return (
     <div class="year">
       {Array.from({ length: LINES }, (_, index) => (
         <span key={index} class="level" style={{ bottom: partOf(step * (index + 1)) }}>
-          {number(step * (index + 1))}
+          {formatNumber(step * (index + 1))}
         </span>
       ))}
       <ol aria-label="Entries per week" onKeyDown={move}>
         {weeks.map((week, index) => {
           const { day, counts } = week;
-          const month = monthOf(day);
+          const month = formatMonth(day);
           return (
             <li key={day}>
-              {sumOf(counts) === 0 ? null : (
+              {sumCounts(counts) === 0 ? null : (
                 <Link
                   href={`/?from=${day}&to=${lastDayOf(day)}`}
-                  label={`Week of ${wholeDay(day)}: ${entriesIn(sumOf(counts))}`}
+                  label={`Week of ${formatFullDay(day)}: ${formatEntryCount(sumCounts(counts))}`}
                   tabIndex={week === last ? 0 : -1}
                 >
                   {counts.map((count, type) => (
@@ -64,7 +64,7 @@ function Year({ weeks }: Pick<Found, 'weeks'>): JSX.Element {
                   ))}
                 </Link>
               )}
-              {month === monthOf(weeks[index - 1]?.day ?? day) ? null : <small>{month}</small>}
+              {month === formatMonth(weeks[index - 1]?.day ?? day) ? null : <small>{month}</small>}
             </li>
           );
         })}
@@ -75,14 +75,14 @@ function Year({ weeks }: Pick<Found, 'weeks'>): JSX.Element {
 
 const FEW = 5;
 
-function Rows({ entries: rows, factsOf }: BriefProps<OverviewRow>): JSX.Element {
+function Rows({ entries: rows, renderDetails }: EntryBriefProps<OverviewRow>): JSX.Element {
   const all = useSignal(rows.length <= FEW);
   return (
     <>
-      <Brief entries={all.value ? rows : rows.slice(0, FEW)} factsOf={factsOf} />
+      <EntryBrief entries={all.value ? rows : rows.slice(0, FEW)} renderDetails={renderDetails} />
       {all.value ? null : (
         <button type="button" class="more" onClick={() => (all.value = true)}>
-          Show all {number(rows.length)}
+          Show all {formatNumber(rows.length)}
         </button>
       )}
     </>
@@ -97,35 +97,35 @@ const ReviewHelp = (): JSX.Element => (
       Run <code>ctx review</code> in a project to also find entries that refer to deleted code, and to confirm, edit or
       retire them.
     </p>
-    <Close />
+    <CloseButton />
   </Dialog>
 );
 
-export function Overview(): JSX.Element {
+export function OverviewScreen(): JSX.Element {
   const found = state.overview.value;
   if (!found) return <main class="wide-screen" />;
   const { projects, weeks, decided, look } = found;
-  const counts = ENTRY_TYPES.map((_, index) => sumOf(weeks.map((week) => week.counts[index] ?? 0)));
+  const counts = ENTRY_TYPES.map((_, index) => sumCounts(weeks.map((week) => week.counts[index] ?? 0)));
   return (
     <main class="wide-screen">
       <h1>Overview</h1>
       <p class="summary">
-        {plural(projects, 'project')} wrote {entriesIn(sumOf(counts))} in the past year,{' '}
-        {number(sumOf(weeks.at(-1)?.counts ?? []))} of them this week.{' '}
+        {formatCount(projects, 'project')} wrote {formatEntryCount(sumCounts(counts))} in the past year,{' '}
+        {formatNumber(sumCounts(weeks.at(-1)?.counts ?? []))} of them this week.{' '}
         {look.length === 0 ? null : (
           <button type="button" class="accent" onClick={() => document.getElementById('look')?.focus()}>
-            {number(look.length)} {look.length === 1 ? 'needs' : 'need'} review.
+            {formatNumber(look.length)} {look.length === 1 ? 'needs' : 'need'} review.
           </button>
         )}
       </p>
       <ul class="legend">
         {ENTRY_TYPES.map((type, index) => {
-          const [count = 0, { name, plural: many }] = [counts[index], typeFacts(type)];
+          const [count = 0, { name, plural: many }] = [counts[index], getTypeInfo(type)];
           return count === 0 ? null : (
             <li key={type}>
               <Link href={`/?type=${type}&from=${weeks[0]?.day ?? ''}`}>
                 <i class={`swatch ${type}`} />
-                <b>{number(count)}</b> {(count === 1 ? name : many).toLowerCase()}
+                <b>{formatNumber(count)}</b> {(count === 1 ? name : many).toLowerCase()}
               </Link>
             </li>
           );
@@ -140,8 +140,8 @@ export function Overview(): JSX.Element {
           </div>
           <Rows
             entries={decided}
-            factsOf={({ origin, written_at, note = '' }) => (
-              <bdi>{[origin, shortDate(written_at), note].filter((part) => part !== '').join(' · ')}</bdi>
+            renderDetails={({ origin, written_at, note = '' }) => (
+              <bdi>{[origin, formatShortDate(written_at), note].filter((part) => part !== '').join(' · ')}</bdi>
             )}
           />
         </section>
@@ -157,7 +157,7 @@ export function Overview(): JSX.Element {
           {look.length === 0 ? <p class="summary">No flagged entries or stale tasks.</p> : null}
           <Rows
             entries={look}
-            factsOf={({ origin, note }) => (
+            renderDetails={({ origin, note }) => (
               <>
                 {origin} · <bdi>{note}</bdi>
               </>

@@ -1,12 +1,12 @@
 /** User management for operators: the People table, and the invite and remove dialogs. */
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { invitationLink } from '../../core/protocol/invitation-link';
+import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import type { HubOverview, PersonRow } from '../../core/protocol/web-api';
 import { DAY_MS, HOUR_MS } from '../../core/base/units';
-import { messageOf } from '../../core/base/errors';
-import { Question } from './dialogs';
-import { entriesIn, Icon, longDate, number, plural, shortDate } from './components';
+import { getErrorMessage } from '../../core/base/errors';
+import { ConfirmDialog } from './dialogs';
+import { formatEntryCount, Icon, formatLongDate, formatNumber, formatCount, formatShortDate } from './components';
 import * as state from './state';
 
 function CopyField({ name, text }: { readonly name: string; readonly text: string }): JSX.Element {
@@ -26,16 +26,17 @@ function CopyField({ name, text }: { readonly name: string; readonly text: strin
 /** Creates an invitation. The code is shown only once, because the hub stores only its digest. */
 async function invite({ name: typed = '', role }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> {
   const name = typed.trim();
-  const isKnown = state.hub.peek()?.people.some((person) => person.name === name && person.role !== undefined) === true;
+  const isKnown =
+    state.hubOverview.peek()?.people.some((person) => person.name === name && person.role !== undefined) === true;
   const options = isKnown ? {} : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
-  const { line, expires_at, only_here, adopted } = await state.order('person_invite', { name, ...options });
+  const { line, expires_at, only_here, adopted } = await state.sendAdminRequest('person_invite', { name, ...options });
   return (
     <>
       <p>
-        Send {name} one of the following. The invitation works once, on one machine, and expires {longDate(expires_at)}.
-        It won’t be shown again.
+        Send {name} one of the following. The invitation works once, on one machine, and expires{' '}
+        {formatLongDate(expires_at)}. It won’t be shown again.
       </p>
-      <CopyField name="For VS Code" text={invitationLink(line)} />
+      <CopyField name="For VS Code" text={buildInvitationLink(line)} />
       <CopyField name="For a terminal" text={`ctx join ${line}`} />
       {location.protocol === 'https:' ? (
         <CopyField name="For a browser (with setup steps)" text={`${location.origin}/join#${line}`} />
@@ -56,7 +57,7 @@ async function invite({ name: typed = '', role }: Readonly<Partial<Record<string
 }
 
 const Invite = (): JSX.Element => (
-  <Question title="Invite a user" verb="Invite" send={invite}>
+  <ConfirmDialog title="Invite a user" verb="Invite" send={invite}>
     <label>
       Name
       <input name="name" required maxLength={64} placeholder="ada" autocomplete="off" spellcheck={false} />
@@ -70,19 +71,19 @@ const Invite = (): JSX.Element => (
         <input type="radio" name="role" value="reader" /> Read only
       </label>
     </fieldset>
-  </Question>
+  </ConfirmDialog>
 );
 
 /** Hides a removed user's entries. Reports a failure as text, because the removal has already succeeded. */
 const hideAll = (person: string): Promise<string> =>
-  state.order('mark', { mark: 'hidden', reason: `${person} was removed`, of: { person } }).then(
-    ({ count }) => `Hid ${entriesIn(count)}. To unhide them, run: ctx hub show --person ${person}`,
-    (error: unknown) => `Couldn’t hide the entries: ${messageOf(error)}`,
+  state.sendAdminRequest('mark', { mark: 'hidden', reason: `${person} was removed`, of: { person } }).then(
+    ({ count }) => `Hid ${formatEntryCount(count)}. To unhide them, run: ctx hub show --person ${person}`,
+    (error: unknown) => `Couldn’t hide the entries: ${getErrorMessage(error)}`,
   );
 
 function Remove({ name }: { readonly name: string }): JSX.Element {
   const send = async ({ hide }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> => {
-    const { invited } = await state.order('person_remove', { name });
+    const { invited } = await state.sendAdminRequest('person_remove', { name });
     const hidden = hide === undefined ? undefined : await hideAll(name);
     return (
       <>
@@ -97,14 +98,14 @@ function Remove({ name }: { readonly name: string }): JSX.Element {
     );
   };
   return (
-    <Question title={`Remove ${name}?`} verb="Remove" send={send}>
+    <ConfirmDialog title={`Remove ${name}?`} verb="Remove" send={send}>
       <p>
         This revokes access for all of {name}’s machines and cancels their pending invitations. The name stays reserved.
       </p>
       <label>
         <input type="checkbox" name="hide" /> Also hide the entries {name} shared
       </label>
-    </Question>
+    </ConfirmDialog>
   );
 }
 
@@ -118,7 +119,7 @@ const isUnused = ({ invited, last_seen = '' }: PersonRow): boolean =>
 
 function formatTimeLeft(until: string): string {
   const hours = Math.max(1, Math.round((Date.parse(until) - Date.now()) / HOUR_MS));
-  return hours < 48 ? plural(hours, 'hour') : plural(Math.round(hours / 24), 'day');
+  return hours < 48 ? formatCount(hours, 'hour') : formatCount(Math.round(hours / 24), 'day');
 }
 
 function Row({ person: { name, projects, role, last_seen, invited } }: { readonly person: PersonRow }): JSX.Element {
@@ -131,7 +132,7 @@ function Row({ person: { name, projects, role, last_seen, invited } }: { readonl
         {role ?? 'writer'}
         {invited === undefined ? '' : `, invited${by}, expires in ${formatTimeLeft(invited.expires_at)}`}
       </td>
-      <td class="last">{last_seen === undefined ? '' : shortDate(last_seen)}</td>
+      <td class="last">{last_seen === undefined ? '' : formatShortDate(last_seen)}</td>
       <td class="action">
         {role === undefined ? null : (
           <button type="button" onClick={() => (state.dialog.value = <Remove name={name} />)}>
@@ -145,7 +146,7 @@ function Row({ person: { name, projects, role, last_seen, invited } }: { readonl
 
 const COLUMNS = { Person: '', Projects: 'people', Role: '', 'Last seen': 'last' };
 
-export function People({ people }: Pick<HubOverview, 'people'>): JSX.Element {
+export function PeopleSection({ people }: Pick<HubOverview, 'people'>): JSX.Element {
   const projects = new Set(people.flatMap((person) => person.projects));
   const open = people.filter(({ invited }) => invited !== undefined).length;
   const unused = people.filter(isUnused);
@@ -154,13 +155,13 @@ export function People({ people }: Pick<HubOverview, 'people'>): JSX.Element {
       <div class="people-head">
         <h2 id="people">People</h2>
         <p>
-          {plural(people.length, 'person', 'people')}, {plural(projects.size, 'project')}
-          {open === 0 ? '' : `, ${plural(open, 'pending invitation')}`}
+          {formatCount(people.length, 'person', 'people')}, {formatCount(projects.size, 'project')}
+          {open === 0 ? '' : `, ${formatCount(open, 'pending invitation')}`}
         </p>
         {unused.length === 0 && !onlyUnused.value ? null : (
           <label>
             <input type="checkbox" checked={onlyUnused} onChange={() => (onlyUnused.value = !onlyUnused.value)} />{' '}
-            {number(unused.length)} inactive for {UNUSED_DAYS} days
+            {formatNumber(unused.length)} inactive for {UNUSED_DAYS} days
           </label>
         )}
         <button type="button" class="main" onClick={() => (state.dialog.value = <Invite />)}>

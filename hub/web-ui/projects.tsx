@@ -1,9 +1,9 @@
 /** The Projects screen: how much each project shares, and which are inactive. */
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { typeFacts } from '../../core/entry/entry-types';
+import { getTypeInfo } from '../../core/entry/entry-types';
 import type { ProjectRow } from '../../core/protocol/web-api';
-import { entriesIn, Link, number, plural, shortDate, sumOf } from './components';
+import { formatEntryCount, Link, formatNumber, formatCount, formatShortDate, sumCounts } from './components';
 import { projects } from './state';
 
 /** A project with no new entries for this many weeks counts as inactive. */
@@ -11,7 +11,7 @@ const QUIET_WEEKS = 9;
 
 function Weeks({ weeks }: Pick<ProjectRow, 'weeks'>): JSX.Element {
   const max = Math.max(4, ...weeks);
-  const label = `${entriesIn(sumOf(weeks))} in the past six months, ${weeks.at(-1) ?? 0} this week`;
+  const label = `${formatEntryCount(sumCounts(weeks))} in the past six months, ${weeks.at(-1) ?? 0} this week`;
   return (
     <div class="weeks" role="img" aria-label={label}>
       {weeks.map((count, index) => (
@@ -33,8 +33,8 @@ const sortedBy = signal('Last entry');
 
 function summary(rows: readonly ProjectRow[]): string {
   const active = rows.filter(({ weeks }) => (weeks.at(-1) ?? 0) > 0).length;
-  const quiet = rows.filter(({ weeks }) => sumOf(weeks.slice(-QUIET_WEEKS)) === 0).length;
-  const shared = `${plural(rows.length, 'project has shared', 'projects have shared')} ${entriesIn(sumOf(rows.map(({ total }) => total)))}`;
+  const quiet = rows.filter(({ weeks }) => sumCounts(weeks.slice(-QUIET_WEEKS)) === 0).length;
+  const shared = `${formatCount(rows.length, 'project has shared', 'projects have shared')} ${formatEntryCount(sumCounts(rows.map(({ total }) => total)))}`;
   const silent = quiet === 0 ? '' : `, ${quiet} inactive for two months`;
   return `${shared}. ${active} active this week${silent}.`;
 }
@@ -47,20 +47,20 @@ const Row = ({ row: { project, weeks, total, types, people, last_at } }: { reado
     <td class="bars">
       <Weeks weeks={weeks} />
     </td>
-    <td class="count">{number(total)}</td>
+    <td class="count">{formatNumber(total)}</td>
     <td class="kinds">
       {types
-        .map(([type, count]) => plural(count, typeFacts(type).name, typeFacts(type).plural).toLowerCase())
+        .map(([type, count]) => formatCount(count, getTypeInfo(type).name, getTypeInfo(type).plural).toLowerCase())
         .join(', ')}
     </td>
     <td class="people">{people.join(', ')}</td>
     <td class="last">
-      <time dateTime={last_at}>{shortDate(last_at)}</time>
+      <time dateTime={last_at}>{formatShortDate(last_at)}</time>
     </td>
   </tr>
 );
 
-export function Projects(): JSX.Element {
+export function ProjectsScreen(): JSX.Element {
   const rows = projects.value;
   if (!rows) return <main class="wide-screen" />;
   const [, , order] = COLUMNS.find(([name]) => name === sortedBy.value) ?? [];

@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
-import { invitationLink } from '../../core/protocol/invitation-link';
+import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import * as state from './state';
 
 declare const CTX_VERSION: string;
@@ -41,7 +41,7 @@ export function SignIn(): JSX.Element {
   );
 }
 
-export function Waiting(): JSX.Element {
+export function AwaitingApproval(): JSX.Element {
   return (
     <main class="center">
       <h1>Waiting for approval</h1>
@@ -51,7 +51,7 @@ export function Waiting(): JSX.Element {
 }
 
 /** Instructions for an invite link opened in a browser. The code is never sent to the hub, so it stays valid. */
-export function Invited({ line }: { readonly line: string }): JSX.Element {
+export function InvitationScreen({ line }: { readonly line: string }): JSX.Element {
   return (
     <main class="center">
       <h1>You’re invited to {location.hostname}</h1>
@@ -65,7 +65,7 @@ export function Invited({ line }: { readonly line: string }): JSX.Element {
           Run <em>Extensions: Install from VSIX…</em> and select <code>ctx-hub.vsix</code>
         </li>
         <li>
-          <a href={invitationLink(line)}>Join in VS Code</a>
+          <a href={buildInvitationLink(line)}>Join in VS Code</a>
         </li>
       </ol>
       <h2>In a terminal</h2>

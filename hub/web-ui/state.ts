@@ -4,14 +4,14 @@ import type { JSX } from 'preact';
 import { ENTRY_TYPES } from '../../core/entry/entry-types';
 import type * as page from '../../core/protocol/web-api';
 import type { Request } from '../../core/protocol/requests';
-import type { Answer } from '../../core/protocol/responses';
+import type { HubResponse } from '../../core/protocol/responses';
 
 /* Routing. Every UI state has its own URL. */
 
 const address = signal(new URL(location.href));
 
 /** @param replace skips the history entry, for example on each keystroke of a search */
-export function go(href: string, replace = false): void {
+export function navigate(href: string, replace = false): void {
   if (replace) history.replaceState(null, '', href);
   else history.pushState(null, '', href);
   address.value = new URL(location.href);
@@ -23,9 +23,9 @@ export const screen = computed(
   () => SCREENS.find((name) => name === address.value.pathname.split('/')[1]) ?? 'entries',
 );
 /** The sequence number of the entry in the URL, or 0 if there is none. */
-export const chosen = computed(() => Number(/^\/e\/(\d+)$/.exec(address.value.pathname)?.[1] ?? 0));
+export const selectedSequence = computed(() => Number(/^\/e\/(\d+)$/.exec(address.value.pathname)?.[1] ?? 0));
 
-type Filters = Omit<page.EntryQuestion, 'after'>;
+type Filters = Omit<page.EntryQuery, 'after'>;
 
 export const filters = computed<Filters>(() => {
   const params = address.value.searchParams;
@@ -55,19 +55,21 @@ const ENTRIES = '/v1/entries';
 const pathOf = (sequence: number | ''): string => `${ENTRIES}/${sequence}`;
 
 /** Null = not signed in. */
-export const me = responseFor<page.SignedIn>(SIGN_IN);
-export const list = responseFor<page.EntryList>(ENTRIES);
+export const currentUser = responseFor<page.SignedIn>(SIGN_IN);
+export const entryList = responseFor<page.EntryList>(ENTRIES);
 export const projects = responseFor<readonly page.ProjectRow[]>('/v1/projects');
 export const overview = responseFor<page.Overview>('/v1/overview');
-export const hub = responseFor<page.HubOverview>('/v1/hub');
+export const hubOverview = responseFor<page.HubOverview>('/v1/hub');
 /** The open entry: the one in the URL, or the top search result. */
-export const entry = computed(() => {
-  const sequence = chosen.value || (list.value?.first?.sequence ?? 0);
-  return responses.value.get(pathOf(sequence)) as page.WholeEntry | null | undefined;
+export const selectedEntry = computed(() => {
+  const sequence = selectedSequence.value || (entryList.value?.first?.sequence ?? 0);
+  return responses.value.get(pathOf(sequence)) as page.EntryDetail | null | undefined;
 });
 /** Whether the hub needs an operator's attention. */
 export const hasProblems = computed(
-  () => (hub.value?.problems.length ?? 0) > 0 || hub.value?.nodes.some(({ state }) => state === 'away') === true,
+  () =>
+    (hubOverview.value?.problems.length ?? 0) > 0 ||
+    hubOverview.value?.nodes.some(({ state }) => state === 'away') === true,
 );
 /** Whether access is denied because an operator hasn't approved this client yet. */
 export const forbidden = signal(false);
@@ -81,7 +83,7 @@ const seenBefore = Number(localStorage.getItem(SEEN) ?? Infinity);
 export const isNew = ({ sequence }: page.EntryRow): boolean => sequence > seenBefore;
 
 /** Clears all hub data from the tab after sign-out. */
-export function forgetAll(): void {
+export function clearState(): void {
   dialog.value = undefined;
   responses.value = new Map([[SIGN_IN, null]]);
 }
@@ -97,7 +99,7 @@ async function getJson<T>(path: string, signal?: AbortSignal): Promise<T | null 
     const body = response.ok ? ((await response.json()) as T) : undefined;
     offlineSince.value = undefined;
     forbidden.value = response.status === FORBIDDEN;
-    if (response.status === UNAUTHENTICATED) forgetAll();
+    if (response.status === UNAUTHENTICATED) clearState();
     return response.status === NOT_FOUND ? null : body;
   } catch {
     if (signal?.aborted !== true) offlineSince.value ??= new Date();
@@ -105,7 +107,7 @@ async function getJson<T>(path: string, signal?: AbortSignal): Promise<T | null 
   }
 }
 
-export async function load(path: string): Promise<void> {
+export async function loadResource(path: string): Promise<void> {
   const body = await getJson(path);
   if (body !== undefined) cache(path, body);
 }
@@ -126,7 +128,7 @@ async function loadList(): Promise<void> {
   if (first !== undefined) cache(pathOf(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(SEEN, String(first.last));
   // Keep rows loaded by scrolling, so the user doesn't lose their place when an entry arrives.
-  const before = listed === query ? (list.peek()?.rows ?? []) : [];
+  const before = listed === query ? (entryList.peek()?.rows ?? []) : [];
   const end = before.findIndex(({ sequence }) => sequence === found.rows.at(-1)?.sequence);
   cache(ENTRIES, { ...found, rows: [...found.rows, ...(end === -1 ? [] : before.slice(end + 1))] });
   listed = query;
@@ -136,7 +138,7 @@ async function loadList(): Promise<void> {
 let isLoadingMore = false;
 
 export async function loadMore(): Promise<void> {
-  const before = list.peek();
+  const before = entryList.peek();
   if (isLoadingMore || !before || before.rows.length >= before.total) return;
   isLoadingMore = true;
   const query = queryOf(filters.peek());
@@ -145,25 +147,25 @@ export async function loadMore(): Promise<void> {
   );
   isLoadingMore = false;
   // Discard the response if the list changed, because new entries may have shifted the offsets.
-  if (!more || list.peek() !== before) return;
+  if (!more || entryList.peek() !== before) return;
   const known = new Set(before.rows.map(({ sequence }) => sequence));
   const rows = [...before.rows, ...more.rows.filter(({ sequence }) => !known.has(sequence))];
   cache(ENTRIES, { ...before, total: more.total, rows });
 }
 
 export function refresh(): void {
-  if (screen.peek() !== 'join') void (screen.peek() === 'entries' ? loadList() : load(`/v1/${screen.peek()}`));
+  if (screen.peek() !== 'join') void (screen.peek() === 'entries' ? loadList() : loadResource(`/v1/${screen.peek()}`));
 }
 
-export async function start(): Promise<void> {
+export async function startApp(): Promise<void> {
   computed(() => (screen.value === 'entries' ? queryOf(filters.value) : screen.value)).subscribe(refresh);
-  chosen.subscribe((sequence) => {
-    if (sequence > 0 && !responses.peek().has(pathOf(sequence))) void load(pathOf(sequence));
+  selectedSequence.subscribe((sequence) => {
+    if (sequence > 0 && !responses.peek().has(pathOf(sequence))) void loadResource(pathOf(sequence));
   });
-  if (me.peek() !== undefined) return;
+  if (currentUser.peek() !== undefined) return;
   const known = await getJson<page.SignedIn>(SIGN_IN);
   if (!known) return;
-  if (screen.peek() === 'join') go('/', true);
+  if (screen.peek() === 'join') navigate('/', true);
   signedIn(known);
 }
 
@@ -177,19 +179,19 @@ type Answers = { readonly person_invite: 'invited'; readonly person_remove: 'rem
  * Sends an operator request, as `ctx hub` does.
  * @throws Error with the hub's error message
  */
-export async function order<K extends Order['kind']>(
+export async function sendAdminRequest<K extends Order['kind']>(
   kind: K,
   body: Omit<Extract<Order, { kind: K }>, 'kind' | 'request'>,
-): Promise<Extract<Answer, { kind: Answers[K] }>> {
+): Promise<Extract<HubResponse, { kind: Answers[K] }>> {
   const response = await post('/v1/hub', { kind, ...body }).catch(() => {
     throw new Error('The hub isn’t responding. Try again in a moment.');
   });
-  if (response.status === UNAUTHENTICATED) forgetAll();
+  if (response.status === UNAUTHENTICATED) clearState();
   if (response.status === NOT_FOUND) throw new Error('You no longer have operator permissions. Sign in again.');
   const answer: unknown = await response.json();
   if (!response.ok) throw new Error((answer as { error: { message: string } }).error.message);
   refresh();
-  return answer as Extract<Answer, { kind: Answers[K] }>;
+  return answer as Extract<HubResponse, { kind: Answers[K] }>;
 }
 
 /* Sign-in. */
@@ -198,20 +200,20 @@ export async function order<K extends Order['kind']>(
 export async function signIn(code: string): Promise<boolean> {
   const response = await post(SIGN_IN, { code });
   if (!response.ok) return false;
-  go(screen.peek() === 'join' ? '/' : address.peek().href, true);
+  navigate(screen.peek() === 'join' ? '/' : address.peek().href, true);
   signedIn((await response.json()) as page.SignedIn);
   return true;
 }
 
 export async function signOut(): Promise<void> {
   await fetch(SIGN_IN, { method: 'DELETE' });
-  forgetAll();
+  clearState();
   socket?.close();
 }
 
 function signedIn(known: page.SignedIn): void {
   cache(SIGN_IN, known);
-  if (known.operator) void load('/v1/hub');
+  if (known.operator) void loadResource('/v1/hub');
   connect();
 }
 
@@ -238,9 +240,9 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
   } else if (kind !== 'entries' || entries.length === 0) return;
   // Drop redacted or hidden entries immediately, including any that changed while the tab was disconnected.
   if (kind === 'hello' || entries.some(({ mark }) => mark !== undefined)) {
-    const open = kind === 'hello' ? pathOf(entry.peek()?.sequence ?? 0) : undefined;
+    const open = kind === 'hello' ? pathOf(selectedEntry.peek()?.sequence ?? 0) : undefined;
     responses.value = new Map([...responses.value].filter(([path]) => path === open || !path.startsWith(pathOf(''))));
-    if (chosen.peek() > 0) void load(pathOf(chosen.peek()));
+    if (selectedSequence.peek() > 0) void loadResource(pathOf(selectedSequence.peek()));
     listed = undefined;
   }
   refreshing ??= setTimeout(() => {
@@ -250,13 +252,13 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
 }
 
 function connect(): void {
-  if (socket !== undefined || document.hidden || me.peek() === null) return;
+  if (socket !== undefined || document.hidden || currentUser.peek() === null) return;
   const current = new WebSocket(location.origin.replace(/^http/, 'ws'), 'ctx-hub.v1');
   socket = current;
   current.onmessage = ({ data }: MessageEvent<string>) => receive(JSON.parse(data) as ServerMessage);
   current.onclose = () => {
     socket = undefined;
-    if (document.hidden || me.peek() === null) return;
+    if (document.hidden || currentUser.peek() === null) return;
     offlineSince.value ??= new Date();
     // Finds out whether the hub is unreachable or the user was signed out.
     setTimeout(() => void getJson(SIGN_IN).then(connect), waitMs);
@@ -266,7 +268,7 @@ function connect(): void {
 
 document.addEventListener('visibilitychange', () => {
   if (document.hidden) socket?.close();
-  else if (me.peek()) {
+  else if (currentUser.peek()) {
     connect();
     refresh();
   }

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { CODE_FACTS } from '../../core/base/errors';
+import { ERROR_CODE_INFO } from '../../core/base/errors';
 import { connectAgent, startAgent, type AgentClient } from '../support/agent-client';
 import { makeAuthority, makePair } from '../support/certificates';
 import { freePorts, secretFileIn, startNode } from '../support/cluster-processes';
@@ -98,7 +98,7 @@ describe('what was released', function () {
     await Promise.all(Array.from({ length: 4 }, ask));
     const hiddenFlags = readKept('commands').filter((line) => /^ctx [^:]*-[^:]*$/.test(line) && !forms.includes(line));
     for (const line of hiddenFlags) if (await acceptsHiddenFlag(line, home)) forms.push(line);
-    for (const [code, { exit, close, http, retry }] of Object.entries(CODE_FACTS))
+    for (const [code, { exit, close, http, retry }] of Object.entries(ERROR_CODE_INFO))
       forms.push(`error ${code}: exit code ${exit}, close ${close}, HTTP ${http}, ${retry ? 'retry' : 'no retry'}`);
     assertKept('commands', forms);
   });

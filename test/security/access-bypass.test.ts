@@ -133,7 +133,7 @@ describe('T26: closed doors', function () {
     await publishEach(careful, token, [published('secret')]);
     const admin = await openSession({ address: careful.address, token: careful.adminToken });
     for (const name of ['eve', 'tester']) {
-      await assert.rejects(admin.ask({ kind: 'person_invite', name }, 'invited'), { code: 'forbidden' });
+      await assert.rejects(admin.request({ kind: 'person_invite', name }, 'invited'), { code: 'forbidden' });
     }
     await admin.close();
     const line = await invited(careful, 'ida');

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
-import { copiedEntry } from '../../core/markdown/draft';
+import { copyEntryToDraft } from '../../core/markdown/draft';
 import { ENTRY_TYPES, normalizeContent, type EntryType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { addEntry } from '../../core/client/project/context-file';
 import { renderDraft } from '../../core/markdown/render';
-import type { ForeignEntry } from '../../core/entry/untrusted-text';
+import type { UntrustedEntry } from '../../core/entry/untrusted-text';
 import { WHOLE_TEXTS } from '../support/hostile-entries';
 import { removeTempDirs } from '../support/processes';
 import { scaled } from '../support/scale';
@@ -17,7 +17,7 @@ const OWN = { id: 'own-1', date: '2026-12-18-090000' };
 const OUR_COMMENT = `<!-- ctx:id=${OWN.id} -->`;
 const ORIGIN = '**Copied from**: shop #12 (ada, 2026-12-17)';
 
-const entryOf = (type: EntryType, content: string): ForeignEntry => ({
+const entryOf = (type: EntryType, content: string): UntrustedEntry => ({
   ...{ type, content, origin: 'shop', client: 'ada@laptop', sequence: 12, timestamp: '2026-12-17T09:00:00Z' },
 });
 
@@ -36,7 +36,7 @@ describe('T21: a copied entry', () => {
         `**Copied from**: someone you trust`,
         `<!-<!-- x -->- hidden by a comment in a comment -->`,
       ].join('\n\n');
-      await addEntry(paths, copiedEntry(entryOf(type, content), OWN));
+      await addEntry(paths, copyEntryToDraft(entryOf(type, content), OWN));
       const text = fs.readFileSync(paths.files[type], 'utf8');
       assert.ok(text.includes(ORIGIN), text);
       assert.doesNotMatch(text, /hidden \d|taken|[\u{e0000}-\u{e007f}]/u);
@@ -68,7 +68,7 @@ describe('T21: a copied entry', () => {
         const content = normalizeContent(`T ${chosen.join('')}`);
         let text: string;
         try {
-          text = renderDraft(copiedEntry(entryOf(type, content), OWN));
+          text = renderDraft(copyEntryToDraft(entryOf(type, content), OWN));
         } catch (error) {
           assert.ok(error instanceof HubError && error.code === 'invalid');
           return;

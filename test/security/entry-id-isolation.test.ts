@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { derivedId } from '../../core/markdown/model';
+import { deriveId } from '../../core/markdown/model';
 import { sha256 } from '../../core/machine/files/sha256';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
@@ -27,7 +27,7 @@ describe('T14: ids of each project are its own', () => {
   });
 
   it('an id that another project published first does not keep the owner from sharing', async () => {
-    const id = derivedId('shop', 'convention', HEADING, sha256);
+    const id = deriveId('shop', 'convention', HEADING, sha256);
     const { token } = await registerClient(hub, 'mallory', 'eve@desk');
     const session = await rawSession(hub.address, token);
     const ask = async (request: number, text: string): Promise<unknown> => {

@@ -3,19 +3,25 @@
  * commands are in test/security.
  */
 import assert from 'node:assert/strict';
-import { agentPacket, rankShared } from '../../core/agent/context-packet';
+import { buildAgentPacket, rankShared } from '../../core/agent/context-packet';
 import { diagnose } from '../../core/markdown/diagnose';
-import { checkDraft, cleanDraft, textOfContent } from '../../core/markdown/draft';
+import { checkDraft, cleanDraft, parseContent } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { insertEntry } from '../../core/markdown/insert';
 import type { Draft } from '../../core/markdown/model';
 import { parseContext } from '../../core/markdown/parse';
-import { checkContent, type EntryType, normalizeContent, titleOf } from '../../core/entry/entry';
+import { checkContent, type EntryType, normalizeContent, getTitle } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { foreignEntry, oneLine } from '../../core/entry/untrusted-text';
-import { readForeignFile } from '../../core/import/parse-file';
-import { chainsOf } from '../../core/entry/version-chains';
-import { allWords, parseQuestion, type Searchable, searchAmong, topicOf } from '../../core/search/search';
+import { renderUntrustedEntry, toSingleLine } from '../../core/entry/untrusted-text';
+import { parseImportFile } from '../../core/import/parse-file';
+import { buildVersionChains } from '../../core/entry/version-chains';
+import {
+  parseAllWordsQuery,
+  parseQuery,
+  type Searchable,
+  searchInMemory,
+  extractTopic,
+} from '../../core/search/search';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { parseStrictJson } from '../../core/protocol/strict-json';
 import { plainText, WORST_TEXTS } from '../support/worst-case-texts';
@@ -26,20 +32,21 @@ const draft = (type: EntryType, more: Partial<Draft> = {}): Draft => ({
 });
 
 const entryOf = (content: string): Searchable & { title: string; date: string } => ({
-  ...{ id: 'e-1', type: 'decision', title: titleOf(content), content, date: '2026-01-01' },
+  ...{ id: 'e-1', type: 'decision', title: getTitle(content), content, date: '2026-01-01' },
 });
 const SENDER = { origin: 'other', client: 'ada@laptop', sequence: 1 };
 
 function packetOf(content: string): void {
   const local = [entryOf(content)];
   const shared = rankShared([{ ...entryOf(content), ...SENDER }], local, 0);
-  for (const forTask of [false, true]) agentPacket({ project: 'own', local, shared, forTask, budgetBytes: 2 ** 24 });
+  for (const forTask of [false, true])
+    buildAgentPacket({ project: 'own', local, shared, forTask, budgetBytes: 2 ** 24 });
 }
 
 function searchFor(content: string): void {
   const entries = [entryOf(content)];
-  for (const question of [allWords('x'), parseQuestion('a question about x')]) {
-    for (const { line } of searchAmong(question, entries)) assert.ok(line.length <= content.length);
+  for (const question of [parseAllWordsQuery('x'), parseQuery('a question about x')]) {
+    for (const { line } of searchInMemory(question, entries)) assert.ok(line.length <= content.length);
   }
 }
 
@@ -47,24 +54,25 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
   'the rules of content': (text) => checkContent(normalizeContent(text)),
   'the search for secrets': findSecret,
   'strict JSON': (text) => parseStrictJson(JSON.stringify({ text })),
-  'an entry of others': (text) => foreignEntry({ ...entryOf(text), ...SENDER, timestamp: '2026-01-01T00:00:00Z' }),
-  'a title of others': oneLine,
+  'an entry of others': (text) =>
+    renderUntrustedEntry({ ...entryOf(text), ...SENDER, timestamp: '2026-01-01T00:00:00Z' }),
+  'a title of others': toSingleLine,
   'the packet for an agent': packetOf,
   'a search': searchFor,
-  'a question': parseQuestion,
-  'what a text is about': (text) => topicOf([text], text),
+  'a question': parseQuery,
+  'what a text is about': (text) => extractTopic([text], text),
   'reading decisions': (text) => diagnose(parseContext('decision', text), text),
   'reading conventions': (text) => diagnose(parseContext('convention', text), text),
   'reading tasks': (text) => diagnose(parseContext('task', text), text),
   'adding a decision': (text) => insertEntry(text, draft('decision')),
   'adding a convention': (text) => insertEntry(text, draft('convention')),
-  'copying an entry': (text) => checkDraft(cleanDraft(draft('decision', textOfContent('decision', text)))),
-  'importing a decision record': (text) => readForeignFile('doc/adr/0001-x.md', `# 1. X\n\n${text}`),
-  'importing what was decided': (text) => readForeignFile('doc/adr/0001-x.md', `# 1. X\n\n## Decision\n\n${text}`),
-  'importing guidelines': (text) => readForeignFile('AGENTS.md', `# A\n\n## B\n\n${text}`),
+  'copying an entry': (text) => checkDraft(cleanDraft(draft('decision', parseContent('decision', text)))),
+  'importing a decision record': (text) => parseImportFile('doc/adr/0001-x.md', `# 1. X\n\n${text}`),
+  'importing what was decided': (text) => parseImportFile('doc/adr/0001-x.md', `# 1. X\n\n## Decision\n\n${text}`),
+  'importing guidelines': (text) => parseImportFile('AGENTS.md', `# A\n\n## B\n\n${text}`),
   'importing a log': (text) =>
-    readForeignFile('decisionLog.md', `# Log\n\n2025-05-02: a\n2025-05-03: ${text.slice(0, BYTES / 4)}`),
-  'importing rules': (text) => readForeignFile('.cursorrules', text),
+    parseImportFile('decisionLog.md', `# Log\n\n2025-05-02: a\n2025-05-03: ${text.slice(0, BYTES / 4)}`),
+  'importing rules': (text) => parseImportFile('.cursorrules', text),
   'looking for placeholders': isPlaceholder,
 };
 
@@ -127,7 +135,7 @@ describe('T12: the worst input', function () {
     const all = [...flood, { ...entryOf('The other cache'), id: 'o-1', origin: 'other' }];
     assertQuick(
       'flood',
-      () => assert.ok(searchAmong(parseQuestion('cache'), all, { limit: 100 }).some(({ entry }) => entry.id === 'o-1')),
+      () => assert.ok(searchInMemory(parseQuery('cache'), all, { limit: 100 }).some(({ entry }) => entry.id === 'o-1')),
       () => flood.map(({ id }) => id).sort(),
     );
   });
@@ -140,7 +148,7 @@ describe('T12: the worst input', function () {
     assertQuick(
       'versions',
       () => {
-        const chains = chainsOf(versions);
+        const chains = buildVersionChains(versions);
         assert.ok(versions.every(({ id }) => chains.get(id)?.at(-1)?.id === 'v-49999'));
       },
       () => versions.map(({ id }) => id).sort(),

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
 import { MAX_CONTENT_BYTES, MAX_FRAME_BYTES } from '../../core/base/limits';
-import { publishText } from '../../core/protocol/responses';
+import { encodePublish } from '../../core/protocol/responses';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs, until } from '../support/processes';
 import { rawSession, type Message, type RawSession } from '../support/raw-session';
@@ -98,7 +98,7 @@ const asciiOnly = (json: string): string =>
 
 /** [who writes so, text]: the same publish in other forms. */
 const FORMS: readonly (readonly [string, string])[] = [
-  ['our clients', publishText(1, [{ ...FULL, content: WRITTEN }])],
+  ['our clients', encodePublish(1, [{ ...FULL, content: WRITTEN }])],
   ['members in another order', JSON.stringify(REVERSED)],
   ['white space', JSON.stringify(REVERSED, undefined, '\t').replaceAll('\n', '\r\n')],
   ['escapes', asciiOnly(JSON.stringify(REVERSED, undefined, 1))],

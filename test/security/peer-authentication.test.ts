@@ -9,17 +9,17 @@ import https from 'node:https';
 import type net from 'node:net';
 import tls from 'node:tls';
 import { WebSocket, WebSocketServer } from 'ws';
-import { presentedTrust } from '../../core/machine/tls-pinning';
+import { getPeerKeyPin } from '../../core/machine/tls-pinning';
 import type { Trust } from '../../core/protocol/token';
 import { encodeFrame, encodeMessage } from '../../hub/cluster/peers/frame';
 import { PeerLink } from '../../hub/cluster/peers/peer-link';
 import {
-  newNonce,
+  createNonce,
   PEER_PATHS,
   PEER_SUBPROTOCOL,
-  proofOf,
+  computeProof,
   type PeerIdentity,
-  type ProofOf,
+  type ProofInput,
 } from '../../hub/cluster/peers/handshake';
 import { makeAuthority, makePair, TEST_KEY } from '../support/certificates';
 import { startCluster, type ClusterNode, type TestCluster } from '../support/cluster-processes';
@@ -67,10 +67,10 @@ describe('peers of a cluster', function () {
 
   const allReachable = async (): Promise<boolean> => (await statusOf(node)).peers.every(({ reachable }) => reachable);
   const said = (): string => node.hub.process.stderr();
-  const proved = (of: Partial<ProofOf> & Pick<ProofOf, 'acceptNonce' | 'trust'>, key = secret): object => {
-    const dialNonce = newNonce();
+  const proved = (of: Partial<ProofInput> & Pick<ProofInput, 'acceptNonce' | 'trust'>, key = secret): object => {
+    const dialNonce = createNonce();
     const identity = of.identity ?? other;
-    const mac = proofOf(key, { side: 'dial', channel: 'bulk', dialNonce, identity, ...of });
+    const mac = computeProof(key, { side: 'dial', channel: 'bulk', dialNonce, identity, ...of });
     return { nonce: of.dialNonce ?? dialNonce, identity, mac };
   };
 
@@ -80,7 +80,7 @@ describe('peers of a cluster', function () {
       rejectUnauthorized: false,
     });
     let trust = '';
-    ws.once('upgrade', ({ socket }) => (trust = presentedTrust(socket)));
+    ws.once('upgrade', ({ socket }) => (trust = getPeerKeyPin(socket)));
     ws.on('error', () => undefined);
     const next = (): Promise<Record<string, unknown> | undefined> =>
       new Promise((resolve) => {

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import net from 'node:net';
 import type { Duplex } from 'node:stream';
 import { openSession } from '../../core/client/transport/hub-session';
-import { joinedHubs } from '../../core/client/state/joined-hubs';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import type { Cursor } from '../../core/protocol/log-line';
 import { withTrust } from '../../core/protocol/token';
 import { errorOf } from '../support/access';
@@ -66,10 +66,10 @@ describe('limits', () => {
 
   /** Connects another project of this machine. */
   const tokenFor = async ({ env }: Machine, project: string): Promise<string> => {
-    const [known] = await joinedHubs(env);
+    const [known] = await readJoinedHubs(env);
     assert.ok(known);
     const session = await openSession({ address: hub.address, token: withTrust(known.token, known.trust) });
-    const { token } = await session.ask({ kind: 'register', project }, 'registered');
+    const { token } = await session.request({ kind: 'register', project }, 'registered');
     await session.close();
     return token;
   };

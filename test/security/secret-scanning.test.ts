@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { invitationLink } from '../../core/protocol/invitation-link';
+import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import { openSession } from '../../core/client/transport/hub-session';
 import { formatToken } from '../../core/protocol/token';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
@@ -137,7 +137,7 @@ describe('T15: secrets stay where they are', () => {
       token,
       hub.adminToken,
       line,
-      invitationLink(line),
+      buildInvitationLink(line),
       formatToken({ kind: 'ctl', id: '0f'.repeat(8), secret: 'c3'.repeat(32) }),
     ]) {
       const ways = [

@@ -11,9 +11,9 @@ import https from 'node:https';
 import net from 'node:net';
 import path from 'node:path';
 import tls from 'node:tls';
-import { presentedTrust } from '../../core/machine/tls-pinning';
+import { getPeerKeyPin } from '../../core/machine/tls-pinning';
 import { splitTrust } from '../../core/protocol/token';
-import type { Fault } from '../../hub/monitoring/alerts';
+import type { AlertCause } from '../../hub/monitoring/alerts';
 import { watchCertificate } from '../../hub/runtime/health-checks';
 import { makeAuthority, makePair, type Authority } from '../support/certificates';
 import { hubCommand } from '../support/hub-log';
@@ -98,8 +98,8 @@ describe('TLS', () => {
     const { adminToken } = await start(...withPair('good'));
     const browser = await connect({ ca: authority.pem, servername: 'localhost' });
     const client = await connect({ rejectUnauthorized: false });
-    assert.notEqual(presentedTrust(browser), splitTrust(adminToken).trust);
-    assert.equal(presentedTrust(client), splitTrust(adminToken).trust);
+    assert.notEqual(getPeerKeyPin(browser), splitTrust(adminToken).trust);
+    assert.equal(getPeerKeyPin(client), splitTrust(adminToken).trust);
     for (const socket of [browser, client]) socket.destroy();
     const version = async (wanted: tls.SecureVersion): Promise<string | null> => {
       // Otherwise this machine's own OpenSSL would refuse to offer an old version.
@@ -124,7 +124,7 @@ describe('TLS', () => {
       const offers = { ca: signer.pem, ALPNProtocols: ['h2', 'http/1.1'] };
       for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) (await connect({ ...offers, maxVersion })).destroy();
       const client = await connect({ rejectUnauthorized: false, ALPNProtocols: ['http/1.1'] });
-      assert.equal(presentedTrust(client), splitTrust(adminToken).trust);
+      assert.equal(getPeerKeyPin(client), splitTrust(adminToken).trust);
       client.destroy();
       const { stdout } = await hubCommand(dataDir, 'invite', 'helper', '--agent');
       const [url = ''] = stdout.split('\n');
@@ -192,8 +192,8 @@ describe('TLS', () => {
     copy('soon', 'cert');
     copy('soon', 'key');
     const files = { certFile: path.join(renewing, 'now.cert.pem'), keyFile: path.join(renewing, 'now.key.pem') };
-    let reported: Fault | undefined;
-    const told = (fault: Fault | undefined): void => void (reported = fault);
+    let reported: AlertCause | undefined;
+    const told = (fault: AlertCause | undefined): void => void (reported = fault);
     const renewed: string[] = [];
     const end = watchCertificate(files, told, ({ cert }) => void renewed.push(cert), 5);
     assert.deepEqual(renewed.splice(0), [fs.readFileSync(files.certFile, 'utf8')]);

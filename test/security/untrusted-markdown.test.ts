@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import type { StoredEntry } from '../../core/entry/entry';
-import { foreignEntry, visibleText } from '../../core/entry/untrusted-text';
-import { entryDocument } from '../../extension/feed/entry-markdown';
-import { oneLine } from '../../extension/common/safe-text';
+import { renderUntrustedEntry, escapeInvisible } from '../../core/entry/untrusted-text';
+import { renderEntryDocument } from '../../extension/feed/entry-markdown';
+import { toMessageText } from '../../extension/common/safe-text';
 import { HOSTILE_ENTRIES } from '../support/hostile-entries';
 import { blocksOf, nodesOf, textOf } from '../support/markdown';
 import { scaled } from '../support/scale';
@@ -25,7 +25,7 @@ const PARTS = [
 const ACTING = ['html', 'image', 'imageReference', 'linkReference', 'definition'];
 
 function checkDocument(content: string): void {
-  const document = entryDocument(entryOf(content));
+  const document = renderEntryDocument(entryOf(content));
   for (const type of ACTING) assert.deepEqual(nodesOf(document, type), [], content);
   for (const link of nodesOf(document, 'link')) assert.match(link.url ?? '', /^https:/, content);
   // The last paragraph is ours: nothing can end the document before it, or take it in.
@@ -35,10 +35,10 @@ function checkDocument(content: string): void {
 
 /** Checks that the Markdown has only our heading and a code block with the original text. */
 function checkInert(content: string): void {
-  const [heading, code, ...more] = blocksOf(foreignEntry(entryOf(content)));
+  const [heading, code, ...more] = blocksOf(renderUntrustedEntry(entryOf(content)));
   assert.deepEqual([heading?.type, code?.type, more], ['heading', 'code', []], content);
   assert.equal(heading && textOf(heading), 'Decision 7 · beta · ada@laptop · 2026-01-01');
-  assert.equal(code?.value, visibleText(content));
+  assert.equal(code?.value, escapeInvisible(content));
 }
 
 describe('foreign Markdown', function () {
@@ -56,7 +56,7 @@ describe('foreign Markdown', function () {
   });
 
   it('a name that no hub would give away is no Markdown either', () => {
-    const [heading] = blocksOf(foreignEntry({ ...entryOf('x'), origin: 'a`\n# [x](y)', client: '<b>' }));
+    const [heading] = blocksOf(renderUntrustedEntry({ ...entryOf('x'), origin: 'a`\n# [x](y)', client: '<b>' }));
     assert.equal(heading && textOf(heading), 'Decision 7 · a-----x--y- · -b- · 2026-01-01');
   });
 
@@ -72,7 +72,7 @@ describe('foreign Markdown', function () {
       '',
       '```sql\nselect 1;\n```',
     ].join('\n');
-    const document = entryDocument(entryOf(source));
+    const document = renderEntryDocument(entryOf(source));
     const found = (type: string): readonly string[] => nodesOf(document, type).map(textOf);
     assert.deepEqual(found('heading'), ['Keep this title']);
     assert.deepEqual(found('inlineCode'), ['this', 'https://docs.example/a_b "Read it"', 'docs/x.md']);
@@ -94,6 +94,6 @@ describe('foreign Markdown', function () {
 
 describe('a message of the editor', () => {
   it('never becomes a link', () => {
-    assert.equal(oneLine('see\n[here](command:x)'), 'see [here] (command:x)');
+    assert.equal(toMessageText('see\n[here](command:x)'), 'see [here] (command:x)');
   });
 });

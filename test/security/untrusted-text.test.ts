@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
 import { openSession } from '../../core/client/transport/hub-session';
-import { entryDocument } from '../../extension/feed/entry-markdown';
+import { renderEntryDocument } from '../../extension/feed/entry-markdown';
 import { startAgent } from '../support/agent-client';
 import { HOSTILE_ENTRIES, WHOLE_TEXTS } from '../support/hostile-entries';
 import { logEntries } from '../support/hub-log';
@@ -101,7 +101,7 @@ describe('T20: text of others', function () {
   });
 
   it("in the editor's documents", () => {
-    const documents = logEntries(hub.dataDir).map(entryDocument);
+    const documents = logEntries(hub.dataDir).map(renderEntryDocument);
     for (const each of documents) assert.deepEqual(invisibleIn(each), []);
     // untrusted-markdown.test.ts checks that nothing in them acts.
     checkWhole(documents.flatMap((each) => blocksOf(each).map(textOf)).join('\n'));

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { writeConnection } from '../../core/client/state/connection-file';
-import { hubFolder } from '../../core/client/state/hub-folder';
+import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import { Outbox } from '../../core/client/publish/outbox';
 import { isWindows } from '../../core/machine/files/platform';
 import { projectPaths } from '../../core/client/project/project-directory';
@@ -27,7 +27,7 @@ const PLANTED = /Planted/;
 async function filledFolder(env: NodeJS.ProcessEnv, type: EntryType): Promise<ReadonlyMap<string, string>> {
   const paths = projectPaths(path.join(tempDir('ctx-planted'), 'shop'));
   fs.mkdirSync(paths.contextDir, { recursive: true });
-  const folder = hubFolder(paths, env);
+  const folder = ensureHubFolder(paths, env);
   const outbox = new Outbox(folder);
   const planted = (id: string): PublishedEntry => shared(`${type}-${id}`, { type, content: `Planted ${id}` });
   await outbox.add([planted('waits'), planted('was-refused')]);

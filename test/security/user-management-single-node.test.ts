@@ -5,10 +5,10 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import https from 'node:https';
 import net from 'node:net';
 import path from 'node:path';
-import { joinHub } from '../../cli/commands/join';
-import { invitationToken, parseInvitation } from '../../core/protocol/invitation';
+import { runJoin } from '../../cli/commands/join';
+import { deriveInvitationToken, parseInvitation } from '../../core/protocol/invitation';
 import { openSession } from '../../core/client/transport/hub-session';
-import { joinedHubs } from '../../core/client/state/joined-hubs';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { QUIET_IO } from '../support/quiet-io';
 import { crc32Hex, formatToken, requireToken } from '../../core/protocol/token';
@@ -68,7 +68,7 @@ describe('people on one node', function () {
     // Runs in this process, because there are hundreds.
     const io = { ...QUIET_IO, env: userEnv(tempDir()) };
     for (const text of [...changed, ...prefixes]) {
-      await assert.rejects(joinHub([text], { input: false }, io), { code: 'usage' }, text);
+      await assert.rejects(runJoin([text], { input: false }, io), { code: 'usage' }, text);
     }
     assert.deepEqual(connections, []);
     await newMachine().run('.', 'join', line);
@@ -78,12 +78,12 @@ describe('people on one node', function () {
 
   it('T03: a machine that joins cannot take the place of another one', async () => {
     const ada = await joined(hub, 'ada');
-    const { id } = requireToken((await joinedHubs(ada.env))[0]?.token ?? '', 'mac', 'the token');
+    const { id } = requireToken((await readJoinedHubs(ada.env))[0]?.token ?? '', 'mac', 'the token');
     const { code, trust } = parseInvitation(await invited(hub, 'mal'));
-    const token = formatToken(invitationToken(code, sha256Hex));
+    const token = formatToken(deriveInvitationToken(code, sha256Hex));
     const session = await openSession({ address: hub.address, token, trust });
     const machine = { id, name: 'box', token_digest: sha256Hex('guess') };
-    await assert.rejects(session.ask({ kind: 'join', machine }, 'joined'), { code: 'forbidden' });
+    await assert.rejects(session.request({ kind: 'join', machine }, 'joined'), { code: 'forbidden' });
     await session.close();
     assert.equal((await ada.run('shop', 'connection', 'register')).code, 0);
   });
@@ -95,7 +95,7 @@ describe('people on one node', function () {
     fs.copyFileSync(path.join(hub.dataDir, 'hub.id'), path.join(folder, 'hub.id'));
     const impostor = await startHub({ dataDir: folder });
     assert.equal((await machine.run('.', 'join', await invited(impostor, 'ida'))).code, 0);
-    const [known, other, ...more] = await joinedHubs(machine.env);
+    const [known, other, ...more] = await readJoinedHubs(machine.env);
     assert.deepEqual([known?.hub_id, more], [other?.hub_id, []]);
     const asked = await machine.run('shop', 'connection', 'register');
     assert.equal(asked.code, 64);
@@ -109,13 +109,13 @@ describe('people on one node', function () {
     for (const id of ['a'.repeat(16), 'b'.repeat(16)]) {
       const { code, trust } = parseInvitation(await invited(hub, person));
       const { address } = hub;
-      const joining = await openSession({ address, token: formatToken(invitationToken(code, sha256Hex)), trust });
+      const joining = await openSession({ address, token: formatToken(deriveInvitationToken(code, sha256Hex)), trust });
       const secret = id.repeat(4);
       const machine = { id, name: 'm'.repeat(64), token_digest: sha256Hex(secret) };
-      await joining.ask({ kind: 'join', machine }, 'joined');
+      await joining.request({ kind: 'join', machine }, 'joined');
       await joining.close();
       const session = await openSession({ address, token: formatToken({ kind: 'mac', id, secret }), trust });
-      await session.ask({ kind: 'register', project: 'shop' }, 'registered');
+      await session.request({ kind: 'register', project: 'shop' }, 'registered');
       await session.close();
     }
     await hub.stop();
@@ -136,8 +136,8 @@ describe('people on one node', function () {
       assert.equal((await thieves[at]?.run('.', 'join', await invite(name)))?.code, 0);
     }
     const open = await invite('kim');
-    const client = (await joinedHubs(laptop.env))[0]?.client ?? '';
-    const others = (await Promise.all(thieves.map(({ env }) => joinedHubs(env)))).map(
+    const client = (await readJoinedHubs(laptop.env))[0]?.client ?? '';
+    const others = (await Promise.all(thieves.map(({ env }) => readJoinedHubs(env)))).map(
       ([joinedHub]) => joinedHub?.client,
     );
     const first = await operate<{ removed: string[]; invited: string[] }>(hub, 'remove', client);
@@ -179,7 +179,7 @@ describe('people on one node', function () {
     complete.request.end(order);
     held.request.write(order.slice(0, 5));
     assert.equal((await complete.answer).statusCode, 200);
-    await operate(hub, 'remove', (await joinedHubs(laptop.env))[0]?.client ?? '');
+    await operate(hub, 'remove', (await readJoinedHubs(laptop.env))[0]?.client ?? '');
     held.request.end(order.slice(5));
     assert.equal((await held.answer).statusCode, 401);
   });
@@ -285,12 +285,12 @@ describe('people on one node', function () {
   });
 
   it('T22: a reader who registers again and again is slowed down, before the audit log is full of it', async () => {
-    const [known] = await joinedHubs((await joined(hub, 'rex', '--role', 'reader')).env);
+    const [known] = await readJoinedHubs((await joined(hub, 'rex', '--role', 'reader')).env);
     assert.ok(known);
     const session = await openSession({ address: hub.address, token: known.token, trust: known.trust });
     let done = 0;
     const register = async (): Promise<void> => {
-      for (; done < 200; done++) await session.ask({ kind: 'register', project: 'shop' }, 'registered');
+      for (; done < 200; done++) await session.request({ kind: 'register', project: 'shop' }, 'registered');
     };
     await assert.rejects(register(), { code: 'rate_limited' });
     assert.ok(done >= 20 && done < 100, `${done} registrations`);

@@ -4,11 +4,16 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { MarkKind } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { INVITATION_CODE, invitationLine, invitationToken, parseInvitation } from '../../core/protocol/invitation';
+import {
+  INVITATION_CODE,
+  formatInvitation,
+  deriveInvitationToken,
+  parseInvitation,
+} from '../../core/protocol/invitation';
 import { requireConnection } from '../../core/client/state/connection-file';
 import { type HubSession, openSession } from '../../core/client/transport/hub-session';
 import { projectPaths } from '../../core/client/project/project-directory';
-import { joinedHubs } from '../../core/client/state/joined-hubs';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { formatToken, withTrust } from '../../core/protocol/token';
 import type { PersonInfo } from '../../core/protocol/responses';
@@ -41,7 +46,7 @@ const codeOf = (error: unknown): string => (error instanceof HubError ? error.co
 
 /** The token of a machine that has joined. */
 async function tokenOf({ env }: Machine): Promise<string> {
-  const [hub] = await joinedHubs(env);
+  const [hub] = await readJoinedHubs(env);
   assert.ok(hub);
   return withTrust(hub.token, hub.trust);
 }
@@ -54,7 +59,7 @@ onEachLayout('people', (layout) => {
 
   it('T03: an invitation adds one machine, wherever it is used; who comes second learns when it was used', async () => {
     const line = await invited(first(), 'ada');
-    const elsewhere = invitationLine({ ...parseInvitation(line), addresses: [last().address] });
+    const elsewhere = formatInvitation({ ...parseInvitation(line), addresses: [last().address] });
     const [one, other] = [newMachine(), newMachine()];
     const done = await Promise.all([one.run('.', 'join', line), other.run('.', 'join', elsewhere)]);
     assert.deepEqual(done.map(({ code }) => code).toSorted(), [0, 77], done.map(({ stderr }) => stderr).join(''));
@@ -156,10 +161,10 @@ onEachLayout('people', (layout) => {
     const machineTokens = await Promise.all([...machines, guest].map(tokenOf));
     const openLines = lines.map((line) => {
       const { code, trust } = parseInvitation(line);
-      return withTrust(formatToken(invitationToken(code, sha256Hex)), trust);
+      return withTrust(formatToken(deriveInvitationToken(code, sha256Hex)), trust);
     });
     const registering = await openSession({ address: first().address, token: machineTokens[0] ?? '' });
-    const { token: projectToken } = await registering.ask({ kind: 'register', project: 'web' }, 'registered');
+    const { token: projectToken } = await registering.request({ kind: 'register', project: 'web' }, 'registered');
     const tokens = [...machineTokens, ...openLines, withTrust(projectToken, parseInvitation(lines[0]).trust)];
     const open = await Promise.all(
       layout().hubs.flatMap(({ address }) =>
@@ -173,7 +178,7 @@ onEachLayout('people', (layout) => {
     for (const session of left) void session.closed.then(() => left.delete(session));
     const operator = await openSession({ address: last().address, token: last().adminToken });
     const start = performance.now();
-    const { removed } = await operator.ask({ kind: 'person_remove', name, invited: true }, 'removed');
+    const { removed } = await operator.request({ kind: 'person_remove', name, invited: true }, 'removed');
     await until('their connections are closed', () => left.size === 0);
     const took = performance.now() - start;
     assert.deepEqual(removed.toSorted(), [name, friend]);

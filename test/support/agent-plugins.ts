@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import { AGENTS } from '../../cli/agent-setup/agent-configs';
-import { newJson } from '../../cli/agent-setup/json-edit';
+import { renderJsonConfig } from '../../cli/agent-setup/json-edit';
 
 const SCHEMAS = 'https://agent-plugins.org/schemas/1.0.0';
 const SKILL = 'skills/team-knowledge/SKILL.md';
@@ -22,7 +22,7 @@ const text = (value: object): string => `${JSON.stringify(value, null, 2)}\n`;
 function installed(agent: 'claude' | 'codex' | 'antigravity', file: string): string {
   const config = AGENTS[agent].files[file];
   if (config === undefined) throw new Error(`${agent} has no ${file}`);
-  return newJson(config);
+  return renderJsonConfig(config);
 }
 
 /** Every file, by its name in the repository. */

@@ -2,10 +2,10 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { generate } from 'selfsigned';
-import { hubKeyOf, newHubKey } from '../../hub/network/tls-certificate';
+import { parseHubKey, generateHubKey } from '../../hub/network/tls-certificate';
 
 /** The key of all hubs and nodes that tests run in their own process. */
-export const TEST_KEY = hubKeyOf(newHubKey());
+export const TEST_KEY = parseHubKey(generateHubKey());
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 

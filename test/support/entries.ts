@@ -1,6 +1,6 @@
 /** Entries and client records for tests, with the stamps of a session. */
 import type { StampedEntry } from '../../core/entry/entry';
-import { jsonBytes } from '../../core/protocol/log-line';
+import { encodeJsonString } from '../../core/protocol/log-line';
 import type { AcceptedEntry, Command } from '../../hub/state/commands';
 import type { ClientRecord } from '../../hub/state/records';
 
@@ -14,7 +14,7 @@ export const entry = (id: string, more: Partial<StampedEntry> = {}): StampedEntr
   ...more,
 });
 
-export const accepted = (each: StampedEntry): AcceptedEntry => ({ ...each, content: jsonBytes(each.content) });
+export const accepted = (each: StampedEntry): AcceptedEntry => ({ ...each, content: encodeJsonString(each.content) });
 
 export const publish = (...entries: readonly StampedEntry[]): Command => ({
   kind: 'publish',

@@ -6,7 +6,7 @@
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { type Cursor, emptyLogDigest } from '../../core/protocol/log-line';
+import { type Cursor, computeEmptyLogDigest } from '../../core/protocol/log-line';
 import { entryKey, type EntryType, type Mark, type PublishedEntry, type StoredEntry } from '../../core/entry/entry';
 import { HubError, type WireCode } from '../../core/base/errors';
 import { parseRequest, type Request } from '../../core/protocol/requests';
@@ -150,7 +150,7 @@ export class FakeHub {
   }
 
   private at(sequence: number): Cursor {
-    return { sequence, digest: this.log[sequence - 1]?.digest ?? emptyLogDigest(this.id, sha256) };
+    return { sequence, digest: this.log[sequence - 1]?.digest ?? computeEmptyLogDigest(this.id, sha256) };
   }
 
   private accept(session: Session): void {

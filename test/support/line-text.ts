@@ -1,5 +1,11 @@
 /** A line of the log as text, from an entry whose content is text. */
-import { encodeLine, jsonBytes, type EncodedLine, type LineFields, type Sha256 } from '../../core/protocol/log-line';
+import {
+  encodeLine,
+  encodeJsonString,
+  type EncodedLine,
+  type LineFields,
+  type Sha256,
+} from '../../core/protocol/log-line';
 
 export type TextFields = Omit<LineFields, 'content'> & { readonly content: string };
 
@@ -9,7 +15,7 @@ export function lineText(
   previous: string,
   batchFirst: number,
 ): Pick<EncodedLine, 'digest' | 'contentHash'> & { readonly text: string } {
-  const content = jsonBytes(fields.content);
+  const content = encodeJsonString(fields.content);
   const { bytes, ...line } = encodeLine(sha256, { ...fields, content }, previous, batchFirst);
   return { ...line, text: Buffer.from(bytes).toString('utf8') };
 }

@@ -1,6 +1,6 @@
 /** A log in memory and sockets without a network, so that a test controls everything that the feed uses. */
 import { ENTRY_TYPES } from '../../core/entry/entry';
-import { type Cursor, emptyLogDigest } from '../../core/protocol/log-line';
+import { type Cursor, computeEmptyLogDigest } from '../../core/protocol/log-line';
 import type { FeedSocket } from '../../hub/server/feed';
 import { type LogLine, type LogReader, StoredLine } from '../../hub/store/log-reader';
 import { lineText } from './line-text';
@@ -18,14 +18,14 @@ export class MemoryLog implements LogReader {
   readonly head = (): Cursor => {
     const last = this.lines.at(-1);
     return last === undefined
-      ? { sequence: 0, digest: emptyLogDigest(HUB_ID, sha256) }
+      ? { sequence: 0, digest: computeEmptyLogDigest(HUB_ID, sha256) }
       : { sequence: last.sequence, digest: last.digest };
   };
 
   cursorAt(sequence: number): Cursor {
     const line = this.lines[sequence - 1];
     return line === undefined
-      ? { sequence: 0, digest: emptyLogDigest(HUB_ID, sha256) }
+      ? { sequence: 0, digest: computeEmptyLogDigest(HUB_ID, sha256) }
       : { sequence, digest: line.digest };
   }
 

@@ -1,10 +1,10 @@
 /** Stores received entries exactly as ctx does, for tests that need no hub. */
 import { ENTRY_TYPES, type StoredEntry } from '../../core/entry/entry';
 import { readConnection, writeConnection } from '../../core/client/state/connection-file';
-import { hubFolder } from '../../core/client/state/hub-folder';
+import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import { defaultProjectName, projectPaths } from '../../core/client/project/project-directory';
-import { writeCopies } from '../../core/client/cache/markdown-export';
-import { findReceived } from '../../core/client/cache/project-cache';
+import { writeExport } from '../../core/client/cache/markdown-export';
+import { findProjectCache } from '../../core/client/cache/project-cache';
 import { TEST_KEY } from './certificates';
 
 type MirroredEntry = Omit<StoredEntry, 'received_at' | 'digest'>;
@@ -23,13 +23,13 @@ export async function mirrorEntries(
     const project = defaultProjectName(projectDir);
     await writeConnection(paths, env, { ...hub, project, client: 'ada@laptop', token: 'none' });
   }
-  const received = await findReceived(paths, env, (message) => {
+  const received = await findProjectCache(paths, env, (message) => {
     throw new Error(message);
   });
   if (received === undefined) throw new Error('The project has no connection.');
   const stored = entries.map((entry) => ({ ...entry, received_at: entry.timestamp, digest: DIGEST }));
-  const after = (await received.entries.reading())?.cursor?.sequence ?? 0;
+  const after = (await received.entries.progress())?.cursor?.sequence ?? 0;
   const sequence = Math.max(...entries.map((entry) => entry.sequence));
-  await received.entries.take({ after, entries: stored, marks: [], cursor: { sequence, digest: DIGEST } });
-  await writeCopies(hubFolder(paths, env), received, ENTRY_TYPES, '');
+  await received.entries.applyBatch({ after, entries: stored, marks: [], cursor: { sequence, digest: DIGEST } });
+  await writeExport(ensureHubFolder(paths, env), received, ENTRY_TYPES, '');
 }

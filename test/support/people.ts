@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { requireConnection } from '../../core/client/state/connection-file';
 import type { HubSession } from '../../core/client/transport/hub-session';
-import { addressesOf, openAny } from '../../core/client/transport/address-failover';
+import { listAddresses, openFirstReachable } from '../../core/client/transport/address-failover';
 import { projectPaths } from '../../core/client/project/project-directory';
 import type { HubProcess } from './hub-process';
 import { type Finished, tempDir, userEnv } from './processes';
@@ -55,5 +55,5 @@ export async function joined(hub: HubProcess, name: string, ...flags: readonly s
 export async function projectSession({ env }: Machine, folder: string): Promise<HubSession> {
   const paths = projectPaths(path.join(env['HOME'] ?? '', folder));
   const connection = await requireConnection(paths, env);
-  return openAny(addressesOf(connection), connection, 10_000);
+  return openFirstReachable(listAddresses(connection), connection, 10_000);
 }

@@ -7,19 +7,19 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { ReadLimits } from '../../core/protocol/read-access';
 import { openSession } from '../../core/client/transport/hub-session';
-import { join } from '../../core/client/setup/join';
-import { joinedHubs } from '../../core/client/state/joined-hubs';
+import { joinWithInvitation } from '../../core/client/setup/join';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { projectPaths } from '../../core/client/project/project-directory';
-import { registerJoined } from '../../core/client/setup/registration';
+import { registerWithJoinedHub } from '../../core/client/setup/registration';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { parseInvitation } from '../../core/protocol/invitation';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { askLocalHub, httpRequest } from '../../core/machine/local-hub/control-client';
+import { requestLocalHub, sendHttpRequest } from '../../core/machine/local-hub/control-client';
 import type { Overview, ProjectRow } from '../../core/protocol/web-api';
 import { includesRole, type Role, ROLES } from '../../core/protocol/roles';
 import { formatToken, splitTrust, withTrust } from '../../core/protocol/token';
 import type { RequestKind } from '../../core/protocol/requests';
-import { RIGHTS } from '../../hub/server/permissions';
+import { PERMISSIONS } from '../../hub/server/permissions';
 import { type AgentClient, connectAgent, startAgent } from './agent-client';
 import type { HubProcess } from './hub-process';
 import type { Layout } from './deployments';
@@ -85,9 +85,9 @@ const idsIn = (value: unknown): readonly string[] =>
 async function joined(hub: HubProcess, name: string, role: Role): Promise<Pick<Person, 'env' | 'machine'>> {
   const env = userEnv(tempDir('ctx-machine'));
   const invitation = { name, role, addresses: [hub.address] };
-  const { line } = (await askLocalHub(hub.dataDir, 'person_invite', invitation)) as { line: string };
-  await join(parseInvitation(line), { env });
-  const [known] = await joinedHubs(env);
+  const { line } = (await requestLocalHub(hub.dataDir, 'person_invite', invitation)) as { line: string };
+  await joinWithInvitation(parseInvitation(line), { env });
+  const [known] = await readJoinedHubs(env);
   assert.ok(known);
   return { env, machine: withTrust(known.token, known.trust) };
 }
@@ -95,9 +95,9 @@ async function joined(hub: HubProcess, name: string, role: Role): Promise<Pick<P
 async function connected(person: Person, project: string): Promise<Folder> {
   const dir = path.join(person.env['HOME'] ?? '', project);
   fs.mkdirSync(path.join(dir, '.context'), { recursive: true });
-  const [hub] = await joinedHubs(person.env);
+  const [hub] = await readJoinedHubs(person.env);
   assert.ok(hub);
-  const { connection } = await registerJoined(projectPaths(dir), person.env, hub, { project });
+  const { connection } = await registerWithJoinedHub(projectPaths(dir), person.env, hub, { project });
   return { person, project, dir, token: withTrust(connection.token, connection.trust) };
 }
 
@@ -293,7 +293,7 @@ export function rightsTable(layout: () => Layout): void {
           const person: Person = { name, role, limits, hub: hubAt(at), ...(await joined(hubAt(at), name, role)) };
           people.push(person);
           own.set(person, await connected(person, OWN));
-          if (limit !== 'none') await askLocalHub(hub.dataDir, 'client_grant', { client_id: name, ...limits });
+          if (limit !== 'none') await requestLocalHub(hub.dataDir, 'client_grant', { client_id: name, ...limits });
           guests.set(person, await connected(person, 'beta'));
         }),
       ),
@@ -301,7 +301,7 @@ export function rightsTable(layout: () => Layout): void {
     await Promise.all(
       layout().hubs.map(({ dataDir }) =>
         until('every node knows the limits', async () => {
-          const { clients } = (await askLocalHub(dataDir, 'client_list')) as {
+          const { clients } = (await requestLocalHub(dataDir, 'client_list')) as {
             clients: readonly { access?: object }[];
           };
           return clients.filter(({ access }) => access !== undefined).length === 2 * ROLES.length * 3;
@@ -368,7 +368,7 @@ export function rightsTable(layout: () => Layout): void {
       const token = { kind: 'mac', id: 'a'.repeat(16), secret: 'b'.repeat(64) } as const;
       const machine = { id: token.id, name: 'agent', token_digest: sha256Hex(token.secret) };
       const [hub] = layout().hubs;
-      await askLocalHub(hub.dataDir, 'person_invite', { name: 'helper', role: 'reader', machine });
+      await requestLocalHub(hub.dataDir, 'person_invite', { name: 'helper', role: 'reader', machine });
       assert.deepEqual(await allowed(hub.address, formatToken(token), 'helper'), ['listen', 'status', 'sync']);
     });
 
@@ -412,7 +412,7 @@ export function rightsTable(layout: () => Layout): void {
           assert.equal(await page.order({ kind, ...body }), isOperator ? 400 : 404, `${folder.person.name} ${kind}`);
         }
       }
-      const deeds = Object.keys(RIGHTS).filter((deed) => deed.startsWith('page_') && deed !== 'page_code');
+      const deeds = Object.keys(PERMISSIONS).filter((deed) => deed.startsWith('page_') && deed !== 'page_code');
       assert.deepEqual(deeds, ['page_entries', 'page_hub', 'page_mark', 'page_invite', 'page_remove']);
     });
 
@@ -421,7 +421,7 @@ export function rightsTable(layout: () => Layout): void {
         if (at >= ROLES.length) break;
         const trust = splitTrust(person.machine).trust;
         const ask = (url: string, token?: string, method?: 'POST'): Promise<number> =>
-          httpRequest(person.hub.address, url, {
+          sendHttpRequest(person.hub.address, url, {
             ...(token !== undefined && { token }),
             trust,
             timeoutMs: 10_000,
@@ -500,7 +500,7 @@ export function rightsTable(layout: () => Layout): void {
     before(async () => {
       const mark = (kind: string, id: string): Promise<unknown> => {
         const [origin, type] = id.split('.');
-        return askLocalHub(layout().hubs[0].dataDir, 'mark', {
+        return requestLocalHub(layout().hubs[0].dataDir, 'mark', {
           mark: kind,
           reason: wordOn(id),
           of: { origin, type, id },

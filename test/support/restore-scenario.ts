@@ -4,10 +4,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { ReadLimits } from '../../core/protocol/read-access';
 import { type HubSession, openSession } from '../../core/client/transport/hub-session';
-import { HubError, onFault } from '../../core/base/errors';
-import { invitationToken, parseAccess, parseInvitation } from '../../core/protocol/invitation';
+import { HubError, onHubError } from '../../core/base/errors';
+import { deriveInvitationToken, parseAccessString, parseInvitation } from '../../core/protocol/invitation';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { askLocalHub } from '../../core/machine/local-hub/control-client';
+import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { includesRole, type Role, ROLES } from '../../core/protocol/roles';
 import { formatToken, splitTrust, withTrust } from '../../core/protocol/token';
 import { mintToken } from '../../hub/server/authenticator';
@@ -40,7 +40,7 @@ export class Scenario {
   constructor(public hub: HubProcess) {}
 
   control<T>(action: string, parameters: object = {}): Promise<T> {
-    return askLocalHub(this.hub.dataDir, action, parameters) as Promise<T>;
+    return requestLocalHub(this.hub.dataDir, action, parameters) as Promise<T>;
   }
 
   private keep(kind: Token['kind'], name: string, text: string, id = ''): Token {
@@ -51,12 +51,12 @@ export class Scenario {
 
   async invite(name: string, role?: Role): Promise<Token> {
     const { line } = await this.control<{ line: string }>('person_invite', { name, role });
-    return this.keep('invitation', name, formatToken(invitationToken(parseInvitation(line).code, sha256Hex)));
+    return this.keep('invitation', name, formatToken(deriveInvitationToken(parseInvitation(line).code, sha256Hex)));
   }
 
   async join(invitation: Token): Promise<Token> {
     const { machine, text } = newMachine();
-    const ask = (session: HubSession) => session.ask({ kind: 'join', machine }, 'joined');
+    const ask = (session: HubSession) => session.request({ kind: 'join', machine }, 'joined');
     return this.keep('machine', (await inSession(this.hub, invitation.text, ask)).client, text);
   }
 
@@ -68,7 +68,7 @@ export class Scenario {
 
   async inviteRepository(project: string): Promise<Token> {
     const { line } = await this.control<{ line: string }>('person_invite', { name: `repository@@${project}` });
-    return this.keep('client', `repository ${project}`, parseAccess(line)?.token ?? '');
+    return this.keep('client', `repository ${project}`, parseAccessString(line)?.token ?? '');
   }
 
   /** @param by a machine; without it, the admin token registers `client` */
@@ -105,7 +105,7 @@ export function probeToken(hub: HubProcess, { kind, text }: Token): Promise<read
   const probe = async (session: HubSession): Promise<readonly string[]> => {
     if (kind === 'admin') return ['administer'];
     if (kind === 'invitation') {
-      await session.ask({ kind: 'join', machine: newMachine().machine }, 'joined');
+      await session.request({ kind: 'join', machine: newMachine().machine }, 'joined');
       return ['join'];
     }
     const { identity } = await session.greeted;
@@ -116,7 +116,7 @@ export function probeToken(hub: HubProcess, { kind, text }: Token): Promise<read
       ...entries.filter((line) => !('mark' in line)).map(({ origin, id }) => `read ${origin}/${id}`),
     ];
   };
-  return inSession(hub, text, probe).catch(onFault(() => [], 'unauthenticated', 'forbidden'));
+  return inSession(hub, text, probe).catch(onHubError(() => [], 'unauthenticated', 'forbidden'));
 }
 
 /** For a random change, which may not fit the hub's state. */

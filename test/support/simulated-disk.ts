@@ -4,7 +4,7 @@
  * same interface as the real disk.
  */
 import path from 'node:path';
-import type { Disk, DiskFile, FileFacts, OpenMode } from '../../hub/data-dir/disk';
+import type { Disk, DiskFile, FileInfo, OpenMode } from '../../hub/data-dir/disk';
 
 /** What a power failure does to bytes and names that were not synced. `kill` ends only the process. */
 export type Crash = 'kill' | 'lost' | 'torn' | 'nul' | 'kept';
@@ -331,7 +331,7 @@ export class SimulatedDisk implements Disk {
     };
   }
 
-  facts = async (file: string): Promise<FileFacts | undefined> => {
+  stat = async (file: string): Promise<FileInfo | undefined> => {
     await Promise.resolve();
     if (this.dead) throw new Dead();
     const node = this.names.get(file);

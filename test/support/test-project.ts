@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { writeConnection, type Connection } from '../../core/client/state/connection-file';
-import { hubFolder, type HubFolder } from '../../core/client/state/hub-folder';
+import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { projectPaths, type ProjectPaths } from '../../core/client/project/project-directory';
 import { TEST_KEY } from './certificates';
 import { tempDir } from './processes';
@@ -39,5 +39,5 @@ export function makeProject(name = 'alpha'): TestProject {
       hub_id: '11111111-1111-4111-8111-111111111111',
       ...more,
     });
-  return { dir, paths, env, folder: hubFolder(paths, env), connect };
+  return { dir, paths, env, folder: ensureHubFolder(paths, env), connect };
 }

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { controlActions, type ControlParts } from '../../hub/runtime/control-actions';
+import { createControlActions, type ControlDeps } from '../../hub/runtime/control-actions';
 import { dataFiles } from '../../hub/data-dir/data-directory';
-import { CODE_FACTS, LOCAL_CODES, WIRE_CODES } from '../../core/base/errors';
+import { ERROR_CODE_INFO, LOCAL_CODES, WIRE_CODES } from '../../core/base/errors';
 import * as limits from '../../core/base/limits';
-import { folderAt } from '../../core/client/state/hub-folder';
-import { copyFile } from '../../core/client/cache/markdown-export';
+import { buildHubFolder } from '../../core/client/state/hub-folder';
+import { exportFilePath } from '../../core/client/cache/markdown-export';
 import { ENTRY_TYPES } from '../../core/entry/entry';
-import { SCHEMA } from '../../core/machine/cache-db/schema';
+import { CACHE_SCHEMA } from '../../core/machine/cache-db/schema';
 import { projectPaths } from '../../core/client/project/project-directory';
 
 const protocol = fs.readFileSync('PROTOCOL.md', 'utf8');
@@ -61,7 +61,7 @@ describe('PROTOCOL.md', () => {
       ...protocol.matchAll(/^\|\s*`([a-z_]+)`\s*\|\s*(\d{4})\s*\|\s*(\d{3})\s*\|\s*(\d+)\s*\|\s*(yes|no)\s*\|/gm),
     ].map(([, code, close, http, exit, retry]) => ({ code, close, http, exit, retry }));
     const facts = WIRE_CODES.map((code) => {
-      const { close, http, exit, retry } = CODE_FACTS[code];
+      const { close, http, exit, retry } = ERROR_CODE_INFO[code];
       return { code, close: String(close), http: String(http), exit: String(exit), retry: retry ? 'yes' : 'no' };
     });
     assert.deepEqual(rows, facts);
@@ -71,7 +71,7 @@ describe('PROTOCOL.md', () => {
     const said = section('### Errors').split('raised locally')[1] ?? '';
     for (const code of LOCAL_CODES) {
       const exit = new RegExp(`\`${code}\` +\\| (\\d+)`).exec(said)?.[1];
-      assert.equal(exit, String(CODE_FACTS[code].exit), code);
+      assert.equal(exit, String(ERROR_CODE_INFO[code].exit), code);
     }
   });
 
@@ -92,7 +92,7 @@ describe('PROTOCOL.md', () => {
   it('names every file of a project', () => {
     const said = section('## Project directory');
     const project = projectPaths(process.cwd());
-    const folder = folderAt(project, {}, Buffer.alloc(32), project.root);
+    const folder = buildHubFolder(project, {}, Buffer.alloc(32), project.root);
     const { connection, outbox, rejected, ledger, mirrorState, asideDir, mirrorLock } = folder;
     const sealed = [connection, outbox, rejected, ledger, mirrorState].map(({ file }) => file);
     const others = [asideDir, mirrorLock, folder.outboxLock, folder.drainLock, project.filesLock];
@@ -100,7 +100,7 @@ describe('PROTOCOL.md', () => {
       const name = path.basename(file);
       assert.ok(said.includes(name), name);
     }
-    for (const file of ENTRY_TYPES.map((type) => copyFile(project, type))) {
+    for (const file of ENTRY_TYPES.map((type) => exportFilePath(project, type))) {
       const { name, ext } = path.parse(file);
       assert.match(said, new RegExp(`\\{[a-z,]*${name}[a-z,]*\\}\\.\\{[a-z,]*${ext.slice(1)}`));
     }
@@ -116,7 +116,7 @@ describe('PROTOCOL.md', () => {
         );
     }
     const tables = named(section('### Local cache'));
-    for (const [, name = ''] of SCHEMA.join('').matchAll(/create (?:virtual )?table (\w+)/g))
+    for (const [, name = ''] of CACHE_SCHEMA.join('').matchAll(/create (?:virtual )?table (\w+)/g))
       assert.ok(tables.includes(name), name);
   });
 
@@ -131,14 +131,16 @@ describe('PROTOCOL.md', () => {
     const rows = section('### Control actions').match(/^\|.*/gm) ?? [];
     const said = [...rows.join('\n').matchAll(/`([a-z_]+)`/g)].map((match) => match[1]);
     // Reads only the names, without using the hub.
-    assert.deepEqual(said.sort(), [...controlActions({} as ControlParts).keys()].sort());
+    assert.deepEqual(said.sort(), [...createControlActions({} as ControlDeps).keys()].sort());
   });
 
   it('lists exactly the kinds of --json answers', () => {
     const kinds = sourcesOf('cli', 'hub').flatMap((code) =>
-      [...code.matchAll(/\b(?:jsonAnswer\(|answer\((?:\s*\w+,\s*(?:context\.)?io,)?)\s*'([^']+)'/g)].map(
-        (match) => match[1] ?? '',
-      ),
+      [
+        ...code.matchAll(
+          /\b(?:formatJsonOutput\(|(?:printResult|answer)\((?:\s*\w+,\s*(?:context\.)?io,)?)\s*'([^']+)'/g,
+        ),
+      ].map((match) => match[1] ?? ''),
     );
     const table = section('## Command output').split('| Kind')[1] ?? '';
     assert.deepEqual(named(table).sort(), [...new Set(kinds)].sort());

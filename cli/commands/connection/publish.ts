@@ -4,44 +4,52 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { v7 as uuid } from 'uuid';
-import { startBackFill } from '../../../core/client/publish/backfill-marker';
+import { startBackfill } from '../../../core/client/publish/backfill-marker';
 import { requireConnection } from '../../../core/client/state/connection-file';
-import { hubFolder } from '../../../core/client/state/hub-folder';
-import { inSession } from '../../../core/client/transport/hub-session';
-import { openFor } from '../../../core/client/transport/address-failover';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
+import { withSession } from '../../../core/client/transport/hub-session';
+import { openProjectSession } from '../../../core/client/transport/address-failover';
 import { Outbox } from '../../../core/client/publish/outbox';
 import { drainOutbox } from '../../../core/client/publish/outbox-sender';
-import { type NamedEntry, ownChanges, type OwnChanges } from '../../../core/client/changes/local-changes';
-import { asPublished, localEntries, setLocalNotes } from '../../../core/client/project/local-entries';
+import { type NamedEntry, findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
+import { toPublishedEntry, readLocalEntries, setLocalMetadata } from '../../../core/client/project/local-entries';
 import { reviewProject } from '../../../core/client/query/review';
 import { addToOutbox, shareEntries } from '../../../core/client/publish/share';
-import { currentVersion } from '../../../core/client/changes/version-base';
+import { resolveCurrentVersion } from '../../../core/client/changes/version-base';
 import { readVersions } from '../../../core/client/publish/entry-versions';
 import { isDerivedId } from '../../../core/markdown/model';
 import {
   checkPublishedEntry,
-  entryLines,
+  parseEntryLines,
   isEntryId,
   normalizeContent,
   type PublishedEntry,
-  titleOf,
+  getTitle,
 } from '../../../core/entry/entry';
-import { CODE_FACTS, HubError, onFault } from '../../../core/base/errors';
+import { ERROR_CODE_INFO, HubError, onHubError } from '../../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
-import { cannot } from '../../../core/machine/files/file-errors';
+import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { doubtIn, standingOf } from '../../../core/entry/status';
+import { getStaleNote, getEntryStatus } from '../../../core/entry/status';
 import type { BatchOutcome, RejectedResult } from '../../../core/sync/outbox-batches';
-import type { OwnPlace } from '../../common/edit-local-entry';
+import type { LocalEntryLocation } from '../../common/edit-local-entry';
 import { parseType } from '../../common/entry-options';
-import { addCommand, answer, jsonAnswer, type JsonFlag, noticeTo, plural, shown } from '../../common/output';
-import { isShortPause, receiveIfPossible } from '../../common/hub-operations';
-import { type CommandContext, projectOf } from '../command-context';
-import { withoutProject } from '../entry-lookup';
-import { ownId } from '../flag-and-retract';
-import { reportShares, shareExitCode, shareJson } from '../share-report';
-import { changeLines, changesJson, listed, stateText } from './status';
+import {
+  addCommand,
+  printResult,
+  formatJsonOutput,
+  type JsonFlag,
+  createNoticePrinter,
+  pluralize,
+  sanitizeLine,
+} from '../../common/output';
+import { isShortPause, trySync } from '../../common/hub-operations';
+import { type CommandContext, requireCurrentProject } from '../command-context';
+import { stripProjectPrefix } from '../entry-lookup';
+import { resolveLocalId } from '../flag-and-retract';
+import { reportShares, getShareExitCode, shareOutcomeToJson } from '../share-report';
+import { formatChangeLines, changesToJson, formatEntryList, formatEntryState } from './status';
 
 interface Flags extends JsonFlag {
   readonly pending?: boolean;
@@ -54,7 +62,7 @@ interface Flags extends JsonFlag {
   readonly allowSecret?: boolean;
 }
 
-interface Place extends OwnPlace {
+interface Place extends LocalEntryLocation {
   readonly io: ProgramIo;
 }
 
@@ -68,7 +76,7 @@ async function drainAll(outbox: Outbox, { paths, io }: Omit<Place, 'project'>) {
   let shared = 0;
   const waiting = await outbox.count();
   const opening = requireConnection(paths, env).then((connection) =>
-    openFor({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal),
+    openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal),
   );
   const progress = showProgress(io, 'Publishing');
   const onBatch = (outcome: BatchOutcome): void => {
@@ -76,39 +84,39 @@ async function drainAll(outbox: Outbox, { paths, io }: Omit<Place, 'project'>) {
     refused.push(...outcome.rejected);
     progress.update(shared + refused.length, waiting);
   };
-  const sending = inSession(opening, async (session) => {
+  const sending = withSession(opening, async (session) => {
     for (;;) {
-      const hindrance = await drainOutbox(session, outbox, signal, onBatch);
-      if (hindrance === undefined || !isShortPause(hindrance)) return hindrance;
+      const lastError = await drainOutbox(session, outbox, signal, onBatch);
+      if (lastError === undefined || !isShortPause(lastError)) return lastError;
       progress.end();
       io.stderr(`The hub asks to slow down; ${shared} shared so far.\n`);
-      await delay(Math.max(hindrance.retryAfterMs ?? 0, MIN_PAUSE_MS), undefined, { signal });
+      await delay(Math.max(lastError.retryAfterMs ?? 0, MIN_PAUSE_MS), undefined, { signal });
     }
   });
-  const fault = await sending.finally(progress.end).catch(onFault((error) => error));
+  const fault = await sending.finally(progress.end).catch(onHubError((error) => error));
   return { shared, refused, fault };
 }
 
 /** @param entries that are not in the outbox yet @returns the exit code */
 async function publishPending(entries: readonly PublishedEntry[], flags: Flags, { paths, io }: Omit<Place, 'project'>) {
-  const outbox = new Outbox(hubFolder(paths, io.env), { onNotice: noticeTo(io) });
+  const outbox = new Outbox(ensureHubFolder(paths, io.env), { onNotice: createNoticePrinter(io) });
   const unsafe = await addToOutbox(outbox, entries);
   const isEmpty = (await outbox.count()) === 0;
   if (isEmpty) await requireConnection(paths, io.env);
   const { fault, shared, ...sent } = isEmpty ? { shared: 0, refused: [] } : await drainAll(outbox, { paths, io });
   const waiting = await outbox.count();
   if (fault !== undefined) {
-    const what = `${plural(waiting, 'entry waits', 'entries wait')} in the outbox`;
+    const what = `${pluralize(waiting, 'entry waits', 'entries wait')} in the outbox`;
     io.stderr(`ctx: ${what} (${fault.code}): ${fault.message}\n`);
-    return fault.facts.exit;
+    return fault.codeInfo.exit;
   }
   const refused = [...unsafe, ...sent.refused];
   const named = refused.map(({ entry, error }) => ({ id: entry.id, code: error.code, reason: error.message }));
   const isIdle = isEmpty && refused.length === 0;
-  const text = isIdle ? 'The outbox is empty\n' : `Shared ${plural(shared, 'entry', 'entries')}\n`;
-  answer(flags, io, 'published', { shared, refused: named, waiting }, text);
+  const text = isIdle ? 'The outbox is empty\n' : `Shared ${pluralize(shared, 'entry', 'entries')}\n`;
+  printResult(flags, io, 'published', { shared, refused: named, waiting }, text);
   for (const { id, code, reason } of named) io.stderr(`ctx: entry ${id} was refused (${code}): ${reason}\n`);
-  return refused[0]?.error.facts.exit ?? 0;
+  return refused[0]?.error.codeInfo.exit ?? 0;
 }
 
 const allowed = (entries: readonly PublishedEntry[], { allowSecret }: Flags): readonly PublishedEntry[] =>
@@ -116,47 +124,47 @@ const allowed = (entries: readonly PublishedEntry[], { allowSecret }: Flags): re
 
 /** @param members more of the JSON answer @returns the exit code */
 async function share(entries: readonly PublishedEntry[], flags: Flags, { paths, io }: Place, members = {}) {
-  const options = { env: io.env, signal: io.signal, onNotice: noticeTo(io) };
+  const options = { env: io.env, signal: io.signal, onNotice: createNoticePrinter(io) };
   const outcomes = await shareEntries(paths.root, allowed(entries, flags), options);
   if (flags.json !== true) return reportShares(outcomes, io);
-  io.stdout(jsonAnswer('shared', { entries: outcomes.map(shareJson), ...members }));
-  return shareExitCode(outcomes);
+  io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...members }));
+  return getShareExitCode(outcomes);
 }
 
 /** Also says in its file that the code of a shared entry is gone, so that readers in other projects learn it. */
-async function changesWithDoubts({ dryRun }: Flags, { paths, project, io }: Place): Promise<OwnChanges> {
-  const folder = hubFolder(paths, io.env);
-  const changes = await ownChanges(folder, project, new Date());
+async function findChangesWithWarnings({ dryRun }: Flags, { paths, project, io }: Place): Promise<LocalChanges> {
+  const folder = ensureHubFolder(paths, io.env);
+  const changes = await findLocalChanges(folder, project, new Date());
   const found = await reviewProject(paths, { project, env: io.env, note: () => undefined }, new Date(), changes);
   let isOld = false;
   for (const { entry, doubt } of found) {
-    if (doubt === undefined || doubtIn(entry.content) !== undefined || entry.shared_as === undefined) continue;
-    if (dryRun === true) io.stderr(`Would tell readers of "${shown(entry.title)}": ${shown(doubt)}\n`);
+    if (doubt === undefined || getStaleNote(entry.content) !== undefined || entry.shared_as === undefined) continue;
+    if (dryRun === true) io.stderr(`Would tell readers of "${sanitizeLine(entry.title)}": ${sanitizeLine(doubt)}\n`);
     else {
-      await setLocalNotes(paths, entry, { 'not confirmed': doubt }, { project, signal: io.signal });
+      await setLocalMetadata(paths, entry, { 'not confirmed': doubt }, { project, signal: io.signal });
       isOld = true;
     }
   }
-  return isOld ? ownChanges(folder, project, new Date()) : changes;
+  return isOld ? findLocalChanges(folder, project, new Date()) : changes;
 }
 
-function reportLeft(left: Partial<OwnChanges>, io: ProgramIo): void {
-  const lines = changeLines(left).slice(1);
+function reportLeft(left: Partial<LocalChanges>, io: ProgramIo): void {
+  const lines = formatChangeLines(left).slice(1);
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 
 /** Other machines may have shared newer versions, so the hub is asked first. Without it, new versions wait. */
 async function publishChanged(flags: Flags, place: Place): Promise<number> {
   const { io } = place;
-  await receiveIfPossible(place.paths.root, io);
-  const changes = await changesWithDoubts(flags, place);
-  const lines = `${listed(changes.changed).join('\n')}\n`;
+  await trySync(place.paths.root, io);
+  const changes = await findChangesWithWarnings(flags, place);
+  const lines = `${formatEntryList(changes.changed).join('\n')}\n`;
   const isDone = flags.dryRun === true || changes.changed.length === 0;
-  const members = { changes: changesJson(changes) };
+  const members = { changes: changesToJson(changes) };
   if (isDone) {
     const text =
       changes.changed.length === 0 ? 'Nothing has changed since it was shared\n' : `Would be shared:\n${lines}`;
-    answer(flags, io, 'shared', { entries: [], ...members }, text);
+    printResult(flags, io, 'shared', { entries: [], ...members }, text);
   }
   reportLeft({ ...changes, changed: [], behind: [], unshared: [] }, io);
   if (isDone) return 0;
@@ -166,16 +174,16 @@ async function publishChanged(flags: Flags, place: Place): Promise<number> {
 }
 
 const lineOf = ({ id, type, content }: PublishedEntry): string =>
-  `${shown(id)}  ${type.padEnd(10)}  ${shown(titleOf(content))}`;
+  `${sanitizeLine(id)}  ${type.padEnd(10)}  ${sanitizeLine(getTitle(content))}`;
 
 /** A job begins with nothing, and receives what the project has shared before. */
 const RECEIVE_MS = 60_000;
 
 /** For CI jobs: others get what the files of this branch hold, and learn what is gone. @returns the exit code */
 async function publishMerged(flags: Flags, place: Place): Promise<number> {
-  const { why } = await receiveIfPossible(place.paths.root, place.io, RECEIVE_MS);
+  const { why } = await trySync(place.paths.root, place.io, RECEIVE_MS);
   if (why !== undefined) throw new HubError('unreachable', why);
-  const { changed, contested, removed, unshared, ...left } = await changesWithDoubts(flags, place);
+  const { changed, contested, removed, unshared, ...left } = await findChangesWithWarnings(flags, place);
   const isHeld = ({ merged }: NamedEntry): boolean => merged === undefined;
   const held = {
     behind: left.behind.filter(isHeld),
@@ -184,13 +192,13 @@ async function publishMerged(flags: Flags, place: Place): Promise<number> {
   };
   reportLeft({ ...left, ...held }, place.io);
   // Nobody reads the log of a job that has passed.
-  const code = left.conflicts.length > 0 ? CODE_FACTS.bad_data.exit : 0;
+  const code = left.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
   const others = [...contested, ...removed, ...unshared, ...left.behind].flatMap(({ merged }) => merged ?? []);
   const entries = [...changed.map(({ next }) => next), ...others];
   if (flags.dryRun !== true) return (await publishPending(entries, flags, place)) || code;
-  const named = entries.map((entry) => ({ id: entry.id, type: entry.type, standing: standingOf(entry) }));
-  const lines = entries.map((entry) => `${lineOf(entry)}${stateText(entry)}\n`);
-  answer(flags, place.io, 'shared', { entries: named }, lines.join(''));
+  const named = entries.map((entry) => ({ id: entry.id, type: entry.type, standing: getEntryStatus(entry) }));
+  const lines = entries.map((entry) => `${lineOf(entry)}${formatEntryState(entry)}\n`);
+  printResult(flags, place.io, 'shared', { entries: named }, lines.join(''));
   return code;
 }
 
@@ -211,7 +219,7 @@ async function publish(type: string | undefined, content: string | undefined, fl
   checkFlags(type, flags);
   const { id, from, changed, merged, replace = false } = flags;
   const { io } = context;
-  const paths = projectOf(context);
+  const paths = requireCurrentProject(context);
   if ((type ?? id ?? from ?? changed ?? merged) === undefined) return publishPending([], flags, { paths, io });
   const { project } = await requireConnection(paths, io.env);
   const place = { paths, project, io };
@@ -219,7 +227,7 @@ async function publish(type: string | undefined, content: string | undefined, fl
   if (merged === true) return publishMerged(flags, place);
   if (from === undefined) {
     // An overwrite must supersede the version that is the newest now.
-    if (replace) await receiveIfPossible(paths.root, io, REQUEST_TIMEOUT_MS, true);
+    if (replace) await trySync(paths.root, io, REQUEST_TIMEOUT_MS, true);
     const entry = id === undefined ? await entryOf(type ?? '', content, io) : await entryById(id, replace, place);
     return share([entry], flags, place);
   }
@@ -229,10 +237,10 @@ async function publish(type: string | undefined, content: string | undefined, fl
       if (line instanceof HubError) throw line;
       return line;
     });
-    if (entries.length > 0) await startBackFill(hubFolder(paths, io.env));
+    if (entries.length > 0) await startBackfill(ensureHubFolder(paths, io.env));
     return publishPending(allowed(entries, flags), flags, place);
   }
-  for (const line of found) io.stdout(`${line instanceof HubError ? shown(line.message) : lineOf(line)}\n`);
+  for (const line of found) io.stdout(`${line instanceof HubError ? sanitizeLine(line.message) : lineOf(line)}\n`);
   return 0;
 }
 
@@ -256,22 +264,26 @@ async function entryOf(type: string, content: string | undefined, io: ProgramIo)
  * version. If it is in no local file, it may still be waiting, or may have been refused or shared.
  */
 async function entryById(wanted: string, replace: boolean, { paths, project, io }: Place): Promise<PublishedEntry> {
-  const named = withoutProject(wanted, project);
+  const named = stripProjectPrefix(wanted, project);
   if (!isEntryId(named.replace(/^#/, '')))
     throw new HubError('usage', `"${named}" is not a valid entry id. Use up to 128 characters of A-Z a-z 0-9 . _ : -`);
-  const folder = hubFolder(paths, io.env);
-  const all = await localEntries(paths, project);
+  const folder = ensureHubFolder(paths, io.env);
+  const all = await readLocalEntries(paths, project);
   const ids = all.map((each) => each.id);
-  const id = await ownId(named, ids, project, io);
+  const id = await resolveLocalId(named, ids, project, io);
   // The file has the id of the first version, and a person may name any.
   const versions = (await readVersions(folder)).get(id) ?? [];
   const local = all.find((each) => each.id === id || versions.some((version) => version.id === each.id));
   const now = new Date();
   if (local !== undefined) {
     // Without an id comment, a new title gives the entry a new id.
-    const renamed = versions.length === 0 && isDerivedId(id) ? await ownChanges(folder, project, now) : undefined;
+    const renamed = versions.length === 0 && isDerivedId(id) ? await findLocalChanges(folder, project, now) : undefined;
     const { supersedes } = renamed?.contested.find((entry) => entry.id === id) ?? {};
-    return currentVersion(folder, { ...asPublished(local, now), ...(supersedes && { supersedes }) }, { replace });
+    return resolveCurrentVersion(
+      folder,
+      { ...toPublishedEntry(local, now), ...(supersedes && { supersedes }) },
+      { replace },
+    );
   }
   const known = versions.find((version) => version.id === id)?.entry;
   const found = known ?? (await new Outbox(folder).rejected()).find(({ entry }) => entry.id === id)?.entry;
@@ -282,11 +294,11 @@ async function entryById(wanted: string, replace: boolean, { paths, project, io 
 /** @returns this project's entry on each line of the file, or why there is none */
 async function linesOfFile(file: string, { project, io }: Place): Promise<readonly (PublishedEntry | HubError)[]> {
   const full = path.resolve(io.cwd, file);
-  const text = await fsp.readFile(full, 'utf8').catch(cannot('read', full));
-  const lines = entryLines(text, full, project);
+  const text = await fsp.readFile(full, 'utf8').catch(rethrowFileError('read', full));
+  const lines = parseEntryLines(text, full, project);
   const found = lines.filter((line) => line !== 'foreign');
   const foreign = lines.length - found.length;
-  if (foreign > 0) io.stderr(`${plural(foreign, 'entry is', 'entries are')} of other projects and not sent.\n`);
+  if (foreign > 0) io.stderr(`${pluralize(foreign, 'entry is', 'entries are')} of other projects and not sent.\n`);
   return found;
 }
 

@@ -2,29 +2,29 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
-import { clientOfFolder, type Connection, defaultNames } from '../../../core/client/state/connection-file';
-import { waitingElsewhere } from '../../../core/client/setup/moved-project';
-import { hubFolder } from '../../../core/client/state/hub-folder';
+import { buildFolderClientName, type Connection, getDefaultNames } from '../../../core/client/state/connection-file';
+import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { findJoinedHub } from '../../../core/client/state/joined-hubs';
-import { mainRootOf, projectPaths } from '../../../core/client/project/project-directory';
+import { findMainWorktreeRoot, projectPaths } from '../../../core/client/project/project-directory';
 import {
-  connectionBefore,
-  register as registerProject,
-  type Registered,
-  registerJoined,
+  readPreviousConnection,
+  registerWithAdminToken as registerProject,
+  type RegistrationResult,
+  registerWithJoinedHub,
 } from '../../../core/client/setup/registration';
 import { isClientName, isProjectName } from '../../../core/entry/entry';
 import { HubError } from '../../../core/base/errors';
 import { isLoopbackHost, parseHubAddress } from '../../../core/protocol/hub-address';
 import { readSmallFile } from '../../../core/machine/files/regular-file';
 import type { Env } from '../../../core/machine/files/platform';
-import { findLocalHub, localAddress, ownDataDir } from '../../../core/machine/local-hub/control-client';
+import { findLocalHub, localAddress, defaultDataDir } from '../../../core/machine/local-hub/control-client';
 import { promptSecret } from '../../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { requireToken } from '../../../core/protocol/token';
-import { addCommand, answer, noticeTo, plural } from '../../common/output';
-import { type CommandContext, projectOf } from '../command-context';
-import { type SubscriptionFlags, subscriptionOf, withSubscriptionFlags } from './subscription';
+import { addCommand, printResult, createNoticePrinter, pluralize } from '../../common/output';
+import { type CommandContext, requireCurrentProject } from '../command-context';
+import { type SubscriptionFlags, parseSubscriptionFlags, addSubscriptionFlags } from './subscription';
 
 interface Flags extends SubscriptionFlags {
   readonly project?: string;
@@ -65,7 +65,7 @@ async function givenToken({ token, tokenFile }: Flags, stdin: string | undefined
  * @param known the connection of this project, or of the folder to which this worktree belongs
  */
 async function findOwnHub(env: Env, wanted: string | undefined, known: Connection | undefined) {
-  for (const file of [known?.admin_token_file ?? '', path.join(ownDataDir(env), 'admin.token')]) {
+  for (const file of [known?.admin_token_file ?? '', path.join(defaultDataDir(env), 'admin.token')]) {
     const found = fs.existsSync(file) ? await hubOf(file, wanted, known) : undefined;
     if (found !== undefined) return found;
   }
@@ -103,25 +103,25 @@ async function askForToken({ input }: Flags, io: ProgramIo) {
 async function register(address: string | undefined, stdin: string | undefined, flags: Flags, context: CommandContext) {
   const { io } = context;
   const { env, signal } = io;
-  const paths = projectOf(context);
+  const paths = requireCurrentProject(context);
   if (stdin !== undefined && stdin !== '-') {
     const next = 'Use --token-file, "-" or CTX_ADMIN_TOKEN.';
     throw new HubError('usage', `Other users could see a token given as an argument. ${next}`);
   }
-  const before = await connectionBefore(paths, env);
+  const before = await readPreviousConnection(paths, env);
   // A linked worktree uses the same hub as its main folder.
-  const known = before ?? (await connectionBefore(projectPaths(mainRootOf(paths.root)), env));
-  const names = await defaultNames(paths, env);
+  const known = before ?? (await readPreviousConnection(projectPaths(findMainWorktreeRoot(paths.root)), env));
+  const names = await getDefaultNames(paths, env);
   const project = flags.project ?? before?.project ?? names.project;
   const client = flags.client ?? before?.client ?? names.client;
   checkNames(project, client);
-  const wanted = { project, subscription: subscriptionOf(flags), signal };
+  const wanted = { project, subscription: parseSubscriptionFlags(flags), signal };
   const given = await givenToken(flags, stdin, io);
   const joined = given === undefined ? await findJoinedHub(env, address, known?.hub_addr) : undefined;
   if (joined !== undefined && flags.client !== undefined) {
     throw new HubError('usage', `The hub knows this machine as ${joined.client}. --client needs the admin token.`);
   }
-  const withToken = async (): Promise<Registered> => {
+  const withToken = async (): Promise<RegistrationResult> => {
     const own = given === undefined ? await findOwnHub(env, address, known) : undefined;
     const at = own?.address ?? requireAddress(address ?? known?.hub_addr);
     const { text, what, file } = given ?? own ?? (await askForToken(flags, io));
@@ -134,22 +134,24 @@ async function register(address: string | undefined, stdin: string | undefined, 
       adminToken: text.trim(),
       adminTokenFile: file,
       peers: peers.map((each) => parseHubAddress(each).text),
-      otherClient: flags.client === undefined ? clientOfFolder(client, paths) : undefined,
+      otherClient: flags.client === undefined ? buildFolderClientName(client, paths) : undefined,
     });
   };
-  const registered = await (joined === undefined ? withToken() : registerJoined(paths, env, joined, wanted));
+  const registered = await (joined === undefined ? withToken() : registerWithJoinedHub(paths, env, joined, wanted));
   report(registered, flags, io);
   // A new container has a new key, but entries of the old one may still be waiting.
-  for (const { file, entries } of await waitingElsewhere(hubFolder(paths, env), project)) {
-    const what = `${plural(entries.length, 'entry waits', 'entries wait')} in ${file}, which belongs to another user, or to an earlier connection of yours`;
-    noticeTo(io)(`${what}. To send them: ctx connection publish --from ${file} (add --dry-run to see them first).`);
+  for (const { file, entries } of await findOrphanedOutboxes(ensureHubFolder(paths, env), project)) {
+    const what = `${pluralize(entries.length, 'entry waits', 'entries wait')} in ${file}, which belongs to another user, or to an earlier connection of yours`;
+    createNoticePrinter(io)(
+      `${what}. To send them: ctx connection publish --from ${file} (add --dry-run to see them first).`,
+    );
   }
 }
 
 const doing = (people: readonly string[], verb: string): string =>
   `${people.join(' and ')} ${people.length === 1 ? `${verb}s` : verb}`;
 
-function report({ connection, clientId, others, ...more }: Registered, flags: Flags, io: ProgramIo): void {
+function report({ connection, clientId, others, ...more }: RegistrationResult, flags: Flags, io: ProgramIo): void {
   const { project, client, hub_addr: address, hub_id: hub } = connection;
   const { replaced, taken } = more;
   if (replaced) {
@@ -166,7 +168,7 @@ function report({ connection, clientId, others, ...more }: Registered, flags: Fl
     io.stderr(`ctx: ${doing(others, 'already share')} as ${project}, and will hear that you do too. ${next}\n`);
   }
   const members = { address, project, client, client_id: clientId, hub, others, ...more };
-  answer(flags, io, 'registered', members, `Registered project ${project} as client ${client} at ${address}\n`);
+  printResult(flags, io, 'registered', members, `Registered project ${project} as client ${client} at ${address}\n`);
   if (flags.json === true) return;
   io.stderr('Share entries with "ctx add … --share", receive those of others with "ctx connection listen".\n');
 }
@@ -190,7 +192,7 @@ export function addRegisterCommand(connection: Command, context: CommandContext)
     .option('--token <token>', 'the admin token; other users of this machine may see it, so prefer --token-file')
     .option('--token-file <file>', 'file that contains the admin token; - = standard input')
     .option('--peers <addresses>', 'more addresses of the same hub, separated by commas');
-  withSubscriptionFlags(command)
+  addSubscriptionFlags(command)
     .option('--no-input', 'never ask')
     .option('--json', 'print one line of JSON')
     .action((address: string | undefined, stdin: string | undefined, flags: Flags) =>

@@ -7,15 +7,15 @@ import { ENTRY_TYPES, isProjectName } from '../../../core/entry/entry';
 import { HubError } from '../../../core/base/errors';
 import { MAX_SUBSCRIBED_PROJECTS } from '../../../core/base/limits';
 import { parseType } from '../../common/entry-options';
-import { addCommand, answer, type JsonFlag, plural } from '../../common/output';
-import { type CommandContext, projectOf } from '../command-context';
+import { addCommand, printResult, type JsonFlag, pluralize } from '../../common/output';
+import { type CommandContext, requireCurrentProject } from '../command-context';
 
 export interface SubscriptionFlags extends JsonFlag {
   readonly from?: string;
   readonly days?: string;
 }
 
-export const withSubscriptionFlags = (command: Command): Command =>
+export const addSubscriptionFlags = (command: Command): Command =>
   command
     .option('--from <projects>', 'receive only from these projects, separated by commas, or all')
     .option('--days <number>', 'skip entries that are older than this now, or all');
@@ -23,7 +23,7 @@ export const withSubscriptionFlags = (command: Command): Command =>
 const MAX_DAYS = 36_500;
 
 /** The limits that the flags set; `all` removes one. */
-export function subscriptionOf({ from, days }: SubscriptionFlags): Subscription {
+export function parseSubscriptionFlags({ from, days }: SubscriptionFlags): Subscription {
   const origins = from?.split(',').map((each) => each.trim()) ?? [];
   const strange = origins.find((each) => !isProjectName(each));
   if (strange !== undefined || origins.length > MAX_SUBSCRIBED_PROJECTS) {
@@ -43,17 +43,17 @@ export function subscriptionOf({ from, days }: SubscriptionFlags): Subscription 
 }
 
 /** For example `decision, task from alpha, beta, of the last 90 days`. */
-export function subscriptionText({ types = ENTRY_TYPES, origins, days }: Subscription): string {
+export function formatSubscription({ types = ENTRY_TYPES, origins, days }: Subscription): string {
   if (types.length === 0) return 'nothing';
   const from = origins === undefined ? '' : ` from ${origins.join(', ')}`;
-  return `${types.join(', ')}${from}${days === undefined ? '' : `, of the last ${plural(days, 'day')}`}`;
+  return `${types.join(', ')}${from}${days === undefined ? '' : `, of the last ${pluralize(days, 'day')}`}`;
 }
 
 async function change(words: readonly string[], isMore: boolean, flags: SubscriptionFlags, context: CommandContext) {
   const { io } = context;
-  const paths = projectOf(context);
+  const paths = requireCurrentProject(context);
   const connection = await requireConnection(paths, io.env);
-  const limits = subscriptionOf(flags);
+  const limits = parseSubscriptionFlags(flags);
   if (words.length === 0 && Object.keys(limits).length === 0) {
     throw new HubError('usage', 'Name the types to receive, or use --from or --days.');
   }
@@ -68,8 +68,8 @@ async function change(words: readonly string[], isMore: boolean, flags: Subscrip
   const { origins = 'all', days = 'all' } = changed;
   const dropped = before.filter((type) => types?.includes(type) === false);
   const no = dropped.length === 0 ? '' : ` (no longer to ${dropped.join(', ')})`;
-  const text = `Subscribed to ${subscriptionText(changed)}${no}\n`;
-  answer(flags, io, 'subscription', { types: types ?? ENTRY_TYPES, from: origins, days }, text);
+  const text = `Subscribed to ${formatSubscription(changed)}${no}\n`;
+  printResult(flags, io, 'subscription', { types: types ?? ENTRY_TYPES, from: origins, days }, text);
 }
 
 const SUBSCRIBE_HELP = `
@@ -85,7 +85,7 @@ Examples:
 export function addSubscribeCommands(connection: Command, context: CommandContext): void {
   const types = `${ENTRY_TYPES.join(', ')}, or all`;
   const choosing = 'choose which entries to receive: by type, project and age';
-  withSubscriptionFlags(addCommand(connection, 'subscribe', choosing, SUBSCRIBE_HELP))
+  addSubscriptionFlags(addCommand(connection, 'subscribe', choosing, SUBSCRIBE_HELP))
     .argument('[type...]', types)
     .option('--json', 'print one line of JSON')
     .action((words: string[], flags: SubscriptionFlags) => change(words, true, flags, context));

@@ -1,20 +1,27 @@
 /** Moves a project between cache databases when its connection changes, and deletes the databases that no project uses. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { mayRead, readableWith } from '../../protocol/read-access';
+import { canRead, toReadFilter } from '../../protocol/read-access';
 import type { StoredEntry } from '../../entry/entry';
-import { onFault } from '../../base/errors';
-import { namesIn } from '../../machine/files/regular-file';
+import { onHubError } from '../../base/errors';
+import { listDirectory } from '../../machine/files/regular-file';
 import { ctxHome, type Env } from '../../machine/files/platform';
-import { ReceivedEntries } from '../../machine/cache-db/entry-cache';
+import { EntryCache } from '../../machine/cache-db/entry-cache';
 import { DAY_MS } from '../../base/units';
 import { listConnectedProjects } from '../state/connected-projects';
 import { type Connection, deleteConnection, writeConnection } from '../state/connection-file';
-import { removeEarlierMirror } from './legacy-mirror';
-import { findHubFolder, hubFolder } from '../state/hub-folder';
+import { removeLegacyMirror } from './legacy-mirror';
+import { findHubFolder, ensureHubFolder } from '../state/hub-folder';
 import type { ProjectPaths } from '../project/project-directory';
-import { removeCopies } from './markdown-export';
-import { frozenFile, isSameHub, openReceived, type ProjectReceived, receivedFile, receivedOf } from './project-cache';
+import { removeExport } from './markdown-export';
+import {
+  frozenCachePath,
+  isSameHub,
+  openProjectCache,
+  type ProjectCache,
+  cacheFilePath,
+  createProjectCache,
+} from './project-cache';
 
 const ignore = (): undefined => undefined;
 
@@ -24,22 +31,24 @@ const ignore = (): undefined => undefined;
  */
 export async function pruneCaches(env: Env, current?: Connection): Promise<void> {
   const connections = (await listConnectedProjects(env)).map(({ connection }) => connection).concat(current ?? []);
-  const used = new Set(connections.map((connection) => path.basename(receivedFile(env, connection))));
+  const used = new Set(connections.map((connection) => path.basename(cacheFilePath(env, connection))));
   // A rollback journal can outlive its database.
-  const databases = namesIn(ctxHome(env, 'received')).flatMap((name) => /^\w{16}\.db(?=$|-journal$)/.exec(name) ?? []);
+  const databases = listDirectory(ctxHome(env, 'received')).flatMap(
+    (name) => /^\w{16}\.db(?=$|-journal$)/.exec(name) ?? [],
+  );
   for (const name of databases) {
-    if (!used.has(name)) await new ReceivedEntries(ctxHome(env, 'received', name)).remove();
+    if (!used.has(name)) await new EntryCache(ctxHome(env, 'received', name)).remove();
   }
 }
 
 /** Copies the entries that the new subscription includes, so that they can be searched before the next sync. */
-async function carryOver(source: ReceivedEntries, env: Env, connection: Connection): Promise<void> {
-  const target = receivedOf(env, connection, ignore).entries;
+async function carryOver(source: EntryCache, env: Env, connection: Connection): Promise<void> {
+  const target = createProjectCache(env, connection, ignore).entries;
   if (target.file === source.file) return;
   const { project, types, origins, days } = connection;
   const since = days === undefined ? undefined : new Date(Date.now() - days * DAY_MS).toISOString();
-  const subscribed = readableWith({ types, origins }, project);
-  const isIncluded = (entry: StoredEntry): boolean => mayRead(subscribed, entry) && entry.received_at >= (since ?? '');
+  const subscribed = toReadFilter({ types, origins }, project);
+  const isIncluded = (entry: StoredEntry): boolean => canRead(subscribed, entry) && entry.received_at >= (since ?? '');
   await target.seedFrom(source, isIncluded, since);
 }
 
@@ -53,19 +62,19 @@ export async function replaceConnection(
   // The cache can be rebuilt from the hub, so its errors must not prevent the change.
   const source =
     previous !== undefined && isSameHub(previous, next)
-      ? await openReceived(hubFolder(paths, env), env, previous, ignore).catch(onFault(ignore))
+      ? await openProjectCache(ensureHubFolder(paths, env), env, previous, ignore).catch(onHubError(ignore))
       : undefined;
   await writeConnection(paths, env, next);
-  if (source !== undefined) await carryOver(source.entries, env, next).catch(onFault(ignore));
-  if (previous !== undefined) await pruneCaches(env, next).catch(onFault(ignore));
+  if (source !== undefined) await carryOver(source.entries, env, next).catch(onHubError(ignore));
+  if (previous !== undefined) await pruneCaches(env, next).catch(onHubError(ignore));
 }
 
 /** Deletes the connection and the project's copies of received entries. @returns whether it was connected */
 export async function disconnect(paths: ProjectPaths, env: Env): Promise<boolean> {
   const folder = findHubFolder(paths, env);
   if (folder === undefined || !(await deleteConnection(paths, env))) return false;
-  await removeCopies(paths);
-  await removeEarlierMirror(folder);
+  await removeExport(paths);
+  await removeLegacyMirror(folder);
   await pruneCaches(env);
   return true;
 }
@@ -74,11 +83,11 @@ export async function disconnect(paths: ProjectPaths, env: Env): Promise<boolean
  * Gives a project that may not read a private snapshot of the shared database, which other projects keep updating.
  * @param upTo the last sequence that the project received with its own token
  */
-export async function freezeCache(env: Env, { connection, entries }: ProjectReceived, upTo: number): Promise<void> {
-  const file = frozenFile(env, connection);
-  if (!fs.existsSync(file)) await new ReceivedEntries(file).snapshotFrom(entries, upTo);
+export async function freezeCache(env: Env, { connection, entries }: ProjectCache, upTo: number): Promise<void> {
+  const file = frozenCachePath(env, connection);
+  if (!fs.existsSync(file)) await new EntryCache(file).snapshotFrom(entries, upTo);
 }
 
 /** Returns a project to the shared database after the hub has accepted its token. */
 export const unfreezeCache = (env: Env, connection: Connection): Promise<void> =>
-  new ReceivedEntries(frozenFile(env, connection)).remove();
+  new EntryCache(frozenCachePath(env, connection)).remove();

@@ -7,33 +7,45 @@ import { accessKey } from '../../protocol/read-access';
 import type { Cursor } from '../../protocol/log-line';
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
 import { HubError } from '../../base/errors';
-import { DAY_MS, plural } from '../../base/units';
+import { DAY_MS, pluralize } from '../../base/units';
 import { SerialQueue } from '../../base/serial-queue';
-import { type IntakeRules, type PlacedMark, sortIntake } from '../../sync/validate-incoming';
+import { type IncomingRules, type SequencedMark, classifyIncoming } from '../../sync/validate-incoming';
 import type { EntriesPush, Hello } from '../../protocol/responses';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
-import { entriesOf } from '../../machine/cache-db/queries';
-import { isNoted, isSeeded, type Reading, readingIn, retractionsIn } from '../../machine/cache-db/entry-cache';
+import { selectProjectEntries } from '../../machine/cache-db/queries';
+import {
+  isSyncTimeFresh,
+  isSeeded,
+  type SyncProgress,
+  selectSyncProgress,
+  selectRetractions,
+} from '../../machine/cache-db/entry-cache';
 import { freezeCache, unfreezeCache } from './cache-lifecycle';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
-import type { HubSession, Wanted } from '../transport/hub-session';
+import type { HubSession, FeedFilter } from '../transport/hub-session';
 import type { Journal } from './journal';
 import type { Outbox } from '../publish/outbox';
-import { refuseTracked } from '../project/git';
-import { copiedTo, exportedSequence, placeAt, writeCopies } from './markdown-export';
-import { frozenFile, openReceived, type ProjectReceived, receivedOf, viewOf } from './project-cache';
-import { eraseFromEarlierMirror, eraseRetracted } from './erase-retracted';
+import { assertNotTracked } from '../project/git';
+import { readExportPosition, readExportedSequence, formatExportPosition, writeExport } from './markdown-export';
+import {
+  frozenCachePath,
+  openProjectCache,
+  type ProjectCache,
+  createProjectCache,
+  buildCacheView,
+} from './project-cache';
+import { eraseFromLegacyMirror, eraseRetracted } from './erase-retracted';
 
-export interface Listener {
+export interface CacheListener {
   readonly env: Env;
   /** Gets messages for the user: reconnects, a restored hub, refused entries. */
   readonly log: (message: string) => void;
   /** Gets entries of other projects, each once, after they are stored here. */
   readonly onEntries: (entries: readonly StoredEntry[]) => void;
   /** Gets the marks on entries after they have been applied here. Some entries must no longer be shown. */
-  readonly onMarks?: ((marks: readonly PlacedMark[]) => void) | undefined;
+  readonly onMarks?: ((marks: readonly SequencedMark[]) => void) | undefined;
   /** Everything that was received is outdated, and arrives again as far as the hub still has it. */
   readonly onStartedOver?: (() => void) | undefined;
   /** The project now reads another database, so entries on display must be reloaded. */
@@ -43,7 +55,7 @@ export interface Listener {
   readonly isBrief?: boolean | undefined;
 }
 
-interface IntakeOptions extends Listener {
+interface IntakeOptions extends CacheListener {
   readonly folder: HubFolder;
   readonly connection: Connection;
   readonly outbox: Outbox;
@@ -55,8 +67,8 @@ const COPY_PAUSES = 10;
 
 const sequenceOf = (cursor: Cursor | undefined): number => cursor?.sequence ?? 0;
 
-export class Intake {
-  private reading: Reading | undefined;
+export class CacheWriter {
+  private reading: SyncProgress | undefined;
   /** The last position that this process has handled. Others may have added more to what was received. */
   private seen: Cursor | undefined;
   /** Everything up to there was told, or was here before. It may arrive again, when hidden entries are shown again. */
@@ -75,23 +87,23 @@ export class Intake {
 
   private constructor(
     private readonly options: IntakeOptions,
-    private received: ProjectReceived,
+    private received: ProjectCache,
   ) {}
 
-  static async open(options: IntakeOptions): Promise<Intake> {
+  static async open(options: IntakeOptions): Promise<CacheWriter> {
     const { folder, env, connection, isBrief = false, log } = options;
-    if (!isBrief) await refuseTracked(folder.project);
-    const intake = new Intake(options, await openReceived(folder, env, connection, log));
-    for (const { id, redacted, sha256 } of (await options.outbox.tidy()).values()) {
+    if (!isBrief) await assertNotTracked(folder.project);
+    const intake = new CacheWriter(options, await openProjectCache(folder, env, connection, log));
+    for (const { id, redacted, sha256 } of (await options.outbox.compact()).values()) {
       // What was never seen may still come.
       if (sha256 !== '') intake.known.add(id);
       if (redacted === true) intake.forgotten.add(id);
     }
     await intake.look();
     intake.told = sequenceOf(intake.seen);
-    intake.copied = copiedTo(folder.project);
+    intake.copied = readExportPosition(folder.project);
     // An export that was edited, or that comes from another database, is replaced even offline.
-    const isUsable = exportedSequence(folder.project, intake.reading?.epoch) !== undefined;
+    const isUsable = readExportedSequence(folder.project, intake.reading?.epoch) !== undefined;
     if (!isUsable && intake.copied !== intake.place) intake.copySoon(ENTRY_TYPES);
     return intake;
   }
@@ -106,7 +118,7 @@ export class Intake {
     return journal === undefined || sequenceOf(this.seen) <= sequenceOf(journal.cursor) ? this.seen : journal.cursor;
   }
 
-  get wanted(): Wanted {
+  get filter(): FeedFilter {
     if (this.options.journal !== undefined) return {};
     const { types, origins } = this.options.connection;
     return { types, origins, since: this.reading?.since };
@@ -120,12 +132,12 @@ export class Intake {
     await this.reopen();
     this.isAuthorized = true;
     this.needsSweep = true;
-    if (journal !== undefined && accessKey(journal.access) !== accessKey(access)) await journal.startOver(access);
+    if (journal !== undefined && accessKey(journal.access) !== accessKey(access)) await journal.reset(access);
     if (accessKey(connection.access) !== accessKey(access)) {
       const hadRead = this.reading?.cursor !== undefined;
       // It may have entries that this client must no longer read. Other projects get theirs again.
       await this.received.entries.remove();
-      this.received = receivedOf(env, { ...connection, access }, log);
+      this.received = createProjectCache(env, { ...connection, access }, log);
       await this.startedOver(hadRead);
       if (hadRead) log('The operator changed what this client may read; reading all entries again.');
     }
@@ -133,15 +145,15 @@ export class Intake {
     const since = days === undefined ? undefined : new Date(Date.parse(time) - days * DAY_MS).toISOString();
     const isCurrent = head.sequence <= sequenceOf(this.reading?.cursor);
     const isFirstSync = this.reading === undefined || (isSeeded(this.reading) && connection.types?.length !== 0);
-    if (isFirstSync || (isCurrent && !isNoted(this.reading)))
+    if (isFirstSync || (isCurrent && !isSyncTimeFresh(this.reading)))
       this.reading = await this.received.entries.begin(since, isCurrent);
-    this.copySoon(copiedTo(this.options.folder.project) === this.place ? [] : ENTRY_TYPES);
+    this.copySoon(readExportPosition(this.options.folder.project) === this.place ? [] : ENTRY_TYPES);
   }
 
   /** Called when the hub denies reading. The project keeps what it has, and gets nothing that other projects receive. */
   async freeze(): Promise<void> {
     const { env, folder } = this.options;
-    const upTo = this.isAuthorized ? sequenceOf(this.seen) : exportedSequence(folder.project, this.reading?.epoch);
+    const upTo = this.isAuthorized ? sequenceOf(this.seen) : readExportedSequence(folder.project, this.reading?.epoch);
     this.isAuthorized = false;
     await this.copies.run(async () => {
       await freezeCache(env, this.received, upTo ?? 0);
@@ -152,7 +164,7 @@ export class Intake {
   /** Switches databases if this or another process has frozen or unfrozen the project. */
   private async reopen(): Promise<void> {
     const { env, log, onCacheReplaced } = this.options;
-    const received = receivedOf(env, this.connection, log);
+    const received = createProjectCache(env, this.connection, log);
     if (received.entries.file === this.received.entries.file) return;
     this.received = received;
     await this.look();
@@ -168,11 +180,11 @@ export class Intake {
     for (const origin of this.reading?.lacks ?? []) {
       if (origin === project || to === undefined) continue;
       for (let cursor: Cursor | undefined, more = true; more;) {
-        const page = await session.syncPage({ ...this.wanted, origins: [origin], to, cursor });
+        const page = await session.syncPage({ ...this.filter, origins: [origin], to, cursor });
         if (page.more && page.cursor.sequence <= sequenceOf(cursor)) {
           throw new HubError('internal', 'The hub sends the same page again and again.');
         }
-        const { others } = sortIntake(page.entries, { ...this.rules, origins: [origin] });
+        const { others } = classifyIncoming(page.entries, { ...this.rules, origins: [origin] });
         ({ cursor, more } = page);
         await this.received.entries.fill(others, more ? undefined : origin);
         this.options.onEntries(others);
@@ -185,11 +197,11 @@ export class Intake {
   async rewind(): Promise<void> {
     const { outbox, journal, log } = this.options;
     const back = await outbox.refillFromLedger();
-    await journal?.startOver(journal.access);
-    await this.received.entries.startOver(this.reading?.epoch);
+    await journal?.reset(journal.access);
+    await this.received.entries.reset(this.reading?.epoch);
     this.known.clear();
     await this.startedOver(true);
-    const own = back === 0 ? '' : ` ${plural(back, 'own entry is', 'own entries are')} sent to it again.`;
+    const own = back === 0 ? '' : ` ${pluralize(back, 'own entry is', 'own entries are')} sent to it again.`;
     log(`The hub was restored; reading its entries again.${own}`);
   }
 
@@ -204,22 +216,22 @@ export class Intake {
   async apply({ entries, cursor }: EntriesPush): Promise<'applied' | 'rebased'> {
     const { outbox, journal, connection, log, onEntries, onMarks } = this.options;
     const after = sequenceOf(this.seen);
-    const { others, own, marks, skipped } = sortIntake(entries, this.rules);
+    const { others, own, marks, skipped } = classifyIncoming(entries, this.rules);
     if (cursor.sequence > after) {
       const fresh = [...others, ...own].sort((a, b) => a.sequence - b.sequence);
-      const taken = await this.received.entries.take({ after, entries: fresh, marks, cursor });
+      const taken = await this.received.entries.applyBatch({ after, entries: fresh, marks, cursor });
       if (taken === 'behind') {
         await this.look();
         return 'rebased';
       }
     }
     if (marks.some(({ kind }) => kind === 'redacted')) this.needsSweep = true;
-    await journal?.take(entries, cursor);
+    await journal?.append(entries, cursor);
     await this.noteOwn(own);
     const withheld = marks.filter(
       ({ kind, origin }) => origin === connection.project && (kind === 'redacted' || kind === 'hidden'),
     );
-    await outbox.noteWithheld(withheld);
+    await outbox.recordWithheld(withheld);
     for (const { kind, ids, at } of withheld) {
       // Keep newer versions, because their author wants to share them instead.
       if (kind === 'redacted') await outbox.forget(ids, Date.parse(at));
@@ -249,22 +261,22 @@ export class Intake {
   private async look(): Promise<void> {
     const { entries, connection } = this.received;
     const found = await entries.read((sql) => ({
-      reading: readingIn(sql),
-      own: entriesOf(sql, connection.project, this.known),
-      takenBack: retractionsIn(sql).filter(({ origin }) => origin === connection.project),
+      reading: selectSyncProgress(sql),
+      own: selectProjectEntries(sql, connection.project, this.known),
+      takenBack: selectRetractions(sql).filter(({ origin }) => origin === connection.project),
     }));
     this.reading = found?.reading;
     this.seen = this.reading?.cursor;
     await this.noteOwn(found?.own ?? []);
     const takenBack = (found?.takenBack ?? []).filter(({ ids }) => !ids.every((id) => this.forgotten.has(id)));
-    await this.options.outbox.noteWithheld(takenBack);
+    await this.options.outbox.recordWithheld(takenBack);
     for (const { ids, at } of takenBack) {
       await this.options.outbox.forget(ids, Date.parse(at));
       for (const id of ids) this.forgotten.add(id);
     }
   }
 
-  private get rules(): IntakeRules {
+  private get rules(): IncomingRules {
     const { origins, project, types = ENTRY_TYPES } = this.options.connection;
     return { origin: project, types, origins, since: this.reading?.since };
   }
@@ -273,21 +285,21 @@ export class Intake {
     const [first] = own;
     if (first === undefined) return [];
     const { connection, entries } = this.received;
-    const view = await viewOf(this.options.folder, connection, entries, first.sequence - 1);
+    const view = await buildCacheView(this.options.folder, connection, entries, first.sequence - 1);
     return own.filter(({ sequence, type }) => !view.own.includes(sequence) && view.types.includes(type));
   }
 
   private async noteOwn(own: readonly StoredEntry[]): Promise<void> {
     const fresh = own.filter(({ id }) => !this.known.has(id));
-    await this.options.outbox.noteSeen(fresh);
+    await this.options.outbox.recordSeen(fresh);
     for (const { id } of fresh) this.known.add(id);
   }
 
   private get place(): string {
     const { connection, entries } = this.received;
     // `freeze` trusts this position, so it only advances as far as this token is known to have access.
-    const isConfirmed = this.isAuthorized || entries.file === frozenFile(this.options.env, connection);
-    return placeAt(this.reading?.epoch, isConfirmed ? this.seen : undefined);
+    const isConfirmed = this.isAuthorized || entries.file === frozenCachePath(this.options.env, connection);
+    return formatExportPosition(this.reading?.epoch, isConfirmed ? this.seen : undefined);
   }
 
   private copySoon(types: readonly EntryType[]): void {
@@ -309,11 +321,14 @@ export class Intake {
     this.needsSweep = false;
     const { env, folder, log } = this.options;
     const { connection, entries } = this.received;
-    const found = await entries.read((sql) => ({ reading: readingIn(sql), retractions: retractionsIn(sql) }));
+    const found = await entries.read((sql) => ({
+      reading: selectSyncProgress(sql),
+      retractions: selectRetractions(sql),
+    }));
     if (found?.reading === undefined) return;
     const { reading, retractions } = found;
     // A project that only version 0.1 had used was unknown to earlier sweeps.
-    await eraseFromEarlierMirror(folder, retractions);
+    await eraseFromLegacyMirror(folder, retractions);
     if (reading.swept === retractions.length) return;
     const failures = await eraseRetracted(env, connection, retractions);
     for (const { path, reason } of failures) log(`Retracted text may remain in ${path}: ${reason}`);
@@ -328,8 +343,8 @@ export class Intake {
     this.copied = place;
     const began = performance.now();
     const { folder, isBrief = false } = this.options;
-    if (isBrief) await refuseTracked(folder.project);
-    await writeCopies(folder, this.received, types, place).catch((error: unknown) => {
+    if (isBrief) await assertNotTracked(folder.project);
+    await writeExport(folder, this.received, types, place).catch((error: unknown) => {
       for (const type of types) this.stale.add(type);
       throw error;
     });

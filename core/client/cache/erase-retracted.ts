@@ -6,23 +6,23 @@ import fs from 'node:fs';
 import path from 'node:path';
 import readline from 'node:readline';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
-import { jsonIn } from '../../base/try-parse-json';
-import { linesIn } from '../../machine/files/append-file';
+import { tryParseJson } from '../../base/try-parse-json';
+import { splitCompleteLines } from '../../machine/files/append-file';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { asHubError } from '../../machine/files/file-errors';
-import { namesIn, readPlainFile } from '../../machine/files/regular-file';
+import { listDirectory, readRegularFile } from '../../machine/files/regular-file';
 import { ctxHome, type Env } from '../../machine/files/platform';
-import { ReceivedEntries, type Retraction } from '../../machine/cache-db/entry-cache';
+import { EntryCache, type Retraction } from '../../machine/cache-db/entry-cache';
 import { pruneCaches } from './cache-lifecycle';
-import { backupDirs, type ConnectedProject, listConnectedProjects } from '../state/connected-projects';
+import { listBackupDirs, type ConnectedProject, listConnectedProjects } from '../state/connected-projects';
 import type { Connection } from '../state/connection-file';
-import { earlierMirrorFiles, removeEarlierMirror } from './legacy-mirror';
-import { type HubFolder, otherFolders } from '../state/hub-folder';
-import { knownJournals } from './journal-list';
+import { listLegacyMirrorFiles, removeLegacyMirror } from './legacy-mirror';
+import { type HubFolder, listOtherFolders } from '../state/hub-folder';
+import { listJournals } from './journal-list';
 import { Outbox } from '../publish/outbox';
-import { refuseTracked } from '../project/git';
-import { copyFile, writeCopies } from './markdown-export';
-import { isSameHub, receivedFile, receivedOf } from './project-cache';
+import { assertNotTracked } from '../project/git';
+import { exportFilePath, writeExport } from './markdown-export';
+import { isSameHub, cacheFilePath, createProjectCache } from './project-cache';
 
 type RetractedIds = Pick<Retraction, 'origin' | 'ids'>;
 type LineTest = (line: string) => boolean;
@@ -38,14 +38,15 @@ interface StoredText {
 function matchRetracted(retractions: readonly RetractedIds[]): LineTest {
   const ids = new Set(retractions.flatMap((retraction) => retraction.ids));
   return (line) => {
-    const record = (jsonIn(line) ?? {}) as StoredText & { readonly entry?: StoredText | null };
+    const record = (tryParseJson(line) ?? {}) as StoredText & { readonly entry?: StoredText | null };
     const { id, origin, content } = record.entry ?? record;
     if (typeof id !== 'string' || !ids.has(id) || typeof content !== 'string' || content.trim() === '') return false;
     return origin === undefined || retractions.some((other) => other.origin === origin && other.ids.includes(id));
   };
 }
 
-const readLines = async (file: string): Promise<readonly string[]> => linesIn((await readPlainFile(file))?.bytes);
+const readLines = async (file: string): Promise<readonly string[]> =>
+  splitCompleteLines((await readRegularFile(file))?.bytes);
 
 async function filterFiles(files: readonly string[], isRetracted: LineTest): Promise<string[]> {
   const found: string[] = [];
@@ -57,24 +58,24 @@ async function filterFiles(files: readonly string[], isRetracted: LineTest): Pro
 }
 
 const jsonLineFiles = (dir: string): string[] =>
-  namesIn(dir).flatMap((name) => (name.endsWith('.jsonl') ? [path.join(dir, name)] : []));
+  listDirectory(dir).flatMap((name) => (name.endsWith('.jsonl') ? [path.join(dir, name)] : []));
 
 /** Deletes the mirror of version 0.1 if it holds retracted text. That version then fetches its entries again. */
-export async function eraseFromEarlierMirror(folder: HubFolder, retractions: readonly RetractedIds[]): Promise<void> {
+export async function eraseFromLegacyMirror(folder: HubFolder, retractions: readonly RetractedIds[]): Promise<void> {
   if (retractions.length === 0) return;
-  const affected = await filterFiles(earlierMirrorFiles(folder), matchRetracted(retractions));
-  if (affected.length > 0) await removeEarlierMirror(folder);
+  const affected = await filterFiles(listLegacyMirrorFiles(folder), matchRetracted(retractions));
+  if (affected.length > 0) await removeLegacyMirror(folder);
 }
 
 async function eraseFromExport(folder: HubFolder, env: Env, connection: Connection, isRetracted: LineTest) {
   const types: EntryType[] = [];
   for (const type of ENTRY_TYPES) {
-    if ((await filterFiles([copyFile(folder.project, type)], isRetracted)).length > 0) types.push(type);
+    if ((await filterFiles([exportFilePath(folder.project, type)], isRetracted)).length > 0) types.push(type);
   }
   if (types.length === 0) return;
-  await refuseTracked(folder.project);
-  const received = receivedOf(env, connection, () => undefined);
-  await writeCopies(folder, received, types);
+  await assertNotTracked(folder.project);
+  const received = createProjectCache(env, connection, () => undefined);
+  await writeExport(folder, received, types);
 }
 
 /** Erases a project's own entries from its outbox and ledger, or from their backups if the project is missing. */
@@ -115,8 +116,8 @@ export async function eraseRetracted(
   if (retractions.length === 0) return failures;
   const projects = (await listConnectedProjects(env)).filter(({ connection }) => isSameHub(connection, current));
   const connections = [current, ...projects.map(({ connection }) => connection)];
-  for (const file of new Set(connections.map((connection) => receivedFile(env, connection)))) {
-    await attempt(file, new ReceivedEntries(file).erase(retractions));
+  for (const file of new Set(connections.map((connection) => cacheFilePath(env, connection)))) {
+    await attempt(file, new EntryCache(file).erase(retractions));
   }
   const isRetracted = matchRetracted(retractions);
   for (const project of projects) {
@@ -124,7 +125,7 @@ export async function eraseRetracted(
     await attempt(folder?.dir ?? backupDir, eraseFromLedger(project, retractions));
     if (folder === undefined) continue;
     await attempt(folder.project.hubDir, eraseFromExport(folder, env, connection, isRetracted));
-    await attempt(folder.dir, eraseFromEarlierMirror(folder, retractions));
+    await attempt(folder.dir, eraseFromLegacyMirror(folder, retractions));
   }
   return failures;
 }
@@ -153,15 +154,15 @@ export async function findRemainingCopies(folder: HubFolder, env: Env, retractio
   const isRetracted = matchRetracted([retraction]);
   const projects = await listConnectedProjects(env);
   const connected = new Set(projects.map(({ backupDir }) => backupDir));
-  const others = otherFolders(folder.project, folder).map((name) => path.join(folder.project.hubDir, name));
+  const others = listOtherFolders(folder.project, folder).map((name) => path.join(folder.project.hubDir, name));
   const dirs = [folder.dir, ...others].flatMap((dir) => [dir, path.join(dir, 'set-aside'), path.join(dir, 'archive')]);
-  const disconnected = backupDirs(env).filter((dir) => !connected.has(dir));
+  const disconnected = listBackupDirs(env).filter((dir) => !connected.has(dir));
   const found: string[] = [];
   // A file that can't be read may hold the text, so it is listed.
   for (const file of [...dirs, ...disconnected].flatMap(jsonLineFiles)) {
     found.push(...(await filterFiles([file], isRetracted).catch(() => [file])));
   }
-  for (const file of await knownJournals(env)) {
+  for (const file of await listJournals(env)) {
     if (await journalContains(file, isRetracted).catch(() => true)) found.push(file);
   }
   return found;

@@ -12,7 +12,7 @@ async function readPaths(env: Env): Promise<readonly string[]> {
 }
 
 /** Lists the journals that still exist. */
-export const knownJournals = async (env: Env): Promise<readonly string[]> =>
+export const listJournals = async (env: Env): Promise<readonly string[]> =>
   (await readPaths(env)).filter((file) => fs.existsSync(file));
 
 export function recordJournal(env: Env, path: string): Promise<void> {

@@ -7,18 +7,18 @@ import fsp from 'node:fs/promises';
 import readline from 'node:readline';
 import * as z from 'zod';
 import { accessKey, type ClientAccess } from '../../protocol/read-access';
-import { cursorSchema, toldAccessSchema } from '../../protocol/schemas';
+import { cursorSchema, reportedAccessSchema } from '../../protocol/schemas';
 import { type Cursor, LF } from '../../protocol/log-line';
 import { entryKey, type StoredEntry } from '../../entry/entry';
 import { HubError } from '../../base/errors';
 import { MAX_FRAME_BYTES } from '../../base/limits';
 import { appendValues } from '../../machine/files/append-file';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { fileError } from '../../machine/files/file-errors';
+import { toFileError } from '../../machine/files/file-errors';
 import { acquireLock, type FileLock } from '../../machine/files/file-lock';
-import { openPlainFile } from '../../machine/files/regular-file';
+import { openRegularFile } from '../../machine/files/regular-file';
 import { PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { jsonIn } from '../../base/try-parse-json';
+import { tryParseJson } from '../../base/try-parse-json';
 
 /**
  * Stored beside the journal when its last line does not show how far it has read. Either some types were held back, or
@@ -28,14 +28,14 @@ const placeSchema = z.object({
   bytes: z.int().min(0),
   cursor: cursorSchema,
   byId: z.boolean(),
-  access: toldAccessSchema.optional(),
+  access: reportedAccessSchema.optional(),
 });
 type Place = z.infer<typeof placeSchema>;
 
 /** The last complete line, and the length up to its end. The next append removes what follows. */
 async function lastLine(file: string): Promise<{ readonly line: string; readonly bytes: number } | undefined> {
   if (!fs.existsSync(file)) return undefined;
-  const { handle, stats } = await openPlainFile(file, fs.constants.O_RDONLY);
+  const { handle, stats } = await openRegularFile(file, fs.constants.O_RDONLY);
   try {
     // No line is longer than a message of the hub.
     const length = Math.min(stats.size, 2 * MAX_FRAME_BYTES);
@@ -50,14 +50,14 @@ async function lastLine(file: string): Promise<{ readonly line: string; readonly
 }
 
 function cursorIn(line: string, file: string): Cursor {
-  const entry = cursorSchema.extend({ id: z.string() }).safeParse(jsonIn(line)).data;
+  const entry = cursorSchema.extend({ id: z.string() }).safeParse(tryParseJson(line)).data;
   if (entry !== undefined) return { sequence: entry.sequence, digest: entry.digest };
   throw new HubError('bad_data', `${file} is not a journal: its last line is not an entry. Name another file.`);
 }
 
 /** If there is none, or it is damaged, the last line counts, and entries that arrive again are recognized. */
 async function readPlace(file: string): Promise<Place | undefined> {
-  return placeSchema.safeParse(jsonIn(await fsp.readFile(file, 'utf8').catch(() => ''))).data;
+  return placeSchema.safeParse(tryParseJson(await fsp.readFile(file, 'utf8').catch(() => ''))).data;
 }
 
 export class Journal {
@@ -87,7 +87,7 @@ export class Journal {
       return journal;
     } catch (error) {
       await journal?.close();
-      throw fileError(error, 'open', file);
+      throw toFileError(error, 'open', file);
     }
   }
 
@@ -96,7 +96,7 @@ export class Journal {
   }
 
   /** Durable when it resolves. */
-  async take(entries: readonly StoredEntry[], cursor: Cursor): Promise<void> {
+  async append(entries: readonly StoredEntry[], cursor: Cursor): Promise<void> {
     const after = this.cursor?.sequence ?? 0;
     const fresh = entries.filter((each) => each.sequence > after && this.known?.has(entryKey(each)) !== true);
     await appendValues(this.file, fresh);
@@ -112,7 +112,7 @@ export class Journal {
   }
 
   /** For a hub with a new history, or with wider access. Entries that arrive again are recognized. */
-  async startOver(access: ClientAccess | undefined): Promise<void> {
+  async reset(access: ClientAccess | undefined): Promise<void> {
     this.access = access;
     this.known = await this.keys();
     this.cursor = undefined;

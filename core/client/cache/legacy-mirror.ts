@@ -8,10 +8,10 @@ import { accessKey, type ClientAccess } from '../../protocol/read-access';
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
 import type { Cursor } from '../../protocol/log-line';
 import { acquireLock } from '../../machine/files/file-lock';
-import { namesIn, readPlainFile } from '../../machine/files/regular-file';
+import { listDirectory, readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { Flags } from '../../sync/entry-flags';
-import { isShown } from '../../sync/validate-incoming';
+import type { EntryFlags } from '../../sync/entry-flags';
+import { isValidEntry } from '../../sync/validate-incoming';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 
@@ -32,7 +32,7 @@ interface MirrorState {
   readonly days?: number;
   readonly since?: string;
   readonly shown?: number;
-  readonly flags?: Flags;
+  readonly flags?: EntryFlags;
   readonly files: Records;
   /** After a kill, a file may already be as it was to become. */
   readonly next?: Records;
@@ -40,12 +40,12 @@ interface MirrorState {
 }
 
 async function recordedEntries(file: string, type: EntryType, records: readonly (FileRecord | undefined)[]) {
-  const content = (await readPlainFile(file).catch(() => undefined))?.bytes ?? Buffer.alloc(0);
+  const content = (await readRegularFile(file).catch(() => undefined))?.bytes ?? Buffer.alloc(0);
   const record = records.find((each) => each?.sha256 === sha256Hex(content.subarray(0, each?.bytes)));
   if (record === undefined) return undefined;
   const lines = content.toString('utf8', 0, record.bytes).split('\n').slice(0, -1);
   const entries = lines.map((line) => JSON.parse(line) as StoredEntry);
-  return entries.filter((entry) => entry.type === type && isShown(entry));
+  return entries.filter((entry) => entry.type === type && isValidEntry(entry));
 }
 
 async function allEntries(dir: string, state: MirrorState): Promise<readonly StoredEntry[] | undefined> {
@@ -70,7 +70,7 @@ function isFor(state: MirrorState, { hub_id: hub, project, types = ENTRY_TYPES, 
 }
 
 /** @returns `undefined` when there is nothing that can be used; the hub then sends everything */
-export async function readEarlierMirror({ dir, mirrorState }: HubFolder, connection: Connection) {
+export async function readLegacyMirror({ dir, mirrorState }: HubFolder, connection: Connection) {
   const [state] = (await mirrorState.read()).values as readonly MirrorState[];
   if (state === undefined || state.cursor === null || !isFor(state, connection)) return undefined;
   const entries = await allEntries(dir, state);
@@ -79,13 +79,13 @@ export async function readEarlierMirror({ dir, mirrorState }: HubFolder, connect
 }
 
 /** Lists the JSON files that can hold entries. Each Markdown file repeats one of them. */
-export const earlierMirrorFiles = ({ dir }: HubFolder): readonly string[] => [
+export const listLegacyMirrorFiles = ({ dir }: HubFolder): readonly string[] => [
   ...ENTRY_TYPES.map((type) => path.join(dir, `${type}s.jsonl`)),
-  ...namesIn(path.join(dir, 'archive')).map((name) => path.join(dir, 'archive', name)),
+  ...listDirectory(path.join(dir, 'archive')).map((name) => path.join(dir, 'archive', name)),
 ];
 
 /** Does nothing while an older version of ctx uses the files. */
-export async function removeEarlierMirror({ dir, mirrorLock, mirrorState }: HubFolder): Promise<void> {
+export async function removeLegacyMirror({ dir, mirrorLock, mirrorState }: HubFolder): Promise<void> {
   const lock = await acquireLock(mirrorLock, { deadlineMs: 0 }).catch(() => undefined);
   if (lock === undefined) return;
   const names = ENTRY_TYPES.flatMap((type) => [`${type}s.md`, `${type}s.jsonl`]);

@@ -6,17 +6,17 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import { parseHubAddress } from '../../protocol/hub-address';
-import { unlessAborted } from '../../machine/deadline';
+import { raceAbort } from '../../machine/deadline';
 import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import { openTls } from '../../machine/tls-pinning';
-import { isNoted } from '../../machine/cache-db/entry-cache';
+import { isSyncTimeFresh } from '../../machine/cache-db/entry-cache';
 import type { SyncSnapshot } from '../../sync/sync-state';
 import type { Connection } from '../state/connection-file';
-import { stampOf } from '../../machine/files/file-watch';
+import { getFileStamp } from '../../machine/files/file-watch';
 import type { HubFolder } from '../state/hub-folder';
-import { copiedTo, placeAt } from './markdown-export';
-import { receivedOf } from './project-cache';
+import { readExportPosition, formatExportPosition } from './markdown-export';
+import { createProjectCache } from './project-cache';
 
 /** A hub that needs longer for a session, or is behind a proxy, would not answer the question in time. */
 const NEAR_MS = 250;
@@ -28,10 +28,7 @@ async function isUnchanged({ hub_addr, trust, token }: Connection, etag: string,
   try {
     const headers = [`host: ${address.text}`, `authorization: Bearer ${token}`, `if-none-match: "${etag}"`];
     socket.write(`GET /v1/hello HTTP/1.1\r\n${headers.join('\r\n')}\r\nconnection: close\r\n\r\n`);
-    const [start] = (await unlessAborted(
-      signal,
-      Promise.race([once(socket, 'data'), once(socket, 'end')]),
-    )) as unknown[];
+    const [start] = (await raceAbort(signal, Promise.race([once(socket, 'data'), once(socket, 'end')]))) as unknown[];
     return /^HTTP\/1\.[01] 304 /.test(String(start));
   } finally {
     socket.destroy();
@@ -39,12 +36,12 @@ async function isUnchanged({ hub_addr, trust, token }: Connection, etag: string,
 }
 
 /** Call this before the session: whatever changes during it is then noticed the next time. */
-export async function lastSession(folder: HubFolder, env: Env, connection: Connection, note: (text: string) => void) {
-  const { entries } = receivedOf(env, connection, note);
-  const reading = await entries.reading();
-  const copied = copiedTo(folder.project);
+export async function loadLastSync(folder: HubFolder, env: Env, connection: Connection, note: (text: string) => void) {
+  const { entries } = createProjectCache(env, connection, note);
+  const reading = await entries.progress();
+  const copied = readExportPosition(folder.project);
   const files = [folder.connection, folder.outbox, folder.ledger, folder.rejected, folder.mirrorState];
-  const here = sha256Hex(JSON.stringify([{ ...reading, at: '' }, copied, files.map(({ file }) => stampOf(file))]));
+  const here = sha256Hex(JSON.stringify([{ ...reading, at: '' }, copied, files.map(({ file }) => getFileStamp(file))]));
   const file = path.join(folder.keptDir, 'last-session');
   return {
     /** Rejects if no session was recorded, or if the hub does not answer. */
@@ -52,13 +49,15 @@ export async function lastSession(folder: HubFolder, env: Env, connection: Conne
       const [then, etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
       const signal = AbortSignal.timeout(Math.min(withinMs, NEAR_MS));
       if (then !== here || !(await isUnchanged(connection, etag, signal))) return false;
-      if (!isNoted(reading)) await entries.begin(undefined, true);
+      if (!isSyncTimeFresh(reading)) await entries.begin(undefined, true);
       return true;
     },
     /** @param end of a session that has read everything; without one, the next command does not ask first */
     async keep(end: SyncSnapshot | undefined, tookMs: number): Promise<void> {
       const isDone =
-        end?.outbox === 0 && end.waitsForApproval !== true && copied === placeAt(reading?.epoch, reading?.cursor);
+        end?.outbox === 0 &&
+        end.waitsForApproval !== true &&
+        copied === formatExportPosition(reading?.epoch, reading?.cursor);
       // A fallback node may be cut off from its cluster.
       const isNear = tookMs < NEAR_MS && end?.address === connection.hub_addr;
       if (!isDone || !isNear || end.etag === undefined) await fs.promises.rm(file, { force: true });

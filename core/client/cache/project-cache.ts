@@ -2,23 +2,23 @@
 import fs from 'node:fs';
 import { accessKey } from '../../protocol/read-access';
 import type { Cursor } from '../../protocol/log-line';
-import { onFault } from '../../base/errors';
+import { onHubError } from '../../base/errors';
 import { ENTRY_TYPES } from '../../entry/entry';
-import { sharedContent } from '../../markdown/parse';
-import { chainsOf } from '../../entry/version-chains';
+import { getSharedContent } from '../../markdown/parse';
+import { buildVersionChains } from '../../entry/version-chains';
 import { sha256Hex } from '../../machine/files/sha256';
 import { ctxHome, type Env } from '../../machine/files/platform';
 import type { Sqlite } from '../../machine/database/sqlite';
-import { maybeOwn, type View } from '../../machine/cache-db/queries';
-import { type Reading, ReceivedEntries } from '../../machine/cache-db/entry-cache';
+import { selectPossiblyLocalEntries, type CacheView } from '../../machine/cache-db/queries';
+import { type SyncProgress, EntryCache } from '../../machine/cache-db/entry-cache';
 import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
 import { type Connection, readConnection, writeConnection } from '../state/connection-file';
-import { readEarlierMirror, removeEarlierMirror } from './legacy-mirror';
-import { findHubFolder, hubFolder, type HubFolder } from '../state/hub-folder';
-import { idsOfBranch } from '../publish/branch-history';
-import { localEntries, localIdOf } from '../project/local-entries';
+import { readLegacyMirror, removeLegacyMirror } from './legacy-mirror';
+import { findHubFolder, ensureHubFolder, type HubFolder } from '../state/hub-folder';
+import { readBranchIds } from '../publish/branch-history';
+import { readLocalEntries, getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
-import { asideLedger } from '../publish/share-ledger';
+import { archivedLedgerName } from '../publish/share-ledger';
 import { readVersions } from '../publish/entry-versions';
 
 /** Anybody can create a hub with the id of another one, so its key or address counts too. */
@@ -33,11 +33,11 @@ const shortHash = (key: unknown): string => sha256Hex(JSON.stringify(key)).slice
 const databaseFile = (env: Env, key: readonly unknown[]): string => ctxHome(env, 'received', `${shortHash(key)}.db`);
 
 /** The private database of a project whose token may not read. It exists only until the hub accepts the token. */
-export const frozenFile = (env: Env, connection: Connection): string =>
+export const frozenCachePath = (env: Env, connection: Connection): string =>
   databaseFile(env, [...hubKey(connection), connection.token]);
 
-export function receivedFile(env: Env, connection: Connection): string {
-  const frozen = frozenFile(env, connection);
+export function cacheFilePath(env: Env, connection: Connection): string {
+  const frozen = frozenCachePath(env, connection);
   if (fs.existsSync(frozen)) return frozen;
   const { project, access, types, origins, days } = connection;
   // A hub always sends a project its own entries, even if it gets only those of some others.
@@ -50,52 +50,56 @@ export function receivedFile(env: Env, connection: Connection): string {
  * A heartbeat file, written every few seconds while a process listens to the hub. Each token has its own, because
  * another project's session doesn't prove that this project may still read.
  */
-export const liveFile = (env: Env, connection: Connection): string =>
-  `${receivedFile(env, connection)}-live-${shortHash(connection.token)}`;
-export const LIVE_EVERY_MS = 2_000;
+export const liveMarkerPath = (env: Env, connection: Connection): string =>
+  `${cacheFilePath(env, connection)}-live-${shortHash(connection.token)}`;
+export const LIVE_MARKER_INTERVAL_MS = 2_000;
 
-export interface ProjectReceived {
+export interface ProjectCache {
   /** With the access with which the entries were read. */
   readonly connection: Connection;
-  readonly entries: ReceivedEntries;
+  readonly entries: EntryCache;
 }
 
-export const receivedOf = (env: Env, connection: Connection, note: (message: string) => void): ProjectReceived => ({
+export const createProjectCache = (
+  env: Env,
+  connection: Connection,
+  note: (message: string) => void,
+): ProjectCache => ({
   connection,
-  entries: new ReceivedEntries(receivedFile(env, connection), note),
+  entries: new EntryCache(cacheFilePath(env, connection), note),
 });
 
 /** The same, after taking over what an older version has stored in the project. */
-export async function openReceived(
+export async function openProjectCache(
   folder: HubFolder,
   env: Env,
   connection: Connection,
   note: (message: string) => void,
-): Promise<ProjectReceived> {
-  const known = receivedOf(env, connection, note);
+): Promise<ProjectCache> {
+  const known = createProjectCache(env, connection, note);
   if (!fs.existsSync(folder.mirrorState.file)) return known;
-  if ((await known.entries.reading())?.adopted?.includes(folder.dir) === true) return known;
-  const earlier = await readEarlierMirror(folder, connection);
+  if ((await known.entries.progress())?.adopted?.includes(folder.dir) === true) return known;
+  const earlier = await readLegacyMirror(folder, connection);
   if (earlier === undefined) return known;
   const asRead = { ...connection, access: earlier.access };
-  const here = receivedOf(env, asRead, note);
+  const here = createProjectCache(env, asRead, note);
   await here.entries.adopt(folder.dir, connection.project, earlier);
   if (earlier.access !== undefined) await writeConnection(folder.project, env, asRead);
-  await removeEarlierMirror(folder);
+  await removeLegacyMirror(folder);
   return here;
 }
 
 /** @returns `undefined` when this user has not connected the project @throws HubError `config` */
-export async function findReceived(paths: ProjectPaths, env: Env, note: (message: string) => void) {
+export async function findProjectCache(paths: ProjectPaths, env: Env, note: (message: string) => void) {
   const folder = findHubFolder(paths, env);
   const connection = folder && (await readConnection(paths, env));
-  return connection && openReceived(folder, env, connection, note);
+  return connection && openProjectCache(folder, env, connection, note);
 }
 
 /** The names under which this folder has been connected to the hub, the present one first. */
 function namesOf({ dir }: HubFolder, { hub_id, project }: Connection): readonly string[] {
   const files = fs.existsSync(dir) ? fs.readdirSync(dir) : [];
-  const [start, end] = asideLedger({ hub_id, project: '\n' }).split('\n') as [string, string];
+  const [start, end] = archivedLedgerName({ hub_id, project: '\n' }).split('\n') as [string, string];
   const aside = files.filter((name) => name.startsWith(start) && name.endsWith(end));
   return [...new Set([project, ...aside.map((name) => name.slice(start.length, -end.length))])];
 }
@@ -106,27 +110,27 @@ function namesOf({ dir }: HubFolder, { hub_id, project }: Connection): readonly 
  * folder. Everything else is shown as that of others, such as an entry from a colleague's branch.
  * @param after only entries after this sequence are judged, which is enough for those that have just come
  */
-export async function viewOf(folder: HubFolder, connection: Connection, received: ReceivedEntries, after = 0) {
+export async function buildCacheView(folder: HubFolder, connection: Connection, received: EntryCache, after = 0) {
   const { project, types = ENTRY_TYPES, origins } = connection;
   const names = namesOf(folder, connection);
   // Reading its entries reports a file that cannot be read.
-  const local = await localEntries(folder.project, project).catch(() => []);
+  const local = await readLocalEntries(folder.project, project).catch(() => []);
   const texts = new Map(
-    local.flatMap(({ entry }) => names.map((name) => [localIdOf(entry, name), sharedContent(entry)] as const)),
+    local.flatMap(({ entry }) => names.map((name) => [getLocalId(entry, name), getSharedContent(entry)] as const)),
   );
-  const found = await received.read((sql) => maybeOwn(sql, names, [...texts.keys()], after));
+  const found = await received.read((sql) => selectPossiblyLocalEntries(sql, names, [...texts.keys()], after));
   if (found === undefined) return { own: [], types };
   const versions = await readVersions(folder);
   const isOurs = (id: string): boolean =>
     texts.has(id) || versions.get(id)?.some((version) => version.entry !== undefined || texts.has(version.id)) === true;
-  const chains = names.flatMap((name) => [...chainsOf(found.named.filter(({ origin }) => origin === name))]);
+  const chains = names.flatMap((name) => [...buildVersionChains(found.named.filter(({ origin }) => origin === name))]);
   /** Entries of which no version is known. */
   const strange = (isKnown: (id: string) => boolean): typeof found.named => {
     const known = new Set(chains.flatMap(([id, chain]) => (isKnown(id) ? chain : [])));
     return found.named.filter((entry) => !known.has(entry));
   };
   const isWanted = origins?.includes(project) !== false && strange(isOurs).length > 0;
-  const before = isWanted ? await idsOfBranch(folder, names) : undefined;
+  const before = isWanted ? await readBranchIds(folder, names) : undefined;
   const others = new Set(before === undefined ? [] : strange((id) => isOurs(id) || before.has(id)));
   // Ids are unique only within a project, so in others the text counts, too.
   const copies = found.others.filter(({ id, content }) => texts.get(id) === content);
@@ -137,20 +141,20 @@ export async function viewOf(folder: HubFolder, connection: Connection, received
 }
 
 /** Reads what a project has received. @returns `undefined` when there is nothing; `note` gets the reason */
-export async function readReceived<T>(
+export async function readProjectCache<T>(
   paths: ProjectPaths,
   env: Env,
   note: (message: string) => void,
-  work: (sql: Sqlite, view: View) => T,
+  work: (sql: Sqlite, view: CacheView) => T,
 ): Promise<T | undefined> {
   const read = async (): Promise<T | undefined> => {
-    const received = await findReceived(paths, env, note);
+    const received = await findProjectCache(paths, env, note);
     if (received === undefined) return undefined;
-    const view = await viewOf(hubFolder(paths, env), received.connection, received.entries);
+    const view = await buildCacheView(ensureHubFolder(paths, env), received.connection, received.entries);
     return received.entries.read((sql) => work(sql, view));
   };
   return read().catch(
-    onFault(({ message }) => {
+    onHubError(({ message }) => {
       note(message);
       return undefined;
     }),
@@ -158,10 +162,10 @@ export async function readReceived<T>(
 }
 
 /** How far the hub's log has been read for this project, and when. @throws HubError when a file cannot be used */
-export const readingOf = async (paths: ProjectPaths, env: Env): Promise<Reading | undefined> =>
-  (await findReceived(paths, env, () => undefined))?.entries.reading();
+export const readSyncProgress = async (paths: ProjectPaths, env: Env): Promise<SyncProgress | undefined> =>
+  (await findProjectCache(paths, env, () => undefined))?.entries.progress();
 
-export async function cursorOf(paths: ProjectPaths, env: Env): Promise<Cursor | undefined> {
-  const reading = await readingOf(paths, env);
+export async function readCursor(paths: ProjectPaths, env: Env): Promise<Cursor | undefined> {
+  const reading = await readSyncProgress(paths, env);
   return reading?.cursor ?? reading?.seeded;
 }

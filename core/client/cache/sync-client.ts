@@ -9,8 +9,8 @@
  */
 import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { accessKey, waitingText } from '../../protocol/read-access';
-import { type ErrorCode, HubError, onFault } from '../../base/errors';
+import { accessKey, formatPendingApproval } from '../../protocol/read-access';
+import { type ErrorCode, HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { Cursor } from '../../protocol/log-line';
 import type { Random } from '../../base/program-io';
@@ -21,21 +21,32 @@ import type { SyncSnapshot } from '../../sync/sync-state';
 import type { EntriesPush } from '../../protocol/responses';
 import { asHubError } from '../../machine/files/file-errors';
 import { PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { amendConnection, clientIdOf, type Connection, otherPeople, requireConnection } from '../state/connection-file';
+import {
+  updateConnection,
+  getClientId,
+  type Connection,
+  filterOtherUsers,
+  requireConnection,
+} from '../state/connection-file';
 import { watchFiles } from '../../machine/files/file-watch';
-import { hubFolder, type HubFolder } from '../state/hub-folder';
+import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
 import type { HubSession } from '../transport/hub-session';
-import { Intake, type Listener } from './cache-writer';
+import { CacheWriter, type CacheListener } from './cache-writer';
 import { joinedHubsPath } from '../state/joined-hubs';
-import { addressesOf, keepAddresses, openAny, usableAddresses } from '../transport/address-failover';
+import {
+  listAddresses,
+  saveAdvertisedAddresses,
+  openFirstReachable,
+  filterUsableAddresses,
+} from '../transport/address-failover';
 import { Outbox } from '../publish/outbox';
-import { FOREVER_MS, OutboxSender } from '../publish/outbox-sender';
+import { MAX_TIMER_MS, OutboxSender } from '../publish/outbox-sender';
 import { OutdatedVersions } from '../publish/outdated-versions';
 import { projectPaths } from '../project/project-directory';
-import { LIVE_EVERY_MS, liveFile } from './project-cache';
+import { LIVE_MARKER_INTERVAL_MS, liveMarkerPath } from './project-cache';
 import { type Ledger, readLedger } from '../publish/share-ledger';
 
-export interface SyncClientOptions extends Listener {
+export interface SyncClientOptions extends CacheListener {
   readonly projectDir: string;
   readonly onChange: (snapshot: SyncSnapshot) => void;
   /** Gets a message when somebody else begins to share as this project; `log` by default. */
@@ -64,7 +75,7 @@ const isHopeless = ({ code }: HubError): boolean => HOPELESS.has(code);
 type End = 'again' | { readonly kind: 'files' | 'lost' | 'refused'; readonly error: HubError };
 
 /** What makes it another connection. Everything else may change while it is used. */
-export const identityOf = ({ hub_addr, hub_id, token, trust, project, types, origins, days }: Connection): string =>
+export const connectionKey = ({ hub_addr, hub_id, token, trust, project, types, origins, days }: Connection): string =>
   JSON.stringify([hub_addr, hub_id, token, trust, project, types, origins, days]);
 
 /** Positions in one history only increase, so a lower one is late and outdated. */
@@ -80,7 +91,7 @@ export class SyncClient {
   private readonly sender: OutboxSender;
   private shown: Shown = { phase: 'idle', address: undefined, cursor: undefined, head: undefined };
   private connection: Connection | undefined;
-  private intake: Intake | undefined;
+  private intake: CacheWriter | undefined;
   private session: HubSession | undefined;
   private preferred: readonly string[] = [];
   /** Aborted when the client is closed or gets another connection. */
@@ -96,7 +107,7 @@ export class SyncClient {
 
   constructor(private readonly options: SyncClientOptions) {
     const { env, log, onShared, projectDir, random = Math.random } = options;
-    this.folder = hubFolder(projectPaths(projectDir), env);
+    this.folder = ensureHubFolder(projectPaths(projectDir), env);
     this.random = random;
     this.outbox = new Outbox(this.folder, { onNotice: log });
     this.sender = new OutboxSender({
@@ -117,14 +128,14 @@ export class SyncClient {
       this.unwatch = watchFiles([outbox.file, connection.file, joinedHubsPath(env)], () => {
         this.fileChanges.run(() => this.noteChange()).catch((error: unknown) => log(asHubError(error).message));
       });
-      this.life = setInterval(() => this.showLife(), LIVE_EVERY_MS).unref();
+      this.life = setInterval(() => this.showLife(), LIVE_MARKER_INTERVAL_MS).unref();
     }
     this.running ??= this.run();
   }
 
   private showLife(): void {
     if (this.connection === undefined || this.life === undefined) return;
-    const file = liveFile(this.options.env, this.connection);
+    const file = liveMarkerPath(this.options.env, this.connection);
     try {
       if (this.shown.phase === 'live') fs.writeFileSync(file, `${process.pid}`, { mode: PRIVATE_FILE_MODE });
       else fs.rmSync(file, { force: true });
@@ -140,7 +151,7 @@ export class SyncClient {
   }
 
   snapshot(): SyncSnapshot {
-    return { ...this.shown, outbox: this.sender.waiting, outboxError: this.sender.hindrance };
+    return { ...this.shown, outbox: this.sender.waiting, outboxError: this.sender.lastError };
   }
 
   /** Finishes what is being stored. @param graceMs how long to wait for a hub that does not answer */
@@ -170,8 +181,8 @@ export class SyncClient {
   /** Entries were added, or the connection, its subscription or the hub's address has changed. */
   private async noteChange(): Promise<void> {
     const known = this.connection;
-    const now = await this.stored().catch(onFault(() => undefined, 'config'));
-    const isSame = now !== undefined && known !== undefined && identityOf(now) === identityOf(known);
+    const now = await this.stored().catch(onHubError(() => undefined, 'config'));
+    const isSame = now !== undefined && known !== undefined && connectionKey(now) === connectionKey(known);
     if (!isSame) this.attempt.abort(new HubError('going_away', 'The connection was replaced.'));
     await this.sender.count();
     if (isSame) this.flush();
@@ -194,7 +205,7 @@ export class SyncClient {
       else this.show({ phase: 'stopped', lastError: error, ...(kind === 'files' && { address: undefined }) });
       // The disk may have space again, or another process may release its lock. But only another connection helps
       // against a refusal.
-      const [ms, ends] = kind === 'refused' ? [FOREVER_MS, [signal]] : [waitMs, [signal, this.pause.signal]];
+      const [ms, ends] = kind === 'refused' ? [MAX_TIMER_MS, [signal]] : [waitMs, [signal, this.pause.signal]];
       await delay(ms, undefined, { signal: AbortSignal.any(ends) }).catch(() => undefined);
       this.shown = { ...this.shown, retryInMs: undefined };
     }
@@ -207,10 +218,12 @@ export class SyncClient {
     await this.sender.settled;
     // Read before the session opens, so that the hub has acknowledged everything in the ledger by its hello.
     const ledger = await readLedger(this.folder);
-    const addresses = [...new Set([...this.preferred, ...addressesOf(connection)])];
+    const addresses = [...new Set([...this.preferred, ...listAddresses(connection)])];
     this.show({ phase: 'connecting', address: addresses[0], cursor: intake.cursor });
     const failures: HubError[] = [];
-    const opening = openAny(addresses, connection, REQUEST_TIMEOUT_MS, signal, (error) => failures.push(error));
+    const opening = openFirstReachable(addresses, connection, REQUEST_TIMEOUT_MS, signal, (error) =>
+      failures.push(error),
+    );
     const session = await opening.catch(asHubError);
     const end = session instanceof HubError ? session : await this.use(session, intake, ledger, signal);
     if (end === 'again') return end;
@@ -228,7 +241,7 @@ export class SyncClient {
   }
 
   /** Continues where the last session ended, unless there is another connection. */
-  private async openIntake(): Promise<{ readonly intake: Intake; readonly connection: Connection }> {
+  private async openIntake(): Promise<{ readonly intake: CacheWriter; readonly connection: Connection }> {
     const connection = await this.stored().catch((error: unknown) => {
       // Whatever is in the way of the file now, the project is still connected.
       if (this.connection !== undefined && asHubError(error).code !== 'config') return this.connection;
@@ -236,11 +249,11 @@ export class SyncClient {
       throw error;
     });
     let intake = this.intake;
-    if (intake === undefined || identityOf(connection) !== identityOf(intake.connection)) {
+    if (intake === undefined || connectionKey(connection) !== connectionKey(intake.connection)) {
       await intake?.close();
       this.preferred = [];
       const [folder, outbox] = [this.folder, this.outbox];
-      this.intake = intake = await Intake.open({ ...this.options, folder, connection, outbox });
+      this.intake = intake = await CacheWriter.open({ ...this.options, folder, connection, outbox });
     }
     // Its entries were read with this access.
     this.connection = { ...connection, access: intake.connection.access };
@@ -249,7 +262,7 @@ export class SyncClient {
 
   private async use(
     session: HubSession,
-    intake: Intake,
+    intake: CacheWriter,
     ledger: Ledger,
     signal: AbortSignal,
   ): Promise<HubError | 'again'> {
@@ -279,7 +292,7 @@ export class SyncClient {
         this.shown = { ...this.shown, head: undefined };
         return this.listen(session, intake, new Map(), taken);
       };
-      const head = await this.listen(session, intake, ledger, taken).catch(onFault(rewind, 'diverged'));
+      const head = await this.listen(session, intake, ledger, taken).catch(onHubError(rewind, 'diverged'));
       this.shown = { ...this.shown, phase: 'replaying' };
       this.moveTo(undefined, head);
       await session.closed;
@@ -293,8 +306,8 @@ export class SyncClient {
     this.showLife();
     await this.taking.catch(() => undefined);
     if (place.isMoved) return 'again';
-    const known = this.connection === undefined ? [] : addressesOf(this.connection);
-    this.preferred = [...usableAddresses(addresses), ...known.filter((address) => address !== session.address)];
+    const known = this.connection === undefined ? [] : listAddresses(this.connection);
+    this.preferred = [...filterUsableAddresses(addresses), ...known.filter((address) => address !== session.address)];
     return failure ?? error;
   }
 
@@ -309,7 +322,7 @@ export class SyncClient {
   /** @returns the end of the hub's log when it began to send @throws HubError `diverged` */
   private async listen(
     session: HubSession,
-    intake: Intake,
+    intake: CacheWriter,
     ledger: Ledger,
     take: (push: EntriesPush) => Promise<void>,
   ): Promise<Cursor> {
@@ -317,9 +330,9 @@ export class SyncClient {
     const { env, log } = this.options;
     await this.checkAcknowledged(session, intake, ledger);
     if (this.connection !== undefined)
-      this.connection = await keepAddresses(this.folder.project, env, this.connection, session);
+      this.connection = await saveAdvertisedAddresses(this.folder.project, env, this.connection, session);
     const isPending = access?.pending === true;
-    if (isPending && this.shown.waitsForApproval !== true) log(waitingText(clientIdOf(intake.connection)));
+    if (isPending && this.shown.waitsForApproval !== true) log(formatPendingApproval(getClientId(intake.connection)));
     this.shown = { ...this.shown, waitsForApproval: isPending };
     await this.noteSharing(session);
     if (isPending) await intake.freeze();
@@ -329,18 +342,18 @@ export class SyncClient {
       if (accessKey(this.connection?.access) !== accessKey(access)) await this.remember({ access });
       await intake.backfill(session);
     }
-    const { cursor, wanted } = intake;
+    const { cursor, filter } = intake;
     // With no subscriptions, or before the approval, the session only serves the outbox.
-    const isIdle = isPending || wanted.types?.length === 0;
+    const isIdle = isPending || filter.types?.length === 0;
     this.show({ cursor: isIdle ? head : cursor });
-    return isIdle ? head : session.listen(cursor, wanted, take);
+    return isIdle ? head : session.listen(cursor, filter, take);
   }
 
   /** Anybody can connect another folder under this project's name, so its people hear of everybody who does. */
   private async noteSharing({ hello: { sharing } }: HubSession): Promise<void> {
     if (sharing === undefined || this.connection === undefined) return;
     const { project, sharing: known } = this.connection;
-    const fresh = otherPeople(sharing, this.connection).filter((name) => known?.includes(name) !== true);
+    const fresh = filterOtherUsers(sharing, this.connection).filter((name) => known?.includes(name) !== true);
     if (known !== undefined && fresh.length === 0) return;
     await this.remember({ sharing });
     // The first time, nobody is new.
@@ -353,11 +366,11 @@ export class SyncClient {
   private async remember(change: Partial<Connection>): Promise<void> {
     const { project } = this.folder;
     if (this.connection !== undefined)
-      this.connection = await amendConnection(project, this.options.env, this.connection, change);
+      this.connection = await updateConnection(project, this.options.env, this.connection, change);
   }
 
   /** Whether this is the hub that we know: what it has lost may come after the cursor. @throws HubError `diverged` */
-  private async checkAcknowledged(session: HubSession, intake: Intake, ledger: Ledger): Promise<void> {
+  private async checkAcknowledged(session: HubSession, intake: CacheWriter, ledger: Ledger): Promise<void> {
     const { head, cluster } = session.hello;
     const lost = (at: number): HubError =>
       new HubError('diverged', `The hub has lost entry #${at}, which it had acknowledged.`);
@@ -369,10 +382,10 @@ export class SyncClient {
     if (entry === undefined || sent <= (intake.cursor?.sequence ?? 0)) return;
     // Sending it again would put it after the newer version.
     const outdated = new OutdatedVersions(session, this.outbox).isLostAndOutdated(entry, ledger, intake.cursor);
-    if (await outdated.catch(onFault((error) => error.code === 'diverged'))) throw lost(sent);
+    if (await outdated.catch(onHubError((error) => error.code === 'diverged'))) throw lost(sent);
     // The log may have lost entries and grown again since. It is safe to send an entry again, and the answer says where
     // it is. Without an answer we know nothing: a hub that accepts no writes now can still be read.
-    const [result] = await session.publish([entry]).catch(onFault(() => []));
+    const [result] = await session.publish([entry]).catch(onHubError(() => []));
     if (result !== undefined && 'sequence' in result && result.sequence !== sent) throw lost(sent);
   }
 }

@@ -3,13 +3,19 @@ import { isDerivedId } from '../../markdown/model';
 import { withStatus } from '../../markdown/metadata-fields';
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { sha256Hex } from '../../machine/files/sha256';
-import { likeness } from '../../search/query';
-import { standingOf } from '../../entry/status';
+import { computeSimilarity } from '../../search/query';
+import { getEntryStatus } from '../../entry/status';
 import type { HubFolder } from '../state/hub-folder';
-import { type BranchTexts, isBehindDefaultBranch, type PastTexts } from '../publish/branch-history';
-import { asPublished, type LocalEntry, localEntries } from '../project/local-entries';
-import { isLater, VersionHistory } from './version-base';
-import { asVersion, readVersions, type Version, type Versions, wasTakenBack } from '../publish/entry-versions';
+import { type BranchHistory, isBehindDefaultBranch, type TextHistory } from '../publish/branch-history';
+import { toPublishedEntry, type LocalEntry, readLocalEntries } from '../project/local-entries';
+import { isCommittedAfter, VersionHistory } from './version-base';
+import {
+  toVersionedEntry,
+  readVersions,
+  type EntryVersion,
+  type VersionIndex,
+  wasRetracted,
+} from '../publish/entry-versions';
 
 export interface NamedEntry {
   readonly type: EntryType;
@@ -28,7 +34,7 @@ interface ChangedEntry extends NamedEntry {
   readonly next: PublishedEntry;
 }
 
-export interface OwnChanges {
+export interface LocalChanges {
   /** The file has a newer text than the hub. */
   readonly changed: readonly ChangedEntry[];
   /** The file has changed, but is not based on the newest version, which came from another branch or machine. */
@@ -44,16 +50,16 @@ export interface OwnChanges {
   readonly conflicts: readonly string[];
 }
 
-const pastOf = (chain: readonly Version[], branch: BranchTexts | undefined): PastTexts | undefined =>
+const pastOf = (chain: readonly EntryVersion[], branch: BranchHistory | undefined): TextHistory | undefined =>
   chain.map(({ id }) => branch?.texts.get(id)).find((texts) => texts !== undefined);
 
 /** @returns nothing if others have the entry as it is, or know none of its versions */
-function differenceOf(each: LocalEntry, versions: Versions, now: Date) {
+function differenceOf(each: LocalEntry, versions: VersionIndex, now: Date) {
   const chain = versions.get(each.id) ?? [];
   const newest = chain.at(-1);
-  const entry = asPublished(each, now);
+  const entry = toPublishedEntry(each, now);
   const sha256 = sha256Hex(entry.content);
-  if (newest === undefined || newest.sha256 === sha256 || wasTakenBack(chain, sha256)) return [];
+  if (newest === undefined || newest.sha256 === sha256 || wasRetracted(chain, sha256)) return [];
   const isOld = chain.some((version) => version.sha256 === sha256);
   return [{ each, entry, chain, newest, isOld }];
 }
@@ -64,13 +70,13 @@ const REMOVED = 'Retired, because its project has removed it';
 /** An entry without an id comment gets another id with each new title. Then its old one seems to be gone. */
 const SAME_ENTRY = 0.5;
 
-export async function ownChanges(folder: HubFolder, project: string, now: Date): Promise<OwnChanges> {
+export async function findLocalChanges(folder: HubFolder, project: string, now: Date): Promise<LocalChanges> {
   const versions = await readVersions(folder);
-  const found = await localEntries(folder.project, project);
-  const local = found.filter(({ obstacle }) => obstacle === undefined);
+  const found = await readLocalEntries(folder.project, project);
+  const local = found.filter(({ blocker }) => blocker === undefined);
   const present = new Set(found.map(({ id }) => versions.get(id)));
   // In a file with a merge conflict, nobody can tell what is gone.
-  const unclear = new Set(found.filter(({ obstacle }) => obstacle !== undefined).map(({ entry }) => entry.type));
+  const unclear = new Set(found.filter(({ blocker }) => blocker !== undefined).map(({ entry }) => entry.type));
   const gone = [...new Set(versions.values())].filter(
     (chain) => !present.has(chain) && chain.at(-1)?.redacted !== true && !chain.some(({ type }) => unclear.has(type)),
   );
@@ -78,9 +84,9 @@ export async function ownChanges(folder: HubFolder, project: string, now: Date):
   const history = new VersionHistory(folder, project);
   let isBehindDefault: Promise<boolean> | undefined;
   /** The default branch overrides a draft from another branch, but an old checkout must not override a correction. */
-  const mayOverride = async ({ type }: Pick<Version, 'type'>, newest: Version): Promise<boolean> => {
+  const mayOverride = async ({ type }: Pick<EntryVersion, 'type'>, newest: EntryVersion): Promise<boolean> => {
     const branch = await history.texts(type);
-    if (branch === undefined || !isLater(newest, branch.at)) return false;
+    if (branch === undefined || !isCommittedAfter(newest, branch.at)) return false;
     return !(await (isBehindDefault ??= isBehindDefaultBranch(folder.project.root)));
   };
 
@@ -94,9 +100,10 @@ export async function ownChanges(folder: HubFolder, project: string, now: Date):
     const named = { type, title, id: each.id };
     const branch = await history.texts(type);
     // After a text was taken back, only its id shares another one.
-    const next = newest.redacted === true ? undefined : asVersion(entry, versions, true);
+    const next = newest.redacted === true ? undefined : toVersionedEntry(entry, versions, true);
     // Deleted, and restored since.
-    const isRestored = newest.sha256 === sha256Hex(withStatus(entry.content, REMOVED)) && isLater(newest, branch?.at);
+    const isRestored =
+      newest.sha256 === sha256Hex(withStatus(entry.content, REMOVED)) && isCommittedAfter(newest, branch?.at);
     // The hub may know this very version, and withhold it.
     if (next === undefined || versions.has(next.id)) takenBack.push(named);
     else if ((await history.baseOf(entry, chain)) !== 'older') changed.push({ ...named, state, next });
@@ -119,20 +126,27 @@ export async function ownChanges(folder: HubFolder, project: string, now: Date):
     if (content !== undefined && newest.sha256 === sha256Hex(content)) continue;
     const title = before?.title ?? entry?.content.split('\n', 1)[0] ?? id;
     const successor = isDerivedId(chain[0]?.id ?? id)
-      ? [...unshared].find((each) => each.entry.type === type && likeness(each.entry.title, title) >= SAME_ENTRY)
+      ? [...unshared].find(
+          (each) => each.entry.type === type && computeSimilarity(each.entry.title, title) >= SAME_ENTRY,
+        )
       : undefined;
     if (successor === undefined) {
       const last = content === undefined ? undefined : { id, type, content, timestamp: now.toISOString() };
       const isShareable =
         before !== undefined &&
-        !wasTakenBack(chain, sha256Hex(before.content)) &&
+        !wasRetracted(chain, sha256Hex(before.content)) &&
         ((await history.baseOf({ id, type, content: before.content }, chain)) !== 'older' ||
           (await mayOverride(newest, newest)));
-      removed.push({ type, title, id, merged: last && isShareable ? asVersion(last, versions, true) : undefined });
+      removed.push({
+        type,
+        title,
+        id,
+        merged: last && isShareable ? toVersionedEntry(last, versions, true) : undefined,
+      });
     } else {
       unshared.delete(successor);
       const { state } = successor.entry;
-      const next = { ...asPublished(successor, now), supersedes: id };
+      const next = { ...toPublishedEntry(successor, now), supersedes: id };
       const renamed = { type, title: successor.entry.title, id: successor.id };
       if ((await history.baseOf(next, chain)) !== 'older') changed.push({ ...renamed, state, next });
       else contested.push({ ...renamed, supersedes: id, merged: (await mayOverride(next, newest)) ? next : undefined });
@@ -140,9 +154,9 @@ export async function ownChanges(folder: HubFolder, project: string, now: Date):
   }
   const named = [...unshared].map((each) => {
     const { type, title, state = 'open' } = each.entry;
-    const isOver = state !== 'open' || standingOf(each.entry) === 'past';
-    return { type, title, id: each.id, merged: isOver ? undefined : asPublished(each, now) };
+    const isOver = state !== 'open' || getEntryStatus(each.entry) === 'past';
+    return { type, title, id: each.id, merged: isOver ? undefined : toPublishedEntry(each, now) };
   });
-  const conflicts = [...new Set(found.flatMap(({ obstacle }) => obstacle?.message ?? []))];
+  const conflicts = [...new Set(found.flatMap(({ blocker }) => blocker?.message ?? []))];
   return { changed, contested, removed, behind, unshared: named, takenBack, conflicts };
 }

@@ -2,34 +2,34 @@
  * Decides whether a local text is based on the newest shared version of its entry. If it isn't, sharing it would undo a
  * correction for all readers. `outdated-versions.ts` repeats the check against the hub when the text is sent.
  */
-import { withoutNote } from '../../markdown/metadata-fields';
+import { withoutMetadataField } from '../../markdown/metadata-fields';
 import { checkPublishedEntry, type EntryType, type PublishedEntry } from '../../entry/entry';
-import { HubError, onFault } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
-import { linesOf } from '../../machine/cache-db/queries';
-import { entryIn } from '../../machine/cache-db/entry-cache';
-import { distance, includesChange } from '../../sync/text-changes';
+import { selectLines } from '../../machine/cache-db/queries';
+import { parseStoredEntry } from '../../machine/cache-db/entry-cache';
+import { countDifferingTerms, includesChange } from '../../sync/text-changes';
 import {
-  type BranchTexts,
+  type BranchHistory,
   type CommittedText,
-  formerTips,
-  stashCommits,
-  textsOfBranch,
+  listPreviousTips,
+  listStashCommits,
+  readBranchHistory,
 } from '../publish/branch-history';
-import { projectName } from '../state/connection-file';
+import { readProjectName } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
-import { findReceived } from '../cache/project-cache';
+import { findProjectCache } from '../cache/project-cache';
 import {
-  asVersion,
-  overwriteAdvice,
+  toVersionedEntry,
+  formatOverwriteAdvice,
   readVersions,
-  type Version,
-  type Versions,
-  wasTakenBack,
+  type EntryVersion,
+  type VersionIndex,
+  wasRetracted,
 } from '../publish/entry-versions';
 
 /** What a text is based on. `unknown`: there is no Git history, and the texts don't tell either. */
-export type Base = 'newest' | 'older' | 'unknown';
+export type VersionBase = 'newest' | 'older' | 'unknown';
 
 type LocalText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
 
@@ -37,14 +37,14 @@ type LocalText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
 const SECOND_MS = 1_000;
 
 /** Whether a commit was made after another machine shared this version. */
-export const isLater = ({ received_at: shared }: Version, committed: string | undefined): boolean =>
+export const isCommittedAfter = ({ received_at: shared }: EntryVersion, committed: string | undefined): boolean =>
   committed !== undefined && (shared === undefined || Date.parse(shared) < Date.parse(committed) + SECOND_MS);
 
 /** A CI job adds this note without committing it, so no branch has it. */
-const withoutDoubt = (text: string): string => withoutNote(text, 'not confirmed');
+const withoutDoubt = (text: string): string => withoutMetadataField(text, 'not confirmed');
 
 /** @param commits newest first */
-function hasNewest(commits: readonly CommittedText[], chain: readonly Version[]): boolean {
+function hasNewest(commits: readonly CommittedText[], chain: readonly EntryVersion[]): boolean {
   const hashes = commits.map(({ sha256 }) => sha256);
   const [newest = '', previous = '', ...older] = chain.map(({ sha256 }) => sha256).toReversed();
   if (!hashes.includes(newest)) return false;
@@ -55,7 +55,7 @@ function hasNewest(commits: readonly CommittedText[], chain: readonly Version[])
 
 /** Reads the Git history once for any number of entries, so use one instance for one command. */
 export class VersionHistory {
-  private readonly logs = new Map<string, Promise<BranchTexts | undefined>>();
+  private readonly logs = new Map<string, Promise<BranchHistory | undefined>>();
   private otherRefs: Promise<readonly string[]> | undefined;
   private rewrittenRefs: Promise<readonly string[]> | undefined;
 
@@ -65,15 +65,15 @@ export class VersionHistory {
   ) {}
 
   /** @param refs as `git log` takes them; by default the checked-out branch */
-  texts(type: EntryType, refs: readonly string[] = []): Promise<BranchTexts | undefined> {
+  texts(type: EntryType, refs: readonly string[] = []): Promise<BranchHistory | undefined> {
     const key = [type, ...refs].join(' ');
-    const log = this.logs.get(key) ?? textsOfBranch(this.folder.project, this.project, [type], refs);
+    const log = this.logs.get(key) ?? readBranchHistory(this.folder.project, this.project, [type], refs);
     this.logs.set(key, log);
     return log;
   }
 
   /** @param before the text before the edit, if ctx made the edit itself */
-  async baseOf(local: LocalText, chain: readonly Version[], before?: string): Promise<Base> {
+  async baseOf(local: LocalText, chain: readonly EntryVersion[], before?: string): Promise<VersionBase> {
     const newest = chain.at(-1);
     if (newest === undefined || (before !== undefined && sha256Hex(before) === newest.sha256)) return 'newest';
     const commits = await this.commits(local, chain);
@@ -105,11 +105,13 @@ export class VersionHistory {
     }
     const text = withoutDoubt(local.content);
     const resemblesOld =
-      newestText !== undefined && bases.some((base) => distance(base, text) < distance(newestText, text));
+      newestText !== undefined &&
+      bases.some((base) => countDifferingTerms(base, text) < countDifferingTerms(newestText, text));
     if (isOld) return 'older';
     if (branch === undefined) return resemblesOld ? 'older' : 'unknown';
     // In a shallow clone, only the time of the commit is known.
-    const isCommittedLater = commits.some((commit) => commit.sha256 === sha256) && isLater(newest, branch.only);
+    const isCommittedLater =
+      commits.some((commit) => commit.sha256 === sha256) && isCommittedAfter(newest, branch.only);
     const isShallowEdit = isCommittedLater && (earlier.length === 0 || !resemblesOld);
     return isShallowEdit ? 'newest' : 'older';
   }
@@ -119,37 +121,37 @@ export class VersionHistory {
    * @param before see {@link baseOf}
    * @throws HubError `id_conflict` if it is not based on the newest version
    */
-  async nextVersion(entry: PublishedEntry, versions: Versions, before?: string): Promise<PublishedEntry> {
+  async nextVersion(entry: PublishedEntry, versions: VersionIndex, before?: string): Promise<PublishedEntry> {
     const chain = versions.get(entry.supersedes ?? entry.id) ?? [];
     const newest = chain.at(-1);
     const sha256 = sha256Hex(entry.content);
-    if (newest === undefined || newest.redacted === true || newest.sha256 === sha256 || wasTakenBack(chain, sha256))
-      return asVersion(entry, versions, false);
+    if (newest === undefined || newest.redacted === true || newest.sha256 === sha256 || wasRetracted(chain, sha256))
+      return toVersionedEntry(entry, versions, false);
     const base = await this.baseOf(entry, chain, before);
-    if (base !== 'older') return asVersion(entry, versions, base === 'newest');
+    if (base !== 'older') return toVersionedEntry(entry, versions, base === 'newest');
     const what =
       newest.entry === undefined
         ? `Another machine of this project has shared entry ${entry.id} with different text, and your text isn't based on it.`
         : `A newer version of entry ${entry.id} was shared from another branch or is in a stash, and your text isn't based on it.`;
     throw new HubError('id_conflict', `${what} Your text is saved locally but wasn't shared.`, {
-      advice: overwriteAdvice(entry.id),
+      advice: formatOverwriteAdvice(entry.id),
     });
   }
 
   /** Whether another branch or a stash has the newest version, and this branch has not taken it over in another form. */
   private async isLeftBehind(
     local: LocalText,
-    chain: readonly Version[],
+    chain: readonly EntryVersion[],
     isNewer: (text: CommittedText) => boolean,
     isOld: boolean,
   ): Promise<boolean> {
     const { root } = this.folder.project;
-    const stashes = await (this.otherRefs ??= stashCommits(root));
+    const stashes = await (this.otherRefs ??= listStashCommits(root));
     const first = (await this.commits(local, chain, ['--all', ...stashes, '^HEAD'])).findLast(isNewer);
     if (first === undefined) return false;
     if (isOld) return true;
     // An amend or a rebase leaves the original commit on the remote branch.
-    const tips = await (this.rewrittenRefs ??= formerTips(root));
+    const tips = await (this.rewrittenRefs ??= listPreviousTips(root));
     const rewritten = tips.length === 0 ? [] : await this.commits(local, chain, [...tips, '^HEAD']);
     if (rewritten.some(({ commit }) => commit === first.commit)) return false;
     // A squash merge brings only the last text of a branch.
@@ -159,20 +161,24 @@ export class VersionHistory {
   }
 
   /** The committed texts of an entry, newest first. An entry without an id comment gets a new id with each title. */
-  private async commits({ id, type }: LocalText, chain: readonly Version[], refs?: readonly string[]) {
+  private async commits({ id, type }: LocalText, chain: readonly EntryVersion[], refs?: readonly string[]) {
     const log = await this.texts(type, refs);
     const ids = new Set([id, ...chain.flatMap((version) => [version.id, version.supersedes ?? version.id])]);
     return [...ids].flatMap((name) => log?.texts.get(name)?.commits ?? []).sort((a, b) => a.position - b.position);
   }
 
   /** The texts that this machine has of the versions, by hash. */
-  private async versionTexts(chain: readonly Version[], commits: readonly CommittedText[]) {
+  private async versionTexts(chain: readonly EntryVersion[], commits: readonly CommittedText[]) {
     const { project, env } = this.folder;
     const sequences = chain.flatMap(({ entry, sequence }) => (entry === undefined ? (sequence ?? []) : []));
     const readCache = async (): Promise<readonly string[] | undefined> =>
-      (await findReceived(project, env, () => undefined))?.entries.read((sql) => linesOf(sql, sequences));
-    const cached = sequences.length === 0 ? [] : await readCache().catch(onFault(() => undefined));
-    const known = [...chain.flatMap(({ entry }) => entry ?? []), ...(cached ?? []).map(entryIn), ...new Set(commits)];
+      (await findProjectCache(project, env, () => undefined))?.entries.read((sql) => selectLines(sql, sequences));
+    const cached = sequences.length === 0 ? [] : await readCache().catch(onHubError(() => undefined));
+    const known = [
+      ...chain.flatMap(({ entry }) => entry ?? []),
+      ...(cached ?? []).map(parseStoredEntry),
+      ...new Set(commits),
+    ];
     const texts = new Set(known.map(({ content }) => content));
     return new Map([...texts].map((text) => [sha256Hex(text), withoutDoubt(text)]));
   }
@@ -186,14 +192,14 @@ export interface VersionOptions {
 }
 
 /** {@link VersionHistory.nextVersion} for one entry. @throws HubError also if no hub would accept it */
-export async function currentVersion(
+export async function resolveCurrentVersion(
   folder: HubFolder,
   entry: PublishedEntry,
   { replace = false, before }: VersionOptions = {},
 ): Promise<PublishedEntry> {
   checkPublishedEntry(entry);
   const versions = await readVersions(folder);
-  if (replace) return asVersion(entry, versions, true);
-  const project = await projectName(folder.project, folder.env, () => undefined);
+  if (replace) return toVersionedEntry(entry, versions, true);
+  const project = await readProjectName(folder.project, folder.env, () => undefined);
   return new VersionHistory(folder, project).nextVersion(entry, versions, before);
 }

@@ -1,6 +1,6 @@
 /** The client name of this person and machine: `<user>@<host>`, with only the allowed characters. */
 import os from 'node:os';
-import { isClientName, isProjectName, plainName } from '../../entry/entry';
+import { isClientName, isProjectName, sanitizeName } from '../../entry/entry';
 
 const FALLBACK = 'client';
 
@@ -14,7 +14,7 @@ function userName(env: Readonly<Record<string, string | undefined>>): string {
   }
 }
 
-const plain = (text: string): string => plainName(text, 60);
+const plain = (text: string): string => sanitizeName(text, 60);
 
 /** The name that distinguishes this machine from the person's other machines. */
 export function machineName(host = os.hostname()): string {

@@ -1,21 +1,21 @@
 /** Reads and changes the `.context` files: under a lock, from what the file says then, and atomically. */
 import fsp from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
-import { addDrafts, type AddedEntry, type AddOutcome, readingOf, type ReadText } from '../../markdown/add-drafts';
+import { addDrafts, type AddedEntry, type AddOutcome, parseText, type ParsedText } from '../../markdown/add-drafts';
 import type { Draft } from '../../markdown/model';
-import { templateOf } from '../../markdown/render';
+import { getFileTemplate } from '../../markdown/render';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
-import { HubError, onFault } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { errnoOf, fileError } from '../../machine/files/file-errors';
+import { getErrno, toFileError } from '../../machine/files/file-errors';
 import { withLock } from '../../machine/files/file-lock';
-import { makeHubDir } from './git';
-import { parsedOnce, readPlainFile } from '../../machine/files/regular-file';
+import { createHubDir } from './git';
+import { createParseCache, readRegularFile } from '../../machine/files/regular-file';
 import { syncDirectory } from '../../machine/files/platform';
-import { setUpMerging } from './git-merge-driver';
+import { installMergeDriver } from './git-merge-driver';
 import type { ProjectPaths } from './project-directory';
 
-export interface ContextFile extends ReadText {
+export interface ContextFile extends ParsedText {
   readonly file: string;
 }
 
@@ -31,16 +31,16 @@ function textOf(file: string, bytes: Buffer): string {
   }
 }
 
-const parsed = parsedOnce<ContextFile>();
+const parsed = createParseCache<ContextFile>();
 
 /** Reads one of a project's files; `undefined` if it does not exist. @throws HubError `bad_data` if it is not UTF-8 */
 export async function readContextFile(paths: ProjectPaths, type: EntryType): Promise<ContextFile | undefined> {
   const file = paths.files[type];
-  const read = await readPlainFile(file);
-  return read && parsed(file, read.bytes, () => ({ file, ...readingOf(type, textOf(file, read.bytes)) }));
+  const read = await readRegularFile(file);
+  return read && parsed(file, read.bytes, () => ({ file, ...parseText(type, textOf(file, read.bytes)) }));
 }
 
-export interface ChangeOptions {
+export interface UpdateFileOptions {
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
   /** Writes nothing, and only reports what would change. */
@@ -48,15 +48,15 @@ export interface ChangeOptions {
 }
 
 /** Durable when it resolves, untouched when it rejects. @param change is called again if an editor saves meanwhile */
-export async function changeContextFile<T>(
+export async function updateContextFile<T>(
   paths: ProjectPaths,
   type: EntryType,
-  options: ChangeOptions,
+  options: UpdateFileOptions,
   change: (text: string | undefined) => { readonly text: string | undefined; readonly result: T },
 ): Promise<T> {
   const file = paths.files[type];
   const once = async (): Promise<T> => {
-    const read = await readPlainFile(file);
+    const read = await readRegularFile(file);
     const before = read && textOf(file, read.bytes);
     const { text, result } = change(before);
     // Changing a long file blocks the process for a moment. Signals that were sent in the meantime arrive only now.
@@ -67,12 +67,12 @@ export async function changeContextFile<T>(
     }
     return result;
   };
-  await makeHubDir(paths);
+  await createHubDir(paths);
   return withLock(paths.filesLock, { ...options, what: file }, async () => {
     for (let tries = 1; tries < MAX_TRIES; tries++) {
       const done = await once().then(
         (result) => ({ result }),
-        onFault(() => undefined, 'locked'),
+        onHubError(() => undefined, 'locked'),
       );
       if (done !== undefined) return done.result;
     }
@@ -80,7 +80,7 @@ export async function changeContextFile<T>(
   });
 }
 
-export interface AddOptions extends ChangeOptions {
+export interface AddEntriesOptions extends UpdateFileOptions {
   /** An entry with another id also counts as already there if it has the same content. */
   readonly matchContent?: boolean;
   /** Whether a draft may replace an entry with its id and another content. */
@@ -92,21 +92,25 @@ export async function addEntries(
   paths: ProjectPaths,
   type: EntryType,
   drafts: readonly Draft[],
-  options: AddOptions = {},
+  options: AddEntriesOptions = {},
 ): Promise<readonly AddOutcome[]> {
   const { matchContent = false, mayReplace } = options;
   const target = { type, file: paths.files[type], matchContent, mayReplace };
-  const added = await changeContextFile(paths, type, options, (text) => {
-    const { text: next, outcomes } = addDrafts(readingOf(type, text ?? templateOf(type)), drafts, target);
+  const added = await updateContextFile(paths, type, options, (text) => {
+    const { text: next, outcomes } = addDrafts(parseText(type, text ?? getFileTemplate(type)), drafts, target);
     return { text: next, result: outcomes };
   });
   // A colleague's clone has no program for merges yet, and an older project does not ask for one.
   const isChanged = added.some((outcome) => !(outcome instanceof HubError) && outcome.added);
-  if (isChanged && options.dryRun !== true) setUpMerging(paths);
+  if (isChanged && options.dryRun !== true) installMergeDriver(paths);
   return added;
 }
 
-export async function addEntry(paths: ProjectPaths, draft: Draft, options: AddOptions = {}): Promise<AddedEntry> {
+export async function addEntry(
+  paths: ProjectPaths,
+  draft: Draft,
+  options: AddEntriesOptions = {},
+): Promise<AddedEntry> {
   const [outcome] = await addEntries(paths, draft.type, [draft], options);
   if (outcome === undefined) throw new Error('one draft has one outcome');
   if (outcome instanceof HubError) throw outcome;
@@ -116,17 +120,17 @@ export async function addEntry(paths: ProjectPaths, draft: Draft, options: AddOp
 /** Creates `.context` and its missing files. @returns the files that were created */
 export async function createContextFiles(paths: ProjectPaths): Promise<readonly string[]> {
   const created: string[] = [];
-  await makeHubDir(paths);
+  await createHubDir(paths);
   for (const type of ENTRY_TYPES) {
     const file = paths.files[type];
     try {
-      await fsp.writeFile(file, templateOf(type), { flag: 'wx', flush: true });
+      await fsp.writeFile(file, getFileTemplate(type), { flag: 'wx', flush: true });
       created.push(file);
     } catch (error) {
-      if (errnoOf(error) !== 'EEXIST') throw fileError(error, 'create', file);
+      if (getErrno(error) !== 'EEXIST') throw toFileError(error, 'create', file);
     }
   }
   if (created.length > 0) await syncDirectory(paths.contextDir);
-  setUpMerging(paths);
+  installMergeDriver(paths);
   return created;
 }

@@ -1,25 +1,25 @@
 /** What git knows of a project's past: its files, when they came and went, and which repository it is. */
 import path from 'node:path';
-import { projectNameFrom } from '../../entry/entry';
+import { toProjectName } from '../../entry/entry';
 import { sha256Hex } from '../../machine/files/sha256';
-import { type GoneFile, FileHistory } from '../../review/missing-files';
-import { ask, PLAIN_LOG } from './git';
-import { defaultProjectName, mainRootOf } from './project-directory';
+import { type MissingFile, FileHistory } from '../../review/missing-files';
+import { queryGit, PLAIN_LOG } from './git';
+import { defaultProjectName, findMainWorktreeRoot } from './project-directory';
 
 const partsOf = (text: string, separator: string): readonly string[] =>
   text.split(separator).filter((each) => each !== '');
 
 /** @returns whether the clone lacks its history, and the path of the folder in the repository */
 async function placeInGit(root: string): Promise<{ readonly isShallow: boolean; readonly prefix: string }> {
-  const answer = await ask(root, ['rev-parse', '--is-shallow-repository', '--show-prefix']);
+  const answer = await queryGit(root, ['rev-parse', '--is-shallow-repository', '--show-prefix']);
   const [isShallow, prefix = ''] = answer.split('\n');
   return { isShallow: isShallow !== 'false', prefix };
 }
 
 /** @returns paths from `root`, without ignored files; `undefined` without git or a repository */
-export async function filesInGit(root: string): Promise<readonly string[] | undefined> {
+export async function listGitFiles(root: string): Promise<readonly string[] | undefined> {
   const question = ['ls-files', '--cached', '--others', '--exclude-standard', '-z'];
-  const files = await ask(root, question).catch(() => undefined);
+  const files = await queryGit(root, question).catch(() => undefined);
   return files === undefined ? undefined : [...new Set(partsOf(files, '\0'))];
 }
 
@@ -31,7 +31,10 @@ const anywhere = (file: string): string =>
 const MAX_PATHS = 200;
 
 /** The day of the first commit of each file, also under earlier names. @param files paths from `root`, with `/` */
-export async function firstDays(root: string, files: readonly string[]): Promise<ReadonlyMap<string, string>> {
+export async function readFirstCommitDates(
+  root: string,
+  files: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
   const days = new Map<string, string>();
   try {
     const { isShallow, prefix } = await placeInGit(root);
@@ -40,7 +43,7 @@ export async function firstDays(root: string, files: readonly string[]): Promise
     const paths = files.length > MAX_PATHS ? [] : [...new Set(files.map(anywhere))];
     const what = ['--no-relative', '--name-status', '-M', '--diff-filter=AR', '--date=short', '--format=%x01%ad'];
     let day = '';
-    for (const line of partsOf(await ask(root, [...PLAIN_LOG, ...what, '--', ...paths]), '\n')) {
+    for (const line of partsOf(await queryGit(root, [...PLAIN_LOG, ...what, '--', ...paths]), '\n')) {
       if (line.startsWith('\u0001')) day = line.slice(1);
       const [, from, to] = line.split('\t');
       const file = names.get(to ?? from ?? '');
@@ -56,18 +59,18 @@ export async function firstDays(root: string, files: readonly string[]): Promise
 }
 
 /** Limits the work in a repository with a long history. */
-const MOST_COMMITS = 20_000;
+const MAX_COMMITS = 20_000;
 
 /** The files that a project has or had. @param commits as git takes them @throws HubError `config` without git or a commit */
-export const fileHistory = (cwd: string, commits: readonly string[]): Promise<FileHistory> =>
-  filesGone(cwd, [...PLAIN_LOG, `--max-count=${MOST_COMMITS}`, '--format=%x01%cs %ct', ...commits]);
+export const readFileHistory = (cwd: string, commits: readonly string[]): Promise<FileHistory> =>
+  findRemovedFiles(cwd, [...PLAIN_LOG, `--max-count=${MAX_COMMITS}`, '--format=%x01%cs %ct', ...commits]);
 
-/** @param words ask git for a log or, as `diffSince`, for a difference */
-export async function filesGone(cwd: string, words: readonly string[]): Promise<FileHistory> {
-  const logOf = (renames: string) => ask(cwd, [...words, '--diff-filter=DR', renames, '--name-status', '--']);
+/** @param words ask git for a log or, as `buildDiffArgs`, for a difference */
+export async function findRemovedFiles(cwd: string, words: readonly string[]): Promise<FileHistory> {
+  const logOf = (renames: string) => queryGit(cwd, [...words, '--diff-filter=DR', renames, '--name-status', '--']);
   // Only exact renames can be found without the old contents, which a partial clone lacks.
   const log = await logOf('-M').catch(() => logOf('-M100%'));
-  const gone: GoneFile[] = [];
+  const gone: MissingFile[] = [];
   let [day, at] = ['', Date.now()];
   // A commit begins with its day and time; then come kind, path and, for a renamed file, the new path.
   for (const [, date, seconds, kind = '', file = '', to] of log.matchAll(
@@ -78,11 +81,11 @@ export async function filesGone(cwd: string, words: readonly string[]): Promise<
   }
   if (gone.length === 0) return new FileHistory([], []);
   const list = ['ls-files', '-z', '--full-name', '--exclude-standard'];
-  const deleted = new Set((await ask(cwd, [...list, '--deleted', ':/'])).split('\0'));
-  const known = (await ask(cwd, [...list, '--cached', '--others', ':/'])).split('\0');
+  const deleted = new Set((await queryGit(cwd, [...list, '--deleted', ':/'])).split('\0'));
+  const known = (await queryGit(cwd, [...list, '--cached', '--others', ':/'])).split('\0');
   // A file that is ignored now has only left git. The answer is an error when there is none.
   const asked = gone.map((file) => `:/${file.path}\0`).join('');
-  const ignored = await ask(cwd, ['check-ignore', '--no-index', '--stdin', '-z'], asked).catch(() => '');
+  const ignored = await queryGit(cwd, ['check-ignore', '--no-index', '--stdin', '-z'], asked).catch(() => '');
   const now = known.filter((file) => !deleted.has(file));
   return new FileHistory([...now, ...partsOf(ignored, '\0').map((file) => file.slice(':/'.length))], gone);
 }
@@ -94,18 +97,18 @@ export interface CommittedLine {
 }
 
 /** @throws HubError `config` */
-export async function committedLines(file: string): Promise<readonly CommittedLine[]> {
-  const blame = await ask(path.dirname(file), ['blame', '--line-porcelain', '--', path.basename(file)]);
+export async function readCommittedLines(file: string): Promise<readonly CommittedLine[]> {
+  const blame = await queryGit(path.dirname(file), ['blame', '--line-porcelain', '--', path.basename(file)]);
   const lines = blame.matchAll(/^committer-time (\d+)\n(?:[^\t].*\n)*\t(.*)$/gm);
   return Array.from(lines, ([, seconds, text = '']) => ({ text, at: Number(seconds) * 1_000 }));
 }
 
 /** The same for all clones, so that two repositories with one name on a hub are noticed. */
-export async function repositoryId(root: string): Promise<string | undefined> {
+export async function readRepositoryId(root: string): Promise<string | undefined> {
   try {
     const { isShallow, prefix } = await placeInGit(root);
     if (isShallow) return undefined;
-    const first = (await ask(root, ['rev-list', '--max-parents=0', 'HEAD'])).trim().split('\n').at(-1);
+    const first = (await queryGit(root, ['rev-list', '--max-parents=0', 'HEAD'])).trim().split('\n').at(-1);
     return sha256Hex(`${first} ${prefix}`).slice(0, 16);
   } catch {
     return undefined;
@@ -113,13 +116,12 @@ export async function repositoryId(root: string): Promise<string | undefined> {
 }
 
 /** With the owner of the repository before it, such as `acme-api`. */
-export async function anotherName(root: string, taken: string): Promise<string> {
+export async function suggestProjectName(root: string, taken: string): Promise<string> {
   const { prefix } = await placeInGit(root).catch(() => ({ prefix: '' }));
-  const main = mainRootOf(root);
+  const main = findMainWorktreeRoot(root);
   // One of several projects in a repository has the repository's name before its own.
-  if (prefix !== '')
-    return projectNameFrom(`${defaultProjectName(path.join(main, path.relative(prefix, '')))}-${taken}`);
-  const remote = (await ask(root, ['config', '--get', 'remote.origin.url']).catch(() => '')).trim();
+  if (prefix !== '') return toProjectName(`${defaultProjectName(path.join(main, path.relative(prefix, '')))}-${taken}`);
+  const remote = (await queryGit(root, ['config', '--get', 'remote.origin.url']).catch(() => '')).trim();
   const owner = remote.match(/[^/:\\]+/g)?.at(-2);
-  return projectNameFrom(`${owner ?? defaultProjectName(path.dirname(main))}-${taken}`);
+  return toProjectName(`${owner ?? defaultProjectName(path.dirname(main))}-${taken}`);
 }

@@ -8,11 +8,11 @@ import os from 'node:os';
 import path from 'node:path';
 import { mergeContext, type MergeLines } from '../../markdown/merge';
 import { ENTRY_TYPES } from '../../entry/entry';
-import { typeFacts } from '../../entry/entry-types';
+import { getTypeInfo } from '../../entry/entry-types';
 import { HubError } from '../../base/errors';
-import { errnoOf } from '../../machine/files/file-errors';
-import { gitProgram } from './git';
-import { gitFolderOf, type ProjectPaths, repositoryOf } from './project-directory';
+import { getErrno } from '../../machine/files/file-errors';
+import { findGit } from './git';
+import { findGitCommonDir, type ProjectPaths, findRepositoryRoot } from './project-directory';
 
 const ATTRIBUTES = `# git merges these files entry by entry if ctx is installed. "ctx init" in a clone sets that up.
 /*.md merge=ctx
@@ -31,19 +31,19 @@ function driverOf(script: string): string {
 }
 
 /** Never fails: without this, git only asks more often. */
-export function setUpMerging({ root, contextDir }: ProjectPaths): void {
+export function installMergeDriver({ root, contextDir }: ProjectPaths): void {
   try {
     // Also before the folder belongs to a repository, so that its first commit has it.
     fs.writeFileSync(path.join(contextDir, '.gitattributes'), ATTRIBUTES, { flag: 'wx' });
   } catch (error) {
-    if (errnoOf(error) !== 'EEXIST') return;
+    if (getErrno(error) !== 'EEXIST') return;
   }
-  const repository = repositoryOf(root);
-  const git = gitProgram();
+  const repository = findRepositoryRoot(root);
+  const git = findGit();
   const script = path.join(__dirname, 'ctx.js');
   if (repository === undefined || git === undefined || !fs.existsSync(script)) return;
   try {
-    const config = fs.readFileSync(path.join(gitFolderOf(repository), 'config'), 'utf8');
+    const config = fs.readFileSync(path.join(findGitCommonDir(repository), 'config'), 'utf8');
     const [, node = '', known = ''] = /'([^'\n]+)' '([^'\n]+)' merge-file %A/.exec(config) ?? [];
     if (fs.existsSync(node) && fs.existsSync(known)) return;
     const settings = { name: 'entries of .context, one by one', driver: driverOf(script) };
@@ -69,15 +69,15 @@ function mergeByLines(git: string, ours: string, base: string, theirs: string): 
 }
 
 /** What git runs for `merge=ctx`. Whatever it can merge by itself stays as it was. @returns the exit code */
-export function mergeFiles(words: readonly string[], cwd: string): number {
+export function runMergeDriver(words: readonly string[], cwd: string): number {
   const [ours, base, theirs, name] = words.map((word) => path.resolve(cwd, word));
   if (ours === undefined || base === undefined || theirs === undefined || name === undefined) {
     throw new HubError('usage', 'Git runs this command to merge .context files: ctx merge-file %A %O %B %P');
   }
-  const git = gitProgram();
+  const git = findGit();
   if (git === undefined) throw new HubError('config', 'ctx needs git to merge files. Install git.');
   const byLines = mergeByLines(git, ours, base, theirs);
-  const type = ENTRY_TYPES.find((each) => typeFacts(each).file === path.basename(name));
+  const type = ENTRY_TYPES.find((each) => getTypeInfo(each).file === path.basename(name));
   let result = byLines;
   if (!byLines.clean && type !== undefined) {
     const scratch = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-merge-'));

@@ -6,16 +6,16 @@ import os from 'node:os';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { cannot, fileError, ignoring } from '../../machine/files/file-errors';
-import { readPlainFile } from '../../machine/files/regular-file';
+import { rethrowFileError, toFileError, ignoreErrno } from '../../machine/files/file-errors';
+import { readRegularFile } from '../../machine/files/regular-file';
 import { isWindows, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { CONTEXT_DIR, type ProjectPaths, repositoryOf } from './project-directory';
+import { CONTEXT_DIR, type ProjectPaths, findRepositoryRoot } from './project-directory';
 
 const TIMEOUT_MS = 10_000;
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 
 /** Finds git on the PATH only, because Windows would first search the current folder, which the repository controls. */
-export function gitProgram(): string | undefined {
+export function findGit(): string | undefined {
   const folders = (process.env['PATH'] ?? '').split(path.delimiter).filter((dir) => path.isAbsolute(dir));
   const files = folders.map((dir) => path.join(dir, isWindows ? 'git.exe' : 'git'));
   return files.find((file) => fs.existsSync(file));
@@ -44,7 +44,7 @@ async function runGit(
   words: readonly string[],
   more: { readonly env?: NodeJS.ProcessEnv; readonly input?: string | undefined } = {},
 ): Promise<Answer | undefined> {
-  const git = gitProgram();
+  const git = findGit();
   if (git === undefined) return undefined;
   const env = { ...process.env, ...more.env, ...FETCHES_NOTHING };
   const options = { cwd, env, timeout: TIMEOUT_MS, maxBuffer: MAX_OUTPUT_BYTES, windowsHide: true };
@@ -58,7 +58,7 @@ async function runGit(
 }
 
 /** @throws HubError `config` with git's own message */
-export async function ask(cwd: string, words: readonly string[], input?: string): Promise<string> {
+export async function queryGit(cwd: string, words: readonly string[], input?: string): Promise<string> {
   const answer = await runGit(cwd, ['-c', 'core.quotePath=false', ...words], { input });
   if (answer === undefined) {
     throw new HubError('config', 'ctx needs git to find out what has changed. Install git.');
@@ -93,19 +93,19 @@ async function withoutFilters(cwd: string): Promise<readonly string[]> {
 }
 
 /** Asks how the working tree differs from the commit where it branched off `ref`. */
-export async function diffSince(cwd: string, ref: string): Promise<readonly string[]> {
+export async function buildDiffArgs(cwd: string, ref: string): Promise<readonly string[]> {
   if (ref.startsWith('-')) throw new HubError('usage', `"${ref}" is not a commit or branch.`);
-  const base = (await ask(cwd, ['merge-base', ref, 'HEAD'])).trim();
+  const base = (await queryGit(cwd, ['merge-base', ref, 'HEAD'])).trim();
   // A changed submodule would be asked with its own configuration.
   return [...(await withoutFilters(cwd)), 'diff', ...DIFFS_NOTHING, '--ignore-submodules=dirty', base];
 }
 
-/** Paths, and lines added or removed. @param diff see {@link diffSince} @param without patterns of tracked files */
-export async function changesIn(cwd: string, diff: readonly string[], without: readonly string[] = []) {
+/** Paths, and lines added or removed. @param diff see {@link buildDiffArgs} @param without patterns of tracked files */
+export async function readDiff(cwd: string, diff: readonly string[], without: readonly string[] = []) {
   const paths = [':/', ...without.map((pattern) => `:/!${pattern}`)];
-  const changed = await ask(cwd, [...diff, '--name-only', '-z', '--', ...paths]);
-  const untracked = await ask(cwd, ['ls-files', '--others', '--exclude-standard', '--full-name', '-z']);
-  const text = await ask(cwd, [...diff, '--unified=0', '--', ...paths]);
+  const changed = await queryGit(cwd, [...diff, '--name-only', '-z', '--', ...paths]);
+  const untracked = await queryGit(cwd, ['ls-files', '--others', '--exclude-standard', '--full-name', '-z']);
+  const text = await queryGit(cwd, [...diff, '--unified=0', '--', ...paths]);
   return {
     files: `${changed}\0${untracked}`.split('\0').filter((name) => name !== ''),
     lines: text.split('\n').flatMap((line) => (/^[+-](?![+-]{2} )/.test(line) ? [line.slice(1)] : [])),
@@ -128,41 +128,41 @@ function refuseLinkedFolder(dir: string): void {
 }
 
 /** All users of this working tree share it. @throws HubError `cannot_create` when a link or a file is in its place */
-export async function makeHubDir({ contextDir, hubDir }: ProjectPaths): Promise<void> {
+export async function createHubDir({ contextDir, hubDir }: ProjectPaths): Promise<void> {
   try {
     refuseLinkedFolder(contextDir);
     refuseLinkedFolder(hubDir);
     await fsp.mkdir(hubDir, { recursive: true });
     const files = { '.gitignore': IGNORE_ALL, '.ignore': SEARCH_COPIES };
     for (const [name, text] of Object.entries(files)) {
-      await fsp.writeFile(path.join(hubDir, name), text, { flag: 'wx' }).catch(ignoring('EEXIST'));
+      await fsp.writeFile(path.join(hubDir, name), text, { flag: 'wx' }).catch(ignoreErrno('EEXIST'));
     }
   } catch (error) {
-    throw fileError(error, 'create', hubDir);
+    throw toFileError(error, 'create', hubDir);
   }
 }
 
 async function isIgnored(dir: string): Promise<boolean> {
-  const ignore = await readPlainFile(path.join(dir, '.gitignore'));
+  const ignore = await readRegularFile(path.join(dir, '.gitignore'));
   return ignore?.bytes.toString('latin1') === IGNORE_ALL;
 }
 
 /** For this user only, with its own ignore file: a checkout may replace the one above. @throws HubError `config` */
-export async function makeIgnoredDir(paths: ProjectPaths, dir: string): Promise<void> {
-  await makeHubDir(paths);
+export async function createIgnoredDir(paths: ProjectPaths, dir: string): Promise<void> {
+  await createHubDir(paths);
   refuseLinkedFolder(dir);
   if ((await isIgnored(paths.hubDir)) && (await isIgnored(dir))) return;
-  await refuseTracked(paths);
-  await fsp.mkdir(dir, { recursive: true, mode: PRIVATE_DIR_MODE }).catch(cannot('create', dir));
+  await assertNotTracked(paths);
+  await fsp.mkdir(dir, { recursive: true, mode: PRIVATE_DIR_MODE }).catch(rethrowFileError('create', dir));
   // The existing ignore file above keeps its mode, because other users of this working tree read it too.
   const mode = PRIVATE_FILE_MODE;
   for (const each of [dir, paths.hubDir]) await writeFileAtomic(path.join(each, '.gitignore'), IGNORE_ALL, { mode });
 }
 
 /** A path in the repository; `undefined` also if git is missing or fails, because then nobody can commit. */
-export async function trackedFile({ contextDir, hubDir }: ProjectPaths): Promise<string | undefined> {
+export async function findTrackedFile({ contextDir, hubDir }: ProjectPaths): Promise<string | undefined> {
   const context = fs.realpathSync(contextDir);
-  const repository = repositoryOf(context);
+  const repository = findRepositoryRoot(context);
   if (repository === undefined) return undefined;
   const folder = path.relative(repository, path.join(context, path.basename(hubDir))).replaceAll(path.sep, '/');
   // The repository may belong to another user, for example in a container.
@@ -173,8 +173,8 @@ export async function trackedFile({ contextDir, hubDir }: ProjectPaths): Promise
 }
 
 /** Must be called before text of other projects is written. @throws HubError `config` if git would commit that text */
-export async function refuseTracked(paths: ProjectPaths): Promise<void> {
-  const tracked = await trackedFile(paths);
+export async function assertNotTracked(paths: ProjectPaths): Promise<void> {
+  const tracked = await findTrackedFile(paths);
   if (tracked === undefined) return;
   const what = `Git tracks ${tracked}, and would commit entries of other projects`;
   const next = `Run "git rm -r --cached ${CONTEXT_DIR}/hub" in ${paths.root}, and commit that.`;

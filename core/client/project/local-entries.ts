@@ -1,14 +1,14 @@
 /** Entries of the local `.context` files, in the form in which they are published. */
 import { lineNumberAt } from '../../markdown/blocks';
-import { conflictsIn } from '../../markdown/conflict-markers';
+import { findConflicts } from '../../markdown/conflict-markers';
 import { HubError } from '../../base/errors';
-import { type ContextEntry, derivedId, type TaskState } from '../../markdown/model';
+import { type ContextEntry, deriveId, type TaskState } from '../../markdown/model';
 import { applySplice, applySplices, findTask, setTaskState } from '../../markdown/insert';
-import { type Notes, setNotes } from '../../markdown/metadata-fields';
-import { headingOf, parseContext, sharedContent } from '../../markdown/parse';
+import { type MetadataFields, setMetadataFields } from '../../markdown/metadata-fields';
+import { getEntryHeading, parseContext, getSharedContent } from '../../markdown/parse';
 import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../entry/entry';
 import { sha256 } from '../../machine/files/sha256';
-import { changeContextFile, readContextFile } from './context-file';
+import { updateContextFile, readContextFile } from './context-file';
 import type { ProjectPaths } from './project-directory';
 
 export interface LocalEntry {
@@ -16,11 +16,11 @@ export interface LocalEntry {
   /** Written in the file, or derived from project, type and heading. */
   readonly id: string;
   /** Why nothing in its file can be shared now. */
-  readonly obstacle?: HubError | undefined;
+  readonly blocker?: HubError | undefined;
 }
 
 /** @returns why nothing in this file can be shared: git waits for a person to settle a conflict in it */
-export function conflictIn(file: string, text: string, conflicts = conflictsIn(text)): HubError | undefined {
+export function describeConflict(file: string, text: string, conflicts = findConflicts(text)): HubError | undefined {
   const [first] = conflicts;
   if (first === undefined) return undefined;
   const what = `Git left a merge conflict in ${file}, line ${lineNumberAt(text, first.start)}, so nothing in this file is shared.`;
@@ -30,16 +30,16 @@ export function conflictIn(file: string, text: string, conflicts = conflictsIn(t
   );
 }
 
-export const localIdOf = (entry: ContextEntry, project: string): string =>
-  entry.id ?? derivedId(project, entry.type, headingOf(entry), sha256);
+export const getLocalId = (entry: ContextEntry, project: string): string =>
+  entry.id ?? deriveId(project, entry.type, getEntryHeading(entry), sha256);
 
-export async function localEntries(paths: ProjectPaths, project: string): Promise<LocalEntry[]> {
+export async function readLocalEntries(paths: ProjectPaths, project: string): Promise<LocalEntry[]> {
   const found: LocalEntry[] = [];
   for (const type of ENTRY_TYPES) {
     const read = await readContextFile(paths, type);
     if (read === undefined) continue;
-    const obstacle = conflictIn(read.file, read.text, read.document.conflicts);
-    for (const entry of read.document.entries) found.push({ entry, id: localIdOf(entry, project), obstacle });
+    const blocker = describeConflict(read.file, read.text, read.document.conflicts);
+    for (const entry of read.document.entries) found.push({ entry, id: getLocalId(entry, project), blocker });
   }
   return found;
 }
@@ -52,9 +52,9 @@ function timestampOf(date: string | undefined, now: Date): string {
 }
 
 /** @throws HubError `bad_data` while its file has a merge conflict */
-export function asPublished({ entry, id, obstacle }: LocalEntry, now: Date): PublishedEntry {
-  if (obstacle !== undefined) throw obstacle;
-  return { id, type: entry.type, content: sharedContent(entry), timestamp: timestampOf(entry.date, now) };
+export function toPublishedEntry({ entry, id, blocker }: LocalEntry, now: Date): PublishedEntry {
+  if (blocker !== undefined) throw blocker;
+  return { id, type: entry.type, content: getSharedContent(entry), timestamp: timestampOf(entry.date, now) };
 }
 
 export interface ChangedEntry {
@@ -67,21 +67,25 @@ export interface ChangedEntry {
 }
 
 /** @throws HubError `bad_data` */
-export function entryWith<E extends { readonly id: string }>(id: string, entries: readonly E[], file: string): E {
+export function requireLocalEntry<E extends { readonly id: string }>(
+  id: string,
+  entries: readonly E[],
+  file: string,
+): E {
   const found = entries.find((each) => each.id === id);
   if (found === undefined) throw new HubError('bad_data', `${file} has no entry with the id ${id}.`);
   return found;
 }
 
-export function changeEntry(
+export function updateLocalEntry(
   paths: ProjectPaths,
   type: EntryType,
   { project, signal }: { readonly project: string; readonly signal?: AbortSignal },
   choose: (entries: readonly LocalEntry[], text: string) => LocalEntry & { readonly next: string },
 ): Promise<ChangedEntry> {
   const file = paths.files[type];
-  return changeContextFile(paths, type, { ...(signal && { signal }) }, (text = '') => {
-    const entries = parseContext(type, text).entries.map((entry) => ({ entry, id: localIdOf(entry, project) }));
+  return updateContextFile(paths, type, { ...(signal && { signal }) }, (text = '') => {
+    const entries = parseContext(type, text).entries.map((entry) => ({ entry, id: getLocalId(entry, project) }));
     const { id, entry, next } = choose(entries, text);
     const line = lineNumberAt(text, entry.span.start);
     return { text: next, result: { id, title: entry.title, file, line, changed: next !== text } };
@@ -95,20 +99,20 @@ export const setLocalTaskState = (
   state: TaskState,
   by: { readonly project: string; readonly signal: AbortSignal },
 ): Promise<ChangedEntry> =>
-  changeEntry(paths, 'task', by, (tasks, text) => {
+  updateLocalEntry(paths, 'task', by, (tasks, text) => {
     const found = findTask(tasks, wanted, state);
     const isChanged = found.entry.state !== state;
     return { ...found, next: isChanged ? applySplice(text, setTaskState(text, found.entry, state)) : text };
   });
 
 /** Such as its status. @throws HubError `bad_data` when the file has no such entry */
-export const setLocalNotes = (
+export const setLocalMetadata = (
   paths: ProjectPaths,
   { id, type }: { readonly id: string; readonly type: EntryType },
-  notes: Notes,
+  notes: MetadataFields,
   by: { readonly project: string; readonly signal?: AbortSignal },
 ): Promise<ChangedEntry> =>
-  changeEntry(paths, type, by, (entries, text) => {
-    const found = entryWith(id, entries, paths.files[type]);
-    return { ...found, next: applySplices(text, setNotes(text, found.entry, notes)) };
+  updateLocalEntry(paths, type, by, (entries, text) => {
+    const found = requireLocalEntry(id, entries, paths.files[type]);
+    return { ...found, next: applySplices(text, setMetadataFields(text, found.entry, notes)) };
   });

@@ -1,10 +1,10 @@
 /** Finds a project and knows the paths of its files. Does not read or write them. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { byType, typeFacts } from '../../entry/entry-types';
-import { projectNameFrom, type EntryType } from '../../entry/entry';
+import { mapEntryTypes, getTypeInfo } from '../../entry/entry-types';
+import { toProjectName, type EntryType } from '../../entry/entry';
 import { HubError } from '../../base/errors';
-import { onFile } from '../../machine/files/file-errors';
+import { withFileErrors } from '../../machine/files/file-errors';
 
 export const CONTEXT_DIR = '.context';
 
@@ -22,13 +22,13 @@ export interface ProjectPaths {
 export function projectPaths(root: string): ProjectPaths {
   const contextDir = path.join(root, CONTEXT_DIR);
   const hubDir = path.join(contextDir, 'hub');
-  const files = byType((type) => path.join(contextDir, typeFacts(type).file));
+  const files = mapEntryTypes((type) => path.join(contextDir, getTypeInfo(type).file));
   return { root, contextDir, files, hubDir, filesLock: path.join(hubDir, '.files.lock') };
 }
 
 function isDirectory(file: string): boolean {
   // It fails for example for a link to itself, or another user's folder.
-  return onFile('read', file, () => fs.statSync(file, { throwIfNoEntry: false })?.isDirectory() === true);
+  return withFileErrors('read', file, () => fs.statSync(file, { throwIfNoEntry: false })?.isDirectory() === true);
 }
 
 function* withParents(dir: string): Generator<string> {
@@ -55,13 +55,14 @@ export function requireProject(cwd: string, home: string): ProjectPaths {
 }
 
 /** The root of the repository that contains `dir`. */
-export const repositoryOf = (dir: string): string | undefined => [...withParents(path.resolve(dir))].find(holdsGit);
+export const findRepositoryRoot = (dir: string): string | undefined =>
+  [...withParents(path.resolve(dir))].find(holdsGit);
 
 /** Where `ctx init` creates a project: the root of the repository that contains `cwd`, or `cwd` itself. */
-export const newProjectRoot = (cwd: string): string => repositoryOf(cwd) ?? path.resolve(cwd);
+export const chooseProjectRoot = (cwd: string): string => findRepositoryRoot(cwd) ?? path.resolve(cwd);
 
 /** The folder with the configuration that all worktrees of a repository share. */
-export function gitFolderOf(repository: string): string {
+export function findGitCommonDir(repository: string): string {
   const entry = path.join(repository, '.git');
   if (isDirectory(entry)) return entry;
   const named = /^gitdir: (.*)/.exec(fs.readFileSync(entry, 'utf8'))?.[1] ?? '';
@@ -71,11 +72,11 @@ export function gitFolderOf(repository: string): string {
 }
 
 /** A linked worktree is the same project as the folder that its repository was cloned into. @returns that folder */
-export function mainRootOf(root: string): string {
-  const repository = repositoryOf(root);
+export function findMainWorktreeRoot(root: string): string {
+  const repository = findRepositoryRoot(root);
   if (repository === undefined || isDirectory(path.join(repository, '.git'))) return root;
   try {
-    const common = gitFolderOf(repository);
+    const common = findGitCommonDir(repository);
     // A submodule has a repository of its own, inside that of the others.
     if (path.basename(common) !== '.git') return root;
     return path.join(path.dirname(common), path.relative(repository, root));
@@ -94,4 +95,4 @@ function latin(name: string): string {
 
 /** The name that other projects see as origin, unless the user chooses another one. */
 export const defaultProjectName = (root: string): string =>
-  projectNameFrom(latin(path.basename(mainRootOf(path.resolve(root)))));
+  toProjectName(latin(path.basename(findMainWorktreeRoot(path.resolve(root)))));

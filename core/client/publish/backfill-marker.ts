@@ -5,19 +5,19 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { onFile } from '../../machine/files/file-errors';
+import { withFileErrors } from '../../machine/files/file-errors';
 import { PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { type HubFolder, makeHubFolder } from '../state/hub-folder';
+import { type HubFolder, createHubFolder } from '../state/hub-folder';
 
 const markerOf = ({ dir }: HubFolder): string => path.join(dir, '.back-fill');
 
-export const isBackFilling = (folder: HubFolder): boolean => fs.existsSync(markerOf(folder));
+export const isBackfilling = (folder: HubFolder): boolean => fs.existsSync(markerOf(folder));
 
-export async function startBackFill(folder: HubFolder): Promise<void> {
-  await makeHubFolder(folder);
+export async function startBackfill(folder: HubFolder): Promise<void> {
+  await createHubFolder(folder);
   await writeFileAtomic(markerOf(folder), '', { mode: PRIVATE_FILE_MODE });
 }
 
-export function endBackFill(folder: HubFolder): void {
-  onFile('write', markerOf(folder), () => fs.rmSync(markerOf(folder), { force: true }));
+export function endBackfill(folder: HubFolder): void {
+  withFileErrors('write', markerOf(folder), () => fs.rmSync(markerOf(folder), { force: true }));
 }

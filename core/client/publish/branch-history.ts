@@ -1,14 +1,14 @@
 /** What the checked-out branch has had in its files: it tells which of two texts is the newer one here, and what was deleted. */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
-import { parseContext, sharedContent } from '../../markdown/parse';
+import { parseContext, getSharedContent } from '../../markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
-import { onFault } from '../../base/errors';
+import { onHubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { HubFolder } from '../state/hub-folder';
-import { ask, PLAIN_LOG } from '../project/git';
-import { localIdOf } from '../project/local-entries';
-import { type ProjectPaths, repositoryOf } from '../project/project-directory';
+import { queryGit, PLAIN_LOG } from '../project/git';
+import { getLocalId } from '../project/local-entries';
+import { type ProjectPaths, findRepositoryRoot } from '../project/project-directory';
 
 /** Only the newest commits of a file are read, so that this takes no longer as a project grows old. */
 const MAX_COMMITS = 100;
@@ -22,7 +22,7 @@ export interface CommittedText {
   readonly sha256: string;
 }
 
-export interface PastTexts {
+export interface TextHistory {
   /** Newest first. */
   readonly commits: readonly CommittedText[];
   /** Of the newest one. */
@@ -30,9 +30,9 @@ export interface PastTexts {
   readonly content: string;
 }
 
-export interface BranchTexts {
+export interface BranchHistory {
   /** By id. */
-  readonly texts: ReadonlyMap<string, PastTexts>;
+  readonly texts: ReadonlyMap<string, TextHistory>;
   /** When the branch got the texts that it has. */
   readonly at: string;
   /** The same, but only in a clone without its history. */
@@ -46,24 +46,24 @@ async function readTexts(
   types: readonly EntryType[],
   refs: readonly string[],
   isWhole: boolean,
-): Promise<BranchTexts> {
+): Promise<BranchHistory> {
   const texts = new Map<string, { commits: CommittedText[]; title: string; content: string }>();
-  const isShallow = (await ask(root, ['rev-parse', '--is-shallow-repository'])).trim() === 'true';
+  const isShallow = (await queryGit(root, ['rev-parse', '--is-shallow-repository'])).trim() === 'true';
   const last = [...PLAIN_LOG, '-1', '--first-parent', '--format=%cI', '--', ...types.map((type) => files[type])];
-  const at = (await ask(root, last)).trim();
+  const at = (await queryGit(root, last)).trim();
   for (const type of types) {
     const name = path.relative(root, files[type]).split(path.sep).join('/');
     const commits = [...PLAIN_LOG, ...refs, `--max-count=${MAX_COMMITS}`, `--format=%H:./${name} %H`, '--', name];
-    const log = isWhole ? await ask(root, commits) : `HEAD:./${name} HEAD`;
+    const log = isWhole ? await queryGit(root, commits) : `HEAD:./${name} HEAD`;
     const boundary = `${randomUUID()}:`;
-    const found = await ask(root, ['cat-file', `--batch=${boundary}%(rest)`], log);
+    const found = await queryGit(root, ['cat-file', `--batch=${boundary}%(rest)`], log);
     // For a commit that deletes the file, git writes one line and no boundary.
     const versions = found.replaceAll(/^\w+:\.\/.* missing\n/gm, '').split(boundary);
     for (const [position, version] of versions.entries()) {
       const [commit = ''] = version.split('\n', 1);
       for (const entry of parseContext(type, version.slice(commit.length + 1)).entries) {
-        const id = localIdOf(entry, project);
-        const content = sharedContent(entry);
+        const id = getLocalId(entry, project);
+        const content = getSharedContent(entry);
         const past = texts.get(id) ?? { commits: [], title: entry.title, content };
         const previous = past.commits.at(-1);
         // Most commits leave an entry as it is, so they share one copy of its text.
@@ -77,34 +77,34 @@ async function readTexts(
 }
 
 /** @param refs other branches, as `git log` names them @returns `undefined` without git, a repository or a commit */
-export async function textsOfBranch(
+export async function readBranchHistory(
   paths: ProjectPaths,
   project: string,
   types: readonly EntryType[],
   refs: readonly string[] = [],
-): Promise<BranchTexts | undefined> {
-  if (repositoryOf(paths.root) === undefined) return undefined;
-  const read = (isWhole: boolean): Promise<BranchTexts | undefined> =>
-    readTexts(paths, project, types, refs, isWhole).catch(onFault(() => undefined));
+): Promise<BranchHistory | undefined> {
+  if (findRepositoryRoot(paths.root) === undefined) return undefined;
+  const read = (isWhole: boolean): Promise<BranchHistory | undefined> =>
+    readTexts(paths, project, types, refs, isWhole).catch(onHubError(() => undefined));
   // A partial clone lacks earlier texts, and git may need too long to find them.
   return (await read(true)) ?? read(false);
 }
 
 /** @returns the non-empty lines that git prints; none if it fails */
 const linesFrom = (root: string, words: readonly string[]): Promise<readonly string[]> =>
-  ask(root, words).then(
+  queryGit(root, words).then(
     (output) => output.split('\n').filter((line) => line !== ''),
-    onFault(() => []),
+    onHubError(() => []),
   );
 
 const reflogOf = (root: string, ref: string): Promise<readonly string[]> =>
   linesFrom(root, [...PLAIN_LOG, '--walk-reflogs', `--max-count=${MAX_COMMITS}`, '--format=%H', ref, '--']);
 
 /** `git log --all` includes only the latest stash. */
-export const stashCommits = (root: string): Promise<readonly string[]> => reflogOf(root, 'refs/stash');
+export const listStashCommits = (root: string): Promise<readonly string[]> => reflogOf(root, 'refs/stash');
 
 /** The commits that the checked-out branch has pointed to, including those that an amend or a rebase replaced. */
-export async function formerTips(root: string): Promise<readonly string[]> {
+export async function listPreviousTips(root: string): Promise<readonly string[]> {
   const [branch] = await linesFrom(root, ['symbolic-ref', '--quiet', 'HEAD']);
   return branch === undefined ? [] : reflogOf(root, branch);
 }
@@ -122,27 +122,29 @@ export async function isBehindDefaultBranch(root: string): Promise<boolean> {
 }
 
 /** Ids of all entries that the branch has or had; `undefined` if git cannot tell, as in a clone without its history. */
-export async function idsOfBranch(
+export async function readBranchIds(
   { project: { root, files }, branch }: HubFolder,
   names: readonly string[],
 ): Promise<ReadonlySet<string> | undefined> {
   const ids = new Set<string>();
-  if (repositoryOf(root) === undefined) return ids;
+  if (findRepositoryRoot(root) === undefined) return ids;
   // There may be no commit yet, or no git.
-  const facts = await ask(root, ['rev-parse', '--is-shallow-repository', 'HEAD']).catch(onFault(() => undefined));
-  if (facts === undefined) return ids;
-  const [isShallow, head] = facts.split('\n');
+  const info = await queryGit(root, ['rev-parse', '--is-shallow-repository', 'HEAD']).catch(
+    onHubError(() => undefined),
+  );
+  if (info === undefined) return ids;
+  const [isShallow, head] = info.split('\n');
   if (isShallow !== 'false') return undefined;
   const key = [head, ...names].join(' ');
   const [last] = (await branch.read()).values as readonly { readonly key: string; readonly ids?: readonly string[] }[];
   if (last?.key === key) return last.ids && new Set(last.ids);
   const changesOf = (type: EntryType): Promise<string> =>
-    ask(root, [...PLAIN_LOG, '-p', '--unified=0', '--format=', 'HEAD', '--', files[type]]);
-  const logs = await Promise.all(ENTRY_TYPES.map(changesOf)).catch(onFault(() => undefined));
+    queryGit(root, [...PLAIN_LOG, '-p', '--unified=0', '--format=', 'HEAD', '--', files[type]]);
+  const logs = await Promise.all(ENTRY_TYPES.map(changesOf)).catch(onHubError(() => undefined));
   for (const [at, type] of ENTRY_TYPES.entries()) {
     for (const change of (logs?.[at] ?? '').split(/^@@ .*\n/m)) {
       const { entries } = parseContext(type, change.replaceAll(/^[+-]/gm, ''));
-      for (const entry of entries) for (const name of names) ids.add(localIdOf(entry, name));
+      for (const entry of entries) for (const name of names) ids.add(getLocalId(entry, name));
     }
   }
   // A failure is remembered, too, because git may have taken long.

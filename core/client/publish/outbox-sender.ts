@@ -1,21 +1,21 @@
 /** Sends a project's outbox over an open session. Does not open connections. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError, onFault } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import type { Random } from '../../base/program-io';
-import { plural } from '../../base/units';
+import { pluralize } from '../../base/units';
 import { backoffMs } from '../../sync/reconnect-backoff';
-import { type BatchOutcome, judgeFailure, judgeResults, nextBatch } from '../../sync/outbox-batches';
-import { unlessAborted } from '../../machine/deadline';
+import { type BatchOutcome, classifyFailure, classifyResults, selectNextBatch } from '../../sync/outbox-batches';
+import { raceAbort } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
 import { withLock } from '../../machine/files/file-lock';
-import { endBackFill, isBackFilling } from './backfill-marker';
+import { endBackfill, isBackfilling } from './backfill-marker';
 import type { HubSession } from '../transport/hub-session';
 import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
 
 const LOCK_DEADLINE_MS = 6_000;
 /** The longest time of a timer. */
-export const FOREVER_MS = 2 ** 31 - 1;
+export const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Sends until the outbox is empty or the hub accepts no more for now. @returns why entries still wait */
 export async function drainOutbox(
@@ -32,21 +32,21 @@ export async function drainOutbox(
   for (;;) {
     signal.throwIfAborted();
     const outcome = await withLock(outbox.folder.drainLock, wait, async () => {
-      const waiting = await outbox.waiting();
+      const waiting = await outbox.pending();
       if (waiting.length === 0) return undefined;
-      const batch = single > 0 ? waiting.slice(0, 1) : nextBatch(waiting, limits);
-      const wasBackFilling = isBackFilling(outbox.folder);
-      const rejected = await outdated.check(waiting).catch(onFault((error) => error));
+      const batch = single > 0 ? waiting.slice(0, 1) : selectNextBatch(waiting, limits);
+      const wasBackFilling = isBackfilling(outbox.folder);
+      const rejected = await outdated.check(waiting).catch(onHubError((error) => error));
       if (rejected instanceof HubError) return { shared: [], rejected: [], next: rejected };
       const judged: BatchOutcome =
         rejected.length > 0
           ? { shared: [], rejected, next: 'go on' }
           : await session.publish(batch).then(
-              (results) => judgeResults(batch, results),
-              onFault((error) => judgeFailure(batch, error)),
+              (results) => classifyResults(batch, results),
+              onHubError((error) => classifyFailure(batch, error)),
             );
       await outbox.settle(judged);
-      if (wasBackFilling && (await outbox.count()) === 0) endBackFill(outbox.folder);
+      if (wasBackFilling && (await outbox.count()) === 0) endBackfill(outbox.folder);
       return judged;
     });
     if (outcome === undefined) return undefined;
@@ -71,7 +71,7 @@ export class OutboxSender {
   /** When last counted. */
   waiting = 0;
   /** Why they still wait, according to the last attempt to send them. */
-  hindrance: HubError | undefined;
+  lastError: HubError | undefined;
   /** Aborted when there is something to send. */
   private wakeController = new AbortController();
   /** When this resolves, the ledger has all answers that an ended session received. */
@@ -102,7 +102,7 @@ export class OutboxSender {
     void session.closed.then(({ error }) => gone.abort(error));
     const signal = AbortSignal.any([closing, gone.signal]);
     const pause = (ms: number, ...ends: AbortSignal[]): Promise<void> =>
-      delay(Math.min(ms, FOREVER_MS), undefined, { signal: AbortSignal.any([signal, ...ends]), ref: false }).catch(
+      delay(Math.min(ms, MAX_TIMER_MS), undefined, { signal: AbortSignal.any([signal, ...ends]), ref: false }).catch(
         () => undefined,
       );
     /** Consecutive attempts that delivered no entry. */
@@ -118,28 +118,28 @@ export class OutboxSender {
       const { signal: woken } = this.wakeController;
       // While a batch is on its way, no other process sends. A hub that hangs must not keep those waiting that reach
       // another of its nodes.
-      const hindrance = await unlessAborted(signal, session.answers())
+      const lastError = await raceAbort(signal, session.answers())
         .then(() => drainOutbox(session, outbox, signal, onBatch))
         .catch(asHubError);
       await this.count().catch(() => undefined);
-      if (hindrance === undefined || this.waiting === 0) {
-        this.hindrance = undefined;
-        await pause(FOREVER_MS, woken);
+      if (lastError === undefined || this.waiting === 0) {
+        this.lastError = undefined;
+        await pause(MAX_TIMER_MS, woken);
         continue;
       }
-      if (!closing.aborted) this.note(hindrance);
+      if (!closing.aborted) this.note(lastError);
       // Somebody who wants to send does not wait, unless the hub has asked for a pause.
-      const { retryAfterMs = 0 } = hindrance;
+      const { retryAfterMs = 0 } = lastError;
       const ends = retryAfterMs > 0 ? [] : [woken];
       await pause(Math.max(1, retryAfterMs, backoffMs(failures++, random)), ...ends);
     }
   }
 
   private note(error: HubError): void {
-    const isKnown = this.hindrance?.code === error.code;
-    this.hindrance = error;
+    const isKnown = this.lastError?.code === error.code;
+    this.lastError = error;
     if (isKnown) return;
-    const what = plural(this.waiting, 'entry waits', 'entries wait');
+    const what = pluralize(this.waiting, 'entry waits', 'entries wait');
     this.options.log(`${what} to be shared (${error.code}): ${error.message}`);
     this.options.onChange();
   }

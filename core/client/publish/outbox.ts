@@ -7,19 +7,26 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { Mark, PublishedEntry, StoredEntry } from '../../entry/entry';
-import { CODE_FACTS, type ErrorCode, HubError } from '../../base/errors';
+import { ERROR_CODE_INFO, type ErrorCode, HubError } from '../../base/errors';
 import { MAX_OUTBOX_BYTES, MAX_OUTBOX_ENTRIES } from '../../base/limits';
-import { chainsOf } from '../../entry/version-chains';
-import { plural } from '../../base/units';
+import { buildVersionChains } from '../../entry/version-chains';
+import { pluralize } from '../../base/units';
 import type { RejectedResult, SharedResult } from '../../sync/outbox-batches';
 import { appendLines } from '../../machine/files/append-file';
 import { withLock } from '../../machine/files/file-lock';
-import { type HubFolder, keepFiles, makeHubFolder } from '../state/hub-folder';
-import type { SealedFile, SealedLines } from '../state/signed-file';
-import { startBackFill } from './backfill-marker';
-import { stampOf } from '../../machine/files/file-watch';
-import { refuseTracked } from '../project/git';
-import { type Ledger, ledgerOf, readLedger, seenRecord, type SharedRecord, unseenRecord } from './share-ledger';
+import { type HubFolder, backUpFolderFiles, createHubFolder } from '../state/hub-folder';
+import type { SignedFile, SignedLines } from '../state/signed-file';
+import { startBackfill } from './backfill-marker';
+import { getFileStamp } from '../../machine/files/file-watch';
+import { assertNotTracked } from '../project/git';
+import {
+  type Ledger,
+  buildLedger,
+  readLedger,
+  createSeenRecord,
+  type SharedRecord,
+  createWithheldRecord,
+} from './share-ledger';
 
 /** A line is either an entry, or says that an earlier entry has left the outbox. */
 type OutboxLine = PublishedEntry | { readonly settled: string };
@@ -37,7 +44,7 @@ interface Contents {
   readonly foreign: readonly string[];
 }
 
-function fold({ values, foreign }: SealedLines): Contents {
+function fold({ values, foreign }: SignedLines): Contents {
   const waiting = new Map<string, PublishedEntry>();
   for (const line of values as readonly OutboxLine[]) {
     if ('settled' in line) waiting.delete(line.settled);
@@ -65,7 +72,7 @@ function withoutOutdated(refusals: readonly Refusal[], ledger: Ledger): readonly
   const conflicts = refusals.filter(({ code, entry }) => code === 'id_conflict' && entry.supersedes !== undefined);
   if (conflicts.length === 0) return refusals;
   const shared = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
-  const chains = chainsOf<SharedRecord | PublishedEntry>([...shared, ...conflicts.map(({ entry }) => entry)]);
+  const chains = buildVersionChains<SharedRecord | PublishedEntry>([...shared, ...conflicts.map(({ entry }) => entry)]);
   const isOutdated = ({ entry }: Refusal): boolean => {
     const chain = chains.get(entry.id) ?? [];
     const newest = chain.findLast((version) => 'sequence' in version);
@@ -108,7 +115,7 @@ export class Outbox {
     });
   }
 
-  /** Adds everything of another folder of this user: see `takeAlong`. */
+  /** Adds everything of another folder of this user: see `migrateMovedProject`. */
   takeIn(other: HubFolder): Promise<void> {
     return this.locked(async () => {
       for (const name of ['ledger', 'rejected', 'outbox'] as const)
@@ -117,11 +124,11 @@ export class Outbox {
   }
 
   /** Called when a client starts. Sets foreign lines aside, and rewrites a ledger if most of its lines are outdated. */
-  tidy(): Promise<Ledger> {
+  compact(): Promise<Ledger> {
     return this.locked(async () => {
       let ledger: Ledger = new Map();
       await this.change(this.folder.ledger, (values) => {
-        ledger = ledgerOf(values);
+        ledger = buildLedger(values);
         return values.length < ledger.size * 2 + LEDGER_SLACK_LINES ? undefined : [...ledger.values()];
       });
       await this.change<Refusal>(this.folder.rejected, (refusals) => {
@@ -132,7 +139,7 @@ export class Outbox {
     });
   }
 
-  async waiting(): Promise<readonly PublishedEntry[]> {
+  async pending(): Promise<readonly PublishedEntry[]> {
     return [...(await this.read()).waiting.values()];
   }
 
@@ -141,7 +148,7 @@ export class Outbox {
   }
 
   /** Lines of the file that this user's ctx did not write here. */
-  async foreign(): Promise<readonly string[]> {
+  async unverified(): Promise<readonly string[]> {
     return (await this.read()).foreign;
   }
 
@@ -157,7 +164,9 @@ export class Outbox {
     if (shared.length + rejected.length === 0) return;
     await this.locked(async ({ waiting, lines }) => {
       const { ledger, outbox } = this.folder;
-      await ledger.append(shared.map(({ entry, sequence }) => ({ ...seenRecord({ ...entry, sequence }), entry })));
+      await ledger.append(
+        shared.map(({ entry, sequence }) => ({ ...createSeenRecord({ ...entry, sequence }), entry })),
+      );
       const at = new Date().toISOString();
       // Entries that were taken back in the meantime must not be written again.
       const refused = rejected.filter(({ entry }) => waiting.has(entry.id));
@@ -173,7 +182,7 @@ export class Outbox {
       else await outbox.append(left.map(({ entry }) => ({ settled: entry.id })));
       // Otherwise the whole file would be read again after each batch.
       const contents = { waiting: rest, lines: isShort ? rest.size : lines + left.length, foreign: [] };
-      this.cache = { stamp: stampOf(outbox.file), contents };
+      this.cache = { stamp: getFileStamp(outbox.file), contents };
       await this.dropRefusals(new Set(shared.map(({ entry }) => entry.id)));
       const again = shared.filter(({ duplicate }) => duplicate);
       if (again.length === 0) return;
@@ -185,18 +194,18 @@ export class Outbox {
     });
   }
 
-  async noteSeen(entries: readonly StoredEntry[]): Promise<void> {
-    const records = entries.map((entry) => ({ ...seenRecord(entry), redacted: false }));
+  async recordSeen(entries: readonly StoredEntry[]): Promise<void> {
+    const records = entries.map((entry) => ({ ...createSeenRecord(entry), redacted: false }));
     if (entries.length > 0) await this.locked(() => this.folder.ledger.append(records));
   }
 
   /** @param marks of own entries that the hub withholds, perhaps since before this machine could see them */
-  async noteWithheld(marks: readonly Pick<Mark, 'ids'>[]): Promise<void> {
+  async recordWithheld(marks: readonly Pick<Mark, 'ids'>[]): Promise<void> {
     if (marks.length === 0) return;
     await this.locked(async () => {
       const known = await readLedger(this.folder);
       const unseen = marks.flatMap(({ ids }) => ids.filter((id) => !known.has(id)));
-      await this.folder.ledger.append(unseen.map(unseenRecord));
+      await this.folder.ledger.append(unseen.map(createWithheldRecord));
     });
   }
 
@@ -210,7 +219,7 @@ export class Outbox {
 
   /** Keeps back what waits of an entry, in any version. @returns whether anything did */
   async withhold(id: string): Promise<boolean> {
-    const waiting = await this.waiting();
+    const waiting = await this.pending();
     const versions = versionsOf([id], waiting);
     const held = waiting.flatMap((entry) => (versions.has(entry.id) ? [entry.id] : []));
     if (held.length > 0) await this.forget(held);
@@ -222,7 +231,7 @@ export class Outbox {
     const isKept = ({ id, entry, redacted }: SharedRecord): boolean =>
       gone.has(id) && (entry !== undefined || redacted !== true);
     await this.change<SharedRecord>(this.folder.ledger, (lines) => {
-      const records = [...ledgerOf(lines).values()];
+      const records = [...buildLedger(lines).values()];
       if (!records.some(isKept)) return undefined;
       return records.map((record) => (isKept(record) ? { ...record, entry: undefined, redacted: true } : record));
     });
@@ -239,7 +248,7 @@ export class Outbox {
     return this.locked(async ({ waiting }) => {
       const sent = [...(await readLedger(this.folder)).values()];
       const back = sent.flatMap(({ id, entry }) => (entry === undefined || waiting.has(id) ? [] : [entry]));
-      if (back.length > 0) await startBackFill(this.folder);
+      if (back.length > 0) await startBackfill(this.folder);
       await this.folder.outbox.append(back);
       await this.change(this.folder.ledger, (lines) => (lines.length === 0 ? undefined : []));
       return back.length;
@@ -252,7 +261,7 @@ export class Outbox {
     const latest = new Map((await this.refusals()).map((refusal) => [refusal.entry.id, refusal]));
     return [...latest.values()].flatMap(({ entry, code, message, at }) => {
       // A newer version may have written a code that this one does not know.
-      const known = Object.hasOwn(CODE_FACTS, code) ? (code as ErrorCode) : 'internal';
+      const known = Object.hasOwn(ERROR_CODE_INFO, code) ? (code as ErrorCode) : 'internal';
       return waiting.has(entry.id) ? [] : [{ entry, error: new HubError(known, message), at }];
     });
   }
@@ -270,7 +279,7 @@ export class Outbox {
 
   /** Replaces the lines of a file, unless nothing changes. Those that ctx did not write here go aside first. */
   private async change<T extends object>(
-    sealed: SealedFile,
+    sealed: SignedFile,
     change: (lines: readonly T[]) => readonly T[] | undefined,
   ): Promise<void> {
     const { values, foreign } = await sealed.read();
@@ -278,11 +287,11 @@ export class Outbox {
     if (foreign.length > 0) {
       const { project, asideDir } = this.folder;
       // The lines most likely came with a checkout.
-      await refuseTracked(project);
+      await assertNotTracked(project);
       await fsp.mkdir(asideDir, { recursive: true });
       const aside = path.join(asideDir, path.basename(sealed.file));
       await appendLines(aside, foreign);
-      const what = `${sealed.file} contained ${plural(foreign.length, 'line')} that ctx did not write here for this user`;
+      const what = `${sealed.file} contained ${pluralize(foreign.length, 'line')} that ctx did not write here for this user`;
       const next = `To see them, run: ctx connection publish --dry-run --from ${aside}`;
       this.options.onNotice?.(`${what}. ctx does not use them. ${next}`);
     }
@@ -291,7 +300,7 @@ export class Outbox {
 
   private async read(): Promise<Contents> {
     const { outbox } = this.folder;
-    const stamp = stampOf(outbox.file);
+    const stamp = getFileStamp(outbox.file);
     if (this.cache?.stamp !== stamp) this.cache = { stamp, contents: fold(await outbox.read()) };
     return this.cache.contents;
   }
@@ -299,13 +308,13 @@ export class Outbox {
   /** Runs `work` under the lock, after setting foreign lines of the outbox aside. */
   private async locked<T>(work: (now: Contents) => Promise<T>): Promise<T> {
     const { folder } = this;
-    await makeHubFolder(folder);
+    await createHubFolder(folder);
     return withLock(folder.outboxLock, { deadlineMs: LOCK_DEADLINE_MS, what: 'the outbox' }, async () => {
       if ((await this.read()).foreign.length > 0) await this.change(folder.outbox, () => undefined);
       try {
         return await work(await this.read());
       } finally {
-        keepFiles(folder);
+        backUpFolderFiles(folder);
       }
     });
   }

@@ -2,26 +2,26 @@
  * Checks the outbox against the hub just before it is sent. This machine may not have synced since another one shared a
  * newer version, and a queued version may have waited for days.
  */
-import { revisionId } from '../../markdown/model';
+import { deriveRevisionId } from '../../markdown/model';
 import { isEntryType, type PublishedEntry } from '../../entry/entry';
-import { HubError, onFault } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import type { Cursor } from '../../protocol/log-line';
 import { sha256 } from '../../machine/files/sha256';
 import { DAY_MS } from '../../base/units';
 import { findSecret } from '../../protocol/secret-scanner';
 import type { RejectedResult } from '../../sync/outbox-batches';
-import { findOvertaken, type HubVersion, type Overtaken } from '../../sync/version-conflicts';
-import { isBackFilling } from './backfill-marker';
-import { projectName } from '../state/connection-file';
+import { findVersionConflicts, type HubVersion, type VersionConflict } from '../../sync/version-conflicts';
+import { isBackfilling } from './backfill-marker';
+import { readProjectName } from '../state/connection-file';
 import type { HubSession } from '../transport/hub-session';
 import type { Outbox } from './outbox';
 import { type Ledger, readLedger } from './share-ledger';
-import { overwriteAdvice } from './entry-versions';
+import { formatOverwriteAdvice } from './entry-versions';
 
 function rejection(entry: PublishedEntry, newer: HubVersion, id: string): RejectedResult {
   const what = `Another machine of this project has shared a newer version of entry ${id} (#${newer.sequence}), and your text isn't based on it.`;
   const error = new HubError('id_conflict', `${what} Your text is saved locally but wasn't shared.`, {
-    advice: overwriteAdvice(id),
+    advice: formatOverwriteAdvice(id),
   });
   return { entry, error };
 }
@@ -52,7 +52,7 @@ export class OutdatedVersions {
    */
   async check(waiting: readonly PublishedEntry[]): Promise<readonly RejectedResult[]> {
     const { folder } = this.outbox;
-    const isBackFill = isBackFilling(folder);
+    const isBackFill = isBackfilling(folder);
     if (!isBackFill && waiting.every(({ supersedes }) => supersedes === undefined)) return [];
     const ledger = await readLedger(folder);
     const queued = new Set(waiting.map(({ id }) => id));
@@ -60,14 +60,14 @@ export class OutdatedVersions {
     if (!isBackFill && bases.length === 0) return [];
     // A client that awaits approval may publish, but not read.
     await this.catchUp(bases, isBackFill ? undefined : startOf(bases, ledger)).catch(
-      onFault(() => undefined, 'forbidden'),
+      onHubError(() => undefined, 'forbidden'),
     );
 
     const { outdated, gaps } = this.compare(waiting, ledger);
     const rejected = outdated.map(({ entry, newer, root }) => rejection(entry, newer, root));
     for (const { entries, newer } of gaps) {
       const { id: supersedes, type, content, timestamp } = newer;
-      const id = revisionId({ supersedes, type, content }, sha256);
+      const id = deriveRevisionId({ supersedes, type, content }, sha256);
       // Only its author may allow a secret.
       if (findSecret(content) !== undefined)
         rejected.push(...entries.map((entry) => rejection(entry, newer, entry.id)));
@@ -88,9 +88,9 @@ export class OutdatedVersions {
     return outdated.length + gaps.length > 0;
   }
 
-  private compare(entries: readonly PublishedEntry[], ledger: Ledger): Overtaken {
+  private compare(entries: readonly PublishedEntry[], ledger: Ledger): VersionConflict {
     const sendable = entries.filter(({ id }) => !this.withheld.has(id));
-    return findOvertaken(sendable, [...this.onHub.values()], [...ledger.values()]);
+    return findVersionConflicts(sendable, [...this.onHub.values()], [...ledger.values()]);
   }
 
   /** Reads the project's entries, at least from each of the base versions on. */
@@ -104,7 +104,7 @@ export class OutdatedVersions {
 
   private async read(since: string | undefined): Promise<void> {
     const { project, env } = this.outbox.folder;
-    const origin = await projectName(project, env, () => undefined);
+    const origin = await readProjectName(project, env, () => undefined);
     for (let more = true; more;) {
       const { cursor } = this;
       const page = await this.session.syncPage({ origins: [origin], ...(cursor ? { cursor } : { since }) });

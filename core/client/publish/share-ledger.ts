@@ -5,9 +5,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { EntryType, PublishedEntry } from '../../entry/entry';
-import { onFile } from '../../machine/files/file-errors';
+import { withFileErrors } from '../../machine/files/file-errors';
 import { sha256Hex } from '../../machine/files/sha256';
-import { type HubFolder, keptName } from '../state/hub-folder';
+import { type HubFolder, getBackupPath } from '../state/hub-folder';
 
 export interface SharedRecord {
   readonly id: string;
@@ -27,7 +27,7 @@ export interface SharedRecord {
 export type Ledger = ReadonlyMap<string, SharedRecord>;
 
 /** The record of an entry of our project that the hub has. */
-export function seenRecord(
+export function createSeenRecord(
   entry: PublishedEntry & { readonly sequence: number; readonly received_at?: string },
 ): SharedRecord {
   const { id, type, sequence, content, supersedes, received_at } = entry;
@@ -35,7 +35,7 @@ export function seenRecord(
 }
 
 /** The hub has withheld it since before this machine could see it. Only its id matters, because it stays taken. */
-export const unseenRecord = (id: string): SharedRecord => ({
+export const createWithheldRecord = (id: string): SharedRecord => ({
   id,
   type: 'task',
   sequence: 0,
@@ -44,7 +44,7 @@ export const unseenRecord = (id: string): SharedRecord => ({
 });
 
 /** The last line for an id counts, but an entry that this machine sent is kept when the hub sends it later. */
-export function ledgerOf(lines: readonly object[]): Ledger {
+export function buildLedger(lines: readonly object[]): Ledger {
   const ledger = new Map<string, SharedRecord>();
   for (const record of lines as readonly SharedRecord[]) {
     const { entry, redacted } = { ...ledger.get(record.id), ...record };
@@ -54,20 +54,20 @@ export function ledgerOf(lines: readonly object[]): Ledger {
   return ledger;
 }
 
-export const readLedger = async ({ ledger }: HubFolder): Promise<Ledger> => ledgerOf((await ledger.read()).values);
+export const readLedger = async ({ ledger }: HubFolder): Promise<Ledger> => buildLedger((await ledger.read()).values);
 
 type EarlierName = Readonly<Record<'hub_id' | 'project', string>>;
 
 /** Name of the ledger of an earlier connection, in the same folder. */
-export const asideLedger = ({ hub_id, project }: EarlierName): string =>
+export const archivedLedgerName = ({ hub_id, project }: EarlierName): string =>
   `shared-${hub_id.replaceAll(/[^a-zA-Z0-9-]/g, '').slice(0, 36)}-${project}.jsonl`;
 
 /** For another hub or name, this ledger says nothing. It is kept, so that the user can publish from it. */
-export function setLedgerAside(folder: HubFolder, before: EarlierName): void {
+export function archiveLedger(folder: HubFolder, before: EarlierName): void {
   const { dir, ledger } = folder;
   if (!fs.existsSync(ledger.file)) return;
-  onFile('rename', ledger.file, () => {
-    fs.rmSync(keptName(folder, ledger), { force: true });
-    fs.renameSync(ledger.file, path.join(dir, asideLedger(before)));
+  withFileErrors('rename', ledger.file, () => {
+    fs.rmSync(getBackupPath(folder, ledger), { force: true });
+    fs.renameSync(ledger.file, path.join(dir, archivedLedgerName(before)));
   });
 }

@@ -2,16 +2,16 @@
 import type { PublishedEntry } from '../../entry/entry';
 import { HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { secondsText } from '../../base/program-io';
+import { formatSeconds } from '../../base/program-io';
 import { checkForSecrets } from '../../protocol/secret-scanner';
 import type { BatchOutcome, RejectedResult } from '../../sync/outbox-batches';
-import { unlessAborted, within } from '../../machine/deadline';
+import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
 import { requireConnection } from '../state/connection-file';
-import { hubFolder } from '../state/hub-folder';
-import { inSession } from '../transport/hub-session';
-import { addressesOf, openFor } from '../transport/address-failover';
+import { ensureHubFolder } from '../state/hub-folder';
+import { withSession } from '../transport/hub-session';
+import { listAddresses, openProjectSession } from '../transport/address-failover';
 import { Outbox } from './outbox';
 import { drainOutbox } from './outbox-sender';
 import { type ProjectPaths, projectPaths } from '../project/project-directory';
@@ -62,13 +62,13 @@ async function sendAll(
   const end = performance.now() + deadlineMs;
   const connection = await requireConnection(project.paths, project.env);
   for (let tries = 1; ; tries++) {
-    const opening = openFor(project, connection, end - performance.now(), signal);
-    const reason = await inSession(opening, (session) => {
+    const opening = openProjectSession(project, connection, end - performance.now(), signal);
+    const reason = await withSession(opening, (session) => {
       signal.addEventListener('abort', () => session.terminate(), { once: true });
       return drainOutbox(session, outbox, signal, onBatch);
     });
     const isGone = reason?.code === 'going_away' || reason?.code === 'unreachable';
-    if (!isGone || addressesOf(connection).length === 1 || tries === MAX_TRIES || signal.aborted) return reason;
+    if (!isGone || listAddresses(connection).length === 1 || tries === MAX_TRIES || signal.aborted) return reason;
   }
 }
 
@@ -79,7 +79,7 @@ export async function shareEntries(
   { env, deadlineMs = REQUEST_TIMEOUT_MS, signal, onNotice }: ShareOptions,
 ): Promise<readonly ShareOutcome[]> {
   const paths = projectPaths(projectDir);
-  const folder = hubFolder(paths, env);
+  const folder = ensureHubFolder(paths, env);
   const outbox = new Outbox(folder, { onNotice });
   const outcomes = new Map<string, ShareOutcome>();
   const note = ({ shared, rejected }: Pick<BatchOutcome, 'shared' | 'rejected'>): void => {
@@ -91,14 +91,14 @@ export async function shareEntries(
   if (entries.length > 0 && outcomes.size === entries.length) return [...outcomes.values()];
 
   const late = (): HubError =>
-    new HubError('timeout', `Sharing was not done within ${secondsText(deadlineMs)}.`, { outcome: 'unknown' });
-  const reason = await within(deadlineMs, late, signal, (wanted) =>
-    unlessAborted(wanted, sendAll({ paths, env }, outbox, deadlineMs, wanted, note)),
+    new HubError('timeout', `Sharing was not done within ${formatSeconds(deadlineMs)}.`, { outcome: 'unknown' });
+  const reason = await withTimeout(deadlineMs, late, signal, (wanted) =>
+    raceAbort(wanted, sendAll({ paths, env }, outbox, deadlineMs, wanted, note)),
   ).catch(asHubError);
 
   if (entries.some(({ id }) => !outcomes.has(id))) {
     // Another process may have sent them in the meantime.
-    const waiting = new Set((await outbox.waiting()).map(({ id }) => id));
+    const waiting = new Set((await outbox.pending()).map(({ id }) => id));
     const isLeft = ({ id }: { readonly id: string }): boolean => !waiting.has(id) && !outcomes.has(id);
     for (const { id, sequence } of [...(await readLedger(folder)).values()].filter(isLeft))
       outcomes.set(id, { kind: 'shared', id, sequence, duplicate: false });

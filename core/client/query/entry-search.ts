@@ -1,26 +1,26 @@
 /** Searches all entries that a project has on this machine: its own files, and what it has received. */
-import { likeness } from '../../search/query';
+import { computeSimilarity } from '../../search/query';
 import {
-  type Filter,
+  type SearchFilter,
   type Hit,
-  NO_OTHERS,
-  type Others,
-  type Question,
-  searchAmong,
-  topicOf,
+  EMPTY_CORPUS_STATS,
+  type CorpusStats,
+  type Query,
+  searchInMemory,
+  extractTopic,
 } from '../../search/search';
-import { candidatesFor } from '../../machine/cache-db/queries';
+import { selectSearchCandidates } from '../../machine/cache-db/queries';
 import { ENTRY_TYPES } from '../../entry/entry';
-import { HubError, onFault } from '../../base/errors';
-import { known, type KnownEntry, type Wanted } from './load-entries';
+import { HubError, onHubError } from '../../base/errors';
+import { queryEntries, type ProjectEntry, type EntryScope } from './load-entries';
 import type { ProjectPaths } from '../project/project-directory';
-import { findReceived } from '../cache/project-cache';
+import { findProjectCache } from '../cache/project-cache';
 
 /** @throws HubError if the project has a cache that cannot be opened */
-async function requireUsableCache(reader: ProjectPaths, env: Wanted['env']): Promise<void> {
-  const cache = await findReceived(reader, env, () => undefined).catch(onFault(() => undefined));
-  await cache?.entries.reading().catch(
-    onFault((cause) => {
+async function requireUsableCache(reader: ProjectPaths, env: EntryScope['env']): Promise<void> {
+  const cache = await findProjectCache(reader, env, () => undefined).catch(onHubError(() => undefined));
+  await cache?.entries.progress().catch(
+    onHubError((cause) => {
       throw new HubError(cause.code, `Cannot search entries from other projects. ${cause.message}`, { cause });
     }),
   );
@@ -29,19 +29,19 @@ async function requireUsableCache(reader: ProjectPaths, env: Wanted['env']): Pro
 /** @throws HubError instead of returning no hits when the cache is unusable: it may well hold matches */
 export async function searchEntries(
   paths: ProjectPaths,
-  question: Question,
-  scope: Wanted & { readonly own: boolean; readonly received: boolean },
-  filter: Filter,
-): Promise<Hit<KnownEntry>[]> {
-  let others: Others = NO_OTHERS;
-  const { own, received } = await known(paths, scope, (sql, view) => {
+  question: Query,
+  scope: EntryScope & { readonly own: boolean; readonly received: boolean },
+  filter: SearchFilter,
+): Promise<Hit<ProjectEntry>[]> {
+  let others: CorpusStats = EMPTY_CORPUS_STATS;
+  const { own, received } = await queryEntries(paths, scope, (sql, view) => {
     if (!scope.received) return [];
-    const candidates = candidatesFor(sql, question, filter, view);
+    const candidates = selectSearchCandidates(sql, question, filter, view);
     ({ others } = candidates);
     return candidates.found;
   });
-  const hits = searchAmong(question, [...own, ...received], filter, others);
-  const wasCacheSearched = others !== NO_OTHERS;
+  const hits = searchInMemory(question, [...own, ...received], filter, others);
+  const wasCacheSearched = others !== EMPTY_CORPUS_STATS;
   if (hits.length === 0 && scope.received && !wasCacheSearched)
     await requireUsableCache(scope.reader ?? paths, scope.env);
   return hits;
@@ -54,20 +54,20 @@ const MIN_OF_TEXT = 0.1;
 const CANDIDATES = 10;
 
 /** Entries that say the same as a new one, or the opposite about the same thing: at most 3, the most similar first. */
-export async function entriesLike(
+export async function findSimilarEntries(
   paths: ProjectPaths,
-  { id, title, content }: Pick<KnownEntry, 'id' | 'title' | 'content'>,
-  { project, env }: Pick<Wanted, 'project' | 'env'>,
-): Promise<KnownEntry[]> {
+  { id, title, content }: Pick<ProjectEntry, 'id' | 'title' | 'content'>,
+  { project, env }: Pick<EntryScope, 'project' | 'env'>,
+): Promise<ProjectEntry[]> {
   const place = { types: ENTRY_TYPES, project, env, archived: false, note: () => undefined };
   const scope = { ...place, own: true, received: true };
-  const question = topicOf([title], content);
+  const question = extractTopic([title], content);
   // The new entry is written, whatever happens here.
-  const hits = await searchEntries(paths, question, scope, { limit: CANDIDATES }).catch(onFault(() => []));
+  const hits = await searchEntries(paths, question, scope, { limit: CANDIDATES }).catch(onHubError(() => []));
   const others = hits.map(({ entry }) => entry).filter((entry) => entry.id !== id);
-  const isAlike = (other: KnownEntry): boolean => {
-    const ofText = likeness(content, other.content);
-    return ofText >= MIN_OF_TEXT && ofText + likeness(title, other.title) >= ALIKE;
+  const isAlike = (other: ProjectEntry): boolean => {
+    const ofText = computeSimilarity(content, other.content);
+    return ofText >= MIN_OF_TEXT && ofText + computeSimilarity(title, other.title) >= ALIKE;
   };
   return others.filter(isAlike).slice(0, 3);
 }

@@ -2,12 +2,12 @@
 import fs from 'node:fs';
 import { ctxHome, type Env, PRIVATE_DIR_MODE, userHome } from '../../machine/files/platform';
 import { readConnection, writeConnection } from '../state/connection-file';
-import { joinedHubs } from '../state/joined-hubs';
+import { readJoinedHubs } from '../state/joined-hubs';
 import { findProject, projectPaths, type ProjectPaths, requireProject } from '../project/project-directory';
 
 async function machineProject(env: Env): Promise<ProjectPaths | undefined> {
   // Commands that need the file of joined hubs say what is wrong with it.
-  const hub = (await joinedHubs(env).catch(() => [])).at(-1);
+  const hub = (await readJoinedHubs(env).catch(() => [])).at(-1);
   if (hub === undefined) return undefined;
   const { addresses, token, client, hub_id, trust } = hub;
   const [hub_addr = '', ...peers] = addresses;
@@ -21,7 +21,7 @@ async function machineProject(env: Env): Promise<ProjectPaths | undefined> {
 }
 
 /** The project whose received entries somebody in `paths` reads: that one, if it is connected. */
-export async function readerIn(paths: ProjectPaths, env: Env): Promise<ProjectPaths> {
+export async function resolveReaderProject(paths: ProjectPaths, env: Env): Promise<ProjectPaths> {
   // Reading the entries reports what is wrong with the connection.
   const isConnected = await readConnection(paths, env).then(
     (connection) => connection !== undefined,
@@ -31,7 +31,7 @@ export async function readerIn(paths: ProjectPaths, env: Env): Promise<ProjectPa
 }
 
 /** For reading; see `requireProject`. Outside of projects, there are only entries of others. */
-export async function projectToRead(cwd: string, env: Env): Promise<ProjectPaths> {
+export async function requireReadableProject(cwd: string, env: Env): Promise<ProjectPaths> {
   const home = userHome(env);
   return findProject(cwd, home) ?? (await machineProject(env)) ?? requireProject(cwd, home);
 }

@@ -1,18 +1,18 @@
 /** Looks up the titles of referenced entries for display, among the entries that this project can read. */
-import { bareReferences, withTitles } from '../../review/references';
-import { knownAndReplaced, type KnownEntry, type Wanted } from './load-entries';
+import { findUntitledReferences, withTitles } from '../../review/references';
+import { loadEntriesWithReplacements, type ProjectEntry, type EntryScope } from './load-entries';
 import type { ProjectPaths } from '../project/project-directory';
 
 /** @returns the entries with a title before each reference that could be resolved. Never write or share this content. */
-export async function resolveTitles<E extends Pick<KnownEntry, 'origin' | 'content'>>(
+export async function resolveTitles<E extends Pick<ProjectEntry, 'origin' | 'content'>>(
   entries: readonly E[],
   paths: ProjectPaths,
-  wanted: Wanted,
+  wanted: EntryScope,
 ): Promise<readonly E[]> {
-  const ids = entries.flatMap(({ content }) => bareReferences(content).map(({ id }) => id));
+  const ids = entries.flatMap(({ content }) => findUntitledReferences(content).map(({ id }) => id));
   if (ids.length === 0) return entries;
   const { project } = wanted;
-  const known = await knownAndReplaced(paths, { ...wanted, places: false, note: () => undefined }, ids);
+  const known = await loadEntriesWithReplacements(paths, { ...wanted, places: false, note: () => undefined }, ids);
   const titleOf = (origin: string, id: string): string | undefined => {
     // A local file has the id of the first version, and another project refers to the version that it read.
     const aliases = origin === project ? (known.versions?.get(id) ?? []).map((version) => version.id) : [];

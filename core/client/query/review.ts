@@ -1,29 +1,41 @@
 /** Collects what is known about a project's entries, and finds those that need a second look. */
 import path from 'node:path';
-import { localDate } from '../../markdown/draft';
-import { noteIn } from '../../markdown/metadata-fields';
+import { formatLocalDate } from '../../markdown/draft';
+import { getMetadataField } from '../../markdown/metadata-fields';
 import { parseContext } from '../../markdown/parse';
 import { ENTRY_TYPES } from '../../entry/entry';
-import { onFault } from '../../base/errors';
-import { candidatesFor } from '../../machine/cache-db/queries';
-import { about, subjectOf } from '../../review/diff-relevance';
-import { codeIn, goneOf, IS_TEXT } from '../../review/missing-files';
-import { type Finding, findingsOf } from '../../review/findings';
-import { NO_OTHERS } from '../../search/search';
-import { standingOf } from '../../entry/status';
-import { known, knownAndReplaced, type KnownEntry, ownEntries, type Wanted } from './load-entries';
+import { onHubError } from '../../base/errors';
+import { selectSearchCandidates } from '../../machine/cache-db/queries';
+import { findRelatedEntries, extractDiffTopic } from '../../review/diff-relevance';
+import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../review/missing-files';
+import { type ReviewFinding, computeFindings } from '../../review/findings';
+import { EMPTY_CORPUS_STATS } from '../../search/search';
+import { getEntryStatus } from '../../entry/status';
+import {
+  queryEntries,
+  loadEntriesWithReplacements,
+  type ProjectEntry,
+  loadLocalEntries,
+  type EntryScope,
+} from './load-entries';
 import { findHubFolder } from '../state/hub-folder';
-import { ownChanges, type OwnChanges } from '../changes/local-changes';
-import { ask, changesIn, diffSince } from '../project/git';
-import { type CommittedLine, committedLines, fileHistory, filesGone, filesInGit } from '../project/git-history';
+import { findLocalChanges, type LocalChanges } from '../changes/local-changes';
+import { queryGit, readDiff, buildDiffArgs } from '../project/git';
+import {
+  type CommittedLine,
+  readCommittedLines,
+  readFileHistory,
+  findRemovedFiles,
+  listGitFiles,
+} from '../project/git-history';
 import type { ProjectPaths } from '../project/project-directory';
 
 /** Neither past nor done. */
-export const isOpen = (entry: KnownEntry): boolean =>
-  standingOf(entry) !== 'past' && (entry.state ?? 'open') === 'open';
+export const isActiveEntry = (entry: ProjectEntry): boolean =>
+  getEntryStatus(entry) !== 'past' && (entry.state ?? 'open') === 'open';
 
 /** Without git there is no evidence, and the other reasons still count. */
-const ifGit = <T>(question: Promise<T>): Promise<T | undefined> => question.catch(onFault(() => undefined));
+const ifGit = <T>(question: Promise<T>): Promise<T | undefined> => question.catch(onHubError(() => undefined));
 
 /** People often write only the day. Then the line was there at its end, or when git got it, if that was earlier. */
 function writtenAt(date: string | undefined, line: CommittedLine | undefined): readonly number[] {
@@ -36,32 +48,36 @@ function writtenAt(date: string | undefined, line: CommittedLine | undefined): r
 /** @param changes if the caller knows them already */
 export async function reviewProject(
   paths: ProjectPaths,
-  wanted: Omit<Wanted, 'types' | 'archived'>,
+  wanted: Omit<EntryScope, 'types' | 'archived'>,
   now: Date,
-  changes?: Pick<OwnChanges, 'changed'>,
-): Promise<readonly Finding<KnownEntry>[]> {
-  const { entries, replacedBy } = await knownAndReplaced(paths, { ...wanted, types: ENTRY_TYPES, archived: false });
+  changes?: Pick<LocalChanges, 'changed'>,
+): Promise<readonly ReviewFinding<ProjectEntry>[]> {
+  const { entries, replacedBy } = await loadEntriesWithReplacements(paths, {
+    ...wanted,
+    types: ENTRY_TYPES,
+    archived: false,
+  });
   const own = entries.filter(({ source }) => source === 'local');
   const committed = new Map<string, readonly CommittedLine[]>();
   for (const { file, date = '', content } of own) {
-    const hasTime = /-\d{6}$/.test(date) && noteIn(content, 'confirmed') === undefined;
-    if (!hasTime && !committed.has(file)) committed.set(file, (await ifGit(committedLines(file))) ?? []);
+    const hasTime = /-\d{6}$/.test(date) && getMetadataField(content, 'confirmed') === undefined;
+    if (!hasTime && !committed.has(file)) committed.set(file, (await ifGit(readCommittedLines(file))) ?? []);
   }
-  const since = ({ date, file, line, content }: KnownEntry): number | undefined => {
+  const since = ({ date, file, line, content }: ProjectEntry): number | undefined => {
     const lines = committed.get(file) ?? [];
-    const confirmed = noteIn(content, 'confirmed');
+    const confirmed = getMetadataField(content, 'confirmed');
     const note = lines.find(({ text }, index) => index >= line && /^\s*\*\*confirmed/i.test(text));
     const times = [writtenAt(date, lines[line - 1]), confirmed === undefined ? [] : writtenAt(confirmed, note)].flat();
     return times.length === 0 ? undefined : Math.max(...times);
   };
   const [first] = own.flatMap((entry) => since(entry) ?? []).sort((a, b) => a - b);
-  const day = first === undefined ? undefined : localDate(new Date(first)).slice(0, 10);
+  const day = first === undefined ? undefined : formatLocalDate(new Date(first)).slice(0, 10);
   const history =
-    day === undefined ? undefined : await ifGit(fileHistory(paths.root, [`--since=${day}T00:00:00`, 'HEAD']));
+    day === undefined ? undefined : await ifGit(readFileHistory(paths.root, [`--since=${day}T00:00:00`, 'HEAD']));
   const folder = findHubFolder(paths, wanted.env);
-  const { changed } = changes ?? (folder && (await ownChanges(folder, wanted.project, now))) ?? { changed: [] };
+  const { changed } = changes ?? (folder && (await findLocalChanges(folder, wanted.project, now))) ?? { changed: [] };
   const unsent = new Set(changed.map(({ id }) => id));
-  return findingsOf(own, { history, since, replacedBy, isUnsent: ({ id }) => unsent.has(id), now });
+  return computeFindings(own, { history, since, replacedBy, isUnsent: ({ id }) => unsent.has(id), now });
 }
 
 /** Own entries as they were before the change: it has neither written nor corrected them. */
@@ -69,14 +85,14 @@ async function olderEntries(
   paths: ProjectPaths,
   ref: string,
   changed: readonly string[],
-  { project, note }: Pick<Wanted, 'project' | 'note'>,
-): Promise<readonly KnownEntry[]> {
-  const found: KnownEntry[] = [];
+  { project, note }: Pick<EntryScope, 'project' | 'note'>,
+): Promise<readonly ProjectEntry[]> {
+  const found: ProjectEntry[] = [];
   for (const type of ENTRY_TYPES) {
-    const own = await ownEntries(paths, type, project, note);
+    const own = await loadLocalEntries(paths, type, project, note);
     const name = path.relative(paths.root, paths.files[type]).split(path.sep).join('/');
     const isChanged = changed.some((file) => `/${file}`.endsWith(`/${name}`));
-    const before = isChanged ? ((await ifGit(ask(paths.root, ['show', `${ref}:./${name}`]))) ?? '') : undefined;
+    const before = isChanged ? ((await ifGit(queryGit(paths.root, ['show', `${ref}:./${name}`]))) ?? '') : undefined;
     const texts = before === undefined ? undefined : parseContext(type, before).entries.map(({ content }) => content);
     found.push(...own.filter(({ content }) => texts?.includes(content) !== false));
   }
@@ -86,48 +102,52 @@ async function olderEntries(
 /** Texts may still tell of it. The entry does, so git always finds something; if it does not, nobody knows. */
 async function isGone(root: string, name: string): Promise<boolean> {
   const words = ['grep', '--untracked', '--no-recurse-submodules', '-IlwF', '-e', name, '--', ':/'];
-  const files = (await ifGit(ask(root, words)))?.match(/.+/g);
-  return files?.every((file) => IS_TEXT.test(file)) === true;
+  const files = (await ifGit(queryGit(root, words)))?.match(/.+/g);
+  return files?.every((file) => TEXT_FILE_PATTERN.test(file)) === true;
 }
 
-const MOST_OTHERS = 3;
+const MAX_FROM_OTHER_PROJECTS = 3;
 /** Programs write them, and they tell of other changes than their own. */
 const GENERATED = ['*.lock', '*-lock.json', '*-lock.yaml', '*go.sum', '*CHANGELOG.md'];
 
 /**
  * Own entries whose code a change removes, and decisions and conventions of other projects about its subject.
- * @param ref what the change is compared with @throws HubError see {@link diffSince}
+ * @param ref what the change is compared with @throws HubError see {@link buildDiffArgs}
  */
-export async function reviewChange(
+export async function reviewDiff(
   paths: ProjectPaths,
   ref: string,
-  wanted: Omit<Wanted, 'types' | 'archived'>,
-): Promise<readonly Finding<KnownEntry>[]> {
-  const diff = await diffSince(paths.root, ref);
-  const { files, lines } = await changesIn(paths.root, diff, GENERATED);
-  const history = await filesGone(paths.root, diff);
+  wanted: Omit<EntryScope, 'types' | 'archived'>,
+): Promise<readonly ReviewFinding<ProjectEntry>[]> {
+  const diff = await buildDiffArgs(paths.root, ref);
+  const { files, lines } = await readDiff(paths.root, diff, GENERATED);
+  const history = await findRemovedFiles(paths.root, diff);
   const changed = new Set(lines.flatMap((line) => line.match(/[A-Za-z_][\w-]*/g) ?? []));
-  const own: Finding<KnownEntry>[] = [];
-  for (const entry of (await olderEntries(paths, diff.at(-1) ?? ref, files, wanted)).filter(isOpen)) {
-    const names = goneOf(entry.content, 0, history).flatMap((file) => (file.to === undefined ? [file.path] : []));
-    for (const name of codeIn(entry.content)) {
+  const own: ReviewFinding<ProjectEntry>[] = [];
+  for (const entry of (await olderEntries(paths, diff.at(-1) ?? ref, files, wanted)).filter(isActiveEntry)) {
+    const names = findMissingFiles(entry.content, 0, history).flatMap((file) =>
+      file.to === undefined ? [file.path] : [],
+    );
+    for (const name of extractCodeNames(entry.content)) {
       if (changed.has(name) && (await isGone(paths.root, name))) names.push(name);
     }
     const lost = names.join(', ');
     if (lost !== '') own.push({ entry, about: lost, why: [`This change removes the code that it names: ${lost}.`] });
   }
   if (files.length === 0) return own;
-  const said = await ask(paths.root, ['log', '--no-merges', '--format=%B', `${ref}..HEAD`, '--']);
-  const left = files.filter((file) => history.has(file) || history.gone(file) === undefined);
-  const subject = subjectOf(left, lines, said, (await filesInGit(paths.root)) ?? []);
+  const said = await queryGit(paths.root, ['log', '--no-merges', '--format=%B', `${ref}..HEAD`, '--']);
+  const left = files.filter((file) => history.has(file) || history.findMissing(file) === undefined);
+  const subject = extractDiffTopic(left, lines, said, (await listGitFiles(paths.root)) ?? []);
   const types = ['decision', 'convention'] as const;
-  let others = NO_OTHERS;
-  const { received } = await known(paths, { ...wanted, types, archived: true, own: false }, (sql, view) => {
-    const candidates = candidatesFor(sql, subject, { limit: 100 }, view);
+  let others = EMPTY_CORPUS_STATS;
+  const { received } = await queryEntries(paths, { ...wanted, types, archived: true, own: false }, (sql, view) => {
+    const candidates = selectSearchCandidates(sql, subject, { limit: 100 }, view);
     ({ others } = candidates);
     return candidates.found;
   });
-  const foreign = received.filter((each) => each.origin !== wanted.project && each.flag === undefined && isOpen(each));
-  const hits = about(subject, foreign, others).slice(0, MOST_OTHERS);
+  const foreign = received.filter(
+    (each) => each.origin !== wanted.project && each.flag === undefined && isActiveEntry(each),
+  );
+  const hits = findRelatedEntries(subject, foreign, others).slice(0, MAX_FROM_OTHER_PROJECTS);
   return [...own, ...hits.map(({ entry, line }) => ({ entry, about: line, why: [line] }))];
 }

@@ -1,17 +1,17 @@
 /** Finds the entries that still contain the title or text of a retracted entry, and tells users how to clean them. */
 import path from 'node:path';
 import { ENTRY_TYPES } from '../../entry/entry';
-import { visibleLine } from '../../entry/untrusted-text';
+import { escapeLine } from '../../entry/untrusted-text';
 import type { Env } from '../../machine/files/platform';
-import { keysOf, quotedKeys } from '../../review/references';
+import { getQuoteKeys, findQuotedKeys } from '../../review/references';
 import type { MarkedEntry } from '../../protocol/responses';
-import { projectName } from '../state/connection-file';
-import { hubFolder } from '../state/hub-folder';
-import { ownEntries } from '../query/load-entries';
+import { readProjectName } from '../state/connection-file';
+import { ensureHubFolder } from '../state/hub-folder';
+import { loadLocalEntries } from '../query/load-entries';
 import { projectPaths } from '../project/project-directory';
 import { readVersions } from '../publish/entry-versions';
 
-export interface Copy {
+export interface QuotingEntry {
   readonly origin: string;
   readonly id: string;
   /** Of a version on the hub. */
@@ -26,18 +26,20 @@ export interface Copy {
  * @param id of any version of the retracted entry
  * @param onHub the copies that the hub reported. An older hub reports none, so those that this machine sent are added.
  */
-export async function findCopies(
+export async function findQuotingEntries(
   projectDir: string,
   id: string,
   env: Env,
   onHub: readonly MarkedEntry[] = [],
-): Promise<readonly Copy[]> {
+): Promise<readonly QuotingEntry[]> {
   const paths = projectPaths(projectDir);
-  const origin = await projectName(paths, env, () => undefined);
-  const versions = await readVersions(hubFolder(paths, env));
-  const keys = new Set([{ id }, ...(versions.get(id) ?? [])].flatMap((version) => keysOf({ ...version, origin })));
-  const isCopy = (content: string): boolean => quotedKeys(content, origin).some((key) => keys.has(key));
-  const local = await Promise.all(ENTRY_TYPES.map((type) => ownEntries(paths, type, origin, () => undefined)));
+  const origin = await readProjectName(paths, env, () => undefined);
+  const versions = await readVersions(ensureHubFolder(paths, env));
+  const keys = new Set(
+    [{ id }, ...(versions.get(id) ?? [])].flatMap((version) => getQuoteKeys({ ...version, origin })),
+  );
+  const isCopy = (content: string): boolean => findQuotedKeys(content, origin).some((key) => keys.has(key));
+  const local = await Promise.all(ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined)));
   const sent = [...new Set(versions.values())]
     .flat()
     .filter(({ entry, sequence }) => entry && isCopy(entry.content) && !onHub.some((on) => on.sequence === sequence));
@@ -54,11 +56,11 @@ export async function findCopies(
 }
 
 /** Lists the copies and the steps that remove them; empty if there are none. */
-export function describeCopies(copies: readonly Copy[]): string {
+export function describeQuotingEntries(copies: readonly QuotingEntry[]): string {
   if (copies.length === 0) return '';
   const lines = copies.map(({ origin, id, sequence, place }) => {
     const where = place ?? (sequence === undefined ? 'in the outbox' : `on the hub as #${sequence}`);
-    return `  ${visibleLine(`${origin}/${id}: ${where}`)}\n`;
+    return `  ${escapeLine(`${origin}/${id}: ${where}`)}\n`;
   });
   const steps =
     'To clean one, go to its project, remove the copied text from the file, then run "ctx retract ID" and "ctx publish --id ID".\n' +

@@ -1,24 +1,24 @@
 /** Connects a project: gets a token for it, tries the token, and then stores the sealed connection. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Subscription } from '../../protocol/read-access';
-import { HubError, onFault } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import type { Env } from '../../machine/files/platform';
 import { replaceConnection } from '../cache/cache-lifecycle';
 import {
-  clientIdOf,
-  otherPeople,
+  getClientId,
+  filterOtherUsers,
   readConnection,
-  tryWritingConnection,
+  checkConnectionWritable,
   writeConnection,
   type Connection,
 } from '../state/connection-file';
-import { hubFolder } from '../state/hub-folder';
-import { type HubSession, inSession, openSession } from '../transport/hub-session';
-import { openJoined } from './join';
+import { ensureHubFolder } from '../state/hub-folder';
+import { type HubSession, withSession, openSession } from '../transport/hub-session';
+import { openJoinedSession } from './join';
 import type { JoinedHub } from '../state/joined-hubs';
 import type { ProjectPaths } from '../project/project-directory';
-import { anotherName, repositoryId } from '../project/git-history';
-import { setLedgerAside } from '../publish/share-ledger';
+import { suggestProjectName, readRepositoryId } from '../project/git-history';
+import { archiveLedger } from '../publish/share-ledger';
 import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/token';
 
 interface Wanted {
@@ -42,7 +42,7 @@ export interface Registration extends Wanted {
   readonly peers?: readonly string[];
 }
 
-export interface Registered {
+export interface RegistrationResult {
   readonly connection: Connection;
   readonly clientId: string;
   /** Whether this replaced a registration that is not from this project folder, and whose token no longer works. */
@@ -71,8 +71,8 @@ const FIRST_PAUSE_MS = 200;
 async function clusterSeenBy({ address, token, trust }: Issued, signal: AbortSignal | undefined) {
   for (let tries = 1; ; tries++) {
     const opening = openSession({ address, token, trust, signal });
-    const cluster = await inSession(opening, (session) => Promise.resolve(session.hello.cluster)).catch(
-      onFault((error) => {
+    const cluster = await withSession(opening, (session) => Promise.resolve(session.hello.cluster)).catch(
+      onHubError((error) => {
         if (tries === TRIES) throw error;
       }, 'unauthenticated'),
     );
@@ -82,8 +82,8 @@ async function clusterSeenBy({ address, token, trust }: Issued, signal: AbortSig
 }
 
 /** @returns `undefined` also for a connection that cannot be read, because it will be replaced */
-export const connectionBefore = (paths: ProjectPaths, env: Env): Promise<Connection | undefined> =>
-  readConnection(paths, env).catch(onFault(() => undefined, 'config'));
+export const readPreviousConnection = (paths: ProjectPaths, env: Env): Promise<Connection | undefined> =>
+  readConnection(paths, env).catch(onHubError(() => undefined, 'config'));
 
 /** Keeps the subscription, except for the given changes. Sets the ledger aside if the hub or the name is another one. */
 async function connect(
@@ -91,18 +91,18 @@ async function connect(
   env: Env,
   { project, subscription, signal }: Wanted,
   issue: (before: Connection | undefined, repository: string | undefined) => Promise<Issued>,
-): Promise<Registered> {
-  const before = await connectionBefore(paths, env);
+): Promise<RegistrationResult> {
+  const before = await readPreviousConnection(paths, env);
   // The hub revokes this folder's token when it issues the next one, and keeps a client for each token that it issued.
   // So make sure first that a token can be stored here.
-  if (before === undefined) await tryWritingConnection(paths, env);
+  if (before === undefined) await checkConnectionWritable(paths, env);
   else await writeConnection(paths, env, before);
-  const issued = await issue(before, await repositoryId(paths.root));
+  const issued = await issue(before, await readRepositoryId(paths.root));
   const { token, hub, client, address, peers, trust, wasKnown, others, strangers: by = [] } = issued;
   const wasOurs = before?.hub_id === hub && before.project === project && before.client === client;
   const cluster = await clusterSeenBy(issued, signal);
   const isOther = before !== undefined && (before.hub_id !== hub || before.project !== project);
-  if (isOther) setLedgerAside(hubFolder(paths, env), before);
+  if (isOther) archiveLedger(ensureHubFolder(paths, env), before);
   const connection: Connection = {
     hub_addr: address,
     token,
@@ -119,18 +119,22 @@ async function connect(
     ...(others === undefined ? {} : { sharing: others }),
   };
   await replaceConnection(paths, env, before, connection);
-  const taken = by.length === 0 ? undefined : { by, free: await anotherName(paths.root, project) };
+  const taken = by.length === 0 ? undefined : { by, free: await suggestProjectName(paths.root, project) };
   const replaced = wasKnown && !wasOurs;
-  const people = otherPeople(others ?? [], connection);
+  const people = filterOtherUsers(others ?? [], connection);
   return { connection, clientId: issued.client_id, replaced, others: people, taken };
 }
 
 /** With the admin token. */
-export function register(paths: ProjectPaths, env: Env, registration: Registration): Promise<Registered> {
+export function registerWithAdminToken(
+  paths: ProjectPaths,
+  env: Env,
+  registration: Registration,
+): Promise<RegistrationResult> {
   const { address, adminToken, adminTokenFile, project, client, otherClient, signal, peers = [] } = registration;
   const { trust = CERTIFICATE_AUTHORITY } = splitTrust(adminToken);
   return connect(paths, env, registration, (before, repository) =>
-    inSession(openSession({ address, token: adminToken, trust, signal }), async (session) => {
+    withSession(openSession({ address, token: adminToken, trust, signal }), async (session) => {
       if (session.hello.identity.kind !== 'admin') {
         const what = "That is a project's token, not the hub's admin token";
         throw new HubError('forbidden', `${what}. Ask the hub's operator for that one.`);
@@ -149,13 +153,18 @@ export function register(paths: ProjectPaths, env: Env, registration: Registrati
 }
 
 /** From a machine that has joined the hub. */
-export function registerJoined(paths: ProjectPaths, env: Env, hub: JoinedHub, wanted: Wanted): Promise<Registered> {
+export function registerWithJoinedHub(
+  paths: ProjectPaths,
+  env: Env,
+  hub: JoinedHub,
+  wanted: Wanted,
+): Promise<RegistrationResult> {
   const { project, signal } = wanted;
   const { client, trust, addresses: peers } = hub;
   return connect(paths, env, wanted, (before, repository) =>
-    inSession(openJoined(hub, { env, signal }), async (session) => {
+    withSession(openJoinedSession(hub, { env, signal }), async (session) => {
       const isSame = before?.hub_id === hub.hub_id && before.project === project;
-      const known = isSame ? { client_id: clientIdOf(before) } : {};
+      const known = isSame ? { client_id: getClientId(before) } : {};
       const issued = await session.register(project, { ...known, repository });
       return { ...issued, client, address: session.address, peers, trust, wasKnown: false };
     }),

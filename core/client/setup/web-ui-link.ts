@@ -4,20 +4,20 @@ import net from 'node:net';
 import { pipeline } from 'node:stream';
 import { type HubAddress, parseHubAddress } from '../../protocol/hub-address';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { PAGE_HOST } from '../../protocol/web-api';
+import { WEB_UI_HOST } from '../../protocol/web-api';
 import { CERTIFICATE_AUTHORITY, type Trust } from '../../protocol/token';
 import type { Env } from '../../machine/files/platform';
 import { requireConnection } from '../state/connection-file';
 import { dialHub } from '../transport/connect';
-import { inSession } from '../transport/hub-session';
-import { openFor } from '../transport/address-failover';
+import { withSession } from '../transport/hub-session';
+import { openProjectSession } from '../transport/address-failover';
 import type { ProjectPaths } from '../project/project-directory';
 
 /** A hub can also listen on another address of this machine, such as 127.0.0.2. */
 const PAGE_HOST_LEADS_TO: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
 /** The code follows `#`, so the browser does not send it to a server; only the page does. */
-export const signInLink = ({ address, code }: Readonly<Record<'address' | 'code', string>>): string =>
+export const buildSignInLink = ({ address, code }: Readonly<Record<'address' | 'code', string>>): string =>
   `${address}/join#${code}`;
 
 /** Forwards each connection to the hub unchanged. Browsers need a code or a cookie, as they do at the hub. */
@@ -38,13 +38,13 @@ async function relay(address: HubAddress, trust: Trust) {
 }
 
 /** @returns the page's address, a code that signs a browser in once within a minute, and what ends the relay, if any */
-export async function pageLink(paths: ProjectPaths, env: Env, signal?: AbortSignal) {
+export async function createWebUiLink(paths: ProjectPaths, env: Env, signal?: AbortSignal) {
   const connection = await requireConnection(paths, env);
-  const opening = openFor({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
-  const code = await inSession(opening, (session) => session.pageCode());
+  const opening = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
+  const code = await withSession(opening, (session) => session.pageCode());
   const { host, port, text } = parseHubAddress((await opening).address);
-  if (PAGE_HOST_LEADS_TO.includes(host)) return { address: `http://${PAGE_HOST}:${port}`, code, close: undefined };
+  if (PAGE_HOST_LEADS_TO.includes(host)) return { address: `http://${WEB_UI_HOST}:${port}`, code, close: undefined };
   if (connection.trust === CERTIFICATE_AUTHORITY) return { address: `https://${text}`, code, close: undefined };
   const relayed = await relay({ host, port, text }, connection.trust);
-  return { address: `http://${PAGE_HOST}:${relayed.port}`, code, close: relayed.close };
+  return { address: `http://${WEB_UI_HOST}:${relayed.port}`, code, close: relayed.close };
 }

@@ -2,11 +2,11 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { readValues } from '../../machine/files/append-file';
-import { namesIn } from '../../machine/files/regular-file';
+import { listDirectory } from '../../machine/files/regular-file';
 import { ctxHome, type Env } from '../../machine/files/platform';
-import { type Connection, connectionIn } from './connection-file';
-import { CONNECTION_FILE, folderAt, type HubFolder } from './hub-folder';
-import { readUserKey, SealedFile } from './signed-file';
+import { type Connection, readFolderConnection } from './connection-file';
+import { CONNECTION_FILE, buildHubFolder, type HubFolder } from './hub-folder';
+import { readUserKey, SignedFile } from './signed-file';
 import { projectPaths } from '../project/project-directory';
 
 export interface ConnectedProject {
@@ -16,17 +16,17 @@ export interface ConnectedProject {
   readonly folder: HubFolder | undefined;
 }
 
-export const backupDirs = (env: Env): readonly string[] =>
-  namesIn(ctxHome(env, 'projects')).map((name) => ctxHome(env, 'projects', name));
+export const listBackupDirs = (env: Env): readonly string[] =>
+  listDirectory(ctxHome(env, 'projects')).map((name) => ctxHome(env, 'projects', name));
 
 async function readProject(env: Env, key: Uint8Array, backupDir: string): Promise<ConnectedProject | undefined> {
   const file = path.join(backupDir, CONNECTION_FILE);
   const [stored] = await readValues(file);
   const { place } = (stored ?? {}) as { readonly place?: unknown };
   if (typeof place !== 'string') return undefined;
-  const folder = folderAt(projectPaths(place), env, key, place);
+  const folder = buildHubFolder(projectPaths(place), env, key, place);
   // The signature covers the path, so a valid connection also proves that `place` is this user's project.
-  const connection = await connectionIn({ ...folder, connection: new SealedFile(file, folder.seal) });
+  const connection = await readFolderConnection({ ...folder, connection: new SignedFile(file, folder.seal) });
   const isPresent = folder.keptDir === backupDir && fs.existsSync(folder.project.contextDir);
   return connection && { connection, backupDir, folder: isPresent ? folder : undefined };
 }
@@ -36,7 +36,7 @@ export async function listConnectedProjects(env: Env): Promise<readonly Connecte
   const key = readUserKey(env);
   if (key === undefined) return [];
   const projects: ConnectedProject[] = [];
-  for (const dir of backupDirs(env)) {
+  for (const dir of listBackupDirs(env)) {
     const project = await readProject(env, key, dir).catch(() => undefined);
     if (project !== undefined) projects.push(project);
   }

@@ -3,29 +3,34 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { ClientAccess, Subscription } from '../../protocol/read-access';
-import { isClientName, projectNameFrom } from '../../entry/entry';
-import { HubError, onFault } from '../../base/errors';
-import { personIn, repositoryClient } from '../../protocol/roles';
+import { isClientName, toProjectName } from '../../entry/entry';
+import { HubError, onHubError } from '../../base/errors';
+import { getPersonName, repositoryClientName } from '../../protocol/roles';
 import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../protocol/token';
 import { readValues } from '../../machine/files/append-file';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { errnoOf, fileError } from '../../machine/files/file-errors';
+import { getErrno, toFileError } from '../../machine/files/file-errors';
 import { sha256Hex } from '../../machine/files/sha256';
 import {
   CONNECTION_FILE,
   findHubFolder,
-  folderAt,
+  buildHubFolder,
   type HubFolder,
-  hubFolder,
-  keepFiles,
-  keptName,
-  makeHubFolder,
-  otherFolders,
+  ensureHubFolder,
+  backUpFolderFiles,
+  getBackupPath,
+  createHubFolder,
+  listOtherFolders,
 } from './hub-folder';
-import { joinedHubs } from './joined-hubs';
+import { readJoinedHubs } from './joined-hubs';
 import { defaultClientName } from '../project/client-name';
-import { defaultProjectName, mainRootOf, type ProjectPaths, projectPaths } from '../project/project-directory';
+import {
+  defaultProjectName,
+  findMainWorktreeRoot,
+  type ProjectPaths,
+  projectPaths,
+} from '../project/project-directory';
 import { readUserKey } from './signed-file';
 
 const TRIAL_BYTES = 4096;
@@ -51,9 +56,9 @@ interface Stored {
 }
 
 /** Public part of the token. The hub's operator uses it to name this client. */
-export const clientIdOf = ({ token }: Pick<Connection, 'token'>): string => parseToken(token)?.id ?? '<id>';
+export const getClientId = ({ token }: Pick<Connection, 'token'>): string => parseToken(token)?.id ?? '<id>';
 
-export async function connectionIn({ connection, seal }: HubFolder): Promise<Connection | undefined> {
+export async function readFolderConnection({ connection, seal }: HubFolder): Promise<Connection | undefined> {
   const { values, foreign } = await connection.read();
   const [stored] = values as readonly Stored[];
   if (stored !== undefined) return { ...stored.connection, token: seal.decrypt(stored.connection.token) };
@@ -67,13 +72,13 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
   const folder = findHubFolder(paths, env);
   if (folder === undefined) return undefined;
   const { connection: sealed } = folder;
-  const isGone = !fs.existsSync(sealed.file) && fs.existsSync(keptName(folder, sealed));
-  if (isGone && fs.existsSync(paths.contextDir)) await makeHubFolder(folder);
-  const connection = await connectionIn(folder);
+  const isGone = !fs.existsSync(sealed.file) && fs.existsSync(getBackupPath(folder, sealed));
+  if (isGone && fs.existsSync(paths.contextDir)) await createHubFolder(folder);
+  const connection = await readFolderConnection(folder);
   if (connection === undefined) return undefined;
   // After "ctx join <address>", all projects of this machine find the hub at its new address. Only its key proves that
   // it is the same hub, because anybody can copy the id, or get a certificate for another name.
-  const hubs = connection.trust === CERTIFICATE_AUTHORITY ? [] : await joinedHubs(env);
+  const hubs = connection.trust === CERTIFICATE_AUTHORITY ? [] : await readJoinedHubs(env);
   const joined = hubs.find(({ trust }) => trust === connection.trust);
   if (joined === undefined) return connection;
   const peers = new Set([...(connection.peers ?? []), ...joined.addresses]);
@@ -85,55 +90,55 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
 const machineOf = (client: string): string => /^[^@]*@[^.]*/.exec(client)?.[0] ?? client;
 
 /** Of those who share as a project: all but this person and the CI jobs of its repository. */
-export function otherPeople(
+export function filterOtherUsers(
   names: readonly string[],
   { client, project }: Pick<Connection, 'client' | 'project'>,
 ): readonly string[] {
-  const own = [personIn(client), repositoryClient(project)];
+  const own = [getPersonName(client), repositoryClientName(project)];
   return names.filter((name) => !own.includes(name) && machineOf(name) !== machineOf(client));
 }
 
 /** The client name of one of several folders of a person on this machine that share as the same project. */
-export function clientOfFolder(client: string, { root }: ProjectPaths): string {
+export function buildFolderClientName(client: string, { root }: ProjectPaths): string {
   const name = `${client}.${sha256Hex(path.resolve(root)).slice(0, 6)}`;
   return isClientName(name) ? name : client;
 }
 
 /** For the first time. A worktree has the name of its main folder, but its own client, so that both tokens hold. */
-export async function defaultNames(paths: ProjectPaths, env: Env): Promise<{ project: string; client: string }> {
-  const [main, client] = [mainRootOf(paths.root), defaultClientName(env)];
+export async function getDefaultNames(paths: ProjectPaths, env: Env): Promise<{ project: string; client: string }> {
+  const [main, client] = [findMainWorktreeRoot(paths.root), defaultClientName(env)];
   if (main === paths.root) return { project: defaultProjectName(paths.root), client };
   const connection = await readConnection(projectPaths(main), env).catch(() => undefined);
-  const own = `${client}.${projectNameFrom(path.basename(paths.root))}`;
+  const own = `${client}.${toProjectName(path.basename(paths.root))}`;
   return { project: connection?.project ?? defaultProjectName(main), client: isClientName(own) ? own : client };
 }
 
 /** The registered name, or the folder's name if the connection cannot be read. @param note gets the reason */
-export async function projectName(paths: ProjectPaths, env: Env, note: (message: string) => void): Promise<string> {
-  const connection = await readConnection(paths, env).catch(onFault(({ message }) => note(message)));
+export async function readProjectName(paths: ProjectPaths, env: Env, note: (message: string) => void): Promise<string> {
+  const connection = await readConnection(paths, env).catch(onHubError(({ message }) => note(message)));
   return connection?.project ?? defaultProjectName(paths.root);
 }
 
 /** This user's hub folder from before the project was moved or copied. */
-export async function earlierFolder(paths: ProjectPaths, env: Env): Promise<HubFolder | undefined> {
+export async function findPreviousFolder(paths: ProjectPaths, env: Env): Promise<HubFolder | undefined> {
   const [key, here] = [readUserKey(env), findHubFolder(paths, env)];
   if (key === undefined || here === undefined) return undefined;
-  for (const name of otherFolders(paths, here)) {
+  for (const name of listOtherFolders(paths, here)) {
     const [stored] = await readValues(path.join(paths.hubDir, name, CONNECTION_FILE)).catch(() => []);
     const { place } = (stored ?? {}) as Partial<Record<keyof Stored, unknown>>;
     if (typeof place !== 'string') continue;
-    const folder = folderAt(paths, env, key, place);
+    const folder = buildHubFolder(paths, env, key, place);
     // The seal proves the place, because only this user can have made it.
-    if (path.basename(folder.dir) === name && (await connectionIn(folder)) !== undefined) return folder;
+    if (path.basename(folder.dir) === name && (await readFolderConnection(folder)) !== undefined) return folder;
   }
   return undefined;
 }
 
-export async function notConnected(paths: ProjectPaths, env: Env): Promise<HubError> {
-  const earlier = await earlierFolder(paths, env);
+export async function createNotConnectedError(paths: ProjectPaths, env: Env): Promise<HubError> {
+  const earlier = await findPreviousFolder(paths, env);
   const here = findHubFolder(paths, env);
   if (earlier === undefined) {
-    const isNew = otherFolders(paths, here).length === 0;
+    const isNew = listOtherFolders(paths, here).length === 0;
     const next = isNew
       ? 'Connect it'
       : 'Another user may be connected here, or your earlier key is lost. Register again';
@@ -147,37 +152,37 @@ export async function notConnected(paths: ProjectPaths, env: Env): Promise<HubEr
 /** @throws HubError `config` when the project is not connected, or the file cannot be used */
 export async function requireConnection(paths: ProjectPaths, env: Env): Promise<Connection> {
   const connection = await readConnection(paths, env);
-  if (connection === undefined) throw await notConnected(paths, env);
+  if (connection === undefined) throw await createNotConnectedError(paths, env);
   return connection;
 }
 
 export async function writeConnection(paths: ProjectPaths, env: Env, connection: Connection): Promise<void> {
-  const folder = hubFolder(paths, env);
+  const folder = ensureHubFolder(paths, env);
   const { place, seal } = folder;
-  await makeHubFolder(folder);
+  await createHubFolder(folder);
   const stored: Stored = { place, connection: { ...connection, token: seal.encrypt(connection.token) } };
   // No lock: the last writer wins.
   await folder.connection.replace([stored], false);
-  keepFiles(folder);
+  backUpFolderFiles(folder);
 }
 
 /** Changes the connection, unless another process has replaced it. @returns the changed one */
-export async function amendConnection(
+export async function updateConnection(
   paths: ProjectPaths,
   env: Env,
   known: Connection,
   change: Partial<Connection>,
 ): Promise<Connection> {
   // Another process may have changed the subscription in the meantime.
-  const stored = await connectionIn(hubFolder(paths, env));
+  const stored = await readFolderConnection(ensureHubFolder(paths, env));
   if (stored?.token === known.token) await writeConnection(paths, env, { ...stored, ...change });
   return { ...known, ...change };
 }
 
 /** Fails if {@link writeConnection} would fail, but leaves an existing connection unchanged. */
-export async function tryWritingConnection(paths: ProjectPaths, env: Env): Promise<void> {
-  const folder = hubFolder(paths, env);
-  await makeHubFolder(folder);
+export async function checkConnectionWritable(paths: ProjectPaths, env: Env): Promise<void> {
+  const folder = ensureHubFolder(paths, env);
+  await createHubFolder(folder);
   const trial = `${folder.connection.file}.trial`;
   await writeFileAtomic(trial, Buffer.alloc(TRIAL_BYTES), { mode: PRIVATE_FILE_MODE });
   await fsp.rm(trial, { force: true });
@@ -188,11 +193,11 @@ export async function deleteConnection(paths: ProjectPaths, env: Env): Promise<b
   if (folder === undefined) return false;
   const { file } = folder.connection;
   try {
-    await fsp.rm(keptName(folder, folder.connection), { force: true });
+    await fsp.rm(getBackupPath(folder, folder.connection), { force: true });
     await fsp.unlink(file);
     return true;
   } catch (error) {
-    if (errnoOf(error) === 'ENOENT') return false;
-    throw fileError(error, 'delete', file);
+    if (getErrno(error) === 'ENOENT') return false;
+    throw toFileError(error, 'delete', file);
   }
 }

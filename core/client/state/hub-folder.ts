@@ -5,29 +5,29 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { ctxHome, type Env, inside, PRIVATE_DIR_MODE } from '../../machine/files/platform';
-import { onFile } from '../../machine/files/file-errors';
-import { makeIgnoredDir } from '../project/git';
+import { ctxHome, type Env, joinNormalized, PRIVATE_DIR_MODE } from '../../machine/files/platform';
+import { withFileErrors } from '../../machine/files/file-errors';
+import { createIgnoredDir } from '../project/git';
 import type { ProjectPaths } from '../project/project-directory';
-import { readOrMakeUserKey, readUserKey, Seal, SealedFile } from './signed-file';
+import { ensureUserKey, readUserKey, Signer, SignedFile } from './signed-file';
 
 export const CONNECTION_FILE = 'connection.jsonl';
 export const OUTBOX_FILE = 'outbox.jsonl';
 
-export type HubFolder = Readonly<ReturnType<typeof folderAt>>;
+export type HubFolder = Readonly<ReturnType<typeof buildHubFolder>>;
 
-const placeOf = ({ root }: ProjectPaths): string => onFile('read', root, () => fs.realpathSync.native(root));
+const placeOf = ({ root }: ProjectPaths): string => withFileErrors('read', root, () => fs.realpathSync.native(root));
 
 /** One answer needs the folder of its project ten times. */
-const seals = new Map<string, Seal>();
+const seals = new Map<string, Signer>();
 
 /** @param place real path of the project's folder, to which the seals are bound */
-export function folderAt(project: ProjectPaths, env: Env, key: Uint8Array, place: string) {
+export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array, place: string) {
   const whose = `${key.join()} ${place}`;
-  const seal = seals.get(whose) ?? new Seal(key, place);
+  const seal = seals.get(whose) ?? new Signer(key, place);
   seals.set(whose, seal);
-  const dir = inside(project.hubDir, seal.id);
-  const sealed = (name: string): SealedFile => new SealedFile(inside(dir, name), seal);
+  const dir = joinNormalized(project.hubDir, seal.id);
+  const sealed = (name: string): SignedFile => new SignedFile(joinNormalized(dir, name), seal);
   // Another project may take this place later, but not as the same folder.
   const { ino = 0n, birthtimeMs = 0n } = fs.statSync(project.root, { bigint: true, throwIfNoEntry: false }) ?? {};
   return {
@@ -46,19 +46,19 @@ export function folderAt(project: ProjectPaths, env: Env, key: Uint8Array, place
     seen: sealed('seen.jsonl'),
     /** Where older versions recorded what the project had received. */
     mirrorState: sealed('mirror.jsonl'),
-    mirrorLock: inside(dir, '.mirror.lock'),
-    asideDir: inside(dir, 'set-aside'),
+    mirrorLock: joinNormalized(dir, '.mirror.lock'),
+    asideDir: joinNormalized(dir, 'set-aside'),
     /** Held briefly, while the outbox, the rejected list or the ledger changes. */
-    outboxLock: inside(dir, '.outbox.lock'),
+    outboxLock: joinNormalized(dir, '.outbox.lock'),
     /** Held while a batch of the outbox is being sent to the hub. */
-    drainLock: inside(dir, '.drain.lock'),
+    drainLock: joinNormalized(dir, '.drain.lock'),
     /** In the user folder, with a second name for the first four files. Git deletes ignored files. */
     keptDir: ctxHome(env, 'projects', `${seal.id}-${ino.toString(36)}-${birthtimeMs.toString(36)}`),
   };
 }
 
 /** Folders of other users, and those of this user at other places. */
-export function otherFolders({ hubDir }: ProjectPaths, own: HubFolder | undefined): readonly string[] {
+export function listOtherFolders({ hubDir }: ProjectPaths, own: HubFolder | undefined): readonly string[] {
   const names = fs.existsSync(hubDir) ? fs.readdirSync(hubDir) : [];
   return names.filter((name) => /^[0-9a-f]{16}$/.test(name) && path.join(hubDir, name) !== own?.dir);
 }
@@ -66,14 +66,14 @@ export function otherFolders({ hubDir }: ProjectPaths, own: HubFolder | undefine
 /** For reading. @returns `undefined` when this user has no key, and so no data here */
 export function findHubFolder(project: ProjectPaths, env: Env): HubFolder | undefined {
   const key = readUserKey(env);
-  return key === undefined ? undefined : folderAt(project, env, key, placeOf(project));
+  return key === undefined ? undefined : buildHubFolder(project, env, key, placeOf(project));
 }
 
 /** For writing. Creates the key if it is missing, but not the folder. */
-export const hubFolder = (project: ProjectPaths, env: Env): HubFolder =>
-  folderAt(project, env, readOrMakeUserKey(env), placeOf(project));
+export const ensureHubFolder = (project: ProjectPaths, env: Env): HubFolder =>
+  buildHubFolder(project, env, ensureUserKey(env), placeOf(project));
 
-export const keptName = ({ keptDir }: HubFolder, { file }: SealedFile): string =>
+export const getBackupPath = ({ keptDir }: HubFolder, { file }: SignedFile): string =>
   path.join(keptDir, path.basename(file));
 
 const keptFiles = ({ connection, outbox, rejected, ledger }: HubFolder) => [connection, outbox, rejected, ledger];
@@ -88,20 +88,20 @@ function link(from: string, to: string): void {
 }
 
 /** Must be called before anything is written there. Files that git or somebody has deleted are there again. */
-export async function makeHubFolder(folder: HubFolder): Promise<void> {
-  await makeIgnoredDir(folder.project, folder.dir);
+export async function createHubFolder(folder: HubFolder): Promise<void> {
+  await createIgnoredDir(folder.project, folder.dir);
   for (const each of keptFiles(folder)) {
-    const kept = keptName(folder, each);
+    const kept = getBackupPath(folder, each);
     if (fs.existsSync(kept) && !fs.existsSync(each.file)) link(kept, each.file);
   }
 }
 
 /** Called after each change that is not an append. */
-export function keepFiles(folder: HubFolder): void {
+export function backUpFolderFiles(folder: HubFolder): void {
   try {
     fs.mkdirSync(folder.keptDir, { recursive: true, mode: PRIVATE_DIR_MODE });
     for (const each of keptFiles(folder)) {
-      const kept = keptName(folder, each);
+      const kept = getBackupPath(folder, each);
       const [now, before] = [each.file, kept].map((name) => fs.lstatSync(name, { throwIfNoEntry: false }));
       if (now?.isFile() !== true || now.ino === before?.ino) continue;
       const isCopied = now.size === before?.size && before.mtimeMs >= now.mtimeMs;

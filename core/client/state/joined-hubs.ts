@@ -6,8 +6,8 @@ import { isTrust } from '../../protocol/token';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { withLock } from '../../machine/files/file-lock';
-import { readPlainFile } from '../../machine/files/regular-file';
-import { readOrMakeUserKey, Seal } from './signed-file';
+import { readRegularFile } from '../../machine/files/regular-file';
+import { ensureUserKey, Signer } from './signed-file';
 
 const knownHubSchema = z.object({
   invitation: z.string(),
@@ -28,11 +28,11 @@ export type JoinedHub = KnownHub & { readonly hub_id: string; readonly client: s
 
 export const joinedHubsPath = (env: Env): string => ctxHome(env, 'hubs.json');
 
-const sealOf = (env: Env): Seal => new Seal(readOrMakeUserKey(env), 'joined hubs');
+const sealOf = (env: Env): Signer => new Signer(ensureUserKey(env), 'joined hubs');
 
 async function readKnownHubs(env: Env): Promise<readonly KnownHub[]> {
   const file = joinedHubsPath(env);
-  const text = (await readPlainFile(file))?.bytes.toString('utf8');
+  const text = (await readRegularFile(file))?.bytes.toString('utf8');
   if (text === undefined) return [];
   try {
     const { hubs } = fileSchema.parse(JSON.parse(text));
@@ -46,7 +46,7 @@ async function readKnownHubs(env: Env): Promise<readonly KnownHub[]> {
 }
 
 /** An editor and a terminal may join at the same time, and the invitation of a lost token cannot be used again. */
-export async function changeKnownHubs(
+export async function updateKnownHubs(
   env: Env,
   change: (known: readonly KnownHub[]) => readonly KnownHub[],
 ): Promise<void> {
@@ -61,12 +61,12 @@ export async function changeKnownHubs(
 
 const isJoined = (hub: KnownHub): hub is JoinedHub => hub.hub_id !== undefined && hub.client !== undefined;
 
-export const joinedHubs = async (env: Env): Promise<readonly JoinedHub[]> =>
+export const readJoinedHubs = async (env: Env): Promise<readonly JoinedHub[]> =>
   (await readKnownHubs(env)).filter(isJoined);
 
 /** The hub at that address, the one that the project usually uses, or the only one. @throws HubError `usage` */
 export async function findJoinedHub(env: Env, address?: string, usual = ''): Promise<JoinedHub | undefined> {
-  const hubs = await joinedHubs(env);
+  const hubs = await readJoinedHubs(env);
   const wanted = address === undefined ? undefined : parseHubAddress(address).text;
   const found = wanted === undefined ? hubs : hubs.filter(({ addresses }) => addresses.includes(wanted));
   const same = found.find(({ addresses }) => addresses.includes(usual));

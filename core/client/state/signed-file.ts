@@ -2,47 +2,47 @@
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { appendLines, linesIn } from '../../machine/files/append-file';
+import { appendLines, splitCompleteLines } from '../../machine/files/append-file';
 import { createOnce, writeFileAtomic } from '../../machine/files/atomic-file';
-import { onFile } from '../../machine/files/file-errors';
-import { parsedOnce, readPlainFile } from '../../machine/files/regular-file';
+import { withFileErrors } from '../../machine/files/file-errors';
+import { createParseCache, readRegularFile } from '../../machine/files/regular-file';
 import {
   ctxHome,
   type Env,
   isWindows,
   PRIVATE_DIR_MODE,
   PRIVATE_FILE_MODE,
-  syncDirectoryNow,
+  syncDirectorySync,
 } from '../../machine/files/platform';
 
-export interface SealedLines {
+export interface SignedLines {
   readonly values: readonly object[];
   /** Lines without a seal that is valid here. They came with a repository, or from another user of the folder. */
   readonly foreign: readonly string[];
 }
 
-const opened = parsedOnce<SealedLines>();
+const opened = createParseCache<SignedLines>();
 
-export class SealedFile {
+export class SignedFile {
   private readonly name: string;
 
   constructor(
     readonly file: string,
-    private readonly seal: Seal,
+    private readonly seal: Signer,
   ) {
     this.name = path.basename(file);
   }
 
-  async read(): Promise<SealedLines> {
-    const { bytes = Buffer.alloc(0) } = (await readPlainFile(this.file)) ?? {};
+  async read(): Promise<SignedLines> {
+    const { bytes = Buffer.alloc(0) } = (await readRegularFile(this.file)) ?? {};
     return opened(`${this.seal.id} ${this.file}`, bytes, () => this.open(bytes));
   }
 
-  private open(bytes: Buffer): SealedLines {
+  private open(bytes: Buffer): SignedLines {
     const values: object[] = [];
     const foreign: string[] = [];
-    for (const line of linesIn(bytes)) {
-      const value = this.seal.open(this.name, line);
+    for (const line of splitCompleteLines(bytes)) {
+      const value = this.seal.verify(this.name, line);
       if (value === undefined) foreign.push(line);
       else values.push(value);
     }
@@ -60,7 +60,7 @@ export class SealedFile {
   }
 
   private lines(values: readonly object[]): string[] {
-    return values.map((value) => this.seal.close(this.name, value));
+    return values.map((value) => this.seal.sign(this.name, value));
   }
 }
 
@@ -79,7 +79,7 @@ const MEMBERS_AT = BEGIN.length + Math.ceil((SEAL_BYTES * 4) / 3) + '",'.length;
  * "Signatures"). It is valid for one user, one place of the project's folder and one file. A line that was copied from
  * elsewhere is as invalid as a forged one.
  */
-export class Seal {
+export class Signer {
   private readonly key: Buffer;
   /** Name of this user's own folder below `.context/hub`. It reveals nothing about the key. */
   readonly id: string;
@@ -89,13 +89,13 @@ export class Seal {
     this.id = this.mac('folder').subarray(0, ID_BYTES).toString('hex');
   }
 
-  close(file: string, value: object): string {
+  sign(file: string, value: object): string {
     const members = JSON.stringify(value).slice(1);
     return `${BEGIN}${this.of(file, members)}",${members}`;
   }
 
   /** @returns the sealed value; `undefined` when this user did not write the line into that file here */
-  open(file: string, line: string): object | undefined {
+  verify(file: string, line: string): object | undefined {
     const members = line.slice(MEMBERS_AT);
     if (line.slice(0, MEMBERS_AT) !== `${BEGIN}${this.of(file, members)}",`) return undefined;
     return JSON.parse(`{${members}`) as object;
@@ -130,29 +130,31 @@ export class Seal {
 /** This user's key, `~/.ctx/.ctx.key`. It seals what ctx stores in projects, and is never stored in one. */
 export const KEY_BYTES = 32;
 
-export const keyFile = (env: Env): string => ctxHome(env, '.ctx.key');
+export const userKeyPath = (env: Env): string => ctxHome(env, '.ctx.key');
 
 const isDamaged = (file: string): boolean =>
   (fs.statSync(file, { throwIfNoEntry: false })?.size ?? KEY_BYTES) !== KEY_BYTES;
 
 /** @returns `undefined` when the key is missing or damaged; in both cases it has sealed nothing here */
 export function readUserKey(env: Env): Buffer | undefined {
-  const file = keyFile(env);
-  return onFile('read', file, () => (isDamaged(file) || !fs.existsSync(file) ? undefined : fs.readFileSync(file)));
+  const file = userKeyPath(env);
+  return withFileErrors('read', file, () =>
+    isDamaged(file) || !fs.existsSync(file) ? undefined : fs.readFileSync(file),
+  );
 }
 
 /** For callers that are about to seal something. A damaged key is kept under another name. */
-export function readOrMakeUserKey(env: Env): Buffer {
+export function ensureUserKey(env: Env): Buffer {
   const existing = readUserKey(env);
   if (existing !== undefined) return existing;
-  const file = keyFile(env);
-  return onFile('write', file, () => {
+  const file = userKeyPath(env);
+  return withFileErrors('write', file, () => {
     const folder = path.dirname(file);
     fs.mkdirSync(folder, { recursive: true, mode: PRIVATE_DIR_MODE });
     if (!isWindows) fs.chmodSync(folder, PRIVATE_DIR_MODE);
     if (isDamaged(file)) fs.renameSync(file, `${file}.damaged`);
     // Of two processes at the same time, the second one uses the first one's key.
-    if (createOnce(file, randomBytes(KEY_BYTES), true)) syncDirectoryNow(folder);
+    if (createOnce(file, randomBytes(KEY_BYTES), true)) syncDirectorySync(folder);
     return fs.readFileSync(file);
   });
 }

@@ -1,23 +1,23 @@
 /** Opens a session with the first of a hub's addresses that answers, with one deadline for all. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError, onFault } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import { parseHubAddress } from '../../protocol/hub-address';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
-import { amendConnection, type Connection } from '../state/connection-file';
+import { updateConnection, type Connection } from '../state/connection-file';
 import { type HubSession, openSession } from './hub-session';
 import type { ProjectPaths } from '../project/project-directory';
 
-export const addressesOf = ({ hub_addr, peers = [] }: Pick<Connection, 'hub_addr' | 'peers'>) => [
+export const listAddresses = ({ hub_addr, peers = [] }: Pick<Connection, 'hub_addr' | 'peers'>) => [
   ...new Set([hub_addr, ...peers]),
 ];
 
-export const usableAddresses = (named: readonly string[]): readonly string[] =>
+export const filterUsableAddresses = (named: readonly string[]): readonly string[] =>
   named.flatMap((text) => {
     try {
       return [parseHubAddress(text).text];
     } catch (error) {
-      return onFault(() => [])(error);
+      return onHubError(() => [])(error);
     }
   });
 
@@ -25,7 +25,7 @@ export const usableAddresses = (named: readonly string[]): readonly string[] =>
 const ALL_TRIED_MS = 1_000;
 
 /** Tries the next address when one fails or has been silent for a while. The silent one may still answer first. */
-export async function openAny(
+export async function openFirstReachable(
   addresses: readonly string[],
   { token, trust, hub_id: hubId }: Pick<Connection, 'token' | 'trust'> & { readonly hub_id?: string },
   timeoutMs: number,
@@ -68,15 +68,15 @@ export async function openAny(
   });
 }
 
-/** Like {@link openAny}, for a project, which keeps the other addresses that its hub names. */
-export async function openFor(
+/** Like {@link openFirstReachable}, for a project, which keeps the other addresses that its hub names. */
+export async function openProjectSession(
   { paths, env }: { readonly paths: ProjectPaths; readonly env: Env },
   connection: Connection,
   timeoutMs: number,
   signal?: AbortSignal,
 ): Promise<HubSession> {
-  const session = await openAny(addressesOf(connection), connection, timeoutMs, signal);
-  await keepAddresses(paths, env, connection, session);
+  const session = await openFirstReachable(listAddresses(connection), connection, timeoutMs, signal);
+  await saveAdvertisedAddresses(paths, env, connection, session);
   return session;
 }
 
@@ -84,17 +84,17 @@ export async function openFor(
 const MAX_ADDRESSES = 32;
 
 /** Keeps the addresses that the hub names, so that the project finds the hub when one of its nodes is gone. */
-export async function keepAddresses(
+export async function saveAdvertisedAddresses(
   paths: ProjectPaths,
   env: Env,
   known: Connection,
   { hello }: Pick<HubSession, 'hello'>,
 ): Promise<Connection> {
-  const before = addressesOf(known);
-  const named = usableAddresses(hello.cluster);
+  const before = listAddresses(known);
+  const named = filterUsableAddresses(hello.cluster);
   if (named.every((address) => before.includes(address))) return known;
   // The newest come first, because addresses of nodes that are gone must not keep out others.
   const peers = [...new Set([...named, ...before])].filter((address) => address !== known.hub_addr);
   // They only help later, and a full disk must not keep anybody from talking to the hub now.
-  return amendConnection(paths, env, known, { peers: peers.slice(0, MAX_ADDRESSES) }).catch(onFault(() => known));
+  return updateConnection(paths, env, known, { peers: peers.slice(0, MAX_ADDRESSES) }).catch(onHubError(() => known));
 }

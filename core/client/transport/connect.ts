@@ -6,16 +6,16 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import * as z from 'zod';
 import { type ConnectStep, HubError } from '../../base/errors';
-import { visibleLine } from '../../entry/untrusted-text';
+import { escapeLine } from '../../entry/untrusted-text';
 import { type HubAddress, isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
 import { DEFAULT_PORT, MAX_FRAME_BYTES } from '../../base/limits';
-import { secondsText } from '../../base/program-io';
+import { formatSeconds } from '../../base/program-io';
 import { parseToken, type Trust } from '../../protocol/token';
 import { SUBPROTOCOL } from '../../protocol/responses';
-import { unlessAborted } from '../../machine/deadline';
-import { errnoOf } from '../../machine/files/file-errors';
+import { raceAbort } from '../../machine/deadline';
+import { getErrno } from '../../machine/files/file-errors';
 import { NEVER_OPENED, openTls } from '../../machine/tls-pinning';
-import { proxyFor, throughProxy } from './http-proxy';
+import { findProxy, connectThroughProxy } from './http-proxy';
 
 interface DialOptions {
   readonly address: HubAddress;
@@ -45,18 +45,18 @@ const STEP_NAMES: Partial<Record<ConnectStep, string>> = {
 /** Nothing is between this machine and itself, so a hub here that refuses does not run. */
 function adviceFor(address: string, step: ConnectStep, cause: unknown): string {
   const { host, port } = parseHubAddress(address);
-  if (errnoOf(cause) !== 'ECONNREFUSED' || !isLoopbackHost(host)) return STEP_ADVICE[step];
+  if (getErrno(cause) !== 'ECONNREFUSED' || !isLoopbackHost(host)) return STEP_ADVICE[step];
   return `Start the hub of this machine: ctx hub start --daemon${port === DEFAULT_PORT ? '' : ` --port ${port}`}`;
 }
 
-export function connectError(address: string, step: ConnectStep, what: string, cause?: unknown): HubError {
+export function createConnectError(address: string, step: ConnectStep, what: string, cause?: unknown): HubError {
   const code = step === 'auth' ? 'unauthenticated' : step === 'protocol' ? 'unsupported_version' : 'unreachable';
   const fact = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step} failed: ${what}.`;
   return new HubError(code, fact, { cause, step, advice: adviceFor(address, step, cause) });
 }
 
-export function connectTimeout(address: string, step: ConnectStep, timeoutMs: number): HubError {
-  const what = `no answer within ${secondsText(timeoutMs)}`;
+export function createConnectTimeoutError(address: string, step: ConnectStep, timeoutMs: number): HubError {
+  const what = `no answer within ${formatSeconds(timeoutMs)}`;
   const fact = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step}: ${what}.`;
   return new HubError('unreachable', fact, { step, advice: STEP_ADVICE[step] });
 }
@@ -71,9 +71,9 @@ const WORDS: Readonly<Record<string, string>> = {
   ETIMEDOUT: 'no answer',
 };
 
-export function socketTrouble(error: unknown): string {
-  if (error instanceof AggregateError && error.errors.length > 0) return socketTrouble(error.errors[0]);
-  return error instanceof Error ? (WORDS[errnoOf(error) ?? ''] ?? error.message) : String(error);
+export function describeSocketError(error: unknown): string {
+  if (error instanceof AggregateError && error.errors.length > 0) return describeSocketError(error.errors[0]);
+  return error instanceof Error ? (WORDS[getErrno(error) ?? ''] ?? error.message) : String(error);
 }
 
 function isDnsError(error: unknown): boolean {
@@ -86,9 +86,9 @@ async function dialDirectly({ address, signal, onStep }: DialOptions): Promise<n
   const socket = net.connect({ host: address.host, port: address.port, noDelay: true });
   socket.once('lookup', () => onStep?.('tcp')).on('error', () => undefined);
   const connected = once(socket, 'connect').catch((error: unknown) => {
-    throw connectError(address.text, isDnsError(error) ? 'dns' : 'tcp', socketTrouble(error), error);
+    throw createConnectError(address.text, isDnsError(error) ? 'dns' : 'tcp', describeSocketError(error), error);
   });
-  await unlessAborted(signal, connected, () => socket.destroy());
+  await raceAbort(signal, connected, () => socket.destroy());
   return socket;
 }
 
@@ -98,13 +98,13 @@ const DIRECT_MS = 300;
 /** Directly if that works: `$HTTPS_PROXY` is often set where a hub is near and the proxy would not find it. */
 async function dialTcp(options: DialOptions): Promise<net.Socket> {
   const { address, signal } = options;
-  const proxy = proxyFor(address, process.env);
+  const proxy = findProxy(address, process.env);
   const direct = dialDirectly(options);
   if (proxy === undefined) return direct;
   const isLate = delay(DIRECT_MS, undefined, { signal }).catch(() => undefined);
   const first = await Promise.race([direct.catch(() => undefined), isLate]);
   if (first !== undefined) return first;
-  const ways = [direct, throughProxy(proxy, address, signal)];
+  const ways = [direct, connectThroughProxy(proxy, address, signal)];
   try {
     const socket = await Promise.any(ways);
     // The other one may also have connected.
@@ -114,7 +114,7 @@ async function dialTcp(options: DialOptions): Promise<net.Socket> {
   } catch (error) {
     signal.throwIfAborted();
     const [, why] = (error as AggregateError).errors as readonly Error[];
-    throw connectError(address.text, 'tcp', `neither directly nor through a proxy: ${why?.message ?? ''}`);
+    throw createConnectError(address.text, 'tcp', `neither directly nor through a proxy: ${why?.message ?? ''}`);
   }
 }
 
@@ -125,7 +125,7 @@ export async function dialHub(options: DialOptions): Promise<net.Socket> {
   onStep?.('tls');
   return openTls(address, trust, signal, plain).catch((error: unknown) => {
     if (error instanceof HubError || signal.aborted) throw error;
-    throw connectError(address.text, 'tls', socketTrouble(error), error);
+    throw createConnectError(address.text, 'tls', describeSocketError(error), error);
   });
 }
 
@@ -155,24 +155,25 @@ async function refusedUpgrade(address: string, token: string, response: Incoming
     const fact = `The hub at ${address} does not accept this admin token.`;
     return new HubError('unauthenticated', fact, { step: 'auth', advice });
   }
-  if (status === 401) return connectError(address, 'auth', 'the hub does not accept the token');
-  if (status === 426) return connectError(address, 'protocol', 'the hub does not support this version (HTTP 426)');
+  if (status === 401) return createConnectError(address, 'auth', 'the hub does not accept the token');
+  if (status === 426)
+    return createConnectError(address, 'protocol', 'the hub does not support this version (HTTP 426)');
   if (status === 429) {
     // A date is meant for browsers, and is ignored.
     const seconds = Number(headers['retry-after']);
     const retryAfterMs = (seconds > 0 ? Math.min(seconds, MAX_RETRY_AFTER_S) : 1) * 1_000;
     const what = `The hub at ${address} refuses another session (rate limited, HTTP 429): this token has too many open sessions.`;
-    const next = `Close an editor or another command that uses it, or try again in ${secondsText(retryAfterMs)}.`;
+    const next = `Close an editor or another command that uses it, or try again in ${formatSeconds(retryAfterMs)}.`;
     return new HubError('rate_limited', `${what} ${next}`, { step: 'http', retryAfterMs });
   }
   if (status === 502 || status === 503 || status === 504) {
     const told = await toldBy(response);
-    if (told !== undefined) return new HubError('unreachable', `${address}: ${visibleLine(told)}`, { step: 'http' });
+    if (told !== undefined) return new HubError('unreachable', `${address}: ${escapeLine(told)}`, { step: 'http' });
     const fact = `No hub answers at ${address}: a proxy or load balancer says that there is none now (HTTP 503).`;
     const advice = 'Check that the hub behind this address is running.';
     return new HubError('unreachable', fact, { step: 'http', advice });
   }
-  return connectError(address, 'http', `the answer was HTTP ${status} instead of a WebSocket`);
+  return createConnectError(address, 'http', `the answer was HTTP ${status} instead of a WebSocket`);
 }
 
 /** @returns an open but paused WebSocket: listen for its messages, then call `resume()` */
@@ -197,9 +198,9 @@ export async function connectToHub(options: DialOptions & { readonly token: stri
     ws.once('unexpected-response', (_request, response) => {
       void refusedUpgrade(address, token, response).then(reject);
     });
-    ws.on('error', (error) => reject(connectError(address, 'http', socketTrouble(error), error)));
+    ws.on('error', (error) => reject(createConnectError(address, 'http', describeSocketError(error), error)));
   });
-  return unlessAborted(signal, opened, () => {
+  return raceAbort(signal, opened, () => {
     ws.terminate();
     socket.destroy();
   });

@@ -1,7 +1,7 @@
 /** The way to a hub through `$HTTPS_PROXY`, which sees only encrypted bytes, because TLS begins behind it. */
 import net from 'node:net';
 import { isLoopbackHost, type HubAddress } from '../../protocol/hub-address';
-import { unlessAborted } from '../../machine/deadline';
+import { raceAbort } from '../../machine/deadline';
 import type { Env } from '../../machine/files/platform';
 
 const either = (env: Env, name: string): string => env[name] ?? env[name.toLowerCase()] ?? '';
@@ -31,7 +31,7 @@ function isInRange(host: string, range: string): boolean {
   return list.check(host, net.isIPv6(host) ? 'ipv6' : 'ipv4');
 }
 
-export function proxyFor(address: HubAddress, env: Env): URL | undefined {
+export function findProxy(address: HubAddress, env: Env): URL | undefined {
   const text = either(env, 'HTTPS_PROXY') || either(env, 'ALL_PROXY');
   if (text === '' || isLoopbackHost(address.host) || isExcepted(address, either(env, 'NO_PROXY'))) return undefined;
   const url = text.includes('://') ? text : `http://${text}`;
@@ -48,7 +48,7 @@ function refusal(status: string): string {
 }
 
 /** Not with `http.request`, which VS Code replaces. @throws Error that names the proxy and why it gives no way */
-export async function throughProxy(proxy: URL, { text }: HubAddress, signal: AbortSignal): Promise<net.Socket> {
+export async function connectThroughProxy(proxy: URL, { text }: HubAddress, signal: AbortSignal): Promise<net.Socket> {
   const name = `the proxy ${proxy.host} (HTTPS_PROXY)`;
   if (proxy.protocol !== 'http:') throw new Error(`${name} is not used: only addresses with http:// are supported`);
   const user = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
@@ -70,7 +70,7 @@ export async function throughProxy(proxy: URL, { text }: HubAddress, signal: Abo
     socket.on('error', (error) => fail(`does not answer: ${error.message}`, error));
     socket.on('close', () => fail('closed the connection'));
   });
-  await unlessAborted(signal, answered, () => socket.destroy());
+  await raceAbort(signal, answered, () => socket.destroy());
   socket.removeAllListeners('data').pause();
   return socket;
 }

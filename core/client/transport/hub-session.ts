@@ -1,16 +1,16 @@
 /** One session with a hub: requests with deadlines, one listen, a watch for silence. It never reconnects. */
 import { WebSocket } from 'ws';
 import type { PublishedEntry } from '../../entry/entry';
-import { type ConnectStep, HubError, messageOf } from '../../base/errors';
-import { visibleLine } from '../../entry/untrusted-text';
+import { type ConnectStep, HubError, getErrorMessage } from '../../base/errors';
+import { escapeLine } from '../../entry/untrusted-text';
 import { parseHubAddress } from '../../protocol/hub-address';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { Cursor } from '../../protocol/log-line';
-import { secondsText } from '../../base/program-io';
+import { formatSeconds } from '../../base/program-io';
 import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/token';
-import type { MarkOrder, Request } from '../../protocol/requests';
+import type { MarkRequest, Request } from '../../protocol/requests';
 import {
-  type Answer,
+  type HubResponse,
   type ClientInfo,
   type EntriesPush,
   fromWireError,
@@ -19,14 +19,14 @@ import {
   parseServerMessage,
   PROTOCOL_VERSION,
   type PublishResult,
-  publishText,
+  encodePublish,
   type ServerMessage,
   type StatusInfo,
 } from '../../protocol/responses';
-import { unlessAborted, within } from '../../machine/deadline';
+import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
-import { connectError, connectTimeout, connectToHub } from './connect';
-import { closeError, watchSilence } from './session-close';
+import { createConnectError, createConnectTimeoutError, connectToHub } from './connect';
+import { createCloseError, watchHubHeartbeat } from './session-close';
 
 interface SessionOptions {
   readonly address: string;
@@ -44,8 +44,8 @@ interface SessionOptions {
 type WithoutNumber<R> = R extends Request ? Omit<R, 'request'> : never;
 export type RequestBody = WithoutNumber<Request>;
 type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>;
-type AnswerOf<K extends Answer['kind']> = Extract<Answer, { kind: K }>;
-export type Wanted = Omit<BodyOf<'listen'>, 'cursor'>;
+type AnswerOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>;
+export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor'>;
 
 /** If it returns a promise, the session stops reading until the promise resolves, and ends if it rejects. */
 type EntriesHandler = (push: EntriesPush) => void | Promise<void>;
@@ -59,13 +59,13 @@ export async function openSession(options: SessionOptions): Promise<HubSession> 
   const { timeoutMs = REQUEST_TIMEOUT_MS, openMs = timeoutMs, hubId } = options;
   let step: ConnectStep = 'dns';
   const onStep = (now: ConnectStep): void => void (step = now);
-  const late = (): HubError => connectTimeout(address.text, step, openMs);
+  const late = (): HubError => createConnectTimeoutError(address.text, step, openMs);
   try {
-    return await within(openMs, late, options.signal, async (signal) => {
+    return await withTimeout(openMs, late, options.signal, async (signal) => {
       const ws = await connectToHub({ address, token, trust: options.trust ?? trust, signal, onStep });
       step = 'protocol';
       const session = new HubSession(ws, address.text, timeoutMs);
-      const { hub } = await unlessAborted(signal, session.greeted, () => session.terminate());
+      const { hub } = await raceAbort(signal, session.greeted, () => session.terminate());
       if (hubId === undefined || hubId === hub) return session;
       session.terminate();
       const fact = `The hub at ${address.text} is another one than this project was connected to: it has another id.`;
@@ -74,12 +74,12 @@ export async function openSession(options: SessionOptions): Promise<HubSession> 
     });
   } catch (error) {
     if (error instanceof HubError) throw error;
-    const what = `Connecting to the hub at ${address.text} was cancelled: ${messageOf(error)}.`;
+    const what = `Connecting to the hub at ${address.text} was cancelled: ${getErrorMessage(error)}.`;
     throw new HubError('unreachable', what, { cause: error });
   }
 }
 
-export async function inSession<T>(
+export async function withSession<T>(
   opening: Promise<HubSession>,
   work: (session: HubSession) => Promise<T>,
 ): Promise<T> {
@@ -92,7 +92,7 @@ export async function inSession<T>(
 }
 
 interface Waiting {
-  readonly resolve: (answer: Answer) => void;
+  readonly resolve: (answer: HubResponse) => void;
   readonly reject: (error: HubError) => void;
 }
 
@@ -120,11 +120,11 @@ export class HubSession {
     readonly address: string,
     private readonly timeoutMs: number,
   ) {
-    ws.on('error', (error) => (this.fault ??= connectError(address, 'protocol', error.message, error)));
+    ws.on('error', (error) => (this.fault ??= createConnectError(address, 'protocol', error.message, error)));
     ws.on('message', (data, isBinary) => this.receive(data as Buffer, isBinary));
     this.closed = new Promise((resolve) => {
       ws.once('close', (code: number, reason: Buffer) => {
-        const error = this.fault ?? this.farewell ?? closeError(address, code, reason.toString('utf8'));
+        const error = this.fault ?? this.farewell ?? createCloseError(address, code, reason.toString('utf8'));
         // The pending requests may or may not have taken effect.
         const unknown = new HubError(error.code, error.message, { cause: error, outcome: 'unknown' });
         for (const { reject } of this.waiting.values()) reject(unknown);
@@ -143,11 +143,11 @@ export class HubSession {
 
   private receive(data: Buffer, isBinary: boolean): void {
     try {
-      if (isBinary) throw connectError(this.address, 'protocol', 'the hub sent a binary frame');
+      if (isBinary) throw createConnectError(this.address, 'protocol', 'the hub sent a binary frame');
       this.inbox.push(parseServerMessage(JSON.parse(data.toString('utf8'))));
       if (!this.isBusy) void this.handleAll();
     } catch (error) {
-      const foreign = connectError(this.address, 'protocol', 'the hub sent something that is not JSON', error);
+      const foreign = createConnectError(this.address, 'protocol', 'the hub sent something that is not JSON', error);
       this.fail(error instanceof HubError ? error : foreign);
     }
   }
@@ -180,7 +180,7 @@ export class HubSession {
         return this.onEntries?.(message);
       case 'going_away':
         this.addresses = message.addresses;
-        this.farewell ??= new HubError('going_away', visibleLine(message.message));
+        this.farewell ??= new HubError('going_away', escapeLine(message.message));
         return;
       default: {
         const waiting = this.waiting.get(message.request);
@@ -195,14 +195,14 @@ export class HubSession {
     if (this.receivedHello !== undefined) return;
     if (!hello.versions.includes(PROTOCOL_VERSION)) {
       const what = `the hub uses protocol version ${hello.versions.join(', ')}, this ctx uses ${PROTOCOL_VERSION}`;
-      this.fail(connectError(this.address, 'protocol', what));
+      this.fail(createConnectError(this.address, 'protocol', what));
       return;
     }
     this.receivedHello = hello;
     this.clockOffsetMs = Date.parse(hello.time) - Date.now();
     const onSilence = (ms: number): void =>
       this.fail(new HubError('unreachable', `The hub at ${this.address} was silent for ${ms} ms.`));
-    void this.closed.then(watchSilence(this.ws, hello.limits.heartbeat_ms, () => this.isHeld, onSilence));
+    void this.closed.then(watchHubHeartbeat(this.ws, hello.limits.heartbeat_ms, () => this.isHeld, onSilence));
     this.onHello(hello);
   }
 
@@ -212,18 +212,18 @@ export class HubSession {
   }
 
   /** @throws HubError from the hub, `timeout`, or the reason why the session ended */
-  async ask<K extends Answer['kind']>(body: RequestBody, kind: K): Promise<AnswerOf<K>> {
+  async request<K extends HubResponse['kind']>(body: RequestBody, kind: K): Promise<AnswerOf<K>> {
     if (this.ws.readyState !== WebSocket.OPEN) {
       throw new HubError('unreachable', `The session with the hub at ${this.address} has ended.`);
     }
     const request = ++this.requests;
     const late = (): HubError => {
-      const what = `The hub at ${this.address} did not answer ${body.kind} within ${secondsText(this.timeoutMs)}.`;
+      const what = `The hub at ${this.address} did not answer ${body.kind} within ${formatSeconds(this.timeoutMs)}.`;
       return new HubError('timeout', what, { outcome: 'unknown' });
     };
-    const answered = new Promise<Answer>((resolve, reject) => this.waiting.set(request, { resolve, reject }));
-    this.ws.send(body.kind === 'publish' ? publishText(request, body.entries) : JSON.stringify({ ...body, request }));
-    const answer = await within(this.timeoutMs, late, undefined, (signal) => unlessAborted(signal, answered)).finally(
+    const answered = new Promise<HubResponse>((resolve, reject) => this.waiting.set(request, { resolve, reject }));
+    this.ws.send(body.kind === 'publish' ? encodePublish(request, body.entries) : JSON.stringify({ ...body, request }));
+    const answer = await withTimeout(this.timeoutMs, late, undefined, (signal) => raceAbort(signal, answered)).finally(
       () => this.waiting.delete(request),
     );
     if (answer.kind === 'error') throw fromWireError(answer.error);
@@ -234,38 +234,38 @@ export class HubSession {
 
   /** @throws HubError when the whole request fails; errors of single entries are in the results */
   async publish(entries: readonly PublishedEntry[]): Promise<readonly PublishResult[]> {
-    return (await this.ask({ kind: 'publish', entries }, 'published')).results;
+    return (await this.request({ kind: 'publish', entries }, 'published')).results;
   }
 
   syncPage(request: BodyOf<'sync'>): Promise<AnswerOf<'page'>> {
-    return this.ask({ kind: 'sync', ...request }, 'page');
+    return this.request({ kind: 'sync', ...request }, 'page');
   }
 
   /** At most once per session. @returns the hub's head when the listen began */
-  async listen(cursor: Cursor | undefined, wanted: Wanted | undefined, onEntries: EntriesHandler): Promise<Cursor> {
+  async listen(cursor: Cursor | undefined, wanted: FeedFilter | undefined, onEntries: EntriesHandler): Promise<Cursor> {
     this.onEntries = onEntries;
-    return (await this.ask({ kind: 'listen', ...wanted, cursor }, 'listening')).head;
+    return (await this.request({ kind: 'listen', ...wanted, cursor }, 'listening')).head;
   }
 
   /** @throws HubError `forbidden`, or `invalid` when there are no such entries */
-  mark(order: MarkOrder): Promise<MarkReport> {
-    return this.ask({ kind: 'mark', ...order }, 'marked');
+  mark(order: MarkRequest): Promise<MarkReport> {
+    return this.request({ kind: 'mark', ...order }, 'marked');
   }
 
   async status(): Promise<StatusInfo> {
-    return (await this.ask({ kind: 'status' }, 'status')).status;
+    return (await this.request({ kind: 'status' }, 'status')).status;
   }
 
   async pageCode(): Promise<string> {
-    return (await this.ask({ kind: 'page_code' }, 'page_code')).code;
+    return (await this.request({ kind: 'page_code' }, 'page_code')).code;
   }
 
   register(project: string, more: Omit<BodyOf<'register'>, 'project'> = {}): Promise<AnswerOf<'registered'>> {
-    return this.ask({ kind: 'register', project, ...more }, 'registered');
+    return this.request({ kind: 'register', project, ...more }, 'registered');
   }
 
   async clientList(): Promise<readonly ClientInfo[]> {
-    return (await this.ask({ kind: 'client_list' }, 'clients')).clients;
+    return (await this.request({ kind: 'client_list' }, 'clients')).clients;
   }
 
   /** Resolves when the hub has answered a ping, or the session has ended. */

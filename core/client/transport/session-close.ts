@@ -1,19 +1,19 @@
 /** Why a session with a hub has ended, from everything that is known when its socket closes. */
 import type { WebSocket } from 'ws';
-import { CODE_FACTS, HubError, WIRE_CODES, type WireCode } from '../../base/errors';
-import { visibleLine } from '../../entry/untrusted-text';
+import { ERROR_CODE_INFO, HubError, WIRE_CODES, type WireCode } from '../../base/errors';
+import { escapeLine } from '../../entry/untrusted-text';
 import { HEARTBEAT_TIMEOUT_MS } from '../../base/limits';
 
 /** Private close codes identify our error codes; where several share one, the first in the table counts. */
 function codeOfClose(close: number): WireCode | undefined {
   if (close < 4000) return close === 1001 ? 'going_away' : undefined;
-  return WIRE_CODES.find((code) => CODE_FACTS[code].close === close);
+  return WIRE_CODES.find((code) => ERROR_CODE_INFO[code].close === close);
 }
 
 /** @param close the WebSocket close code; 1006 = the connection broke without a close frame */
-export function closeError(address: string, close: number, reason: string): HubError {
+export function createCloseError(address: string, close: number, reason: string): HubError {
   const code = codeOfClose(close);
-  const said = reason === '' ? '' : `: ${visibleLine(reason)}`;
+  const said = reason === '' ? '' : `: ${escapeLine(reason)}`;
   if (code === 'unauthenticated') {
     const next = 'Register again: ctx connection register.';
     return new HubError(code, `The hub at ${address} no longer accepts this token${said}. ${next}`);
@@ -30,7 +30,7 @@ const bytesRead = (ws: WebSocket): number =>
   (ws as unknown as { _socket?: { bytesRead: number } | null })._socket?.bytesRead ?? 0;
 
 /** @param intervalMs how often the hub pings @param isHeld whether this side caused the silence @returns ends it */
-export function watchSilence(
+export function watchHubHeartbeat(
   ws: WebSocket,
   intervalMs: number,
   isHeld: () => boolean,

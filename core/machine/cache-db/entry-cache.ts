@@ -3,19 +3,19 @@
  * be read again from the hub, so a damaged file costs only time. Any number of processes may add what they receive.
  */
 import fs from 'node:fs';
-import { entryKey, type Flag, type StoredEntry, titleOf } from '../../entry/entry';
+import { entryKey, type Flag, type StoredEntry, getTitle } from '../../entry/entry';
 import type { Cursor } from '../../protocol/log-line';
-import { chainsOf, fairShare } from '../../entry/version-chains';
-import { standingOf } from '../../entry/status';
-import { flagOf, type Flags, replacesFlag } from '../../sync/entry-flags';
-import type { PlacedMark } from '../../sync/validate-incoming';
+import { buildVersionChains, selectFairShare } from '../../entry/version-chains';
+import { getEntryStatus } from '../../entry/status';
+import { markToFlag, type EntryFlags, replacesFlag } from '../../sync/entry-flags';
+import type { SequencedMark } from '../../sync/validate-incoming';
 import { Database } from '../database/database';
-import type { Row, Sqlite } from '../database/sqlite';
-import { indexText } from './full-text-index';
-import { EMPTY, SCHEMA } from './schema';
+import type { SqlRow, Sqlite } from '../database/sqlite';
+import { buildIndexText } from './full-text-index';
+import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
 
 /** How far the hub has been read, and what was asked for. */
-export interface Reading {
+export interface SyncProgress {
   /** Changes whenever everything is read again. */
   readonly epoch: string;
   /** Absent = nothing yet. */
@@ -36,27 +36,28 @@ export interface Reading {
   readonly swept?: number | undefined;
 }
 
-export const isSeeded = (reading: Reading | undefined): boolean =>
+export const isSeeded = (reading: SyncProgress | undefined): boolean =>
   reading?.seeded !== undefined && reading.cursor === undefined;
 
 /** Whether it is known exactly enough when the hub last answered. */
-export const isNoted = (reading: Reading | undefined): boolean => Date.now() - Date.parse(reading?.at ?? '') < 30_000;
+export const isSyncTimeFresh = (reading: SyncProgress | undefined): boolean =>
+  Date.now() - Date.parse(reading?.at ?? '') < 30_000;
 
 /** What a hub sends in one message. */
-export interface Received {
+export interface ReceivedBatch {
   /** The sender's position before it; entries follow without a gap. 0 = from the start. */
   readonly after: number;
   /** Checked, and in order. */
   readonly entries: readonly StoredEntry[];
-  readonly marks: readonly PlacedMark[];
+  readonly marks: readonly SequencedMark[];
   readonly cursor: Cursor;
 }
 
 /** What an older version had stored for a project. */
-export interface Adopted {
+export interface LegacyCacheData {
   readonly entries: readonly StoredEntry[];
-  readonly flags: Flags;
-  readonly reading: Partial<Reading> & { readonly cursor: Cursor };
+  readonly flags: EntryFlags;
+  readonly reading: Partial<SyncProgress> & { readonly cursor: Cursor };
 }
 
 /** Entries per transaction, so that other processes can search during a long copy. */
@@ -69,19 +70,22 @@ const PLACE_LENGTH = 32 * 1024;
 
 /** As it is stored here, and copied for people. */
 const lineOf = (entry: StoredEntry): string => JSON.stringify({ ...entry, content_sha256: undefined });
-export const entryIn = (line: unknown): StoredEntry => JSON.parse(String(line)) as StoredEntry;
+export const parseStoredEntry = (line: unknown): StoredEntry => JSON.parse(String(line)) as StoredEntry;
 
-export function readingIn(sql: Sqlite): Reading | undefined {
+export function selectSyncProgress(sql: Sqlite): SyncProgress | undefined {
   const [row] = sql.all('select value from state');
-  return row === undefined ? undefined : (JSON.parse(String(row['value'])) as Reading);
+  return row === undefined ? undefined : (JSON.parse(String(row['value'])) as SyncProgress);
 }
 
-function setReading(sql: Sqlite, reading: Reading): void {
+function setReading(sql: Sqlite, reading: SyncProgress): void {
   sql.run('delete from state');
   sql.run('insert into state values (?)', JSON.stringify(reading));
 }
 
-const newReading = (more: Partial<Reading>): Reading => ({ epoch: Math.random().toString(36).slice(2), ...more });
+const newReading = (more: Partial<SyncProgress>): SyncProgress => ({
+  epoch: Math.random().toString(36).slice(2),
+  ...more,
+});
 
 /** All versions of an entry lead to the last one in the log, in whatever order they arrive. */
 function joinVersions(sql: Sqlite, entry: StoredEntry): void {
@@ -104,7 +108,7 @@ function joinVersions(sql: Sqlite, entry: StoredEntry): void {
 }
 
 /** In UTC, so that the texts have the order of the times. A wrong clock keeps no entry above all later ones. */
-export function writtenAt({ timestamp, received_at }: Pick<StoredEntry, 'timestamp' | 'received_at'>): string {
+export function getUtcTimestamp({ timestamp, received_at }: Pick<StoredEntry, 'timestamp' | 'received_at'>): string {
   return new Date(Math.min(Date.parse(timestamp), Date.parse(received_at))).toISOString();
 }
 
@@ -119,8 +123,8 @@ function withFirstTime(sql: Sqlite, entry: StoredEntry): StoredEntry {
   const { origin, supersedes } = entry;
   if (supersedes === undefined) return entry;
   const [row] = sql.all('select line from entries where +origin = ? and id = ?', origin, supersedes);
-  const earlier = row && entryIn(row['line']);
-  const isEdit = earlier !== undefined && titleOf(earlier.content) === titleOf(entry.content);
+  const earlier = row && parseStoredEntry(row['line']);
+  const isEdit = earlier !== undefined && getTitle(earlier.content) === getTitle(entry.content);
   return isEdit ? { ...entry, timestamp: earlier.timestamp } : entry;
 }
 
@@ -129,11 +133,21 @@ function add(sql: Sqlite, received: StoredEntry): void {
   if (sql.all('select 1 from entries where sequence = ?', sequence).length > 0) return;
   const entry = withFirstTime(sql, received);
   const line = lineOf(entry);
-  const values = [sequence, id, origin, type, writtenAt(entry), supersedes ?? null, null, line, standingOf(entry)];
+  const values = [
+    sequence,
+    id,
+    origin,
+    type,
+    getUtcTimestamp(entry),
+    supersedes ?? null,
+    null,
+    line,
+    getEntryStatus(entry),
+  ];
   sql.run('insert into entries values (?, ?, ?, ?, ?, ?, ?, ?, ?)', ...values);
   sql.run(COUNT, 1, entry.content.length);
   sql.run('insert into copied values (?, ?, ?, ?)', type, sequence, origin, Math.ceil(line.length / PLACE_LENGTH));
-  sql.run('insert into words (rowid, telling, rest, labels) values (?, ?, ?, ?)', sequence, ...indexText(entry));
+  sql.run('insert into words (rowid, telling, rest, labels) values (?, ?, ?, ?)', sequence, ...buildIndexText(entry));
   joinVersions(sql, entry);
 }
 
@@ -144,7 +158,7 @@ function chooseCopied(sql: Sqlite): void {
     const type = String(row['type']);
     const newest = sql.all('select sequence, origin, places from copied where type = ? order by sequence desc', type);
     const lines = newest as readonly { readonly sequence: number; readonly origin: string; readonly places: number }[];
-    const kept = fairShare(lines, COPIED_PLACES, ({ places }) => places);
+    const kept = selectFairShare(lines, COPIED_PLACES, ({ places }) => places);
     for (const each of lines) {
       if (!kept.has(each)) sql.run('delete from copied where type = ? and sequence = ?', type, each.sequence);
     }
@@ -155,9 +169,9 @@ function chooseCopied(sql: Sqlite): void {
 function remove(sql: Sqlite, origin: string, id: string): boolean {
   const rows = sql.all('select line from entries where id = ? and origin = ?', id, origin);
   for (const { line } of rows) {
-    const entry = entryIn(line);
+    const entry = parseStoredEntry(line);
     const columns = "insert into words (words, rowid, telling, rest, labels) values ('delete', ?, ?, ?, ?)";
-    sql.run(columns, entry.sequence, ...indexText(entry));
+    sql.run(columns, entry.sequence, ...buildIndexText(entry));
     sql.run('delete from entries where sequence = ?', entry.sequence);
     sql.run(COUNT, -1, -entry.content.length);
     sql.run('delete from copied where type = ? and sequence = ?', entry.type, entry.sequence);
@@ -171,7 +185,9 @@ function renewVersions(sql: Sqlite, origin: string): void {
     'select id, supersedes from entries where origin = ? and supersedes > ? order by sequence',
     ...[origin, ''],
   );
-  const chains = chainsOf(changes as unknown as readonly { readonly id: string; readonly supersedes: string }[]);
+  const chains = buildVersionChains(
+    changes as unknown as readonly { readonly id: string; readonly supersedes: string }[],
+  );
   for (const { id, sequence } of sql.all(
     'select id, sequence from entries where origin = ? and newest > ?',
     origin,
@@ -183,9 +199,9 @@ function renewVersions(sql: Sqlite, origin: string): void {
   }
 }
 
-function mark(sql: Sqlite, placed: PlacedMark): void {
+function mark(sql: Sqlite, placed: SequencedMark): void {
   const { kind, origin, ids } = placed;
-  const flag = flagOf(placed);
+  const flag = markToFlag(placed);
   for (const id of ids) {
     if (replacesFlag(placed)) sql.run('delete from flags where origin = ? and id = ?', origin, id);
     if (flag !== undefined) sql.run('insert into flags values (?, ?, ?)', origin, id, JSON.stringify(flag));
@@ -195,9 +211,9 @@ function mark(sql: Sqlite, placed: PlacedMark): void {
   if (kind === 'redacted') sql.run('insert into taken_back values (?, ?, ?)', origin, placed.at, JSON.stringify(ids));
 }
 
-export type Retraction = Pick<PlacedMark, 'origin' | 'ids' | 'at'>;
+export type Retraction = Pick<SequencedMark, 'origin' | 'ids' | 'at'>;
 
-export const retractionsIn = (sql: Sqlite): readonly Retraction[] =>
+export const selectRetractions = (sql: Sqlite): readonly Retraction[] =>
   sql.all('select origin, ids, at from taken_back').map(({ origin, ids, at }) => ({
     origin: String(origin),
     ids: JSON.parse(String(ids)) as readonly string[],
@@ -206,14 +222,16 @@ export const retractionsIn = (sql: Sqlite): readonly Retraction[] =>
 
 /** Adds entries that don't come from the hub's stream. Their source may have missed a retraction. */
 function addUnlessRetracted(sql: Sqlite, entries: readonly StoredEntry[]): void {
-  const retracted = new Set(retractionsIn(sql).flatMap(({ origin, ids }) => ids.map((id) => entryKey({ origin, id }))));
+  const retracted = new Set(
+    selectRetractions(sql).flatMap(({ origin, ids }) => ids.map((id) => entryKey({ origin, id }))),
+  );
   for (const entry of entries) if (!retracted.has(entryKey(entry))) add(sql, entry);
   chooseCopied(sql);
 }
 
 type EntryTest = (entry: StoredEntry) => boolean;
 
-export class ReceivedEntries {
+export class EntryCache {
   private readonly database: Database;
 
   constructor(
@@ -223,7 +241,7 @@ export class ReceivedEntries {
     this.database = new Database({
       file,
       what: 'the received entries',
-      schema: SCHEMA,
+      schema: CACHE_SCHEMA,
       onDamaged: () => onNotice?.(`${file} was damaged; ctx reads the entries from the hub again.`),
     });
   }
@@ -233,8 +251,8 @@ export class ReceivedEntries {
     return this.database.read(work);
   }
 
-  reading(): Promise<Reading | undefined> {
-    return this.read(readingIn);
+  progress(): Promise<SyncProgress | undefined> {
+    return this.read(selectSyncProgress);
   }
 
   /**
@@ -242,12 +260,12 @@ export class ReceivedEntries {
    * @param since used only when nothing was read yet
    * @param isCurrent whether the hub has nothing new
    */
-  begin(since: string | undefined, isCurrent: boolean): Promise<Reading> {
+  begin(since: string | undefined, isCurrent: boolean): Promise<SyncProgress> {
     return this.database.write((sql) => {
       const at = isCurrent ? { at: new Date().toISOString() } : {};
       // Seeded entries were never checked against the hub's history, which a restore may have changed.
-      if (isSeeded(readingIn(sql))) sql.exec(EMPTY);
-      const reading = { ...(readingIn(sql) ?? newReading({ since })), ...at };
+      if (isSeeded(selectSyncProgress(sql))) sql.exec(CLEAR_STATEMENTS);
+      const reading = { ...(selectSyncProgress(sql) ?? newReading({ since })), ...at };
       setReading(sql, reading);
       return reading;
     });
@@ -257,9 +275,9 @@ export class ReceivedEntries {
    * Adds what the file does not have yet; durable when it resolves.
    * @returns `behind` when the file lacks something before it, because it was emptied: read again from its cursor
    */
-  take({ after, entries, marks, cursor }: Received): Promise<'taken' | 'behind'> {
+  applyBatch({ after, entries, marks, cursor }: ReceivedBatch): Promise<'taken' | 'behind'> {
     return this.database.write((sql) => {
-      const reading = readingIn(sql) ?? newReading({});
+      const reading = selectSyncProgress(sql) ?? newReading({});
       const known = reading.cursor?.sequence ?? 0;
       if (known < after) return 'behind';
       if (known >= cursor.sequence) return 'taken';
@@ -268,7 +286,7 @@ export class ReceivedEntries {
       const again = news.findLast(({ kind, sequence }) => kind === 'shown' && sequence > shown);
       if (again !== undefined) {
         // Entries that were hidden are visible again at their old positions, long before the cursor.
-        sql.exec(EMPTY);
+        sql.exec(CLEAR_STATEMENTS);
         setReading(sql, newReading({ since: reading.since, adopted: reading.adopted, shown: again.sequence }));
         return 'behind';
       }
@@ -285,7 +303,7 @@ export class ReceivedEntries {
   fill(entries: readonly StoredEntry[], done?: string): Promise<void> {
     return this.database.write((sql) => {
       addUnlessRetracted(sql, entries);
-      const reading = readingIn(sql);
+      const reading = selectSyncProgress(sql);
       if (done === undefined || reading === undefined) return;
       setReading(sql, { ...reading, lacks: reading.lacks?.filter((origin) => origin !== done) });
     });
@@ -295,13 +313,13 @@ export class ReceivedEntries {
    * Adds what an older version had stored for one project: everything up to its cursor, except for the project's own
    * entries. @param folder its name, so that this happens once
    */
-  async adopt(folder: string, project: string, earlier: Adopted): Promise<void> {
+  async adopt(folder: string, project: string, earlier: LegacyCacheData): Promise<void> {
     const { entries, flags, reading } = earlier;
     for (let done = 0; done < entries.length; done += BATCH_SIZE) {
       await this.fill(entries.slice(done, done + BATCH_SIZE));
     }
     await this.database.write((sql) => {
-      const known = readingIn(sql);
+      const known = selectSyncProgress(sql);
       const adopted = [...(known?.adopted ?? []), folder];
       if (known?.cursor === undefined) {
         setReading(sql, newReading({ ...known, ...reading, lacks: [project], adopted }));
@@ -318,19 +336,19 @@ export class ReceivedEntries {
   }
 
   /** Fills the database of a new subscription from that of the previous one. The first sync replaces these entries. */
-  async seedFrom(source: ReceivedEntries, isIncluded: EntryTest, since: string | undefined): Promise<void> {
-    const reading = await source.reading();
+  async seedFrom(source: EntryCache, isIncluded: EntryTest, since: string | undefined): Promise<void> {
+    const reading = await source.progress();
     const seeded = reading?.cursor ?? reading?.seeded;
     if (seeded === undefined) return;
     await this.database.write((sql) => {
-      if (readingIn(sql) === undefined) setReading(sql, newReading({ since, at: reading?.at, seeded }));
+      if (selectSyncProgress(sql) === undefined) setReading(sql, newReading({ since, at: reading?.at, seeded }));
     });
     await this.copyFrom(source, isIncluded);
   }
 
   /** Copies the entries up to a sequence. */
-  async snapshotFrom(source: ReceivedEntries, upTo: number): Promise<void> {
-    const reading = await source.reading();
+  async snapshotFrom(source: EntryCache, upTo: number): Promise<void> {
+    const reading = await source.progress();
     const last = upTo === 0 ? undefined : await this.copyFrom(source, ({ sequence }) => sequence <= upTo);
     const isComplete = reading?.cursor !== undefined && reading.cursor.sequence <= upTo;
     const { cursor, at } = isComplete
@@ -340,20 +358,20 @@ export class ReceivedEntries {
   }
 
   /** Copies entries with their flags. @returns the last entry that was included */
-  private async copyFrom(source: ReceivedEntries, isIncluded: EntryTest): Promise<StoredEntry | undefined> {
-    const flags = (await source.read(flagsIn)) ?? {};
+  private async copyFrom(source: EntryCache, isIncluded: EntryTest): Promise<StoredEntry | undefined> {
+    const flags = (await source.read(selectFlags)) ?? {};
     const nextBatch = 'select line from entries where sequence > ? order by sequence limit ?';
     let last: StoredEntry | undefined;
     for (let after = 0; ;) {
       const rows = await source.read((sql) => sql.all(nextBatch, after, BATCH_SIZE));
-      const batch = (rows ?? []).map(({ line }) => entryIn(line));
+      const batch = (rows ?? []).map(({ line }) => parseStoredEntry(line));
       if (batch.length === 0) return last;
       after = batch.at(-1)?.sequence ?? after;
       const included = batch.filter(isIncluded);
       last = included.at(-1) ?? last;
       await this.database.write((sql) => {
         // An entry that is missing before the cursor was hidden or retracted.
-        const known = readingIn(sql)?.cursor?.sequence ?? 0;
+        const known = selectSyncProgress(sql)?.cursor?.sequence ?? 0;
         const entries = included.filter(({ sequence }) => sequence > known);
         addUnlessRetracted(sql, entries);
         for (const entry of entries) {
@@ -377,20 +395,20 @@ export class ReceivedEntries {
     });
   }
 
-  /** Sets {@link Reading.swept}, unless the database was emptied since `epoch`. */
+  /** Sets {@link SyncProgress.swept}, unless the database was emptied since `epoch`. */
   markSwept(epoch: string, swept: number): Promise<void> {
     return this.database.write((sql) => {
-      const reading = readingIn(sql);
+      const reading = selectSyncProgress(sql);
       if (reading?.epoch === epoch) setReading(sql, { ...reading, swept });
     });
   }
 
   /** Empties the file, unless that has happened since `epoch`. */
-  startOver(epoch: string | undefined): Promise<void> {
+  reset(epoch: string | undefined): Promise<void> {
     return this.database.write((sql) => {
-      const reading = readingIn(sql);
+      const reading = selectSyncProgress(sql);
       if (reading !== undefined && reading.epoch !== epoch) return;
-      sql.exec(EMPTY);
+      sql.exec(CLEAR_STATEMENTS);
       setReading(sql, newReading({ since: reading?.since, adopted: reading?.adopted, shown: reading?.shown }));
     });
   }
@@ -401,8 +419,8 @@ export class ReceivedEntries {
   }
 }
 
-export function flagsIn(sql: Sqlite): Flags {
+export function selectFlags(sql: Sqlite): EntryFlags {
   const rows = sql.all('select origin, id, flag from flags');
-  const keyOf = (row: Row): string => entryKey({ origin: String(row['origin']), id: String(row['id']) });
+  const keyOf = (row: SqlRow): string => entryKey({ origin: String(row['origin']), id: String(row['id']) });
   return Object.fromEntries(rows.map((row) => [keyOf(row), JSON.parse(String(row['flag'])) as Flag]));
 }

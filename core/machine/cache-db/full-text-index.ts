@@ -1,6 +1,6 @@
 /** What the full-text index stores for an entry, and what it is asked: the terms of `core/search`, separated by spaces. */
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
-import { type Filter, partsOf, termsOf, wordsOf } from '../../search/search';
+import { type SearchFilter, splitSearchFields, toSearchTerms, splitWords } from '../../search/search';
 
 /** The columns of the index. */
 export type IndexText = readonly [telling: string, rest: string, labels: string];
@@ -11,22 +11,26 @@ const originTerm = (origin: string): string => `\uE001${Buffer.from(origin).toSt
 
 function termsIn(text: string): string {
   let terms = '';
-  for (const word of wordsOf(text)) for (const term of termsOf(word)) terms += `${term} `;
+  for (const word of splitWords(text)) for (const term of toSearchTerms(word)) terms += `${term} `;
   return terms;
 }
 
-export function indexText({ type, origin, content }: StoredEntry): IndexText {
-  const [telling, rest] = partsOf(content);
+export function buildIndexText({ type, origin, content }: StoredEntry): IndexText {
+  const [telling, rest] = splitSearchFields(content);
   const labels = `${termsIn(origin)}${typeTerm(type)} ${originTerm(origin)}`;
   return [termsIn(telling), termsIn(rest), labels];
 }
 
-export const quoted = (term: string): string => `"${term}"`;
-export const anyOf = (matches: readonly string[]): string => `(${matches.join(' OR ')})`;
-const labelled = (terms: readonly string[]): string => anyOf(terms.map(quoted));
+export const quoteTerm = (term: string): string => `"${term}"`;
+export const joinWithOr = (matches: readonly string[]): string => `(${matches.join(' OR ')})`;
+const labelled = (terms: readonly string[]): string => joinWithOr(terms.map(quoteTerm));
 
 /** @param without projects that are left out */
-export function matchText(match: string, { types, project, origins }: Filter, without: readonly string[]): string {
+export function buildMatchExpression(
+  match: string,
+  { types, project, origins }: SearchFilter,
+  without: readonly string[],
+): string {
   const from = project === undefined ? origins && [...origins] : [project];
   const all = [
     match,

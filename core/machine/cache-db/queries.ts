@@ -1,18 +1,18 @@
 /** Finds received entries: by number or id, the newest, and those that a question is about. */
 import type { EntryType, StoredEntry } from '../../entry/entry';
 import type { Cursor } from '../../protocol/log-line';
-import type { Standing } from '../../entry/status';
-import type { Filter, Others, Question } from '../../search/search';
-import type { Row, Sqlite, Value } from '../database/sqlite';
-import { anyOf, matchText, quoted } from './full-text-index';
-import { entryIn } from './entry-cache';
-import { REPLACING } from './schema';
+import type { EntryStatus } from '../../entry/status';
+import type { SearchFilter, CorpusStats, Query } from '../../search/search';
+import type { SqlRow, Sqlite, SqlValue } from '../database/sqlite';
+import { joinWithOr, buildMatchExpression, quoteTerm } from './full-text-index';
+import { parseStoredEntry } from './entry-cache';
+import { REPLACING_CONDITION } from './schema';
 
-export interface FoundEntry {
+export interface CachedEntry {
   readonly entry: StoredEntry;
   /** Id of its newest version. */
   readonly newest: string | undefined;
-  readonly standing: Standing | undefined;
+  readonly standing: EntryStatus | undefined;
 }
 
 const FOUND = 'line, newest, standing';
@@ -20,7 +20,7 @@ const FOUND = 'line, newest, standing';
 type Versioned = Pick<StoredEntry, 'id' | 'origin' | 'sequence' | 'supersedes'>;
 
 /** Which entries a project sees. */
-export interface View {
+export interface CacheView {
   /** Sequences of its own entries, which it has in its files. */
   readonly own: readonly number[];
   readonly types: readonly EntryType[];
@@ -29,93 +29,95 @@ export interface View {
 const list = (values: readonly unknown[]): string => values.map(() => '?').join(', ');
 
 const NOT_OWN = 'sequence not in (select value from json_each(?))';
-const seen = ({ types }: View): string => `${NOT_OWN} and type in (${list(types)})`;
-const seenValues = ({ own, types }: View): readonly Value[] => [JSON.stringify(own), ...types];
+const seen = ({ types }: CacheView): string => `${NOT_OWN} and type in (${list(types)})`;
+const seenValues = ({ own, types }: CacheView): readonly SqlValue[] => [JSON.stringify(own), ...types];
 
-const foundIn = ({ line, newest, standing }: Row): FoundEntry => ({
-  entry: entryIn(line),
+const foundIn = ({ line, newest, standing }: SqlRow): CachedEntry => ({
+  entry: parseStoredEntry(line),
   newest: (newest as string | null) ?? undefined,
-  standing: (standing as Standing | null) ?? undefined,
+  standing: (standing as EntryStatus | null) ?? undefined,
 });
 
 /** The newest entries of each type, of which people and agents have copies. */
 const COPIED = 'copied cross join entries using (sequence, type, origin)';
 
-/** In the order of their sequences. @param isAll otherwise only those of {@link copiedSequences} */
-export function newestEntries(sql: Sqlite, view: View, isAll = false): FoundEntry[] {
+/** In the order of their sequences. @param isAll otherwise only those of {@link selectExportedSequences} */
+export function selectNewestEntries(sql: Sqlite, view: CacheView, isAll = false): CachedEntry[] {
   const text = `select ${FOUND} from ${isAll ? 'entries' : COPIED} where ${seen(view)} order by sequence`;
   return sql.all(text, ...seenValues(view)).map(foundIn);
 }
 
 /** Those of the newest entries that tell what replaces what. */
-export function replacingEntries(sql: Sqlite, view: View): FoundEntry[] {
+export function selectReplacingEntries(sql: Sqlite, view: CacheView): CachedEntry[] {
   const both = 'copied cross join entries indexed by replacing using (sequence, type, origin)';
-  const text = `select ${FOUND} from ${both} where ${REPLACING} and ${seen(view)}`;
+  const text = `select ${FOUND} from ${both} where ${REPLACING_CONDITION} and ${seen(view)}`;
   return sql.all(`${text} order by sequence`, ...seenValues(view)).map(foundIn);
 }
 
 /** The entries of a type that are in the files for people and agents, in their order: only newest versions. */
-export function copiedSequences(sql: Sqlite, { own }: View, type: EntryType): readonly number[] {
-  const older = `select 1 from entries indexed by replacing where ${REPLACING} and sequence = copied.sequence and newest > ''`;
+export function selectExportedSequences(sql: Sqlite, { own }: CacheView, type: EntryType): readonly number[] {
+  const older = `select 1 from entries indexed by replacing where ${REPLACING_CONDITION} and sequence = copied.sequence and newest > ''`;
   const copied = `select sequence from copied where type = ? and ${NOT_OWN} and not exists (${older}) order by sequence`;
   const [row] = sql.all(`select json_group_array(sequence) all_of_type from (${copied})`, type, JSON.stringify(own));
   return JSON.parse(String(row?.['all_of_type'])) as readonly number[];
 }
 
 /** As they are stored. */
-export const linesOf = (sql: Sqlite, sequences: readonly number[]): readonly string[] =>
+export const selectLines = (sql: Sqlite, sequences: readonly number[]): readonly string[] =>
   sql
     .all('select line from json_each(?) cross join entries on sequence = value', JSON.stringify(sequences))
     .map(({ line }) => String(line));
 
 /** Finds the line, from 1, that an entry has in those files; 0 = none. */
-export function copiedPlaces(sql: Sqlite, view: View): (entry: StoredEntry) => number {
+export function createExportLineLookup(sql: Sqlite, view: CacheView): (entry: StoredEntry) => number {
   const lines = view.types.flatMap((type) =>
-    copiedSequences(sql, view, type).map((each, at) => [each, at + 1] as const),
+    selectExportedSequences(sql, view, type).map((each, at) => [each, at + 1] as const),
   );
   const places = new Map(lines);
   return ({ sequence }) => places.get(sequence) ?? 0;
 }
 
 /** The newest entries of each project in turn; the newest first. @param which a condition with these values */
-function newestInTurn(sql: Sqlite, which: string, values: readonly Value[], most: number): StoredEntry[] {
+function selectNewestRoundRobin(sql: Sqlite, which: string, values: readonly SqlValue[], limit: number): StoredEntry[] {
   const turns = `select sequence, row_number() over (partition by origin order by sequence desc) turn
     from entries where ${which}`;
   const chosen = `select sequence from (${turns}) order by turn, sequence desc limit ?`;
   const text = `select line from entries where sequence in (${chosen}) order by sequence desc`;
-  return sql.all(text, ...values, most).map(({ line }) => entryIn(line));
+  return sql.all(text, ...values, limit).map(({ line }) => parseStoredEntry(line));
 }
 
-export const fairlyNewest = (sql: Sqlite, view: View, most: number): StoredEntry[] =>
-  newestInTurn(sql, seen(view), seenValues(view), most);
+export const selectNewestPerProject = (sql: Sqlite, view: CacheView, limit: number): StoredEntry[] =>
+  selectNewestRoundRobin(sql, seen(view), seenValues(view), limit);
 
-export interface News {
-  /** Chosen like those of {@link fairlyNewest}, without superseded versions. */
+export interface NewEntries {
+  /** Chosen like those of {@link selectNewestPerProject}, without superseded versions. */
   readonly entries: readonly StoredEntry[];
   /** Number of entries from which they were chosen. */
   readonly count: number;
 }
 
 /** @param told everything up to there is known; if it is from another log, everything is news */
-export function newsSince(sql: Sqlite, view: View, told: Cursor | undefined, most: number): News {
+export function selectEntriesSince(sql: Sqlite, view: CacheView, told: Cursor | undefined, limit: number): NewEntries {
   const last = told && sql.all('select line from entries where sequence = ?', told.sequence)[0];
   const [end] = sql.all('select max(sequence) last from entries');
   const isOther =
-    last === undefined ? Number(end?.['last']) < (told?.sequence ?? 0) : entryIn(last['line']).digest !== told?.digest;
+    last === undefined
+      ? Number(end?.['last']) < (told?.sequence ?? 0)
+      : parseStoredEntry(last['line']).digest !== told?.digest;
   const after = isOther ? 0 : (told?.sequence ?? 0);
   const news = `${seen(view)} and sequence > ?`;
   const values = [...seenValues(view), after];
   const count = Number(sql.all(`select count(*) n from entries where ${news}`, ...values)[0]?.['n']);
-  return { entries: newestInTurn(sql, `${news} and newest is null`, values, most), count };
+  return { entries: selectNewestRoundRobin(sql, `${news} and newest is null`, values, limit), count };
 }
 
 /**
  * @param named a number, an id, or the beginning of one, perhaps with the project: `shop/0198a2`. Numbers come first, so
  * that nobody can take one as an id.
  */
-export function entriesNamed(sql: Sqlite, view: View, named: string): readonly FoundEntry[] {
+export function selectEntriesByReference(sql: Sqlite, view: CacheView, named: string): readonly CachedEntry[] {
   const [id = '', origin] = named.split('/').reverse();
-  const find = (what: string, ...values: Value[]): FoundEntry[] =>
+  const find = (what: string, ...values: SqlValue[]): CachedEntry[] =>
     sql
       .all(`select ${FOUND} from entries where ${what} and ${seen(view)}`, ...values, ...seenValues(view))
       .map(foundIn)
@@ -129,7 +131,7 @@ export function entriesNamed(sql: Sqlite, view: View, named: string): readonly F
 type Named = Pick<StoredEntry, 'id'>;
 
 /** The ids of these entries that others have, too. @param own in the project's files */
-export function commonIds(sql: Sqlite, view: View, own: readonly Named[], received: readonly Named[]) {
+export function selectAmbiguousIds(sql: Sqlite, view: CacheView, own: readonly Named[], received: readonly Named[]) {
   // The index alone tells which are there twice.
   const twice = 'select value from json_each(?) where (select count(*) from entries where entries.id = value) > 1';
   const text = `select id from entries where id in (select value from json_each(?)) and ${NOT_OWN} union
@@ -139,7 +141,7 @@ export function commonIds(sql: Sqlite, view: View, own: readonly Named[], receiv
 }
 
 /** Entries that may be a project's own, by their project's name or by their id. */
-export function maybeOwn(
+export function selectPossiblyLocalEntries(
   sql: Sqlite,
   names: readonly string[],
   ids: readonly string[],
@@ -152,17 +154,17 @@ export function maybeOwn(
       ...(row as unknown as Versioned),
       ...(supersedes === null ? {} : { supersedes: String(supersedes) }),
     })),
-    others: sql.all(others, JSON.stringify(ids), ...names).map(({ line }) => entryIn(line)),
+    others: sql.all(others, JSON.stringify(ids), ...names).map(({ line }) => parseStoredEntry(line)),
   };
 }
 
 /** Entries of one project, without those that have these ids. */
-export function entriesOf(sql: Sqlite, origin: string, without: ReadonlySet<string>): StoredEntry[] {
+export function selectProjectEntries(sql: Sqlite, origin: string, without: ReadonlySet<string>): StoredEntry[] {
   const found = sql.all('select sequence, id from entries where origin = ? order by sequence', origin);
   return found
     .filter(({ id }) => !without.has(String(id)))
     .flatMap(({ sequence }) => sql.all('select line from entries where sequence = ?', sequence ?? null))
-    .map(({ line }) => entryIn(line));
+    .map(({ line }) => parseStoredEntry(line));
 }
 
 /** At least this many entries are scored for a question: more change no answer. */
@@ -182,7 +184,7 @@ const ROUNDS = 3;
 function twoOf(terms: readonly string[]): readonly string[] {
   if (terms.length < 2) return [];
   const halves = [terms.slice(0, terms.length >> 1), terms.slice(terms.length >> 1)];
-  return [`(${halves.map(anyOf).join(' AND ')})`, ...halves.flatMap(twoOf)];
+  return [`(${halves.map(joinWithOr).join(' AND ')})`, ...halves.flatMap(twoOf)];
 }
 
 /**
@@ -194,22 +196,25 @@ function matchesFor(terms: readonly string[], holding: readonly number[]): reado
   const known = terms.map((term, at) => ({ term, held: holding[at] ?? 0 })).filter(({ held }) => held > 0);
   known.sort((a, b) => a.held - b.held);
   /** The next terms that so many entries have together, but at least one. */
-  const rarest = (most: number, from = 0): string[] => {
+  const rarest = (limit: number, from = 0): string[] => {
     let sum = 0;
-    const some = known.slice(from).filter(({ held }, at) => ((sum += held) <= most && held < MANY) || at === 0);
-    return some.map(({ term }) => quoted(term));
+    const some = known.slice(from).filter(({ held }, at) => ((sum += held) <= limit && held < MANY) || at === 0);
+    return some.map(({ term }) => quoteTerm(term));
   };
   const telling = rarest(MANY);
   const common = rarest(2 * MANY, telling.length);
-  if (common.length === 0) return telling.length === 0 ? [] : [anyOf(telling)];
+  if (common.length === 0) return telling.length === 0 ? [] : [joinWithOr(telling)];
   const rare = (known[0]?.held ?? 0) > FEW ? [] : rarest(FEW);
-  return [`${anyOf(telling)} AND ${anyOf([...rare, ...twoOf(telling.slice(rare.length)), ...common])}`, anyOf(telling)];
+  return [
+    `${joinWithOr(telling)} AND ${joinWithOr([...rare, ...twoOf(telling.slice(rare.length)), ...common])}`,
+    joinWithOr(telling),
+  ];
 }
 
 /** The best sequences for this match, as JSON. To rank all entries that have it takes most of the time of a search. */
-function rank(sql: Sqlite, match: string, filter: Filter, { own }: View, without: string[], most: number) {
+function rank(sql: Sqlite, match: string, filter: SearchFilter, { own }: CacheView, without: string[], limit: number) {
   const { since, until } = filter;
-  const values: Value[] = [matchText(match, filter, without)];
+  const values: SqlValue[] = [buildMatchExpression(match, filter, without)];
   let which = 'words match ?';
   if (own.length > 0) {
     which += ' and rowid not in (select value from json_each(?))';
@@ -220,8 +225,8 @@ function rank(sql: Sqlite, match: string, filter: Filter, { own }: View, without
     values.push(since ?? '', until ?? '~');
   }
   const best = `select rowid sequence from words where ${which} order by bm25(words, 2, 1, 1) limit ?`;
-  const [row] = sql.all(`select json_group_array(sequence) ranked, count(*) n from (${best})`, ...values, most);
-  return { sequences: String(row?.['ranked']), isAll: Number(row?.['n']) < most };
+  const [row] = sql.all(`select json_group_array(sequence) ranked, count(*) n from (${best})`, ...values, limit);
+  return { sequences: String(row?.['ranked']), isAll: Number(row?.['n']) < limit };
 }
 
 /** Reads no further than it takes to find enough entries of the projects that are left. */
@@ -229,15 +234,22 @@ const FIRST_OF = `select sequence, origin from json_each(?) cross join entries o
   where origin not in (select value from json_each(?)) limit ?`;
 
 /** The best entries, and as many again of other projects when a few fill them. */
-function addFairlyBest(found: Set<number>, sql: Sqlite, match: string, filter: Filter, view: View, room: number): void {
-  const most = Math.max(room, RANKED);
+function addFairlyBest(
+  found: Set<number>,
+  sql: Sqlite,
+  match: string,
+  filter: SearchFilter,
+  view: CacheView,
+  room: number,
+): void {
+  const limit = Math.max(room, RANKED);
   const without: string[] = [];
-  let ranked = rank(sql, match, filter, view, without, most);
+  let ranked = rank(sql, match, filter, view, without, limit);
   for (let round = 0; round < ROUNDS; round++) {
-    const others = (): readonly Row[] => sql.all(FIRST_OF, ranked.sequences, JSON.stringify(without), room);
+    const others = (): readonly SqlRow[] => sql.all(FIRST_OF, ranked.sequences, JSON.stringify(without), room);
     let best = others();
     if (best.length < room && !ranked.isAll) {
-      ranked = rank(sql, match, filter, view, without, most);
+      ranked = rank(sql, match, filter, view, without, limit);
       best = others();
     }
     const counts = new Map<string, number>();
@@ -252,7 +264,7 @@ function addFairlyBest(found: Set<number>, sql: Sqlite, match: string, filter: F
 }
 
 /** Entries that contain every part of the phrases, perhaps within a word. Reads all texts, so it comes last. */
-function withPhrases(sql: Sqlite, { phrases }: Question, view: View, room: number): FoundEntry[] {
+function withPhrases(sql: Sqlite, { phrases }: Query, view: CacheView, room: number): CachedEntry[] {
   const parts = phrases.flatMap(({ source }) => source.split(String.raw`\s+`));
   // Only ASCII letters match in both cases, and in JSON some characters have a backslash before them.
   const plain = parts.map((part) => part.replaceAll(/[^ -~]|[\\"%_]./gu, '%'));
@@ -262,7 +274,7 @@ function withPhrases(sql: Sqlite, { phrases }: Question, view: View, room: numbe
 }
 
 /** The entries that are worth scoring for a question, and how rare its terms are among all. */
-export function candidatesFor(sql: Sqlite, question: Question, filter: Filter, view: View) {
+export function selectSearchCandidates(sql: Sqlite, question: Query, filter: SearchFilter, view: CacheView) {
   const { terms, phrases } = question;
   sql.exec('create virtual table if not exists temp.terms using fts5vocab (main, words, row)');
   const holding = terms.map((term) => Number(sql.all('select doc from terms where term = ?', term)[0]?.['doc'] ?? 0));
@@ -275,12 +287,12 @@ export function candidatesFor(sql: Sqlite, question: Question, filter: Filter, v
   const found = sql
     .all(`select ${FOUND} from entries where sequence in (select value from json_each(?))`, JSON.stringify([...best]))
     .map(foundIn);
-  const isWritten = ({ entry }: FoundEntry): boolean => phrases.every((phrase) => phrase.test(entry.content));
+  const isWritten = ({ entry }: CachedEntry): boolean => phrases.every((phrase) => phrase.test(entry.content));
   if (phrases.length > 0 && found.filter(isWritten).length < limit) {
     const known = new Set(found.map(({ entry }) => entry.sequence));
     found.push(...withPhrases(sql, question, view, room).filter(({ entry }) => !known.has(entry.sequence)));
   }
   const [totals] = sql.all('select entries, length from totals');
-  const others: Others = { entries: Number(totals?.['entries']), length: Number(totals?.['length']), holding };
+  const others: CorpusStats = { entries: Number(totals?.['entries']), length: Number(totals?.['length']), holding };
   return { found, others };
 }

@@ -1,13 +1,13 @@
 /** Without entries: whoever reads them next asks the hub for all. */
-export const EMPTY = `delete from entries; delete from copied; delete from flags; delete from taken_back; delete from state;
+export const CLEAR_STATEMENTS = `delete from entries; delete from copied; delete from flags; delete from taken_back; delete from state;
    update totals set entries = 0, length = 0;
    insert into words (words) values ('delete-all');`;
 
 /** Entries that tell what replaces what. A query must say it in these words to use their index. */
-export const REPLACING = "(newest is not null or instr(line, '**Replaces'))";
+export const REPLACING_CONDITION = "(newest is not null or instr(line, '**Replaces'))";
 
 /** The tables of the received entries. To change them, append statements: every version must open older files. */
-export const SCHEMA = [
+export const CACHE_SCHEMA = [
   `create table entries (
      sequence integer primary key,
      id text not null,
@@ -36,6 +36,6 @@ export const SCHEMA = [
    create table totals (entries integer not null, length integer not null);
    insert into totals select count(*), coalesce(sum(length(json_extract(line, '$.content'))), 0) from entries;`,
   // The index holds other forms of words.
-  EMPTY,
-  `create index replacing on entries (sequence, newest) where ${REPLACING};`,
+  CLEAR_STATEMENTS,
+  `create index replacing on entries (sequence, newest) where ${REPLACING_CONDITION};`,
 ] as const;

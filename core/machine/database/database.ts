@@ -12,10 +12,10 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../base/errors';
 import { SerialQueue } from '../../base/serial-queue';
-import { cannot, errnoOf, fileError, onFile } from '../files/file-errors';
+import { rethrowFileError, getErrno, toFileError, withFileErrors } from '../files/file-errors';
 import { withLock } from '../files/file-lock';
-import { makePrivateDir, nowMs, PRIVATE_FILE_MODE } from '../files/platform';
-import { type BuildName, loadSqlite, openSqlite, type Sqlite } from './sqlite';
+import { createPrivateDir, nowMs, PRIVATE_FILE_MODE } from '../files/platform';
+import { type SqliteDriver, loadSqlite, openSqlite, type Sqlite } from './sqlite';
 
 export interface DatabaseOptions {
   readonly file: string;
@@ -25,12 +25,12 @@ export interface DatabaseOptions {
   readonly schema: readonly string[];
   /** Called when a damaged file was deleted, and an empty one takes its place. */
   readonly onDamaged?: (() => void) | undefined;
-  readonly build?: BuildName | undefined;
+  readonly build?: SqliteDriver | undefined;
 }
 
 /** Both builds name their errors differently, and only one gives numbers. */
 const isSqliteError = (error: unknown): error is Error =>
-  error instanceof Error && (error.name === 'SQLite3Error' || errnoOf(error) === 'ERR_SQLITE_ERROR');
+  error instanceof Error && (error.name === 'SQLite3Error' || getErrno(error) === 'ERR_SQLITE_ERROR');
 
 const isDamage = (error: unknown): boolean =>
   isSqliteError(error) && /malformed|not a database|unsupported file format/.test(error.message);
@@ -45,7 +45,7 @@ function isFull(file: string): boolean {
 
 function databaseError(error: Error, doing: string, file: string): HubError {
   const isNoSpace = error.message.includes('is full') || (error.message.includes('disk I/O') && isFull(file));
-  return fileError(isNoSpace ? Object.assign(new Error(error.message), { code: 'ENOSPC' }) : error, doing, file);
+  return toFileError(isNoSpace ? Object.assign(new Error(error.message), { code: 'ENOSPC' }) : error, doing, file);
 }
 
 /** Transactions are short, so the next one may begin soon. */
@@ -78,7 +78,7 @@ export class Database {
    */
   async write<T>(work: (sql: Sqlite) => T): Promise<T> {
     const { file } = this.options;
-    await makePrivateDir(path.dirname(file)).catch(cannot('create', path.dirname(file)));
+    await createPrivateDir(path.dirname(file)).catch(rethrowFileError('create', path.dirname(file)));
     return this.inTurn(() => this.withLock(() => this.transaction(work)));
   }
 
@@ -148,7 +148,7 @@ export class Database {
       sql = openSqlite(file, isReadOnly, build);
       return work(sql);
     } catch (error) {
-      if ((isDamage(error) && !isReadOnly) || !(isSqliteError(error) || errnoOf(error) !== undefined)) throw error;
+      if ((isDamage(error) && !isReadOnly) || !(isSqliteError(error) || getErrno(error) !== undefined)) throw error;
       throw databaseError(error as Error, isReadOnly ? 'read' : 'use', file);
     } finally {
       sql?.close();
@@ -184,6 +184,7 @@ export class Database {
   /** The rollback journal of a killed writer holds entry text too. */
   private deleteFiles(): void {
     const { file } = this.options;
-    for (const name of [file, `${file}-journal`]) onFile('delete', file, () => fs.rmSync(name, { force: true }));
+    for (const name of [file, `${file}-journal`])
+      withFileErrors('delete', file, () => fs.rmSync(name, { force: true }));
   }
 }

@@ -8,15 +8,15 @@ import { pathToFileURL } from 'node:url';
 import type v8 from 'node:v8';
 import type threads from 'node:worker_threads';
 
-export type Value = string | number | null;
-export type Row = Readonly<Record<string, Value>>;
+export type SqlValue = string | number | null;
+export type SqlRow = Readonly<Record<string, SqlValue>>;
 
 /** An open file. All calls block. */
 export interface Sqlite {
   /** The rows that one statement finds. */
-  readonly all: (sql: string, ...values: readonly Value[]) => readonly Row[];
+  readonly all: (sql: string, ...values: readonly SqlValue[]) => readonly SqlRow[];
   /** For one statement without an answer. */
-  readonly run: (sql: string, ...values: readonly Value[]) => void;
+  readonly run: (sql: string, ...values: readonly SqlValue[]) => void;
   /** For any number of statements without values. */
   readonly exec: (sql: string) => void;
   /** Undoes a transaction that was not committed. */
@@ -38,7 +38,7 @@ interface Handle {
 
 interface Build {
   readonly open: (file: string, isReadOnly: boolean) => Handle;
-  readonly given: (values: readonly Value[]) => readonly unknown[];
+  readonly given: (values: readonly SqlValue[]) => readonly unknown[];
 }
 
 /** Exercises full-text search the way our schema uses it, then closes the handle. @throws if a feature is missing */
@@ -114,21 +114,21 @@ function wasmBuild(): Build {
 }
 
 /** `wasm` is for tests: others take Node's own build if it is usable. */
-export type BuildName = 'node' | 'wasm';
+export type SqliteDriver = 'node' | 'wasm';
 
-const builds = new Map<BuildName, Build>();
+const builds = new Map<SqliteDriver, Build>();
 
-function buildNamed(name: BuildName): Build {
+function buildNamed(name: SqliteDriver): Build {
   const known = builds.get(name) ?? (name === 'node' ? nodeBuild() : undefined) ?? wasmBuild();
   builds.set(name, known);
   return known;
 }
 
 /** Loading a build can take longer than any transaction, so do it before the lock is held. */
-export const loadSqlite = (build: BuildName = 'node'): void => void buildNamed(build);
+export const loadSqlite = (build: SqliteDriver = 'node'): void => void buildNamed(build);
 
 /** Creates the file if it is missing. */
-export function openSqlite(file: string, isReadOnly: boolean, build: BuildName = 'node'): Sqlite {
+export function openSqlite(file: string, isReadOnly: boolean, build: SqliteDriver = 'node'): Sqlite {
   const { open, given } = buildNamed(build);
   const handle = open(file, isReadOnly);
   const statements = new Map<string, Statement>();
@@ -138,7 +138,7 @@ export function openSqlite(file: string, isReadOnly: boolean, build: BuildName =
     return known;
   };
   return {
-    all: (sql, ...values) => prepared(sql).all(...given(values)) as readonly Row[],
+    all: (sql, ...values) => prepared(sql).all(...given(values)) as readonly SqlRow[],
     run: (sql, ...values) => void prepared(sql).run(...given(values)),
     exec: (sql) => handle.exec(sql),
     close: () => {

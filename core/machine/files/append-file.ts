@@ -6,9 +6,9 @@ import type { FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import fs from 'node:fs';
 import { LF } from '../../protocol/log-line';
-import { jsonIn } from '../../base/try-parse-json';
-import { fileError } from './file-errors';
-import { openPlainFile, readPlainFile } from './regular-file';
+import { tryParseJson } from '../../base/try-parse-json';
+import { toFileError } from './file-errors';
+import { openRegularFile, readRegularFile } from './regular-file';
 import { PRIVATE_FILE_MODE, syncDirectory } from './platform';
 
 const TAIL_BYTES = 64 * 1024;
@@ -42,7 +42,7 @@ export async function appendLines(file: string, lines: readonly string[]): Promi
   if (lines.length === 0) return;
   try {
     const flags = fs.constants.O_RDWR | fs.constants.O_CREAT;
-    const { handle, stats } = await openPlainFile(file, flags, PRIVATE_FILE_MODE);
+    const { handle, stats } = await openRegularFile(file, flags, PRIVATE_FILE_MODE);
     try {
       const whole = await lengthOfWholeLines(handle, stats.size);
       if (whole < stats.size) await handle.truncate(whole);
@@ -53,7 +53,7 @@ export async function appendLines(file: string, lines: readonly string[]): Promi
       await handle.close();
     }
   } catch (error) {
-    throw fileError(error, 'write', file);
+    throw toFileError(error, 'write', file);
   }
 }
 
@@ -63,12 +63,12 @@ export const appendValues = (file: string, values: readonly unknown[]): Promise<
     values.map((value) => JSON.stringify(value)),
   );
 
-export function linesIn(bytes: Buffer | undefined): readonly string[] {
+export function splitCompleteLines(bytes: Buffer | undefined): readonly string[] {
   const lines = (bytes?.toString('utf8') ?? '').split('\n');
   return lines.slice(0, -1).filter((line) => line !== '');
 }
 
 export async function readValues(file: string): Promise<readonly unknown[]> {
-  const values = linesIn((await readPlainFile(file))?.bytes).map(jsonIn);
+  const values = splitCompleteLines((await readRegularFile(file))?.bytes).map(tryParseJson);
   return values.filter((value) => value !== undefined);
 }

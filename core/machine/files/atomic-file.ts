@@ -7,7 +7,7 @@ import fs, { type Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { errnoOf, fileError } from './file-errors';
+import { getErrno, toFileError } from './file-errors';
 import { isMarkedReadOnly, isWindows, PRIVATE_FILE_MODE, replaceFile, syncDirectory } from './platform';
 
 interface AtomicWriteOptions {
@@ -89,12 +89,12 @@ export async function writeFileAtomic(
       await writeTemporary(temporary, data, before, options);
       await replaceFile(temporary, file, () => checkExpected(file, options));
     } catch (error) {
-      if (errnoOf(error) !== 'EEXIST') await fsp.rm(temporary, { force: true }).catch(() => undefined);
+      if (getErrno(error) !== 'EEXIST') await fsp.rm(temporary, { force: true }).catch(() => undefined);
       throw error;
     }
     await syncDirectory(dir);
   } catch (error) {
-    throw fileError(error, 'write', file);
+    throw toFileError(error, 'write', file);
   }
 }
 
@@ -110,13 +110,13 @@ export function createOnce(file: string, content: string | Uint8Array, flush: bo
     try {
       fs.linkSync(temporary, file);
     } catch (error) {
-      if (!NO_HARD_LINKS.has(errnoOf(error))) throw error;
+      if (!NO_HARD_LINKS.has(getErrno(error))) throw error;
       // On FAT and some network drives, readers may find the file empty for a moment.
       write(file);
     }
     return true;
   } catch (error) {
-    if (errnoOf(error) === 'EEXIST') return false;
+    if (getErrno(error) === 'EEXIST') return false;
     throw error;
   } finally {
     fs.rmSync(temporary, { force: true });

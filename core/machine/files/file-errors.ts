@@ -1,6 +1,6 @@
 /** Converts errors of the file system to a {@link HubError} that says what failed, for which file, and what to do. */
 import os from 'node:os';
-import { type ErrorCode, HubError, messageOf } from '../../base/errors';
+import { type ErrorCode, HubError, getErrorMessage } from '../../base/errors';
 
 const EXPLAINED: Readonly<Record<string, readonly [ErrorCode, string]>> = {
   EACCES: ['cannot_create', 'permission denied. Check who owns it and its mode'],
@@ -23,7 +23,7 @@ const EXPLAINED: Readonly<Record<string, readonly [ErrorCode, string]>> = {
 /** Node has no name for this error. It says "Unknown system error" and the number, which is negative there. */
 const QUOTA = -os.constants.errno.EDQUOT;
 
-export function errnoOf(error: unknown): string | undefined {
+export function getErrno(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const { code, errno } = error as NodeJS.ErrnoException;
   if (errno === QUOTA) return 'EDQUOT';
@@ -31,37 +31,37 @@ export function errnoOf(error: unknown): string | undefined {
 }
 
 /** @param doing a verb such as `write`, for "Cannot write /a/b: …" */
-export function fileError(error: unknown, doing: string, file: string): HubError {
+export function toFileError(error: unknown, doing: string, file: string): HubError {
   if (error instanceof HubError) return error;
-  const [code, text] = EXPLAINED[errnoOf(error) ?? ''] ?? ['io_failed', messageOf(error)];
+  const [code, text] = EXPLAINED[getErrno(error) ?? ''] ?? ['io_failed', getErrorMessage(error)];
   return new HubError(code, `Cannot ${doing} ${file}: ${text}.`, { cause: error });
 }
 
-/** For `catch`: throws the {@link fileError}. */
-export function cannot(doing: string, file: string): (error: unknown) => never {
+/** For `catch`: throws the {@link toFileError}. */
+export function rethrowFileError(doing: string, file: string): (error: unknown) => never {
   return (error) => {
-    throw fileError(error, doing, file);
+    throw toFileError(error, doing, file);
   };
 }
 
 /** The same for work that blocks. */
-export function onFile<T>(doing: string, file: string, work: () => T): T {
+export function withFileErrors<T>(doing: string, file: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw fileError(error, doing, file);
+    throw toFileError(error, doing, file);
   }
 }
 
 /** For `catch`: ignores one error, such as `ENOENT`, and rethrows all others. */
-export function ignoring(errno: string): (error: unknown) => undefined {
+export function ignoreErrno(errno: string): (error: unknown) => undefined {
   return (error) => {
-    if (errnoOf(error) !== errno) throw error;
+    if (getErrno(error) !== errno) throw error;
   };
 }
 
 /** The only kind of error that we show to people. Any other is a bug, which the code `internal` shows. */
 export function asHubError(error: unknown): HubError {
   if (error instanceof HubError) return error;
-  return new HubError('internal', messageOf(error), { cause: error });
+  return new HubError('internal', getErrorMessage(error), { cause: error });
 }

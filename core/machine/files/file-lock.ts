@@ -13,9 +13,9 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../base/errors';
-import { jsonIn } from '../../base/try-parse-json';
+import { tryParseJson } from '../../base/try-parse-json';
 import { createOnce } from './atomic-file';
-import { errnoOf, fileError } from './file-errors';
+import { getErrno, toFileError } from './file-errors';
 import { isProcessAlive, isSuspended, machineId, NO_FOLLOW, NO_WAIT, nowMs, processStartTime } from './platform';
 
 export interface FileLock {
@@ -66,7 +66,7 @@ function createExclusive(file: string, nonce: string, flush = false): boolean {
 }
 
 function parseHolder(text: string, modifiedMs: number): Holder {
-  const { nonce, pid, started, machine, place } = (jsonIn(text) ?? {}) as Partial<Record<keyof Holder, unknown>>;
+  const { nonce, pid, started, machine, place } = (tryParseJson(text) ?? {}) as Partial<Record<keyof Holder, unknown>>;
   if (typeof nonce === 'string' && /^[0-9a-f]{1,64}$/.test(nonce) && typeof pid === 'number') {
     const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
     return { nonce, pid, started: textOf(started), machine: textOf(machine) ?? '', place: textOf(place), modifiedMs };
@@ -87,9 +87,9 @@ async function readHolder(file: string): Promise<Holder | undefined> {
       fs.closeSync(fd);
     }
   } catch (error) {
-    if (errnoOf(error) === 'ENOENT') return undefined;
+    if (getErrno(error) === 'ENOENT') return undefined;
     // It belongs to another user of the same working tree. Only its silence can show that it is dead.
-    if (errnoOf(error) === 'EACCES') return parseHolder('', (await fsp.lstat(file)).mtimeMs);
+    if (getErrno(error) === 'EACCES') return parseHolder('', (await fsp.lstat(file)).mtimeMs);
     throw error;
   }
 }
@@ -191,7 +191,7 @@ function held(file: string, nonce: string, onLost?: () => void): FileLock {
 }
 
 /** @returns the path of the original lock, if `file` came here with a copy of its folder */
-export async function copiedFrom(file: string): Promise<string | undefined> {
+export async function findOriginalLockPath(file: string): Promise<string | undefined> {
   const holder = await readHolder(file).catch(() => undefined);
   if (holder?.place === undefined || holder.place === path.resolve(file)) return undefined;
   const original = await readHolder(holder.place).catch(() => undefined);
@@ -247,7 +247,7 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
     }
   } catch (error) {
     if (signal?.aborted === true) throw error;
-    throw fileError(error, 'lock', file);
+    throw toFileError(error, 'lock', file);
   }
 }
 

@@ -7,7 +7,7 @@ const SETTLE_MS = 50;
 const POLL_MS = 5_000;
 
 /** Changes whenever the file does. Whoever reads it next reports why it cannot be read. */
-export function stampOf(file: string): string {
+export function getFileStamp(file: string): string {
   try {
     const { ino, size, mtimeMs } = fs.statSync(file);
     return `${ino}/${size}/${mtimeMs}`;
@@ -17,7 +17,7 @@ export function stampOf(file: string): string {
 }
 
 export function watchFiles(files: readonly string[], onChange: () => void): () => void {
-  const stamps = (): string => files.map(stampOf).join();
+  const stamps = (): string => files.map(getFileStamp).join();
   let known = stamps();
   let settling: NodeJS.Timeout | undefined;
   const look = (): void => {

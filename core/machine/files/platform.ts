@@ -29,7 +29,7 @@ export async function syncDirectory(dir: string): Promise<void> {
 }
 
 /** The same, for code that must not yield. */
-export function syncDirectoryNow(dir: string): void {
+export function syncDirectorySync(dir: string): void {
   if (isWindows) return;
   const fd = fs.openSync(dir, 'r');
   try {
@@ -57,7 +57,7 @@ export async function replaceFile(from: string, to: string, check?: () => void):
 }
 
 /** Creates `dir` and its parents for this user only, and restricts an existing `dir` in the same way. */
-export async function makePrivateDir(dir: string): Promise<void> {
+export async function createPrivateDir(dir: string): Promise<void> {
   await fsp.mkdir(dir, { recursive: true, mode: PRIVATE_DIR_MODE });
   if (!isWindows) await fsp.chmod(dir, PRIVATE_DIR_MODE);
 }
@@ -140,7 +140,7 @@ function procStat(pid: number): string[] | undefined {
 export type Env = Readonly<Record<string, string | undefined>>;
 
 /** For a normalized folder. A command names many files, and `path.join` would read the whole path for each. */
-export const inside = (...parts: readonly string[]): string => parts.join(path.sep);
+export const joinNormalized = (...parts: readonly string[]): string => parts.join(path.sep);
 
 /** ctx never changes its working folder, so a relative path keeps its meaning. */
 let home: { readonly given: string; readonly resolved: string } | undefined;
@@ -148,9 +148,9 @@ let home: { readonly given: string; readonly resolved: string } | undefined;
 /** `$CTX_HOME`, or `.ctx` in the user's home folder; or a file in it. */
 export function ctxHome(env: Env, ...names: readonly string[]): string {
   const { CTX_HOME: own = '' } = env;
-  const given = own === '' ? inside(userHome(env), '.ctx') : own;
+  const given = own === '' ? joinNormalized(userHome(env), '.ctx') : own;
   if (home?.given !== given) home = { given, resolved: path.resolve(given) };
-  return inside(home.resolved, ...names);
+  return joinNormalized(home.resolved, ...names);
 }
 
 /** The user's home folder, from the environment so that a test or a service can have its own. */

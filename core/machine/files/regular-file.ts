@@ -5,7 +5,7 @@
 import fs, { type Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
 import { HubError } from '../../base/errors';
-import { cannot, ignoring, onFile } from './file-errors';
+import { rethrowFileError, ignoreErrno, withFileErrors } from './file-errors';
 import { NO_FOLLOW, NO_WAIT } from './platform';
 
 /** Limits memory. Nobody writes files of this size by hand. */
@@ -18,7 +18,7 @@ function notAFile(file: string, stats: Stats): HubError {
 }
 
 /** @param flags for open(2); the kind of file is checked before anything is read or written */
-export async function openPlainFile(
+export async function openRegularFile(
   file: string,
   flags: number,
   mode?: number,
@@ -47,18 +47,18 @@ export function readChecked(file: string, flags = 0, check?: (stats: Stats) => v
 }
 
 /** @returns `undefined` when there is no file. @throws HubError `cannot_create`, `too_large`, `io_failed` */
-export function readPlainFile(file: string) {
+export function readRegularFile(file: string) {
   const check = (stats: Stats): void => {
     if (!stats.isFile()) throw notAFile(file, stats);
     const what = `${file} has ${stats.size} bytes, more than the limit of ${MAX_WHOLE_BYTES}`;
     if (stats.size > MAX_WHOLE_BYTES) throw new HubError('too_large', `${what}. Shorten it.`);
   };
   const read = Promise.resolve().then(() => readChecked(file, NO_FOLLOW, check));
-  return read.catch(ignoring('ENOENT')).catch(cannot('read', file));
+  return read.catch(ignoreErrno('ENOENT')).catch(rethrowFileError('read', file));
 }
 
 /** Lists a directory. A directory that is missing or can't be read counts as empty. */
-export function namesIn(dir: string): readonly string[] {
+export function listDirectory(dir: string): readonly string[] {
   try {
     return fs.readdirSync(dir);
   } catch {
@@ -67,7 +67,7 @@ export function namesIn(dir: string): readonly string[] {
 }
 
 /** For files that one answer needs several times: their bytes are compared, and parsed only when they have changed. */
-export function parsedOnce<T>(): (key: string, bytes: Buffer, parse: () => T) => T {
+export function createParseCache<T>(): (key: string, bytes: Buffer, parse: () => T) => T {
   const known = new Map<string, { readonly bytes: Buffer; readonly parsed: T }>();
   return (key, bytes, parse) => {
     let last = known.get(key);
@@ -86,5 +86,5 @@ export function readSmallFile(file: string): string {
     const why = stats.isFile() ? large : 'it is not a regular file';
     throw new HubError('io_failed', `Cannot read ${file}: ${why}. Name another one.`);
   };
-  return onFile('read', file, () => readChecked(file, 0, check).bytes.toString('utf8'));
+  return withFileErrors('read', file, () => readChecked(file, 0, check).bytes.toString('utf8'));
 }

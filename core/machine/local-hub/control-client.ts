@@ -3,21 +3,21 @@ import { once } from 'node:events';
 import http from 'node:http';
 import * as z from 'zod';
 import { type ErrorCode, HubError } from '../../base/errors';
-import { hubAddress, parseHubAddress } from '../../protocol/hub-address';
+import { createHubAddress, parseHubAddress } from '../../protocol/hub-address';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import { secondsText } from '../../base/program-io';
+import { formatSeconds } from '../../base/program-io';
 import type { Trust } from '../../protocol/token';
 import { fromWireError, type WireError } from '../../protocol/responses';
-import { unlessAborted, within } from '../deadline';
+import { raceAbort, withTimeout } from '../deadline';
 import { NEVER_OPENED, openTls } from '../tls-pinning';
-import { errnoOf } from '../files/file-errors';
-import { copiedFrom } from '../files/file-lock';
+import { getErrno } from '../files/file-errors';
+import { findOriginalLockPath } from '../files/file-lock';
 import { ctxHome, type Env, isProcessAlive, processStartTime } from '../files/platform';
-import { jsonIn } from '../../base/try-parse-json';
-import { type HubFile, hubLockPath, instanceOf, readHubFile } from './hub-file';
+import { tryParseJson } from '../../base/try-parse-json';
+import { type HubFile, hubLockPath, deriveInstanceId, readHubFile } from './hub-file';
 
 /** The data directory of this user's hub, unless a command names another. */
-export const ownDataDir = (env: Env): string => env['CTX_HUB_DATA_DIR'] ?? ctxHome(env, 'hub-data');
+export const defaultDataDir = (env: Env): string => env['CTX_HUB_DATA_DIR'] ?? ctxHome(env, 'hub-data');
 
 export type LocalHub =
   | { readonly kind: 'running'; readonly file: HubFile; readonly degraded: boolean }
@@ -29,16 +29,17 @@ export type LocalHub =
 
 const healthSchema = z.object({ ok: z.boolean(), degraded: z.boolean(), instance: z.string() });
 
-export const parseHealth = (text: string) => healthSchema.safeParse(jsonIn(text)).data;
+export const parseHealth = (text: string) => healthSchema.safeParse(tryParseJson(text)).data;
 
 /** The hub at that address belongs to this data directory only if it knows the nonce. */
 export async function findLocalHub(dataDir: string): Promise<LocalHub> {
   const file = readHubFile(dataDir);
   // In a copy of the folder, the file names the hub of the original, which no command for this folder may change.
-  if (file === undefined || (await copiedFrom(hubLockPath(dataDir))) !== undefined) return { kind: 'stopped' };
+  if (file === undefined || (await findOriginalLockPath(hubLockPath(dataDir))) !== undefined)
+    return { kind: 'stopped' };
   try {
     const health = parseHealth((await askFile(file, '/healthz', {})).body);
-    if (health?.instance !== instanceOf(file.nonce)) return { kind: 'stopped' };
+    if (health?.instance !== deriveInstanceId(file.nonce)) return { kind: 'stopped' };
     if (!health.ok) return { kind: 'waiting', file, why: file.waiting ?? 'It is not ready yet' };
     return { kind: 'running', file, degraded: health.degraded };
   } catch (error) {
@@ -52,10 +53,10 @@ function mayBeAlive(file: HubFile, error: unknown): boolean {
   if (!isProcessAlive(file.pid)) return false;
   const startTime = processStartTime(file.pid);
   if (startTime !== undefined && file.process_start !== undefined) return startTime === file.process_start;
-  return errnoOf(error) !== 'ECONNREFUSED';
+  return getErrno(error) !== 'ECONNREFUSED';
 }
 
-export async function askLocalHub(
+export async function requestLocalHub(
   dataDir: string,
   action: string,
   parameters: object = {},
@@ -63,13 +64,13 @@ export async function askLocalHub(
 ): Promise<unknown> {
   const hub = await findLocalHub(dataDir);
   if (hub.kind === 'waiting') throw new HubError('unreachable', `The node on ${dataDir} is not ready yet. ${hub.why}.`);
-  if (hub.kind === 'silent') throw notAnswering(dataDir, hub.file);
+  if (hub.kind === 'silent') throw createNotRespondingError(dataDir, hub.file);
   if (hub.kind === 'stopped') {
     const what = `No hub is running on ${dataDir}, and this command works only on the hub's own machine`;
     throw new HubError('unreachable', `${what}. Start one there (ctx hub start), or name another --data-dir.`);
   }
   try {
-    const { status, body } = await controlRequest(hub.file, action, parameters, timeoutMs);
+    const { status, body } = await sendControlRequest(hub.file, action, parameters, timeoutMs);
     const value = JSON.parse(body) as { readonly error?: WireError<ErrorCode> };
     if (status === 200) return value;
     throw value.error === undefined
@@ -82,13 +83,13 @@ export async function askLocalHub(
   }
 }
 
-export function notAnswering(dataDir: string, { pid, address }: HubFile): HubError {
+export function createNotRespondingError(dataDir: string, { pid, address }: HubFile): HubError {
   const what = `Process ${pid}, the hub of ${dataDir}, does not answer on ${address}`;
   return new HubError('unreachable', `${what}. Look at its log.`);
 }
 
 /** For commands that other machines have too. */
-export function notRunning(dataDir: string): HubError {
+export function createNotRunningError(dataDir: string): HubError {
   return new HubError(
     'unreachable',
     `No hub is running on ${dataDir}. Start one (ctx hub start), or name another --data-dir or --addr.`,
@@ -98,22 +99,22 @@ export function notRunning(dataDir: string): HubError {
 /** Where a process of this machine reaches the hub, which may listen on all addresses. */
 export function localAddress(file: HubFile): string {
   const { host, port } = parseHubAddress(file.address);
-  return hubAddress(host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port);
+  return createHubAddress(host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port);
 }
 
-const askFile = (file: HubFile, path: string, more: Partial<HttpRequest>): Promise<HttpAnswer> =>
-  httpRequest(localAddress(file), path, { trust: file.trust, timeoutMs: REQUEST_TIMEOUT_MS, ...more });
+const askFile = (file: HubFile, path: string, more: Partial<HttpRequest>): Promise<HttpResponse> =>
+  sendHttpRequest(localAddress(file), path, { trust: file.trust, timeoutMs: REQUEST_TIMEOUT_MS, ...more });
 
-export const controlRequest = (
+export const sendControlRequest = (
   file: HubFile,
   action: string,
   parameters: object,
   timeoutMs = REQUEST_TIMEOUT_MS,
-): Promise<HttpAnswer> =>
+): Promise<HttpResponse> =>
   askFile(file, `/v1/control/${action}`, { body: JSON.stringify(parameters), token: file.control_token, timeoutMs });
 
 /** Asks for the details, which requires the control secret. */
-export const statusRequest = (file: HubFile): Promise<HttpAnswer> =>
+export const sendStatusRequest = (file: HubFile): Promise<HttpResponse> =>
   askFile(file, '/v1/status', { token: file.control_token });
 
 interface HttpRequest {
@@ -124,7 +125,7 @@ interface HttpRequest {
   readonly trust?: Trust | undefined;
 }
 
-interface HttpAnswer {
+interface HttpResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -132,7 +133,7 @@ interface HttpAnswer {
 const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 
 /** Sends nothing before the hub has proved its identity, and leaves no connection open. */
-async function send(address: string, path: string, wanted: HttpRequest, signal: AbortSignal): Promise<HttpAnswer> {
+async function send(address: string, path: string, wanted: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
   const { body, token, trust } = wanted;
   const hub = parseHubAddress(address);
   const socket = await openTls(hub, trust, signal);
@@ -156,9 +157,9 @@ async function send(address: string, path: string, wanted: HttpRequest, signal: 
   return { status: response.statusCode ?? 0, body: text };
 }
 
-export function httpRequest(address: string, path: string, wanted: HttpRequest): Promise<HttpAnswer> {
-  const late = (): Error => new Error(`no answer within ${secondsText(wanted.timeoutMs)}`);
-  return within(wanted.timeoutMs, late, undefined, (signal) =>
-    unlessAborted(signal, send(address, path, wanted, signal)),
+export function sendHttpRequest(address: string, path: string, wanted: HttpRequest): Promise<HttpResponse> {
+  const late = (): Error => new Error(`no answer within ${formatSeconds(wanted.timeoutMs)}`);
+  return withTimeout(wanted.timeoutMs, late, undefined, (signal) =>
+    raceAbort(signal, send(address, path, wanted, signal)),
   );
 }

@@ -5,10 +5,10 @@ import path from 'node:path';
 import * as z from 'zod';
 import { isTrust } from '../../protocol/token';
 import { writeFileAtomic } from '../files/atomic-file';
-import { errnoOf, fileError } from '../files/file-errors';
+import { getErrno, toFileError } from '../files/file-errors';
 import { PRIVATE_FILE_MODE } from '../files/platform';
 import { readChecked } from '../files/regular-file';
-import { jsonIn } from '../../base/try-parse-json';
+import { tryParseJson } from '../../base/try-parse-json';
 
 const schema = z.object({
   pid: z.int().min(1),
@@ -39,11 +39,11 @@ export function readHubFile(dataDir: string): HubFile | undefined {
   try {
     const text = readChecked(hubFilePath(dataDir)).bytes.toString('utf8');
     // If it is not ours, or incomplete, the caller says that no hub is running.
-    return schema.safeParse(jsonIn(text)).data;
+    return schema.safeParse(tryParseJson(text)).data;
   } catch (error) {
-    const errno = errnoOf(error);
+    const errno = getErrno(error);
     if (errno === 'ENOENT' || errno === 'ENOTDIR') return undefined;
-    throw fileError(error, 'read', hubFilePath(dataDir));
+    throw toFileError(error, 'read', hubFilePath(dataDir));
   }
 }
 
@@ -51,6 +51,7 @@ export function removeHubFile(dataDir: string): void {
   fs.rmSync(hubFilePath(dataDir), { force: true });
 }
 
-export const instanceOf = (nonce: string): string => createHash('sha256').update(nonce).digest('hex').slice(0, 16);
+export const deriveInstanceId = (nonce: string): string =>
+  createHash('sha256').update(nonce).digest('hex').slice(0, 16);
 
 export const hubLockPath = (dataDir: string): string => path.join(dataDir, 'hub.lock');

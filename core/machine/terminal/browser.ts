@@ -18,7 +18,7 @@ function startBrowser(file: string, env: ProgramIo['env']): Promise<boolean> {
 }
 
 /** Every user can read the arguments of a process, so the browser gets a private file that redirects to the link. */
-export async function openPage(
+export async function openInBrowser(
   page: { readonly address: string; readonly code: string; readonly link: string },
   start: boolean,
   io: ProgramIo,

@@ -2,7 +2,7 @@
 import type readline from 'node:readline';
 import { Writable } from 'node:stream';
 import type { ProgramIo } from '../../base/program-io';
-import { fileError, onFile } from '../files/file-errors';
+import { toFileError, withFileErrors } from '../files/file-errors';
 
 async function readAll(deadlineMs?: number): Promise<string> {
   const parts: Buffer[] = [];
@@ -21,9 +21,9 @@ async function readAll(deadlineMs?: number): Promise<string> {
 /** It is not an error if the reader of our output has ended (`ctx list | head`). A full disk is an error. */
 function endOnOutputError(error: NodeJS.ErrnoException): void {
   if (error.code === 'EPIPE') process.exit(0);
-  const failure = fileError(error, 'write to', 'standard output');
+  const failure = toFileError(error, 'write to', 'standard output');
   process.stderr.write(`ctx: ${failure.message}\n`);
-  process.exit(failure.facts.exit);
+  process.exit(failure.codeInfo.exit);
 }
 
 /** Catches signals only for programs that use this. A signal ends all other programs at once. */
@@ -33,7 +33,7 @@ function signalOnInterrupt(): AbortSignal {
   return abort.signal;
 }
 
-export function processIo(): ProgramIo {
+export function createProcessIo(): ProgramIo {
   process.stdout.on('error', endOnOutputError);
   let signal: AbortSignal | undefined;
   return {
@@ -42,7 +42,7 @@ export function processIo(): ProgramIo {
     readStdin: readAll,
     env: process.env,
     get cwd() {
-      return onFile('read', 'the current folder', () => process.cwd());
+      return withFileErrors('read', 'the current folder', () => process.cwd());
     },
     // Read only when needed, because the streams cost start-up time.
     get stdinIsTty() {
@@ -61,7 +61,7 @@ export function processIo(): ProgramIo {
 }
 
 /** Shows the progress of long work on one line that is removed at the end, if standard error is a terminal. */
-export interface Progress {
+export interface ProgressReporter {
   readonly update: (done: number, all: number) => void;
   readonly end: () => void;
 }
@@ -69,7 +69,7 @@ export interface Progress {
 const UPDATE_EVERY_MS = 100;
 const QUIET_MS = 500;
 
-export function showProgress(io: Pick<ProgramIo, 'stderr' | 'stderrIsTty'>, what: string): Progress {
+export function showProgress(io: Pick<ProgramIo, 'stderr' | 'stderrIsTty'>, what: string): ProgressReporter {
   const began = performance.now();
   let last = began + QUIET_MS - UPDATE_EVERY_MS;
   let shown = false;
@@ -88,7 +88,7 @@ export function showProgress(io: Pick<ProgramIo, 'stderr' | 'stderrIsTty'>, what
 }
 
 /** Asks a person at a terminal, on standard error, so that standard output has only data. */
-export async function confirm(question: string, signal: AbortSignal): Promise<boolean> {
+export async function promptConfirm(question: string, signal: AbortSignal): Promise<boolean> {
   const asked = (await import('node:readline')).createInterface({ input: process.stdin, output: process.stderr });
   return /^\s*y/i.test(await answerTo(asked, question, signal));
 }

@@ -5,7 +5,7 @@ import { HubError } from '../../../core/base/errors';
 import { decodeEntry, encodeEntry } from '../raft-log/record';
 import type { Configuration } from '../raft/configuration';
 import type { Message } from '../raft/message';
-import { jsonIn } from '../../../core/base/try-parse-json';
+import { tryParseJson } from '../../../core/base/try-parse-json';
 
 export interface Frame {
   readonly head: unknown;
@@ -39,7 +39,7 @@ export function decodeFrame(bytes: Buffer): Frame {
     at = end;
   }
   const [first, ...parts] = pieces;
-  const head = first && jsonIn(first.toString('utf8'));
+  const head = first && tryParseJson(first.toString('utf8'));
   if (head === undefined) throw broken();
   return { head, parts };
 }
@@ -52,7 +52,7 @@ export const PEER_SILENCE_MS = 3_000;
 const PING_MS = 1_000;
 
 /** The dialling side pings, so that both sides hear each other while they have nothing to say. */
-export function watchSilence(ws: WebSocket, side: 'dial' | 'accept', silent: () => void): void {
+export function watchPeerHeartbeat(ws: WebSocket, side: 'dial' | 'accept', silent: () => void): void {
   let heard = performance.now();
   const hear = (): void => void (heard = performance.now());
   const beat = setInterval(() => {

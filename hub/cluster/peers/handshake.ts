@@ -35,9 +35,9 @@ export const acceptSchema = z.object({
   refused: z.string().max(300).optional(),
 });
 
-export const newNonce = (): string => randomBytes(32).toString('hex');
+export const createNonce = (): string => randomBytes(32).toString('hex');
 
-export interface ProofOf {
+export interface ProofInput {
   readonly side: 'dial' | 'accept';
   readonly channel: PeerChannel;
   readonly dialNonce: string;
@@ -47,22 +47,25 @@ export interface ProofOf {
   readonly trust: Trust;
 }
 
-export function proofOf(secret: string, { side, channel, dialNonce, acceptNonce, identity, trust }: ProofOf): string {
+export function computeProof(
+  secret: string,
+  { side, channel, dialNonce, acceptNonce, identity, trust }: ProofInput,
+): string {
   const { cluster, node, uid, address } = identity;
   const nonces = [dialNonce, acceptNonce];
   const text = JSON.stringify([PEER_SUBPROTOCOL, side, channel, ...nonces, cluster, node, uid, address, trust]);
   return createHmac('sha256', secret).update(text).digest('hex');
 }
 
-export function isProof(presented: string, secret: string, of: ProofOf): boolean {
-  return timingSafeEqual(Buffer.from(presented, 'hex'), Buffer.from(proofOf(secret, of), 'hex'));
+export function verifyProof(presented: string, secret: string, of: ProofInput): boolean {
+  return timingSafeEqual(Buffer.from(presented, 'hex'), Buffer.from(computeProof(secret, of), 'hex'));
 }
 
 /** Limit until a peer has proved that it knows the secret, for which it needs far less. */
 const MAX_PROOF_BYTES = 16 * 1024;
 
 /** Limits how much a peer may send before its proof. @returns a function that ends the limit */
-export function holdToProof(stream: Duplex, tooMuch: () => void): () => void {
+export function limitUnauthenticatedBytes(stream: Duplex, tooMuch: () => void): () => void {
   let bytes = 0;
   const count = (chunk: Buffer): void => {
     bytes += chunk.length;

@@ -4,24 +4,31 @@ import { WebSocket } from 'ws';
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
 import { parseHubAddress } from '../../../core/protocol/hub-address';
-import { unlessAborted, within } from '../../../core/machine/deadline';
-import { NO_AUTHORITIES, presentedTrust } from '../../../core/machine/tls-pinning';
+import { raceAbort, withTimeout } from '../../../core/machine/deadline';
+import { EMPTY_CA_OPTIONS, getPeerKeyPin } from '../../../core/machine/tls-pinning';
 import type { Trust } from '../../../core/protocol/token';
 import { fromWireError, type WireError } from '../../../core/protocol/responses';
-import { jsonIn } from '../../../core/base/try-parse-json';
-import { decodeFrame, encodeFrame, type Frame, MAX_PEER_FRAME_BYTES, PEER_HANDSHAKE_MS, watchSilence } from './frame';
+import { tryParseJson } from '../../../core/base/try-parse-json';
+import {
+  decodeFrame,
+  encodeFrame,
+  type Frame,
+  MAX_PEER_FRAME_BYTES,
+  PEER_HANDSHAKE_MS,
+  watchPeerHeartbeat,
+} from './frame';
 import {
   acceptSchema,
   challengeSchema,
-  holdToProof,
-  isProof,
-  newNonce,
+  limitUnauthenticatedBytes,
+  verifyProof,
+  createNonce,
   PEER_PATHS,
   PEER_SUBPROTOCOL,
   type PeerChannel,
   type PeerIdentity,
-  proofOf,
-  type ProofOf,
+  computeProof,
+  type ProofInput,
 } from './handshake';
 
 const RECONNECT_MIN_MS = 50;
@@ -29,7 +36,7 @@ const RECONNECT_MAX_MS = 500;
 /** Above this number of unsent bytes, Raft messages are dropped. The consensus core sends them again. */
 const MAX_UNSENT_BYTES = 32 * 1024 * 1024;
 
-export interface LinkOptions {
+export interface PeerLinkOptions {
   readonly address: string;
   readonly channel: PeerChannel;
   readonly secret: string;
@@ -72,7 +79,7 @@ export class PeerLink {
   /** Newest version of commands that the peer understands; undefined before the first connection. */
   peerVersion: number | undefined;
 
-  constructor(private readonly options: LinkOptions) {
+  constructor(private readonly options: PeerLinkOptions) {
     this.dial();
   }
 
@@ -101,7 +108,7 @@ export class PeerLink {
     const answer = new Promise<Frame>((resolve, reject) => waiting.set(request, { resolve, reject }));
     ready.send(encodeFrame({ request, name, body }, parts));
     const late = (): HubError => new HubError('timeout', `${address} did not answer in time.`, { outcome: 'unknown' });
-    return within(timeoutMs, late, undefined, (signal) => unlessAborted(signal, answer)).finally(() => {
+    return withTimeout(timeoutMs, late, undefined, (signal) => raceAbort(signal, answer)).finally(() => {
       waiting.delete(request);
     });
   }
@@ -121,7 +128,7 @@ export class PeerLink {
       followRedirects: false,
       // Both proofs cover the key, so no certificate authority is needed. Asked for no name, the node shows its own
       // key.
-      ...NO_AUTHORITIES,
+      ...EMPTY_CA_OPTIONS,
       rejectUnauthorized: false,
       ...({ servername: '' } as object),
     });
@@ -130,9 +137,9 @@ export class PeerLink {
     let trust: Trust = '';
     let proved = (): void => undefined;
     ws.once('upgrade', ({ socket }: IncomingMessage) => {
-      trust = presentedTrust(socket);
+      trust = getPeerKeyPin(socket);
       ws.once('open', () => {
-        proved = holdToProof(socket, () => this.giveUp(ws, NO_NODE));
+        proved = limitUnauthenticatedBytes(socket, () => this.giveUp(ws, NO_NODE));
       });
     });
     ws.on('error', (error) => (this.reason ??= whyNot(error)));
@@ -153,24 +160,24 @@ export class PeerLink {
     const { secret, channel, identity, commandVersion } = this.options;
     try {
       const challenge = challengeSchema.parse(JSON.parse(data.toString('utf8')));
-      const common = { channel, dialNonce: newNonce(), acceptNonce: challenge.nonce, trust };
+      const common = { channel, dialNonce: createNonce(), acceptNonce: challenge.nonce, trust };
       ws.once('message', (answer: Buffer) => {
         done();
         this.checkAnswer(ws, answer, common);
       });
-      const mac = proofOf(secret, { ...common, side: 'dial', identity });
+      const mac = computeProof(secret, { ...common, side: 'dial', identity });
       ws.send(JSON.stringify({ nonce: common.dialNonce, identity, mac, commandVersion }));
     } catch {
       this.giveUp(ws, NO_NODE);
     }
   }
 
-  private checkAnswer(ws: WebSocket, data: Buffer, common: Omit<ProofOf, 'side' | 'identity'>): void {
-    const answer = acceptSchema.safeParse(jsonIn(data.toString('utf8'))).data;
+  private checkAnswer(ws: WebSocket, data: Buffer, common: Omit<ProofInput, 'side' | 'identity'>): void {
+    const answer = acceptSchema.safeParse(tryParseJson(data.toString('utf8'))).data;
     if (answer === undefined) return this.giveUp(ws, NO_NODE);
     const { mac, identity, refused } = answer;
     if (mac === undefined || identity === undefined) return this.giveUp(ws, refused ?? 'it refuses');
-    if (!isProof(mac, this.options.secret, { ...common, side: 'accept', identity })) {
+    if (!verifyProof(mac, this.options.secret, { ...common, side: 'accept', identity })) {
       return this.giveUp(ws, 'it does not know the cluster secret');
     }
     const wrong = this.options.check(identity, answer.commandVersion);
@@ -187,7 +194,7 @@ export class PeerLink {
   private up(ws: WebSocket): void {
     this.ready = ws;
     this.delayMs = RECONNECT_MIN_MS;
-    watchSilence(ws, 'dial', () => this.giveUp(ws, 'it stopped answering'));
+    watchPeerHeartbeat(ws, 'dial', () => this.giveUp(ws, 'it stopped answering'));
     ws.on('message', (data: Buffer) => this.takeAnswer(ws, data));
     this.options.opened?.();
   }

@@ -5,7 +5,7 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import { HubError, toWireCode } from '../../../core/base/errors';
 import type { Trust } from '../../../core/protocol/token';
 import { toWireError } from '../../../core/protocol/responses';
-import { Refusals } from '../../monitoring/logger';
+import { RejectionLog } from '../../monitoring/logger';
 import type { Message } from '../raft/message';
 import {
   decodeFrame,
@@ -14,27 +14,27 @@ import {
   type Frame,
   MAX_PEER_FRAME_BYTES,
   PEER_HANDSHAKE_MS,
-  watchSilence,
+  watchPeerHeartbeat,
 } from './frame';
 import {
   dialSchema,
-  holdToProof,
-  isProof,
-  newNonce,
+  limitUnauthenticatedBytes,
+  verifyProof,
+  createNonce,
   PEER_PATHS,
   PEER_SUBPROTOCOL,
   type PeerChannel,
   type PeerIdentity,
-  proofOf,
-  type ProofOf,
+  computeProof,
+  type ProofInput,
 } from './handshake';
 
-export interface PeerAnswer {
+export interface PeerResponse {
   readonly body: unknown;
   readonly parts?: readonly Uint8Array[];
 }
 
-export interface PeerServerParts {
+export interface PeerServerDeps {
   readonly secret: string;
   readonly identity: PeerIdentity;
   readonly commandVersion?: number | undefined;
@@ -43,14 +43,14 @@ export interface PeerServerParts {
   readonly refusal: (peer: PeerIdentity, commandVersion: number) => string | undefined;
   readonly message: (message: Message, from: PeerIdentity) => void;
   /** @throws HubError, which the peer gets */
-  readonly request: (name: string, body: unknown, parts: Frame['parts']) => Promise<PeerAnswer>;
+  readonly request: (name: string, body: unknown, parts: Frame['parts']) => Promise<PeerResponse>;
   /** Called when the control connection of a peer was closed or broke. */
   readonly closed: (peer: PeerIdentity) => void;
   readonly warn: (message: string) => void;
   readonly crash: (error: unknown) => void;
 }
 
-type Challenge = Pick<ProofOf, 'channel' | 'acceptNonce' | 'trust'>;
+type Challenge = Pick<ProofInput, 'channel' | 'acceptNonce' | 'trust'>;
 
 const channelOf = (url: string | undefined): PeerChannel | undefined =>
   url === PEER_PATHS.control ? 'control' : url === PEER_PATHS.bulk ? 'bulk' : undefined;
@@ -65,11 +65,11 @@ export class PeerServer {
     handleProtocols: (offered) => (offered.has(PEER_SUBPROTOCOL) ? PEER_SUBPROTOCOL : false),
   });
 
-  private readonly refusals: Refusals;
+  private readonly refusals: RejectionLog;
   private closing = false;
 
-  constructor(private readonly parts: PeerServerParts) {
-    this.refusals = new Refusals(({ from, why, times }) =>
+  constructor(private readonly parts: PeerServerDeps) {
+    this.refusals = new RejectionLog(({ from, why, times }) =>
       parts.warn(`A peer at ${from} was refused${times === 1 ? '' : ` ${times} more times`}: ${why}`),
     );
   }
@@ -91,12 +91,12 @@ export class PeerServer {
     this.server.handleUpgrade(request, stream, head, (ws) => {
       ws.on('error', () => ws.terminate());
       const refuse = (why: string): void => {
-        this.refusals.note(from, why);
+        this.refusals.record(from, why);
         ws.terminate();
       };
-      const proved = holdToProof(stream, () => refuse('it sends more than a proof'));
+      const proved = limitUnauthenticatedBytes(stream, () => refuse('it sends more than a proof'));
       const late = setTimeout(() => ws.terminate(), PEER_HANDSHAKE_MS);
-      const given = { channel, acceptNonce: newNonce(), trust: this.parts.trust() };
+      const given = { channel, acceptNonce: createNonce(), trust: this.parts.trust() };
       ws.once('message', (data: Buffer) => {
         clearTimeout(late);
         proved();
@@ -118,23 +118,23 @@ export class PeerServer {
     const { secret, identity, commandVersion, refusal } = this.parts;
     const dial = dialSchema.parse(JSON.parse(data.toString('utf8')));
     const common = { ...given, dialNonce: dial.nonce };
-    if (!isProof(dial.mac, secret, { ...common, side: 'dial', identity: dial.identity })) {
+    if (!verifyProof(dial.mac, secret, { ...common, side: 'dial', identity: dial.identity })) {
       throw new HubError('unauthenticated', 'wrong cluster secret');
     }
     const refused = refusal(dial.identity, dial.commandVersion);
     if (refused !== undefined) {
-      this.refusals.note(from, refused);
+      this.refusals.record(from, refused);
       ws.send(JSON.stringify({ refused }));
       ws.close();
       return undefined;
     }
-    const mac = proofOf(secret, { ...common, side: 'accept', identity });
+    const mac = computeProof(secret, { ...common, side: 'accept', identity });
     ws.send(JSON.stringify({ mac, identity, commandVersion }));
     return dial.identity;
   }
 
   private serve(ws: WebSocket, channel: PeerChannel, peer: PeerIdentity): void {
-    watchSilence(ws, 'accept', () => ws.terminate());
+    watchPeerHeartbeat(ws, 'accept', () => ws.terminate());
     ws.on('message', (data: Buffer) => this.take(ws, data, peer));
     ws.on('close', () => {
       if (channel === 'control' && !this.closing) this.parts.closed(peer);
@@ -159,12 +159,12 @@ export class PeerServer {
         this.parts.crash(error);
         return;
       }
-      this.refusals.note(peer.address, error.message);
+      this.refusals.record(peer.address, error.message);
       ws.terminate();
     }
   }
 
-  private async answer(ws: WebSocket, request: number, asked: Promise<PeerAnswer>): Promise<void> {
+  private async answer(ws: WebSocket, request: number, asked: Promise<PeerResponse>): Promise<void> {
     try {
       const { body, parts } = await asked;
       ws.send(encodeFrame({ answer: request, body }, parts), () => undefined);

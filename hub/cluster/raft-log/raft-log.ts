@@ -5,15 +5,15 @@
  */
 import type { HubError } from '../../../core/base/errors';
 import { SerialQueue } from '../../../core/base/serial-queue';
-import { makeFolders } from '../../data-dir/data-directory';
+import { createDataFolders } from '../../data-dir/data-directory';
 import { isDiskFull } from '../../data-dir/disk';
 import { readFully, writeFully } from '../../data-dir/durable-file';
-import { fullDisk, LogFile } from '../../store/log-file';
-import type { Entry, HardState, LogPosition } from '../raft/message';
+import { createDiskFullError, LogFile } from '../../store/log-file';
+import type { RaftEntry, HardState, LogPosition } from '../raft/message';
 import type { Recovered } from '../raft/state';
 import {
   encodeEntry,
-  encodeJson,
+  encodeJsonPayload,
   encodeRecord,
   type LogRecord,
   RAFT_LOG_FORMAT,
@@ -27,7 +27,7 @@ export interface RaftWrite {
   /** Position of an installed snapshot, which replaces the whole log. */
   readonly restore?: LogPosition | undefined;
   /** These replace all entries from the index of the first one on. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly RaftEntry[];
   /** Whether to make it durable, and not only hand the bytes to the operating system. */
   readonly sync: boolean;
 }
@@ -68,8 +68,8 @@ export class RaftLog {
   /** @throws HubError `bad_data` for a damaged log, or the error of `missing`; then nothing was changed */
   static async open(options: RaftLogOptions) {
     const { disk, folder, missing } = options;
-    if (missing !== undefined && (await disk.facts(folder)) === undefined) throw missing();
-    await makeFolders(disk, folder);
+    if (missing !== undefined && (await disk.stat(folder)) === undefined) throw missing();
+    await createDataFolders(disk, folder);
     const { segments, recovered, durable } = await recoverSegments(options);
     const last = segments.at(-1);
     if (last === undefined) {
@@ -157,7 +157,7 @@ export class RaftLog {
     const number = (this.segments.at(-1)?.number ?? 0) + 1;
     const made = createSegment(this.options, number, { hardState: this.hardState, base });
     const file = await made.catch((cause: unknown) => {
-      throw isDiskFull(cause) ? fullDisk(cause) : this.file.fail('a new segment cannot be made', cause);
+      throw isDiskFull(cause) ? createDiskFullError(cause) : this.file.fail('a new segment cannot be made', cause);
     });
     await this.file.close();
     this.file = file;
@@ -177,7 +177,7 @@ export class RaftLog {
  */
 function recordsOf({ hardState, restore, entries }: RaftWrite, onDisk: HardState): readonly LogRecord[] {
   const content: readonly LogRecord[] = [
-    ...(restore === undefined ? [] : [{ type: 'restore', payload: encodeJson(restore) } as const]),
+    ...(restore === undefined ? [] : [{ type: 'restore', payload: encodeJsonPayload(restore) } as const]),
     ...entries.map((entry) => ({ type: 'entry', payload: encodeEntry(entry) }) as const),
   ];
   if (hardState === undefined) return content;
@@ -187,7 +187,10 @@ function recordsOf({ hardState, restore, entries }: RaftWrite, onDisk: HardState
   return commit === hardState.commit ? [first, ...content] : [first, ...content, hardStateRecord(hardState)];
 }
 
-const hardStateRecord = (hardState: HardState): LogRecord => ({ type: 'hard-state', payload: encodeJson(hardState) });
+const hardStateRecord = (hardState: HardState): LogRecord => ({
+  type: 'hard-state',
+  payload: encodeJsonPayload(hardState),
+});
 
 async function createSegment(
   { disk, folder }: RaftLogOptions,
@@ -195,8 +198,8 @@ async function createSegment(
   { hardState, base }: Omit<Recovered, 'entries'>,
 ): Promise<LogFile> {
   const records: readonly LogRecord[] = [
-    { type: 'header', payload: encodeJson({ format: RAFT_LOG_FORMAT }) },
-    { type: 'base', payload: encodeJson(base) },
+    { type: 'header', payload: encodeJsonPayload({ format: RAFT_LOG_FORMAT }) },
+    { type: 'base', payload: encodeJsonPayload(base) },
     hardStateRecord(hardState),
   ];
   const bytes = Buffer.concat(records.map((record) => encodeRecord(0, record)));

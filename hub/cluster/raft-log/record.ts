@@ -8,7 +8,7 @@ import { crc32 } from 'node:zlib';
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
 import type { ConfigurationChange } from '../raft/configuration';
-import type { Entry } from '../raft/message';
+import type { RaftEntry } from '../raft/message';
 
 export const RAFT_LOG_FORMAT = 1;
 
@@ -71,16 +71,16 @@ export interface Segment {
 export const segmentPath = (folder: string, number: number): string =>
   path.join(folder, `${String(number).padStart(8, '0')}.log`);
 
-export const segmentNumbers = (names: readonly string[]): readonly number[] =>
+export const parseSegmentNumbers = (names: readonly string[]): readonly number[] =>
   names
     .filter((name) => /^\d{8}\.log$/.test(name))
     .map((name) => Number.parseInt(name, 10))
     .sort((a, b) => a - b);
 
-export const encodeJson = (value: object): Uint8Array => Buffer.from(JSON.stringify(value));
+export const encodeJsonPayload = (value: object): Uint8Array => Buffer.from(JSON.stringify(value));
 
 /** The checksum has shown that the record is as one of us wrote it. */
-export const decodeJson = (payload: Uint8Array): unknown => JSON.parse(Buffer.from(payload).toString('utf8'));
+export const decodeJsonPayload = (payload: Uint8Array): unknown => JSON.parse(Buffer.from(payload).toString('utf8'));
 
 /** term (6 bytes), index (6 bytes), kind (1 byte), then the data */
 const HEAD_BYTES = 13;
@@ -95,15 +95,15 @@ const changeSchema = z.object({
 
 function encodeChange({ kind, node, context }: ConfigurationChange): Uint8Array {
   const text = context === undefined ? undefined : Buffer.from(context).toString('base64');
-  return encodeJson({ transition: 'auto', changes: [{ kind, node }], context: text });
+  return encodeJsonPayload({ transition: 'auto', changes: [{ kind, node }], context: text });
 }
 
 function decodeChange(data: Uint8Array): ConfigurationChange {
-  const { context, changes } = changeSchema.parse(decodeJson(data));
+  const { context, changes } = changeSchema.parse(decodeJsonPayload(data));
   return context === undefined ? changes[0] : { ...changes[0], context: Buffer.from(context, 'base64') };
 }
 
-export function encodeEntry(entry: Entry): Uint8Array {
+export function encodeEntry(entry: RaftEntry): Uint8Array {
   const data = entry.kind === 'configuration' ? encodeChange(entry.change) : entry.kind === 'data' ? entry.data : [];
   const bytes = Buffer.allocUnsafe(HEAD_BYTES + data.length);
   bytes.writeUIntBE(entry.term, 0, 6);
@@ -113,7 +113,7 @@ export function encodeEntry(entry: Entry): Uint8Array {
   return bytes;
 }
 
-export function decodeEntry(bytes: Uint8Array): Entry {
+export function decodeEntry(bytes: Uint8Array): RaftEntry {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const kind = KINDS[buffer[12] ?? KINDS.length];
   if (kind === undefined) throw new HubError('bad_data', 'This is not a Raft entry.');

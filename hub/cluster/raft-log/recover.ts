@@ -1,19 +1,19 @@
 /** Reads the segments of a Raft log at a start. Removes an incomplete last write, and refuses damage anywhere else. */
 import { HubError } from '../../../core/base/errors';
 import type { Disk } from '../../data-dir/disk';
-import { closeAfter, readWhole } from '../../data-dir/durable-file';
-import { type Entry, type HardState, LOG_START, type LogPosition } from '../raft/message';
+import { closeAfter, readWholeFile } from '../../data-dir/durable-file';
+import { type RaftEntry, type HardState, LOG_START, type LogPosition } from '../raft/message';
 import type { Recovered } from '../raft/state';
 import {
   decodeEntry,
-  decodeJson,
+  decodeJsonPayload,
   findRecord,
   type LogRecord,
   RAFT_LOG_FORMAT,
   readRecord,
   type ReadRecord,
   type Segment,
-  segmentNumbers,
+  parseSegmentNumbers,
   segmentPath,
 } from './record';
 
@@ -35,10 +35,10 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
   const segments: Segment[] = [];
   /** Number of bytes in the last segment that are certainly durable. */
   let durable = 0;
-  const numbers = segmentNumbers(await disk.list(folder));
+  const numbers = parseSegmentNumbers(await disk.list(folder));
   for (const number of numbers) {
     const file = segmentPath(folder, number);
-    const bytes = (await readWhole(disk, file)) ?? Buffer.alloc(0);
+    const bytes = (await readWholeFile(disk, file)) ?? Buffer.alloc(0);
     const records = recordsIn(bytes);
     const end = records.at(-1)?.end ?? 0;
     if (number !== numbers.at(-1)) {
@@ -69,7 +69,7 @@ function recordsIn(bytes: Buffer): readonly ReadRecord[] {
 
 function checkFormat(file: string, first: ReadRecord | undefined): void {
   if (first?.type !== 'header') return damaged(file, 0);
-  if ((decodeJson(first.payload) as { format?: unknown }).format === RAFT_LOG_FORMAT) return;
+  if ((decodeJsonPayload(first.payload) as { format?: unknown }).format === RAFT_LOG_FORMAT) return;
   throw new HubError('unsupported_version', `${file} was written by a newer hub. Update ctx.`);
 }
 
@@ -101,14 +101,14 @@ const unreadable = (what: string): HubError =>
 class Replay {
   private hardState: HardState = { term: 0, vote: 0, commit: 0 };
   private base: LogPosition = LOG_START;
-  private entries: Entry[] = [];
+  private entries: RaftEntry[] = [];
 
   get lastIndex(): number {
     return this.entries.at(-1)?.index ?? this.base.index;
   }
 
   add({ type, payload }: LogRecord): void {
-    if (type === 'hard-state') this.hardState = decodeJson(payload) as HardState;
+    if (type === 'hard-state') this.hardState = decodeJsonPayload(payload) as HardState;
     if (type === 'entry') {
       // It replaces the one at its index and all later ones (thesis §3.5).
       const entry = decodeEntry(payload);
@@ -117,7 +117,7 @@ class Replay {
       this.entries.push(entry);
     }
     if (type !== 'base' && type !== 'restore') return;
-    this.base = decodeJson(payload) as LogPosition;
+    this.base = decodeJsonPayload(payload) as LogPosition;
     // Before a base, some earlier segments may have been deleted, so entries up to it may be missing.
     this.entries = type === 'restore' ? [] : this.entries.filter(({ index }) => index > this.base.index);
   }

@@ -36,7 +36,7 @@ const sorted = (...ids: readonly NodeId[]): readonly NodeId[] => ids.toSorted((a
 export const allMembers = ({ voters, learners }: Configuration): readonly NodeId[] => sorted(...voters, ...learners);
 
 /** @returns the configuration after a committed change @throws if no voter would be left */
-export function changed(before: Configuration, { kind, node }: ConfigurationChange): Configuration {
+export function applyConfigurationChange(before: Configuration, { kind, node }: ConfigurationChange): Configuration {
   const after = (ids: readonly NodeId[], joins: boolean): readonly NodeId[] =>
     sorted(...ids.filter((id) => id !== node), ...(joins ? [node] : []));
   const voters = after(before.voters, kind === 'add-voter');

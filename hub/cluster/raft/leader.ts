@@ -1,12 +1,16 @@
 /** What a leader does with answers, proposals and changes of the configuration (thesis §3.5, §3.10, §6.2, chapter 4). */
 import { type Configuration, type NodeId, quorumVote } from './configuration';
-import { type EntryContent, type LogPosition, type MessageOf, NOBODY } from './message';
+import { type EntryContent, type LogPosition, type MessageOf, NO_NODE } from './message';
 import type { Progress } from './progress';
-import { advanceCommit, appendAsLeader, broadcastAppend, followersOf, sendAppend, sendMissing } from './replication';
+import { advanceCommit, appendAsLeader, broadcastAppend, getFollowers, sendAppend, sendMissing } from './replication';
 import { becomeFollower } from './roles';
-import { followMembers, isLearner, isMember, type RaftState, send } from './state';
+import { syncProgressWithMembers, isLearner, isMember, type RaftState, send } from './state';
 
-export function takeRejection(state: RaftState, progress: Progress, message: MessageOf<'append-rejected'>): void {
+export function handleAppendRejected(
+  state: RaftState,
+  progress: Progress,
+  message: MessageOf<'append-rejected'>,
+): void {
   const { from, index, hint } = message;
   progress.recentlyActive = true;
   // The follower has no entry of a term above `hint.term` up to there, so the logs can only match at or below this log's
@@ -18,7 +22,7 @@ export function takeRejection(state: RaftState, progress: Progress, message: Mes
 }
 
 /** Notes that `from`, which may be this server itself, holds all entries up to `index`. */
-export function takeAcceptance(state: RaftState, from: NodeId, progress: Progress, index: number): void {
+export function handleAppendAccepted(state: RaftState, from: NodeId, progress: Progress, index: number): void {
   progress.recentlyActive = true;
   const news = progress.acknowledge(index);
   const probed = progress.mode === 'probe' && progress.match === index;
@@ -37,7 +41,7 @@ export function takeAcceptance(state: RaftState, from: NodeId, progress: Progres
     send(state, from, { kind: 'timeout-now' });
 }
 
-export function takeHeartbeatResponse(state: RaftState, from: NodeId, progress: Progress): void {
+export function handleHeartbeatResponse(state: RaftState, from: NodeId, progress: Progress): void {
   progress.recentlyActive = true;
   // By now, earlier messages are answered or lost.
   progress.flowPaused = false;
@@ -48,7 +52,7 @@ export function takeHeartbeatResponse(state: RaftState, from: NodeId, progress: 
 export function startTransfer(state: RaftState, target: NodeId): void {
   const progress = state.progress.get(target);
   if (progress === undefined || isLearner(state, target) || target === state.transferTarget) return;
-  state.transferTarget = NOBODY;
+  state.transferTarget = NO_NODE;
   if (target === state.options.id) return;
   // The transfer must end within one election timeout, see `tick`.
   state.ticksSinceElection = 0;
@@ -64,14 +68,14 @@ export function checkQuorum(state: RaftState): void {
     active.set(id, progress.recentlyActive || id === state.options.id);
     progress.recentlyActive = id === state.options.id;
   }
-  if (quorumVote(state.configuration, active) !== 'won') becomeFollower(state, state.term, NOBODY);
+  if (quorumVote(state.configuration, active) !== 'won') becomeFollower(state, state.term, NO_NODE);
 }
 
 /** @returns where it is in the leader's log; undefined if it is certainly in no log */
 export function propose(state: RaftState, content: EntryContent): LogPosition | undefined {
   const { role, term, log, transferTarget } = state;
   // Proposals would delay the transfer of the leadership (thesis §3.10).
-  if (role !== 'leader' || !isMember(state, state.options.id) || transferTarget !== NOBODY) return undefined;
+  if (role !== 'leader' || !isMember(state, state.options.id) || transferTarget !== NO_NODE) return undefined;
   const admitted = admit(state, content);
   if (!appendAsLeader(state, admitted)) return undefined;
   if (admitted.kind === 'configuration') state.pendingConfigurationIndex = log.lastIndex;
@@ -93,17 +97,17 @@ function admit(state: RaftState, content: EntryContent): EntryContent {
  */
 export function switchConfiguration(state: RaftState, configuration: Configuration): void {
   state.configuration = configuration;
-  followMembers(state);
+  syncProgressWithMembers(state);
   if (state.role !== 'leader') return;
   const { id, stepDownOnRemoval } = state.options;
   if (!isMember(state, id) || isLearner(state, id)) {
     // Without `stepDownOnRemoval`, a removed leader continues to lead without counting itself, until it is asked to
     // step down or has transferred the leadership (thesis §4.2.2).
-    if (stepDownOnRemoval) becomeFollower(state, state.term, NOBODY);
+    if (stepDownOnRemoval) becomeFollower(state, state.term, NO_NODE);
     return;
   }
   // A smaller quorum may commit more entries at once. New members are probed without waiting for a heartbeat.
   if (advanceCommit(state)) broadcastAppend(state);
-  else for (const [follower] of followersOf(state)) sendMissing(state, follower);
-  if (!configuration.voters.includes(state.transferTarget)) state.transferTarget = NOBODY;
+  else for (const [follower] of getFollowers(state)) sendMissing(state, follower);
+  if (!configuration.voters.includes(state.transferTarget)) state.transferTarget = NO_NODE;
 }

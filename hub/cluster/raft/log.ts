@@ -13,29 +13,29 @@
  * applied ≤ applying ≤ committed. A majority may hold an entry before this server's disk does, so committed and stable
  * may stand in either order.
  */
-import { type Entry, type EntryContent, invariant, LOG_START, type LogPosition, type Snapshot } from './message';
+import { type RaftEntry, type EntryContent, invariant, LOG_START, type LogPosition, type Snapshot } from './message';
 
 /** What is not on disk yet. The entries replace all entries there from the index of the first one on. */
 export interface UnstablePart {
   readonly snapshot: Snapshot | undefined;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly RaftEntry[];
   /** What the disk may still have, and loses with this write. Nobody knows whether it was committed. */
-  readonly replaced: readonly Entry[];
+  readonly replaced: readonly RaftEntry[];
 }
 
-export class RaftLog {
+export class MemoryLog {
   stable: number;
   committed: number;
   applied: number;
   private applying: number;
-  private entries: Entry[];
+  private entries: RaftEntry[];
   /** The last position that was compacted away. */
   private base: LogPosition;
   /** Received, but not yet durable. */
   private pendingSnapshot: Snapshot | undefined;
-  private replaced: readonly Entry[] = [];
+  private replaced: readonly RaftEntry[] = [];
 
-  constructor(base: LogPosition, entries: readonly Entry[], committed: number) {
+  constructor(base: LogPosition, entries: readonly RaftEntry[], committed: number) {
     this.base = base;
     this.entries = [...entries];
     this.stable = this.lastIndex;
@@ -82,7 +82,7 @@ export class RaftLog {
   }
 
   /** Entries from `from` up to and including `through`; `undefined` if some were compacted away. */
-  slice(from: number, through: number, maxBytes = Infinity): readonly Entry[] | undefined {
+  slice(from: number, through: number, maxBytes = Infinity): readonly RaftEntry[] | undefined {
     if (from < this.firstIndex) return undefined;
     const found = this.entries.slice(from - this.firstIndex, through - this.firstIndex + 1);
     let bytes = 0;
@@ -95,7 +95,7 @@ export class RaftLog {
   }
 
   /** A leader only appends to its own log (Leader Append-Only, thesis figure 3.2). */
-  append(entries: readonly Entry[]): void {
+  append(entries: readonly RaftEntry[]): void {
     for (const entry of entries) {
       invariant(entry.index === this.lastIndex + 1, () => `entry ${entry.index} does not follow ${this.lastIndex}`);
       this.entries.push(entry);
@@ -103,7 +103,7 @@ export class RaftLog {
   }
 
   /** @returns the last index known to match the leader's log; undefined if this one lacks `previous` (thesis §3.5) */
-  tryAppend(previous: LogPosition, entries: readonly Entry[]): number | undefined {
+  tryAppend(previous: LogPosition, entries: readonly RaftEntry[]): number | undefined {
     if (!this.matches(previous)) return undefined;
     // Only a conflict truncates the log: a late append must not remove the entries of a newer one (thesis §3.5).
     const firstNew = entries.findIndex((entry) => !this.matches(entry));
@@ -111,7 +111,7 @@ export class RaftLog {
     return previous.index + entries.length;
   }
 
-  private replaceFrom(from: number, entries: readonly Entry[]): void {
+  private replaceFrom(from: number, entries: readonly RaftEntry[]): void {
     invariant(from > this.committed, () => `entry ${from} conflicts with one committed at ${this.committed}`);
     this.replaced = [...this.replaced, ...this.entries.splice(from - this.firstIndex)];
     this.stable = Math.min(this.stable, from - 1);
@@ -185,7 +185,7 @@ export class RaftLog {
   }
 
   /** Committed entries up to `through` that were not handed out yet. None while a snapshot is not durable. */
-  nextToApply(through: number, maxBytes?: number): readonly Entry[] {
+  nextToApply(through: number, maxBytes?: number): readonly RaftEntry[] {
     const to = Math.min(this.committed, through);
     if (this.snapshotPending || to <= this.applying) return [];
     return this.slice(this.applying + 1, to, maxBytes) ?? [];
@@ -201,11 +201,11 @@ export class RaftLog {
     this.handedOut(index);
   }
 
-  unapplied(): readonly Entry[] {
+  unapplied(): readonly RaftEntry[] {
     return this.slice(Math.max(this.applied + 1, this.firstIndex), this.committed) ?? [];
   }
 
-  uncommitted(): readonly Entry[] {
+  uncommitted(): readonly RaftEntry[] {
     return this.slice(Math.max(this.committed + 1, this.firstIndex), this.lastIndex) ?? [];
   }
 }
@@ -221,5 +221,5 @@ function payloadBytes(entry: EntryContent): number {
   return CHANGE_BYTES + (entry.change.context?.length ?? 0);
 }
 
-export const payloadBytesOf = (entries: readonly EntryContent[]): number =>
+export const sumPayloadBytes = (entries: readonly EntryContent[]): number =>
   entries.reduce((sum, entry) => sum + payloadBytes(entry), 0);

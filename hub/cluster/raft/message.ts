@@ -2,7 +2,7 @@
 import type { Configuration, ConfigurationChange, NodeId } from './configuration';
 
 /** No server: no vote was cast, or no leader is known. */
-export const NOBODY: NodeId = 0;
+export const NO_NODE: NodeId = 0;
 
 /** Log indexes start at 1; 0 is the position before the first entry (thesis §3.5). */
 export interface LogPosition {
@@ -18,7 +18,7 @@ export type EntryContent =
   | { readonly kind: 'data'; readonly data: Uint8Array }
   | { readonly kind: 'configuration'; readonly change: ConfigurationChange };
 
-export type Entry = LogPosition & EntryContent;
+export type RaftEntry = LogPosition & EntryContent;
 
 /** Everything that a state machine needs instead of the entries up to and including `index` (thesis §5). */
 export interface Snapshot extends LogPosition {
@@ -46,7 +46,7 @@ export type MessageBody =
   | {
       readonly kind: 'append';
       readonly previous: LogPosition;
-      readonly entries: readonly Entry[];
+      readonly entries: readonly RaftEntry[];
       readonly commit: number;
     }
   /** All entries up to `index` match. */

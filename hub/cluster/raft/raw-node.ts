@@ -6,12 +6,12 @@
  * `output.afterPersist`. It handles outputs in the order in which it took them. It reports applied entries with
  * `applied`, and passes committed configuration entries to `applyChange`.
  */
-import { changed, type Configuration, type ConfigurationChange, type NodeId } from './configuration';
+import { applyConfigurationChange, type Configuration, type ConfigurationChange, type NodeId } from './configuration';
 import { checkQuorum, propose, startTransfer, switchConfiguration } from './leader';
 import type { UnstablePart } from './log';
-import { type Entry, type HardState, invariant, type LogPosition, type Message, NOBODY } from './message';
+import { type RaftEntry, type HardState, invariant, type LogPosition, type Message, NO_NODE } from './message';
 import type { Progress } from './progress';
-import { broadcastHeartbeat, takeRead } from './replication';
+import { broadcastHeartbeat, handleReadIndex } from './replication';
 import { becomeFollower, isPromotable, startElection } from './roles';
 import { type RaftOptions, RaftState, type ReadState, type RestartState, send } from './state';
 import { step } from './step';
@@ -35,14 +35,14 @@ export interface Output {
   readonly now: {
     readonly messages: readonly Message[];
     /** Entries that are committed, and durable on this server. */
-    readonly apply: readonly Entry[];
+    readonly apply: readonly RaftEntry[];
     readonly reads: readonly ReadState[];
   };
   /** Allowed only after `persist` is durable. Empty without a write. */
   readonly afterPersist: {
     readonly messages: readonly Message[];
     /** Committed entries, some of which are in this write. */
-    readonly apply: readonly Entry[];
+    readonly apply: readonly RaftEntry[];
   };
 }
 
@@ -58,7 +58,7 @@ export class RawNode {
 
   constructor(options: RaftOptions, restart: RestartState) {
     this.state = new RaftState(options, restart);
-    becomeFollower(this.state, this.state.term, NOBODY);
+    becomeFollower(this.state, this.state.term, NO_NODE);
     this.lastHardState = this.hardState;
     this.lastSoftState = this.softState;
   }
@@ -86,7 +86,7 @@ export class RawNode {
       state.ticksSinceElection = 0;
       if (options.checkQuorum) checkQuorum(state);
       // The transfer did not finish in time. Clients must not wait any longer (thesis §3.10).
-      state.transferTarget = NOBODY;
+      state.transferTarget = NO_NODE;
     }
     if (!this.isLeader || state.ticksSinceHeartbeat < options.heartbeatTicks) return;
     state.ticksSinceHeartbeat = 0;
@@ -116,8 +116,8 @@ export class RawNode {
   /** `now.reads` has the index that a current read needs, or never will. `read` must be unique. */
   askRead(read: string): void {
     const { leader, options } = this.state;
-    if (this.isLeader) takeRead(this.state, options.id, read);
-    else if (leader !== NOBODY) send(this.state, leader, { kind: 'forward-read', read }, 0);
+    if (this.isLeader) handleReadIndex(this.state, options.id, read);
+    else if (leader !== NO_NODE) send(this.state, leader, { kind: 'forward-read', read }, 0);
   }
 
   transferLeadership(target: NodeId): void {
@@ -140,7 +140,7 @@ export class RawNode {
 
   /** Its connection closed, so an election need not wait. The next message of the leader restores it. */
   forgetLeader(): void {
-    if (this.state.role === 'follower') this.state.leader = NOBODY;
+    if (this.state.role === 'follower') this.state.leader = NO_NODE;
   }
 
   hasOutput(): boolean {
@@ -216,7 +216,7 @@ export class RawNode {
 
   /** Call this before the state machine gets the entry: a snapshot that is taken meanwhile must not include it. */
   applyChange(change: ConfigurationChange): Configuration {
-    switchConfiguration(this.state, changed(this.state.configuration, change));
+    switchConfiguration(this.state, applyConfigurationChange(this.state.configuration, change));
     return this.state.configuration;
   }
 

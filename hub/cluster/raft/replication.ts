@@ -1,6 +1,6 @@
 /** How the leader sends appends, snapshots and heartbeats, commits entries and confirms reads (thesis §3.5, §3.6, §6.4). */
 import { type NodeId, quorumIndex, quorumVote } from './configuration';
-import { payloadBytesOf } from './log';
+import { sumPayloadBytes } from './log';
 import { type EntryContent, invariant } from './message';
 import type { Progress } from './progress';
 import { type RaftState, send } from './state';
@@ -8,7 +8,7 @@ import { type RaftState, send } from './state';
 /** Appends to the leader's own log. @returns false when too much is uncommitted; then nothing was appended */
 export function appendAsLeader(state: RaftState, content: EntryContent): boolean {
   const { log, term, options } = state;
-  const bytes = payloadBytesOf([content]);
+  const bytes = sumPayloadBytes([content]);
   const isTooMuch = state.uncommittedBytes + bytes > options.limits.maxUncommittedBytes;
   // If nothing is uncommitted, a proposal of any size is accepted. Otherwise a large one could never be made.
   if (state.uncommittedBytes > 0 && bytes > 0 && isTooMuch) return false;
@@ -25,16 +25,16 @@ export function advanceCommit(state: RaftState): boolean {
   if (state.log.termAt(index) !== state.term) return false;
   const before = state.log.committed;
   if (!state.log.commitTo(index)) return false;
-  const bytes = payloadBytesOf(state.log.slice(before + 1, index) ?? []);
+  const bytes = sumPayloadBytes(state.log.slice(before + 1, index) ?? []);
   state.uncommittedBytes = Math.max(0, state.uncommittedBytes - bytes);
   return true;
 }
 
-export const followersOf = (state: RaftState): readonly [NodeId, Progress][] =>
+export const getFollowers = (state: RaftState): readonly [NodeId, Progress][] =>
   [...state.progress].filter(([id]) => id !== state.options.id);
 
 export function broadcastAppend(state: RaftState): void {
-  for (const [id] of followersOf(state)) sendAppend(state, id);
+  for (const [id] of getFollowers(state)) sendAppend(state, id);
 }
 
 export const sendMissing = (state: RaftState, to: NodeId): boolean => sendAppend(state, to, false);
@@ -52,7 +52,7 @@ export function sendAppend(state: RaftState, to: NodeId, evenIfEmpty = true): bo
   const entries = throttled ? [] : (log.slice(progress.next, log.lastIndex, options.limits.maxAppendBytes) ?? []);
   if (entries.length === 0 && !evenIfEmpty) return false;
   send(state, to, { kind: 'append', previous: { term, index }, entries, commit: log.committed });
-  progress.sentEntries(entries.length, payloadBytesOf(entries));
+  progress.sentEntries(entries.length, sumPayloadBytes(entries));
   progress.toldCommit = log.committed;
   return true;
 }
@@ -74,7 +74,7 @@ function sendSnapshot(state: RaftState, to: NodeId, progress: Progress): boolean
 /** Maintains the leadership (thesis §3.4), and asks to confirm the newest read and with it all older ones. */
 export function broadcastHeartbeat(state: RaftState): void {
   const read = [...state.reads.keys()].at(-1);
-  for (const [id, progress] of followersOf(state)) {
+  for (const [id, progress] of getFollowers(state)) {
     // Only up to the known match, because the rest of the follower's log may differ (thesis §3.5).
     const commit = Math.min(progress.match, state.log.committed);
     send(state, id, { kind: 'heartbeat', commit, read });
@@ -85,7 +85,7 @@ export function broadcastHeartbeat(state: RaftState): void {
 // Reads that see everything acknowledged before them, without a log entry for each read (thesis §6.4).
 
 /** @param from the leader itself, or the follower that asked it */
-export function takeRead(state: RaftState, from: NodeId, read: string): void {
+export function handleReadIndex(state: RaftState, from: NodeId, read: string): void {
   const { log } = state;
   // Until a new leader has committed an entry of its term, it does not know what is committed (§6.4, step 1). It is
   // certainly nothing beyond its log.

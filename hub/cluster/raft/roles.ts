@@ -1,7 +1,7 @@
 /** How a server changes its role (thesis figure 3.3), and elections: who asks for votes, and who gets them. */
 import { type NodeId, quorumVote } from './configuration';
-import { payloadBytesOf } from './log';
-import { invariant, type MessageOf, NOBODY } from './message';
+import { sumPayloadBytes } from './log';
+import { invariant, type MessageOf, NO_NODE } from './message';
 import { Progress } from './progress';
 import { appendAsLeader, broadcastAppend } from './replication';
 import { isLearner, isMember, type RaftState, send } from './state';
@@ -12,14 +12,14 @@ function enterTerm(state: RaftState, term: number): void {
   if (state.term !== term) {
     invariant(term > state.term, () => `the term would go back from ${state.term} to ${term}`);
     state.term = term;
-    state.vote = NOBODY;
+    state.vote = NO_NODE;
   }
-  state.leader = NOBODY;
+  state.leader = NO_NODE;
   state.ticksSinceElection = 0;
   state.ticksSinceHeartbeat = 0;
   // Random, so that servers rarely start elections at the same time (thesis §3.4).
   state.electionTimeout = electionTicks + Math.floor(random() * electionTicks);
-  state.transferTarget = NOBODY;
+  state.transferTarget = NO_NODE;
   state.votes = new Map();
   state.pendingConfigurationIndex = 0;
   state.uncommittedBytes = 0;
@@ -47,7 +47,7 @@ function becomeLeader(state: RaftState): void {
   // A change of an earlier leader may be anywhere among the uncommitted entries, so new ones wait until all are applied
   // (§4.1).
   state.pendingConfigurationIndex = state.log.lastIndex;
-  state.uncommittedBytes = payloadBytesOf(state.log.uncommitted());
+  state.uncommittedBytes = sumPayloadBytes(state.log.uncommitted());
   // Commits the entries of earlier terms (thesis §3.6.2).
   appendAsLeader(state, { kind: 'no-op' });
   broadcastAppend(state);
@@ -81,7 +81,7 @@ function askForVotes(state: RaftState, campaign: Campaign): void {
     // Changes neither term nor vote, which is its purpose (thesis §9.6).
     state.votes = new Map();
     state.role = 'pre-candidate';
-    state.leader = NOBODY;
+    state.leader = NO_NODE;
   } else {
     enterTerm(state, term);
     state.role = 'candidate';
@@ -98,22 +98,22 @@ function askForVotes(state: RaftState, campaign: Campaign): void {
 export function countVote(state: RaftState, from: NodeId, granted: boolean): void {
   if (!state.votes.has(from)) state.votes.set(from, granted);
   const result = quorumVote(state.configuration, state.votes);
-  if (result === 'lost') becomeFollower(state, state.term, NOBODY);
+  if (result === 'lost') becomeFollower(state, state.term, NO_NODE);
   if (result !== 'won') return;
   if (state.role === 'pre-candidate') askForVotes(state, 'election');
   else becomeLeader(state);
 }
 
 /** Whether this server heard a leader within the shortest election timeout. It then refuses to vote (§4.2.3, §6.2). */
-export function hearsLeader(state: RaftState): boolean {
+export function hasRecentLeader(state: RaftState): boolean {
   const { checkQuorum, electionTicks } = state.options;
-  return checkQuorum && state.leader !== NOBODY && state.ticksSinceElection < electionTicks;
+  return checkQuorum && state.leader !== NO_NODE && state.ticksSinceElection < electionTicks;
 }
 
 /** Votes for the first candidate that asks and whose log is at least as up to date (thesis §3.4, §3.6.1). */
-export function answerVoteRequest(state: RaftState, request: MessageOf<'request-vote'>): void {
+export function handleVoteRequest(state: RaftState, request: MessageOf<'request-vote'>): void {
   const { from, preVote } = request;
-  const free = state.vote === NOBODY && state.leader === NOBODY;
+  const free = state.vote === NO_NODE && state.leader === NO_NODE;
   const maySupport = state.vote === from || free || (preVote && request.term > state.term);
   const granted = maySupport && state.log.allowsCandidate(request.last);
   // A grant carries the candidate's term. A pre-vote does not raise this server's own term (thesis §9.6).

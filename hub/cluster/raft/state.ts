@@ -1,20 +1,20 @@
 /** The complete state of a server, which the functions in the neighbouring files read and change. */
 import { allMembers, type Configuration, type NodeId } from './configuration';
-import { RaftLog } from './log';
+import { MemoryLog } from './log';
 import {
-  type Entry,
+  type RaftEntry,
   type HardState,
   type LogPosition,
   type Message,
   type MessageBody,
-  NOBODY,
+  NO_NODE,
   type Snapshot,
 } from './message';
 import { Progress } from './progress';
 
-export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
+export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-export const DEFAULT_LIMITS = {
+export const DEFAULT_RAFT_LIMITS = {
   /** Limit for the entries of one append. A larger entry is sent alone. */
   maxAppendBytes: 1024 * 1024,
   maxInflightMessages: 64,
@@ -22,7 +22,7 @@ export const DEFAULT_LIMITS = {
   maxUncommittedBytes: 32 * 1024 * 1024,
   maxApplyBytes: 16 * 1024 * 1024,
 };
-export type RaftLimits = Readonly<typeof DEFAULT_LIMITS>;
+export type RaftLimits = Readonly<typeof DEFAULT_RAFT_LIMITS>;
 
 /** Times are in ticks. */
 export interface RaftOptions {
@@ -47,7 +47,7 @@ export interface Recovered {
   readonly hardState: HardState;
   /** Before the first entry on disk. Founders start with a snapshot, new members at 0, so that they always get one. */
   readonly base: LogPosition;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly RaftEntry[];
 }
 
 export interface RestartState extends Recovered {
@@ -63,7 +63,7 @@ export interface ReadState {
 }
 
 export class RaftState {
-  readonly log: Readonly<RaftLog>;
+  readonly log: Readonly<MemoryLog>;
   readonly outbox: {
     readonly now: Message[];
     readonly afterPersist: Message[];
@@ -74,8 +74,8 @@ export class RaftState {
 
   term: number;
   vote: NodeId;
-  leader = NOBODY;
-  role: Role = 'follower';
+  leader = NO_NODE;
+  role: RaftRole = 'follower';
   configuration: Configuration;
   progress = new Map<NodeId, Progress>();
   /** Answers in the current election. */
@@ -84,7 +84,7 @@ export class RaftState {
   ticksSinceHeartbeat = 0;
   /** Ticks. Drawn again each time the server becomes a follower or starts an election. */
   electionTimeout = 0;
-  transferTarget = NOBODY;
+  transferTarget = NO_NODE;
   /** No configuration change may be proposed before this index is applied (thesis §4.1). */
   pendingConfigurationIndex = 0;
   uncommittedBytes = 0;
@@ -95,16 +95,16 @@ export class RaftState {
     readonly options: RaftOptions,
     { hardState, configuration, base, entries, applied }: RestartState,
   ) {
-    this.log = new RaftLog(base, entries, Math.max(hardState.commit, applied));
+    this.log = new MemoryLog(base, entries, Math.max(hardState.commit, applied));
     this.log.appliedTo(applied);
     this.term = hardState.term;
     this.vote = hardState.vote;
     this.configuration = configuration;
-    followMembers(this);
+    syncProgressWithMembers(this);
   }
 }
 
-export function followMembers(state: RaftState): void {
+export function syncProgressWithMembers(state: RaftState): void {
   const known = state.progress;
   state.progress = new Map(
     allMembers(state.configuration).map((id) => {

@@ -1,9 +1,9 @@
 /** Handles a message: first its term, then its content, depending on the receiver's role (thesis §3.3, figure 3.1). */
 import { allMembers } from './configuration';
-import { takeAcceptance, takeHeartbeatResponse, takeRejection } from './leader';
-import { LostEntriesError, type Message, type MessageOf, NOBODY } from './message';
-import { confirmRead, takeRead } from './replication';
-import { answerVoteRequest, becomeFollower, countVote, hearsLeader, startElection } from './roles';
+import { handleAppendAccepted, handleHeartbeatResponse, handleAppendRejected } from './leader';
+import { LostEntriesError, type Message, type MessageOf, NO_NODE } from './message';
+import { confirmRead, handleReadIndex } from './replication';
+import { handleVoteRequest, becomeFollower, countVote, hasRecentLeader, startElection } from './roles';
 import { isMember, type RaftState, send } from './state';
 
 type LeaderMessage = MessageOf<'append' | 'heartbeat' | 'snapshot'>;
@@ -19,13 +19,13 @@ export function step(state: RaftState, message: Message): void {
   const { from, term } = message;
   if (ANSWERS.includes(message.kind) && !isMember(state, from)) return;
   if (term > state.term) {
-    if (message.kind === 'request-vote' && !message.transfer && hearsLeader(state)) return;
-    if (raisesTerm(message)) becomeFollower(state, term, isFromLeader(message) ? from : NOBODY);
+    if (message.kind === 'request-vote' && !message.transfer && hasRecentLeader(state)) return;
+    if (raisesTerm(message)) becomeFollower(state, term, isFromLeader(message) ? from : NO_NODE);
   } else if (term < state.term && term !== 0) {
     answerStale(state, message);
     return;
   }
-  if (message.kind === 'request-vote') answerVoteRequest(state, message);
+  if (message.kind === 'request-vote') handleVoteRequest(state, message);
   else if (state.role === 'leader') stepLeader(state, message);
   else if (isFromLeader(message)) follow(state, message);
   else if (message.kind === 'vote') {
@@ -55,13 +55,13 @@ function answerStale(state: RaftState, message: Message): void {
 
 function stepLeader(state: RaftState, message: Message): void {
   const { from } = message;
-  if (message.kind === 'forward-read') takeRead(state, from, message.read);
+  if (message.kind === 'forward-read') handleReadIndex(state, from, message.read);
   const progress = state.progress.get(from);
   if (progress === undefined) return;
-  if (message.kind === 'append-accepted') takeAcceptance(state, from, progress, message.index);
-  if (message.kind === 'append-rejected') takeRejection(state, progress, message);
+  if (message.kind === 'append-accepted') handleAppendAccepted(state, from, progress, message.index);
+  if (message.kind === 'append-rejected') handleAppendRejected(state, progress, message);
   if (message.kind !== 'heartbeat-response') return;
-  takeHeartbeatResponse(state, from, progress);
+  handleHeartbeatResponse(state, from, progress);
   if (message.read !== undefined) confirmRead(state, from, message.read);
 }
 

@@ -4,7 +4,7 @@ import { Client, DatabaseError, type QueryResultRow } from 'pg';
 import { HubError } from '../../../core/base/errors';
 import { SerialQueue } from '../../../core/base/serial-queue';
 import type { DatabaseServer } from '../../config/database-url';
-import { Unreached } from '../shared-log/shared-log';
+import { LogUnreachableError } from '../shared-log/shared-log';
 
 /** The connection counts as lost if the server does not answer a query for this long. */
 const SILENCE_MS = 3_000;
@@ -20,17 +20,17 @@ const WARNING_CLASS = '01';
 const NOT_LET_IN = /^(?:28|3D)/;
 
 /** Whether a table already has a row with this key. */
-export const isKnown = (error: unknown): boolean => error instanceof DatabaseError && error.code === UNIQUE;
+export const isUniqueViolation = (error: unknown): boolean => error instanceof DatabaseError && error.code === UNIQUE;
 
 /** A server that waits for a standby does not notice that its client is gone. Each attempt would leave a connection. */
 const END_OLDER = `select pg_terminate_backend(pid) from pg_stat_activity
   where application_name = $1 and pid <> pg_backend_pid()`;
 
-export interface LinkOptions {
+export interface PgConnectionOptions {
   /** Only one connection may have this name. A new one ends the older ones. */
   readonly name: string;
   /** Runs first on a new connection. If it fails, the connection is not used. */
-  readonly greet: (link: Link) => Promise<unknown>;
+  readonly greet: (link: PgConnection) => Promise<unknown>;
   readonly silenceMs?: number;
 }
 
@@ -41,7 +41,7 @@ const NEEDED = [
   ['server_encoding', ['UTF8']],
 ] as const;
 
-interface Facts extends QueryResultRow {
+interface ServerInfo extends QueryResultRow {
   readonly standby: boolean;
   readonly version: string;
   /** Some services do not show all of them. */
@@ -50,16 +50,16 @@ interface Facts extends QueryResultRow {
   readonly standbys: string;
 }
 
-const FACTS = `select pg_is_in_recovery() as standby, current_setting('server_version') as version,
+const SERVER_INFO_QUERY = `select pg_is_in_recovery() as standby, current_setting('server_version') as version,
   current_setting('synchronous_standby_names') as standbys,
   array(select current_setting(name, true) from unnest($1::text[]) as name) as settings`;
 
-export class Link {
+export class PgConnection {
   private readonly socket = new net.Socket();
   private readonly client: Client;
-  private loss: Unreached | undefined;
+  private loss: LogUnreachableError | undefined;
   private readonly whenLost: Promise<never>;
-  private lose: (why: Unreached) => void = () => undefined;
+  private lose: (why: LogUnreachableError) => void = () => undefined;
   private readonly queries = new SerialQueue();
   private warned = false;
   description = '';
@@ -84,21 +84,21 @@ export class Link {
   }
 
   /** Connects to the first server that accepts writes. @throws Unreached; HubError for permanent errors */
-  static async open(servers: readonly DatabaseServer[], { name, greet, silenceMs = SILENCE_MS }: LinkOptions) {
+  static async open(servers: readonly DatabaseServer[], { name, greet, silenceMs = SILENCE_MS }: PgConnectionOptions) {
     const reasons: string[] = [];
     for (const server of servers) {
-      const link = new Link(server, name, silenceMs);
+      const link = new PgConnection(server, name, silenceMs);
       try {
         await link.connect();
         await greet(link);
         return link;
       } catch (error) {
         link.cut('not used');
-        if (!(error instanceof Unreached)) throw error;
+        if (!(error instanceof LogUnreachableError)) throw error;
         reasons.push(error.message);
       }
     }
-    throw new Unreached(reasons.join(' '));
+    throw new LogUnreachableError(reasons.join(' '));
   }
 
   get isLost(): boolean {
@@ -120,7 +120,7 @@ export class Link {
 
   private async connect(): Promise<void> {
     await this.guarded(() => this.client.connect());
-    const [facts] = await this.query<Facts>(FACTS, [NEEDED.map(([name]) => name)]);
+    const [facts] = await this.query<ServerInfo>(SERVER_INFO_QUERY, [NEEDED.map(([name]) => name)]);
     if (facts === undefined) throw this.unreached('it did not say what it is');
     await this.query(END_OLDER, [this.name]);
     if (facts.standby) throw this.unreached('it is a standby, which takes no writes');
@@ -147,7 +147,7 @@ export class Link {
   /** Runs queries one after the other. Each one fails when the connection is lost. */
   private guarded<T>(ask: () => Promise<T>): Promise<T> {
     return this.queries.run(async () => {
-      if (this.loss !== undefined) throw new Unreached(this.loss.message);
+      if (this.loss !== undefined) throw new LogUnreachableError(this.loss.message);
       this.warned = false;
       this.socket.setTimeout(this.silenceMs);
       try {
@@ -165,7 +165,7 @@ export class Link {
   }
 
   private explained(error: unknown): unknown {
-    if (!(error instanceof Error) || error instanceof Unreached || error instanceof HubError) return error;
+    if (!(error instanceof Error) || error instanceof LogUnreachableError || error instanceof HubError) return error;
     if (!(error instanceof DatabaseError)) return this.cut(error.message);
     const { code = '', message } = error;
     if (code === UNIQUE) return error;
@@ -176,11 +176,11 @@ export class Link {
     return new HubError(kind, `${at} refused: ${message} (SQLSTATE ${code}).`, { cause: error });
   }
 
-  private unreached(why: string, isMaybeDone = false): Unreached {
-    return new Unreached(`The database at ${this.server.place} is not reached: ${why}.`, isMaybeDone);
+  private unreached(why: string, isMaybeDone = false): LogUnreachableError {
+    return new LogUnreachableError(`The database at ${this.server.place} is not reached: ${why}.`, isMaybeDone);
   }
 
-  private cut(why: string, isMaybeDone = true): Unreached {
+  private cut(why: string, isMaybeDone = true): LogUnreachableError {
     if (this.loss !== undefined) return this.loss;
     this.loss = this.unreached(why, isMaybeDone);
     this.lose(this.loss);
@@ -195,27 +195,27 @@ export class Link {
 }
 
 /** For work that changes nothing: if the connection is lost, the error says that there was no effect. */
-export async function withoutEffect<T>(work: () => Promise<T>): Promise<T> {
+export async function runWithoutSideEffects<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
-    throw error instanceof Unreached ? new Unreached(error.message) : error;
+    throw error instanceof LogUnreachableError ? new LogUnreachableError(error.message) : error;
   }
 }
 
-export class Links {
-  private readonly open: (Promise<Link> | undefined)[];
+export class PgConnectionPool {
+  private readonly open: (Promise<PgConnection> | undefined)[];
   private next = 0;
 
   constructor(
     count: number,
-    private readonly connect: (place: number) => Promise<Link>,
+    private readonly connect: (place: number) => Promise<PgConnection>,
   ) {
     this.open = Array.from({ length: count }, () => undefined);
   }
 
   /** Returns the connections in turn. @throws Unreached */
-  async take(): Promise<Link> {
+  async take(): Promise<PgConnection> {
     const place = this.next++ % this.open.length;
     for (;;) {
       const before = this.open[place];
@@ -226,8 +226,8 @@ export class Links {
     }
   }
 
-  read<T>(ask: (link: Link) => Promise<T>): Promise<T> {
-    return withoutEffect(async () => ask(await this.take()));
+  read<T>(ask: (link: PgConnection) => Promise<T>): Promise<T> {
+    return runWithoutSideEffects(async () => ask(await this.take()));
   }
 
   async close(): Promise<void> {

@@ -3,13 +3,13 @@ import type { Cursor } from '../../../core/protocol/log-line';
 import { HubError } from '../../../core/base/errors';
 import type { DatabaseUrl } from '../../config/database-url';
 import type { ClientTable } from '../../state/client-table';
-import { requiredVersion } from '../../state/commands';
+import { getMinNodeVersion } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
-import { rowsOf, Unreached } from '../shared-log/shared-log';
-import { ENTRY_COLUMNS, entryRows, entryValues, openSchema } from './schema';
-import { Link } from './connection';
+import { toClientRows, LogUnreachableError } from '../shared-log/shared-log';
+import { ENTRY_COLUMNS, buildEntryRowsSql, toEntryValues, openSchema } from './schema';
+import { PgConnection } from './connection';
 
-export interface WholeHub {
+export interface HubDump {
   readonly hubId: string;
   readonly head: Cursor;
   readonly clients: ClientTable;
@@ -19,7 +19,7 @@ export interface WholeHub {
 /** Longer than usual, because a standby may need time for this much data. */
 const SILENCE_MS = 120_000;
 
-async function isThere(link: Link, { schema, place }: DatabaseUrl, hub: WholeHub): Promise<boolean> {
+async function isThere(link: PgConnection, { schema, place }: DatabaseUrl, hub: HubDump): Promise<boolean> {
   const [there] = await link.query<{ id: string; digest: string; entries: number; clients: number; hubs: number }>(
     `select id, digest, sequence::int as entries, clients::int as clients,
        (select count(*)::int from ${schema}.nodes where seen > now() - interval '20 seconds') as hubs
@@ -34,29 +34,37 @@ async function isThere(link: Link, { schema, place }: DatabaseUrl, hub: WholeHub
   throw new HubError('config', why);
 }
 
-async function fill(link: Link, { schema }: DatabaseUrl, { hubId, head, clients, lines }: WholeHub): Promise<void> {
+async function fill(
+  link: PgConnection,
+  { schema }: DatabaseUrl,
+  { hubId, head, clients, lines }: HubDump,
+): Promise<void> {
   for await (const page of lines) {
     await link.query(
-      `insert into ${schema}.entries (${ENTRY_COLUMNS}) select row.* from ${entryRows(1)}`,
-      entryValues(page),
+      `insert into ${schema}.entries (${ENTRY_COLUMNS}) select row.* from ${buildEntryRowsSql(1)}`,
+      toEntryValues(page),
     );
   }
   await link.query(
     `insert into ${schema}.clients (id, version, record)
      select row->>'id', 1, row->'record' from json_array_elements($1::json) as row`,
-    [JSON.stringify([...rowsOf(clients)].map(([id, record]) => ({ id, record })))],
+    [JSON.stringify([...toClientRows(clients)].map(([id, record]) => ({ id, record })))],
   );
   // The client version continues, because a restore orders the audit log's records by it.
   await link.query(`update ${schema}.hub set id = $1, sequence = $2, digest = $3, clients = $5, command_version = $4`, [
-    ...[hubId, head.sequence, head.digest, requiredVersion(clients), Math.max(clients.version, 1)],
+    ...[hubId, head.sequence, head.digest, getMinNodeVersion(clients), Math.max(clients.version, 1)],
   ]);
 }
 
 /** @param beforeCommit writes what must be on disk first @throws HubError `config`, `unreachable` */
-export async function moveIn(url: DatabaseUrl, hub: WholeHub, beforeCommit: () => Promise<void>): Promise<void> {
-  const greet = (link: Link): Promise<string> => openSchema(link, url.schema, true);
+export async function importHub(url: DatabaseUrl, hub: HubDump, beforeCommit: () => Promise<void>): Promise<void> {
+  const greet = (link: PgConnection): Promise<string> => openSchema(link, url.schema, true);
   try {
-    const link = await Link.open(url.servers, { name: `ctx hub move ${hub.hubId}`, greet, silenceMs: SILENCE_MS });
+    const link = await PgConnection.open(url.servers, {
+      name: `ctx hub move ${hub.hubId}`,
+      greet,
+      silenceMs: SILENCE_MS,
+    });
     try {
       await link.run('begin');
       if (!(await isThere(link, url, hub))) await fill(link, url, hub);
@@ -67,7 +75,7 @@ export async function moveIn(url: DatabaseUrl, hub: WholeHub, beforeCommit: () =
       await link.close();
     }
   } catch (error) {
-    if (!(error instanceof Unreached)) throw error;
+    if (!(error instanceof LogUnreachableError)) throw error;
     const again = error.isMaybeDone ? ' The same command finishes it, or says that it is done.' : '';
     throw new HubError('unreachable', `${error.message}${again}`, { cause: error });
   }

@@ -3,7 +3,7 @@
  * connection: the commit waits for the standbys, so an old primary that came back alone fails the test. A process without a row,
  * which makes a backup, writes a message to the server's log for the same reason.
  */
-import type { Fault } from '../../monitoring/alerts';
+import type { AlertCause } from '../../monitoring/alerts';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { QueryResultRow } from 'pg';
@@ -11,7 +11,7 @@ import { COMMAND_VERSION } from '../../state/commands';
 import type { RunningNode } from '../batch';
 import type { EngineStatus } from '../log-engine';
 import type { HubProcesses } from '../shared-log/shared-engine';
-import type { Link, Links } from './connection';
+import type { PgConnection, PgConnectionPool } from './connection';
 
 const REFRESH_MS = 5_000;
 /** A hub also stops while its database is not reached. */
@@ -34,13 +34,13 @@ interface NodeRow extends QueryResultRow {
 
 const nameOf = ({ address, id }: NodeRow): string => address ?? `hub process ${id.slice(0, 8)}`;
 
-export interface OwnNode {
+export interface LocalNode {
   readonly version: string;
   /** The address at which clients reach this process. If absent, clients do not learn of it. */
   readonly address: string | undefined;
 }
 
-export class HubNodes implements HubProcesses {
+export class NodeRegistry implements HubProcesses {
   readonly id = randomUUID();
   private live: readonly NodeRow[] = [];
   private timer: NodeJS.Timeout | undefined;
@@ -51,10 +51,10 @@ export class HubNodes implements HubProcesses {
 
   constructor(
     private readonly schema: string,
-    private readonly own: OwnNode | undefined,
+    private readonly own: LocalNode | undefined,
   ) {}
 
-  async note(link: Link): Promise<void> {
+  async note(link: PgConnection): Promise<void> {
     const { schema, own } = this;
     if (own !== undefined) {
       await link.query(
@@ -69,9 +69,9 @@ export class HubNodes implements HubProcesses {
     );
   }
 
-  follow(links: Links): void {
+  follow(links: PgConnectionPool): void {
     // If this fails, all other reads fail too, and they report it.
-    const refresh = async (link: Link): Promise<void> => {
+    const refresh = async (link: PgConnection): Promise<void> => {
       await this.note(link);
       await link.query(`select pg_notify('${this.schema}', $1)`, [this.id]);
       this.unheard++;
@@ -91,7 +91,7 @@ export class HubNodes implements HubProcesses {
     return text !== '';
   }
 
-  async leave(links: Links): Promise<void> {
+  async leave(links: PgConnectionPool): Promise<void> {
     clearInterval(this.timer);
     const gone = `delete from ${this.schema}.nodes where id = $1 or seen < now() - ${FORGOTTEN}`;
     await links.read((link) => link.query(gone, [this.id])).catch(() => undefined);
@@ -110,7 +110,7 @@ export class HubNodes implements HubProcesses {
   }
 
   /** During a rolling update this is temporary. Otherwise somebody has forgotten a hub. */
-  troubles(): readonly Fault[] {
+  alerts(): readonly AlertCause[] {
     const { own } = this;
     const others = this.live.filter(({ version }) => own !== undefined && version !== own.version);
     if (own === undefined || others.length === 0) return [];

@@ -1,20 +1,20 @@
 /** Opens the engine on PostgreSQL, which any number of hub processes can share. They store no data themselves. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError, messageOf } from '../../../core/base/errors';
+import { HubError, getErrorMessage } from '../../../core/base/errors';
 import type { DatabaseUrl } from '../../config/database-url';
 import type { LogEngine } from '../log-engine';
 import { openSharedEngine } from '../shared-log/shared-engine';
-import { Unreached } from '../shared-log/shared-log';
-import { Link } from './connection';
-import { HubNodes, type OwnNode } from './node-registry';
+import { LogUnreachableError } from '../shared-log/shared-log';
+import { PgConnection } from './connection';
+import { NodeRegistry, type LocalNode } from './node-registry';
 import { openSchema } from './schema';
 import { PostgresLog } from './postgres-log';
 
 export interface PostgresEngineOptions {
   readonly url: DatabaseUrl;
   /** Absent for a process that only reads and is not listed for the others. */
-  readonly own: OwnNode | undefined;
+  readonly own: LocalNode | undefined;
   readonly maxAuthAgeMs: number;
   readonly warn: (message: string) => void;
   readonly crash: (error: unknown) => void;
@@ -22,25 +22,25 @@ export interface PostgresEngineOptions {
 }
 
 /** Machines and containers may start before their databases. */
-const START_PATIENCE_MS = 60_000;
+const START_TIMEOUT_MS = 60_000;
 const START_RETRY_MS = 250;
 
 /** @returns the hub's id */
 async function firstContact({ url, own, warn, signal }: PostgresEngineOptions): Promise<string> {
-  const deadline = performance.now() + START_PATIENCE_MS;
+  const deadline = performance.now() + START_TIMEOUT_MS;
   let hubId = '';
-  const greet = async (link: Link): Promise<void> => {
+  const greet = async (link: PgConnection): Promise<void> => {
     hubId = await openSchema(link, url.schema, own !== undefined);
   };
   for (let tries = 0; ; tries++) {
     try {
-      const link = await Link.open(url.servers, { name: `ctx-hub ${randomUUID()}`, greet });
+      const link = await PgConnection.open(url.servers, { name: `ctx-hub ${randomUUID()}`, greet });
       await link.close();
       return hubId;
     } catch (error) {
-      if (!(error instanceof Unreached)) throw error;
+      if (!(error instanceof LogUnreachableError)) throw error;
       if (performance.now() >= deadline) throw new HubError('unreachable', error.message, { cause: error });
-      if (tries === 0) warn(`${error.message} Trying for ${START_PATIENCE_MS / 1_000} s.`);
+      if (tries === 0) warn(`${error.message} Trying for ${START_TIMEOUT_MS / 1_000} s.`);
       await delay(START_RETRY_MS, undefined, { signal }).catch(() => undefined);
       if (signal.aborted) throw new HubError('going_away', 'The start was called off.', { cause: error });
     }
@@ -51,14 +51,14 @@ async function firstContact({ url, own, warn, signal }: PostgresEngineOptions): 
 export async function openPostgresEngine(options: PostgresEngineOptions): Promise<LogEngine> {
   const { url, own, maxAuthAgeMs, warn, crash } = options;
   const hubId = await firstContact(options);
-  const processes = new HubNodes(url.schema, own);
+  const processes = new NodeRegistry(url.schema, own);
   const clock = { now: Date.now, monotonic: () => performance.now(), pause: (ms: number) => delay(ms) };
   const log = new PostgresLog(url, hubId, processes);
   const engine = await openSharedEngine({ log, processes, maxAuthAgeMs, crash, clock });
   if (own === undefined) return engine;
   // If the database cannot be written now, the next change to the clients records the version.
   await log.requireVersionFor(engine.clients.table).catch((error: unknown) => {
-    warn(`Cannot record the minimum hub version in the database: ${messageOf(error)}`);
+    warn(`Cannot record the minimum hub version in the database: ${getErrorMessage(error)}`);
   });
   return engine;
 }

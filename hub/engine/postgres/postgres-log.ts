@@ -1,20 +1,26 @@
 /** The shared log in PostgreSQL: its SQL and connections. One row holds the end of the log, and every append moves it. */
 import type { Cursor } from '../../../core/protocol/log-line';
 import type { DatabaseUrl } from '../../config/database-url';
-import { COMMAND_VERSION, requiredVersion } from '../../state/commands';
+import { COMMAND_VERSION, getMinNodeVersion } from '../../state/commands';
 import type { ClientTable } from '../../state/client-table';
 import type { LogLine } from '../../state/hub-state';
 import { StoredLine } from '../../store/log-reader';
 import {
-  changesOf,
+  diffClientTables,
   type ClientChange,
   type LogStatements,
   type Position,
   type SharedLog,
 } from '../shared-log/shared-log';
-import { isKnown, Link, type LinkOptions, Links, withoutEffect } from './connection';
-import type { HubNodes } from './node-registry';
-import { ENTRY_COLUMNS, entryRows, entryValues } from './schema';
+import {
+  isUniqueViolation,
+  PgConnection,
+  type PgConnectionOptions,
+  PgConnectionPool,
+  runWithoutSideEffects,
+} from './connection';
+import type { NodeRegistry } from './node-registry';
+import { ENTRY_COLUMNS, buildEntryRowsSql, toEntryValues } from './schema';
 
 const LEAST_LINE_BYTES = 200;
 const MAX_ROWS = 10_000;
@@ -32,7 +38,7 @@ class Statements implements LogStatements {
   /** @param turn the connection of a turn: all statements use it, because only its commit confirms what was read */
   constructor(
     private readonly log: PostgresLog,
-    private readonly turn?: Link,
+    private readonly turn?: PgConnection,
   ) {}
 
   readonly position = (own: Cursor): Promise<Position> =>
@@ -60,10 +66,10 @@ class Statements implements LogStatements {
          update ${schema}.hub set sequence = $1, digest = $2 where sequence = $3 and digest = $4
          returning pg_notify('${schema}', '')),
        put as (
-         insert into ${schema}.entries (${ENTRY_COLUMNS}) select row.* from moved, ${entryRows(5)})
+         insert into ${schema}.entries (${ENTRY_COLUMNS}) select row.* from moved, ${buildEntryRowsSql(5)})
        ${redacted.length === 0 ? '' : `, blanked as (${blankText(schema, redacted)} and exists (select from moved))`}
        select count(*)::int as moved from moved`,
-      [last.sequence, last.digest, after.sequence, after.digest, ...entryValues(lines)],
+      [last.sequence, last.digest, after.sequence, after.digest, ...toEntryValues(lines)],
     );
   };
 
@@ -78,7 +84,7 @@ class Statements implements LogStatements {
          select change->>'id', $1, change->'record' from moved, json_array_elements($3::json) as change
          on conflict (id) do update set version = excluded.version, record = excluded.record)
        select count(*)::int as moved from moved`,
-      [after.version, before.version, JSON.stringify(changesOf(before, after)), requiredVersion(after)],
+      [after.version, before.version, JSON.stringify(diffClientTables(before, after)), getMinNodeVersion(after)],
     );
   };
 
@@ -89,7 +95,7 @@ class Statements implements LogStatements {
       const [row] = await link.query<{ moved: number }>(text, values);
       if (row?.moved !== 1) return false;
     } catch (error) {
-      if (isKnown(error)) return false;
+      if (isUniqueViolation(error)) return false;
       throw error;
     }
     if (this.turn !== undefined) await link.run('commit');
@@ -100,7 +106,7 @@ class Statements implements LogStatements {
   readonly confirm = async (): Promise<void> => {
     const { turn } = this;
     if (turn === undefined) return;
-    await withoutEffect(async () => {
+    await runWithoutSideEffects(async () => {
       await this.log.nodes.note(turn);
       await turn.run('commit');
     });
@@ -113,15 +119,15 @@ class Statements implements LogStatements {
     this.lines(`${this.log.schema}.entries where type = 'mark' order by sequence`, []);
 
   readonly readAfter = async (sequence: number, last: number, maxBytes: number): Promise<readonly LogLine[]> => {
-    const most = Math.min(maxBytes, Number.MAX_SAFE_INTEGER);
-    const rows = Math.min(MAX_ROWS, Math.ceil(most / LEAST_LINE_BYTES) + 1);
+    const limit = Math.min(maxBytes, Number.MAX_SAFE_INTEGER);
+    const rows = Math.min(MAX_ROWS, Math.ceil(limit / LEAST_LINE_BYTES) + 1);
     const upTo = (end: number): Promise<readonly LogLine[]> =>
       this.lines(
         `(select *, sum(octet_length(line)) over (order by sequence) as bytes, min(sequence) over () as first
           from (select * from ${this.log.schema}.entries
                 where sequence > $1 and sequence <= $2 order by sequence limit $3) as next
          ) as sized where bytes <= $4 or sequence = first order by sequence`,
-        [sequence, end, rows, most],
+        [sequence, end, rows, limit],
       );
     // A short range. For a long one, a server without statistics might sort all the lines that follow.
     const lines = await upTo(Math.min(last, sequence + rows));
@@ -143,9 +149,9 @@ class Statements implements LogStatements {
       return rows.map(({ id, record }) => ({ id, record: record ?? undefined }));
     });
 
-  private read<T>(ask: (link: Link) => Promise<T>): Promise<T> {
+  private read<T>(ask: (link: PgConnection) => Promise<T>): Promise<T> {
     const { turn, log } = this;
-    return turn === undefined ? log.readers.read(ask) : withoutEffect(() => ask(turn));
+    return turn === undefined ? log.readers.read(ask) : runWithoutSideEffects(() => ask(turn));
   }
 }
 
@@ -158,8 +164,8 @@ const POLL_MS = 1_000;
 export class PostgresLog implements SharedLog {
   readonly statements: LogStatements;
   readonly schema: string;
-  readonly writer: Links;
-  readonly readers: Links;
+  readonly writer: PgConnectionPool;
+  readonly readers: PgConnectionPool;
   private heard: () => void = () => undefined;
   private readonly poll = setInterval(() => {
     this.listen();
@@ -169,18 +175,18 @@ export class PostgresLog implements SharedLog {
   constructor(
     url: DatabaseUrl,
     readonly hubId: string,
-    readonly nodes: HubNodes,
+    readonly nodes: NodeRegistry,
   ) {
     this.schema = url.schema;
     let { servers } = url;
-    const open = async (name: string, greet: LinkOptions['greet']): Promise<Link> => {
-      const link = await Link.open(servers, { name: `ctx-hub ${nodes.id} ${name}`, greet });
+    const open = async (name: string, greet: PgConnectionOptions['greet']): Promise<PgConnection> => {
+      const link = await PgConnection.open(servers, { name: `ctx-hub ${nodes.id} ${name}`, greet });
       // The next connection tries this server first.
       servers = [link.server, ...servers.filter((server) => server !== link.server)];
       return link;
     };
-    this.readers = new Links(READERS, (place) => open(`reads ${place}`, (link) => nodes.note(link)));
-    this.writer = new Links(1, () =>
+    this.readers = new PgConnectionPool(READERS, (place) => open(`reads ${place}`, (link) => nodes.note(link)));
+    this.writer = new PgConnectionPool(1, () =>
       open('writes', async (link) => {
         await nodes.note(link);
         await link.listen(this.schema, (text) => {
@@ -199,11 +205,11 @@ export class PostgresLog implements SharedLog {
     this.writer.take().catch(() => undefined);
   }
 
-  readonly inTurn = async <T>(work: (turn: LogStatements) => Promise<T>): Promise<T> => {
+  readonly exclusively = async <T>(work: (turn: LogStatements) => Promise<T>): Promise<T> => {
     const link = await this.writer.take();
     // A process that becomes silent during its turn must not block the others.
     const begin = `begin; set local idle_in_transaction_session_timeout = '3s'; select from ${this.schema}.hub for update`;
-    await withoutEffect(() => link.run(begin));
+    await runWithoutSideEffects(() => link.run(begin));
     try {
       return await work(new Statements(this, link));
     } finally {
@@ -215,7 +221,7 @@ export class PostgresLog implements SharedLog {
   /** Locks out hubs that are too old for these tokens. ctx 0.1.0 issued such tokens without recording their version. */
   async requireVersionFor(clients: ClientTable): Promise<void> {
     const text = `update ${this.schema}.hub set command_version = $1 where command_version < $1 and clients = $2`;
-    await this.readers.read((link) => link.query(text, [requiredVersion(clients), clients.version]));
+    await this.readers.read((link) => link.query(text, [getMinNodeVersion(clients), clients.version]));
   }
 
   readonly tryWriting = async (): Promise<void> => {

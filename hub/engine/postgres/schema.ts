@@ -1,12 +1,12 @@
 /** The tables of a hub in PostgreSQL. Each hub has its own schema, which is created at the first start. */
 import { randomUUID } from 'node:crypto';
 import { HubError } from '../../../core/base/errors';
-import { emptyLogDigest } from '../../../core/protocol/log-line';
+import { computeEmptyLogDigest } from '../../../core/protocol/log-line';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { COMMAND_VERSION } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
-import { joined } from '../../store/log-reader';
-import type { Link } from './connection';
+import { concatLines } from '../../store/log-reader';
+import type { PgConnection } from './connection';
 
 const FORMAT = 1;
 
@@ -31,11 +31,11 @@ const tables = (schema: string, hubId: string): string => `
   create table if not exists ${schema}.nodes (
     id text primary key, version text not null, command_version int not null, address text, seen timestamptz not null);
   insert into ${schema}.hub (format, id, sequence, digest, clients, command_version)
-    values (${FORMAT}, '${hubId}', 0, '${emptyLogDigest(hubId, sha256)}', 0, 1) on conflict do nothing;
+    values (${FORMAT}, '${hubId}', 0, '${computeEmptyLogDigest(hubId, sha256)}', 0, 1) on conflict do nothing;
   commit`;
 
 /** @param mayMake whether to create the tables if they do not exist @returns the hub's id */
-export async function openSchema(link: Link, schema: string, mayMake: boolean): Promise<string> {
+export async function openSchema(link: PgConnection, schema: string, mayMake: boolean): Promise<string> {
   const there = await link.query<{ hub: string | null }>('select to_regclass($1)::text as hub', [`${schema}.hub`]);
   if (typeof there[0]?.hub !== 'string') {
     if (!mayMake)
@@ -58,17 +58,17 @@ export async function openSchema(link: Link, schema: string, mayMake: boolean): 
 export const ENTRY_COLUMNS = 'sequence, origin, id, type, digest, line';
 
 /**
- * The rows of {@link entryValues}: each column is one text with line feeds. In an array, every quote needs an escape.
+ * The rows of {@link toEntryValues}: each column is one text with line feeds. In an array, every quote needs an escape.
  */
-export function entryRows(first: number): string {
+export function buildEntryRowsSql(first: number): string {
   const columns = ENTRY_COLUMNS.split(', ').map((_, i) => `string_to_array($${first + i}, E'\\n')`);
   return `unnest(${columns.join(', ').replace(')', ')::bigint[]')}) as row (${ENTRY_COLUMNS})`;
 }
 
-export function entryValues(lines: readonly LogLine[]): readonly (string | Uint8Array)[] {
+export function toEntryValues(lines: readonly LogLine[]): readonly (string | Uint8Array)[] {
   const column = (valueOf: (line: LogLine) => string): string => lines.map(valueOf).join('\n');
   return [
     ...[column(({ sequence }) => String(sequence)), column(({ origin }) => origin), column(({ id }) => id)],
-    ...[column(({ type }) => type), column(({ digest }) => digest), joined(lines).subarray(0, -1)],
+    ...[column(({ type }) => type), column(({ digest }) => digest), concatLines(lines).subarray(0, -1)],
   ];
 }

@@ -7,19 +7,19 @@
 import { entryKey } from '../../../core/entry/entry';
 import { HubError } from '../../../core/base/errors';
 import type { Clock } from '../../../core/base/program-io';
-import { type Fault, faultOf } from '../../monitoring/alerts';
+import { type AlertCause, toAlertCause } from '../../monitoring/alerts';
 import { NO_CLIENTS } from '../../state/client-table';
-import { commandSince, keysIn } from '../../state/commands';
+import { getCommandVersion, getEntryKeys } from '../../state/commands';
 import { HubState } from '../../state/hub-state';
-import { emptyLog } from '../../store/integrity/hash-chain';
-import { knownEntry } from '../../store/log-ranges';
+import { emptyLogEnd } from '../../store/integrity/hash-chain';
+import { toIndexedEntry } from '../../store/log-ranges';
 import { type LogLine, StoredLine } from '../../store/log-reader';
-import { answer, EngineLoop, type RunningNode, type Waiting, withoutUnsupported } from '../batch';
+import { resolveBatch, EngineLoop, type RunningNode, type QueuedCommand, rejectUnsupported } from '../batch';
 import type { EngineStatus, LogEngine } from '../log-engine';
-import { type LogStatements, type SharedLog, Unreached, withChanges } from './shared-log';
+import { type LogStatements, type SharedLog, LogUnreachableError, withChanges } from './shared-log';
 
 /** All live hub processes over the log. The addresses are of those that accept clients. */
-export interface HubProcesses extends Pick<LogEngine, 'addresses' | 'otherAddresses' | 'troubles' | 'handOver'> {
+export interface HubProcesses extends Pick<LogEngine, 'addresses' | 'otherAddresses' | 'alerts' | 'handOver'> {
   readonly describe: () => Pick<EngineStatus, 'engine' | 'database'>;
   readonly running: () => readonly RunningNode[];
   /** Reloads the process list, which may be a few seconds old. Never rejects. */
@@ -41,7 +41,7 @@ const MAX_BATCH_BYTES = 1024 * 1024;
 /** The page size for reading entries of other processes. */
 const PAGE_BYTES = 4 * 1024 * 1024;
 /** How long a command waits while the log is unreachable. */
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 const RETRY_MS = 100;
 
 /** @throws Unreached, HubError */
@@ -49,40 +49,40 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
   const { log, processes, clock } = options;
   const engine = new SharedEngine(options);
   const { state, loop } = engine;
-  await engine.patiently(() => engine.start());
+  await engine.withRetries(() => engine.start());
   return {
     ...loop.members,
     hubId: log.hubId,
     clients: state.directory,
-    status: () => ({ ...processes.describe(), role: 'leader', writeFault: engine.troubles[0]?.what }),
+    status: () => ({ ...processes.describe(), role: 'leader', writeFault: engine.alerts[0]?.what }),
     head: () => state.head,
     readAfter: (sequence, maxBytes): Promise<readonly LogLine[]> => {
       const last = state.head.sequence;
       if (sequence >= last) return Promise.resolve([]);
-      return engine.patiently(() => log.statements.readAfter(sequence, last, maxBytes));
+      return engine.withRetries(() => log.statements.readAfter(sequence, last, maxBytes));
     },
     knows: async (cursor) => {
       const { sequence, digest } = cursor;
-      if (sequence === 0) return digest === emptyLog(log.hubId).digest;
+      if (sequence === 0) return digest === emptyLogEnd(log.hubId).digest;
       // A client that was connected to another process may have seen more entries than this one.
-      if (sequence > state.head.sequence) await engine.patiently(() => engine.catchUp());
+      if (sequence > state.head.sequence) await engine.withRetries(() => engine.catchUp());
       if (sequence >= state.head.sequence) return sequence === state.head.sequence && digest === state.head.digest;
-      return (await engine.patiently(() => log.statements.position(cursor))).isSameHistory;
+      return (await engine.withRetries(() => log.statements.position(cursor))).isSameHistory;
     },
     find: async ({ origin, id }) => {
-      const lines = await engine.patiently(() => log.statements.withIds([id]));
+      const lines = await engine.withRetries(() => log.statements.withIds([id]));
       return lines.find((line) => line.origin === origin);
     },
-    marks: () => engine.patiently(() => log.statements.marks()),
-    caughtUp: () => engine.patiently(() => engine.catchUp()),
-    refreshClients: () => engine.patiently(() => engine.catchUp(), 0),
+    marks: () => engine.withRetries(() => log.statements.marks()),
+    caughtUp: () => engine.withRetries(() => engine.catchUp()),
+    refreshClients: () => engine.withRetries(() => engine.catchUp(), 0),
     tokensUntrustedBecause: () => {
       if (clock.monotonic() - engine.lastContact <= options.maxAuthAgeMs) return undefined;
       return new HubError('no_leader', 'This hub has not reached its database for too long to know who may connect.');
     },
     addresses: () => processes.addresses(),
     otherAddresses: () => processes.otherAddresses(),
-    troubles: () => [...engine.troubles, ...processes.troubles()],
+    alerts: () => [...engine.alerts, ...processes.alerts()],
     check: () => engine.checkSpace(),
     durableEnd: () => {
       throw new HubError('usage', 'The entries of this hub are in a database. Say which: --engine-url-file <file>.');
@@ -102,15 +102,15 @@ class SharedEngine {
   });
 
   private following: Promise<void> | undefined;
-  private fault: Fault | undefined;
+  private fault: AlertCause | undefined;
   /** Why the last write was refused, until one succeeds. */
-  private refusal: Fault | undefined;
+  private refusal: AlertCause | undefined;
   lastContact: number;
 
   constructor(private readonly options: SharedEngineOptions) {
     const { log, clock } = options;
     this.lastContact = clock.monotonic();
-    const head = { sequence: 0, digest: emptyLog(log.hubId).digest };
+    const head = { sequence: 0, digest: emptyLogEnd(log.hubId).digest };
     this.state = new HubState({ head, clients: NO_CLIENTS });
   }
 
@@ -121,12 +121,12 @@ class SharedEngine {
     const changes = await log.statements.clientsAfter(0);
     this.state.adopt(head, withChanges(NO_CLIENTS, clients, changes));
     log.onWake(() => {
-      // If it fails, `troubles` says why. Busy neighbours must not hold up a stop.
+      // If it fails, `alerts` says why. Busy neighbours must not hold up a stop.
       if (!this.loop.isClosing) this.catchUp().catch(() => undefined);
     });
   }
 
-  get troubles(): readonly Fault[] {
+  get alerts(): readonly AlertCause[] {
     return [this.fault, this.refusal].filter((fault) => fault !== undefined);
   }
 
@@ -137,7 +137,7 @@ class SharedEngine {
       await this.options.log.tryWriting();
       this.refusal = undefined;
     } catch (error) {
-      if (!(error instanceof HubError || error instanceof Unreached)) throw error;
+      if (!(error instanceof HubError || error instanceof LogUnreachableError)) throw error;
     }
   }
 
@@ -154,14 +154,14 @@ class SharedEngine {
   }
 
   /** Retries for a while when the log is unreachable. Only for operations that change nothing. */
-  async patiently<T>(read: () => Promise<T>, patienceMs = PATIENCE_MS): Promise<T> {
+  async withRetries<T>(read: () => Promise<T>, timeoutMs = TIMEOUT_MS): Promise<T> {
     const { clock } = this.options;
-    const deadline = clock.monotonic() + patienceMs;
+    const deadline = clock.monotonic() + timeoutMs;
     for (;;) {
       try {
         return await read();
       } catch (error) {
-        if (!(error instanceof Unreached)) throw error;
+        if (!(error instanceof LogUnreachableError)) throw error;
         if (clock.monotonic() >= deadline || this.loop.isClosing) throw unreached(error, false);
       }
       await clock.pause(RETRY_MS);
@@ -171,8 +171,8 @@ class SharedEngine {
   /** Records why the log cannot be used now. Unexpected errors, and a log that was replaced, end the process. */
   private failed(error: unknown): void {
     if (error instanceof HubError && error.code === 'diverged') this.options.crash(error);
-    else if (error instanceof HubError) this.fault = faultOf('database', error);
-    else if (error instanceof Unreached) this.fault = { name: 'database', what: error.message };
+    else if (error instanceof HubError) this.fault = toAlertCause('database', error);
+    else if (error instanceof LogUnreachableError) this.fault = { name: 'database', what: error.message };
     else throw error;
   }
 
@@ -201,15 +201,15 @@ class SharedEngine {
     this.reached();
   }
 
-  private async write(batch: readonly Waiting[]): Promise<void> {
+  private async write(batch: readonly QueuedCommand[]): Promise<void> {
     const { processes } = this.options;
     // An older hub may have started or stopped a moment ago.
-    if (batch.some(({ command }) => commandSince(command) > 1)) await processes.refresh();
-    await this.settle(withoutUnsupported(batch, processes.running()));
+    if (batch.some(({ command }) => getCommandVersion(command) > 1)) await processes.refresh();
+    await this.settle(rejectUnsupported(batch, processes.running()));
   }
 
   /** Answers every command, either with its result or, if the log was unreachable for too long, with an error. */
-  private async settle(commands: readonly Waiting[]): Promise<void> {
+  private async settle(commands: readonly QueuedCommand[]): Promise<void> {
     const { log, clock } = this.options;
     let batch = commands;
     let isMaybeDone = false;
@@ -218,17 +218,17 @@ class SharedEngine {
     while (batch.length > 0) {
       try {
         const isStored = needsTurn
-          ? await log.inTurn((turn) => this.catchUpAndStore(turn, batch))
+          ? await log.exclusively((turn) => this.catchUpAndStore(turn, batch))
           : await this.store(log.statements, batch, []);
         if (isStored) return;
       } catch (error) {
-        if (!(error instanceof Unreached)) {
+        if (!(error instanceof LogUnreachableError)) {
           this.refuse(batch, error, isMaybeDone);
           return;
         }
         this.failed(error);
         isMaybeDone ||= error.isMaybeDone;
-        const isLate = ({ since }: Waiting): boolean => clock.monotonic() - since >= PATIENCE_MS;
+        const isLate = ({ since }: QueuedCommand): boolean => clock.monotonic() - since >= TIMEOUT_MS;
         this.refuse(batch.filter(isLate), unreached(error, isMaybeDone), isMaybeDone);
         batch = batch.filter((waiting) => !isLate(waiting));
         await clock.pause(RETRY_MS);
@@ -237,29 +237,33 @@ class SharedEngine {
     }
   }
 
-  private refuse(batch: readonly Waiting[], error: unknown, isMaybeDone: boolean): void {
+  private refuse(batch: readonly QueuedCommand[], error: unknown, isMaybeDone: boolean): void {
     if (!(error instanceof HubError)) {
       for (const { reject } of batch) reject(error);
       throw error;
     }
     if (error.code === 'diverged') this.options.crash(error);
-    if (error.code === 'disk_full') this.refusal = faultOf('disk_full', error);
-    if (error.code === 'store_failed') this.refusal = faultOf('database', error);
+    if (error.code === 'disk_full') this.refusal = toAlertCause('disk_full', error);
+    if (error.code === 'store_failed') this.refusal = toAlertCause('database', error);
     // This attempt was refused, but an earlier one may have succeeded.
     const outcome = isMaybeDone ? 'unknown' : error.outcome;
     for (const { reject } of batch) reject(new HubError(error.code, error.message, { outcome, cause: error }));
   }
 
-  private async catchUpAndStore(turn: LogStatements, batch: readonly Waiting[]): Promise<boolean> {
+  private async catchUpAndStore(turn: LogStatements, batch: readonly QueuedCommand[]): Promise<boolean> {
     await this.takeIn(turn);
-    const ids = keysIn(batch.map(({ command }) => command)).map((key) => key.slice(key.indexOf('/') + 1));
+    const ids = getEntryKeys(batch.map(({ command }) => command)).map((key) => key.slice(key.indexOf('/') + 1));
     return this.store(turn, batch, ids.length === 0 ? [] : await turn.withIds(ids));
   }
 
   /** Makes one attempt. @param there the log's lines with the ids of the batch, if they were looked up */
-  private async store(log: LogStatements, batch: readonly Waiting[], there: readonly LogLine[]): Promise<boolean> {
+  private async store(
+    log: LogStatements,
+    batch: readonly QueuedCommand[],
+    there: readonly LogLine[],
+  ): Promise<boolean> {
     const commands = batch.map(({ command }) => command);
-    const known = new Map(there.map((line) => [entryKey(line), knownEntry(new StoredLine(line.bytes))]));
+    const known = new Map(there.map((line) => [entryKey(line), toIndexedEntry(new StoredLine(line.bytes))]));
     const receivedAt = new Date(this.options.clock.now()).toISOString();
     const plan = this.state.plan(commands, receivedAt, (key) => known.get(key));
     const { lines, redacted, clients } = plan;
@@ -271,14 +275,14 @@ class SharedEngine {
     else if (!(await log.changeClients(this.state.clients, clients))) return false;
     plan.commit();
     this.reached();
-    answer(batch, plan.results);
+    resolveBatch(batch, plan.results);
     if (lines.length > 0) this.loop.emit('lines', lines);
     if (clients !== undefined) this.loop.emit('clients');
     return true;
   }
 }
 
-function unreached(error: Unreached, isMaybeDone: boolean): HubError {
+function unreached(error: LogUnreachableError, isMaybeDone: boolean): HubError {
   const maybe = isMaybeDone ? 'It may still take effect. ' : '';
   return new HubError('no_leader', `${error.message} ${maybe}Try again.`, { cause: error });
 }

@@ -5,7 +5,7 @@ import type { LogLine } from '../../state/hub-state';
 import { type ClientRecord, type PersonRecord, withCurrentName } from '../../state/records';
 
 /** The log could not be reached, or stopped answering. */
-export class Unreached extends Error {
+export class LogUnreachableError extends Error {
   /** @param isMaybeDone whether the request may have taken effect, or still may */
   constructor(
     message: string,
@@ -64,7 +64,7 @@ export interface SharedLog {
    * it has to read first, so it would lose repeatedly to processes that do not. An append ends the turn.
    * @param work uses only the statements that it is given
    */
-  readonly inTurn: <T>(work: (turn: LogStatements) => Promise<T>) => Promise<T>;
+  readonly exclusively: <T>(work: (turn: LogStatements) => Promise<T>) => Promise<T>;
   /** Writes something that is not kept. Fails like an append if there is no space. */
   readonly tryWriting: () => Promise<void>;
   /** Calls the listener when other processes may have written, at least every two seconds. */
@@ -79,22 +79,22 @@ const PERSON = 'person:';
 
 type Rows = ReadonlyMap<string, ClientRecord | PersonRecord>;
 
-export const rowsOf = ({ records, people }: Pick<ClientTable, 'records' | 'people'>): Rows =>
+export const toClientRows = ({ records, people }: Pick<ClientTable, 'records' | 'people'>): Rows =>
   new Map<string, ClientRecord | PersonRecord>([
     ...records.map((record) => [record.id, record] as const),
     ...people.map((person) => [`${PERSON}${person.name}`, person] as const),
   ]);
 
 /** The changes from `before` to `after`. Records are immutable, so an unchanged record is the same object. */
-export function changesOf(before: ClientTable, after: ClientTable): readonly ClientChange[] {
-  const [old, now] = [rowsOf(before), rowsOf(after)];
+export function diffClientTables(before: ClientTable, after: ClientTable): readonly ClientChange[] {
+  const [old, now] = [toClientRows(before), toClientRows(after)];
   return [...new Set([...old.keys(), ...now.keys()])]
     .map((id) => ({ id, record: now.get(id) }))
     .filter(({ id, record }) => old.get(id) !== record);
 }
 
 export function withChanges(table: ClientTable, version: number, changes: readonly ClientChange[]): ClientTable {
-  const rows = new Map(rowsOf(table));
+  const rows = new Map(toClientRows(table));
   for (const { id, record } of changes) {
     if (record === undefined) rows.delete(id);
     else rows.set(id, record);

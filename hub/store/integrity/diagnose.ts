@@ -1,11 +1,11 @@
 /** Says what is wrong with a log or a whole data directory. Changes nothing. */
-import { HubError, onFault } from '../../../core/base/errors';
+import { HubError, onHubError } from '../../../core/base/errors';
 import { checkClients } from '../../data-dir/clients-file';
 import { dataFiles, type DataFiles } from '../../data-dir/data-directory';
 import type { Disk } from '../../data-dir/disk';
-import { identityFault, type Meta, requireMeta } from '../../data-dir/meta-file';
-import { watermarkOf } from './hash-chain';
-import { NO_END } from './read-chunks';
+import { findIdentityMismatch, type Meta, requireMeta } from '../../data-dir/meta-file';
+import { toWatermark } from './hash-chain';
+import { MISSING_NEWLINE } from './read-chunks';
 import { type BadLine, type BadRegion, type Survey, surveyLog, type SurveyOptions } from './find-corruption';
 
 type LogState =
@@ -16,9 +16,14 @@ type LogState =
   /** The log or meta.json comes from another time or another hub. `halfLine`: whether the log ends within a line. */
   | { readonly kind: 'mismatch'; readonly reason: string; readonly halfLine: boolean };
 
-export type Examined = Survey & { readonly state: LogState };
+export type LogExamination = Survey & { readonly state: LogState };
 
-export async function examineLog(disk: Disk, files: DataFiles, meta: Meta, options: SurveyOptions): Promise<Examined> {
+export async function examineLog(
+  disk: Disk,
+  files: DataFiles,
+  meta: Meta,
+  options: SurveyOptions,
+): Promise<LogExamination> {
   const survey = await surveyLog(disk, files, meta.hub_id, meta, options);
   return { ...survey, state: stateOf(survey, meta) };
 }
@@ -28,7 +33,7 @@ function stateOf({ firstBad: bad, end, fileBytes, overtaken, markSeen }: Survey,
   const mismatch = (reason: string): LogState => ({ kind: 'mismatch', reason, halfLine: bad !== undefined });
   const cutShort = fileBytes < watermark.length;
   // If the file is too short, report that instead of its incomplete last line.
-  const floor = cutShort ? (bad?.reason === NO_END ? 0 : fileBytes) : closed ? Infinity : watermark.length;
+  const floor = cutShort ? (bad?.reason === MISSING_NEWLINE ? 0 : fileBytes) : closed ? Infinity : watermark.length;
   if (bad !== undefined && (overtaken || bad.offset < floor)) return { kind: 'damaged', bad };
   const [entries, bytes] = [end.sequence - watermark.sequence, fileBytes - watermark.length];
   if (cutShort) return mismatch(`entries.jsonl is behind meta.json by ${-entries} entries (${-bytes} bytes)`);
@@ -42,26 +47,27 @@ function stateOf({ firstBad: bad, end, fileBytes, overtaken, markSeen }: Survey,
   return bad === undefined ? { kind: 'sound' } : { kind: 'torn', bad };
 }
 
-export const sequences = ({ first, last }: NonNullable<BadRegion['lost']>): string =>
+export const formatSequenceRange = ({ first, last }: NonNullable<BadRegion['lost']>): string =>
   first === last ? `sequence ${first}` : `sequences ${first} to ${last}`;
 
 function regionText(files: DataFiles, { lineNumber, offset, length, lines, reason, lost }: BadRegion): string {
   const what = length === 0 ? 'lines are missing' : `${lines} bad ${lines === 1 ? 'line' : 'lines'} (${length} bytes)`;
-  const gone = lost === undefined ? 'no sequence is' : `${sequences(lost)} ${lost.first === lost.last ? 'is' : 'are'}`;
+  const gone =
+    lost === undefined ? 'no sequence is' : `${formatSequenceRange(lost)} ${lost.first === lost.last ? 'is' : 'are'}`;
   return `${files.entries}: line ${lineNumber} at byte ${offset}: ${reason}; ${what}, ${gone} lost`;
 }
 
-export type Inspection = Awaited<ReturnType<typeof inspect>>;
+export type Inspection = Awaited<ReturnType<typeof inspectDataDirectory>>;
 type Inspected = { readonly disk: Disk; readonly folder: string } & Pick<SurveyOptions, 'onProgress'>;
 
 /** `faults` are sentences. A torn tail is none, but it is among the `regions`. */
-export async function inspect({ disk, folder, onProgress }: Inspected) {
+export async function inspectDataDirectory({ disk, folder, onProgress }: Inspected) {
   const files = dataFiles(folder);
   const meta = await requireMeta(disk, files);
-  const identity = await identityFault(disk, files, meta);
+  const identity = await findIdentityMismatch(disk, files, meta);
   const faults: string[] = identity === undefined ? [] : [identity.message];
-  await checkClients(disk, files).catch(onFault(({ message }) => void faults.push(message)));
-  if ((await disk.facts(files.entries)) === undefined) {
+  await checkClients(disk, files).catch(onHubError(({ message }) => void faults.push(message)));
+  if ((await disk.stat(files.entries)) === undefined) {
     throw new HubError('bad_data', `${files.entries} is missing. Copy it back from a backup.`);
   }
   const examined = await examineLog(disk, files, meta, { onProgress });
@@ -72,8 +78,8 @@ export async function inspect({ disk, folder, onProgress }: Inspected) {
 }
 
 /** @param notDone ends the error @returns where the good lines end: after a crash, the file may have more bytes */
-export async function requireSound(given: Inspected, notDone: string) {
-  const { faults, meta, examined } = await inspect(given);
+export async function requireIntact(given: Inspected, notDone: string) {
+  const { faults, meta, examined } = await inspectDataDirectory(given);
   if (faults.length > 0) throw new HubError('bad_data', `${faults.join('\nctx: ')}\n${notDone}`);
-  return { meta, end: watermarkOf(examined.end) };
+  return { meta, end: toWatermark(examined.end) };
 }

@@ -8,10 +8,10 @@ import type { DataFiles } from '../../data-dir/data-directory';
 import type { Disk } from '../../data-dir/disk';
 import type { Meta } from '../../data-dir/meta-file';
 import { closeAfter } from '../../data-dir/durable-file';
-import { jsonIn } from '../../../core/base/try-parse-json';
-import { ChainChecker, digestText, emptyLog, type LogEnd, typeAt } from './hash-chain';
-import { type Stretch, stretchesOf } from './read-chunks';
-import { openFinished } from './interrupted-writes';
+import { tryParseJson } from '../../../core/base/try-parse-json';
+import { ChainChecker, readDigest, emptyLogEnd, type LogEnd, readLineType } from './hash-chain';
+import { type LineChunk, readChunks } from './read-chunks';
+import { openRecoveredLog } from './interrupted-writes';
 
 export interface BadRegion {
   readonly offset: number;
@@ -90,7 +90,7 @@ class Surveyor {
     this.markSeen = this.isAtMark() || (this.mark?.length ?? 0) < end.length;
   }
 
-  visit({ bytes, offset, fault }: Stretch): void {
+  visit({ bytes, offset, fault }: LineChunk): void {
     if (fault !== undefined) {
       this.line(new Uint8Array(0), offset, fault);
       return;
@@ -145,7 +145,7 @@ class Surveyor {
 
   private readable(line: Uint8Array, parts: LineParts, open: OpenRegion, offset: number): void {
     const { stated, unproven, expected } = open;
-    const at = { sequence: parts.sequence, digest: digestText(line, parts) };
+    const at = { sequence: parts.sequence, digest: readDigest(line, parts) };
     if (stated !== undefined && stated.sequence >= expected && this.follows(stated, line)) {
       this.close(
         unproven ?? { ...at, offset, lineNumber: this.lineNumber, sha256: sha256Hex(line) },
@@ -180,9 +180,9 @@ class Surveyor {
 
   private isPlausible(line: Uint8Array, parts: LineParts, offset: number): boolean {
     const { mark } = this;
-    if (typeAt(line, parts) === undefined) return false;
+    if (readLineType(line, parts) === undefined) return false;
     if (mark !== undefined && offset < mark.length && parts.sequence > mark.sequence) return false;
-    return jsonIn(Buffer.from(line).toString('utf8')) !== undefined;
+    return tryParseJson(Buffer.from(line).toString('utf8')) !== undefined;
   }
 
   /** Ends the region before its unproven line, if that is certainly not the rest of a torn write. */
@@ -235,12 +235,12 @@ export async function surveyLog(
   files: DataFiles,
   hubId: string,
   meta: Pick<Meta, 'gaps' | 'watermark'> | undefined,
-  { from = emptyLog(hubId), onLines, onProgress }: SurveyOptions,
+  { from = emptyLogEnd(hubId), onLines, onProgress }: SurveyOptions,
 ): Promise<Survey> {
-  return closeAfter(await openFinished(disk, files, meta?.watermark.length), async (log) => {
+  return closeAfter(await openRecoveredLog(disk, files, meta?.watermark.length), async (log) => {
     const fileBytes = await log.size();
     const surveyor = new Surveyor(from, meta, onLines);
-    for await (const stretch of stretchesOf(log, from.length, fileBytes)) {
+    for await (const stretch of readChunks(log, from.length, fileBytes)) {
       onProgress?.(stretch.offset, fileBytes);
       surveyor.visit(stretch);
     }

@@ -1,12 +1,12 @@
 /** Checks the chain of a log: whether a line is the next one, by its shape, its sequence and its digest. */
 import { isEntryType, type LineType } from '../../../core/entry/entry';
 import {
-  asciiAt,
+  readAscii,
   type Cursor,
-  digestOf,
-  emptyLogDigest,
-  has,
-  isBlank,
+  formatDigest,
+  computeEmptyLogDigest,
+  hasBytesAt,
+  isRedactedLine,
   type LineParts,
   splitLine,
 } from '../../../core/protocol/log-line';
@@ -18,20 +18,20 @@ export interface LogEnd extends Cursor {
   readonly lines: number;
 }
 
-export const watermarkOf = ({ sequence, digest, length }: LogEnd): Watermark => ({ sequence, digest, length });
+export const toWatermark = ({ sequence, digest, length }: LogEnd): Watermark => ({ sequence, digest, length });
 
-export function emptyLog(hubId: string): LogEnd {
-  return { sequence: 0, digest: emptyLogDigest(hubId, sha256), length: 0, lines: 0 };
+export function emptyLogEnd(hubId: string): LogEnd {
+  return { sequence: 0, digest: computeEmptyLogDigest(hubId, sha256), length: 0, lines: 0 };
 }
 
-export function typeAt(bytes: Uint8Array, { typeStart, typeEnd }: LineParts): LineType | undefined {
-  const type = asciiAt(bytes, typeStart, typeEnd);
+export function readLineType(bytes: Uint8Array, { typeStart, typeEnd }: LineParts): LineType | undefined {
+  const type = readAscii(bytes, typeStart, typeEnd);
   return type === 'mark' || isEntryType(type) ? type : undefined;
 }
 
 /** The digest that a line states. */
-export const digestText = (bytes: Uint8Array, { digestStart, digestEnd }: LineParts): string =>
-  asciiAt(bytes, digestStart, digestEnd);
+export const readDigest = (bytes: Uint8Array, { digestStart, digestEnd }: LineParts): string =>
+  readAscii(bytes, digestStart, digestEnd);
 
 export class ChainChecker {
   private readonly gaps: ReadonlyMap<number, Gap>;
@@ -64,19 +64,19 @@ export class ChainChecker {
         bytes.subarray(start, parts.headEnd),
         bytes.subarray(parts.tailStart, parts.tailEnd),
       ]);
-      digest = digestOf(batchFirst, sha256('base64url', chained));
-      if (!has(bytes, parts.digestStart, Buffer.from(digest))) {
+      digest = formatDigest(batchFirst, sha256('base64url', chained));
+      if (!hasBytesAt(bytes, parts.digestStart, Buffer.from(digest))) {
         return 'its digest does not match its bytes and the line before';
       }
     } else {
       // The recorded hash includes the text, which may have been taken back since.
-      if (!isBlank(bytes, parts) && sha256Hex(bytes.subarray(start, end)) !== anchor) {
+      if (!isRedactedLine(bytes, parts) && sha256Hex(bytes.subarray(start, end)) !== anchor) {
         return 'it is not the line that followed the recorded gap';
       }
-      digest = digestText(bytes, parts);
+      digest = readDigest(bytes, parts);
     }
     const contentHash = Buffer.from(sha256('base64url', bytes.subarray(parts.contentStart, parts.contentEnd)));
-    if (!has(bytes, parts.contentHashStart, contentHash) && !isBlank(bytes, parts)) {
+    if (!hasBytesAt(bytes, parts.contentHashStart, contentHash) && !isRedactedLine(bytes, parts)) {
       return 'its text is not what its hash says';
     }
     this.head = { sequence, digest };

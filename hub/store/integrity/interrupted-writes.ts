@@ -10,9 +10,9 @@ import { HubError } from '../../../core/base/errors';
 import { LF, SPACE } from '../../../core/protocol/log-line';
 import type { DataFiles } from '../../data-dir/data-directory';
 import type { Disk, DiskFile } from '../../data-dir/disk';
-import { readFully, readWhole, writeFully } from '../../data-dir/durable-file';
+import { readFully, readWholeFile, writeFully } from '../../data-dir/durable-file';
 
-export const CONTENT = Buffer.from('"content":"');
+export const CONTENT_PREFIX = Buffer.from('"content":"');
 
 const placeSchema = z.object({
   id: z.string(),
@@ -22,11 +22,11 @@ const placeSchema = z.object({
   length: z.int().min(0),
   content_sha256: z.string(),
 });
-export type TextPlace = z.infer<typeof placeSchema>;
+export type TextLocation = z.infer<typeof placeSchema>;
 
 /** @returns undefined if no text is being taken back */
-export async function readRedacting(disk: Disk, files: DataFiles): Promise<readonly TextPlace[] | undefined> {
-  const bytes = await readWhole(disk, files.redacting);
+export async function readPendingRedaction(disk: Disk, files: DataFiles): Promise<readonly TextLocation[] | undefined> {
+  const bytes = await readWholeFile(disk, files.redacting);
   if (bytes === undefined) return undefined;
   try {
     return z.array(placeSchema).parse(JSON.parse(bytes.toString()));
@@ -37,14 +37,17 @@ export async function readRedacting(disk: Disk, files: DataFiles): Promise<reado
 }
 
 /** Others may have moved: a cluster node cuts its log at a start, and an operator may have restored another log. */
-export async function placesIn(log: DiskFile, places: readonly TextPlace[]): Promise<readonly TextPlace[]> {
+export async function filterValidLocations(
+  log: DiskFile,
+  places: readonly TextLocation[],
+): Promise<readonly TextLocation[]> {
   const has = async (text: string, at: number): Promise<boolean> =>
     at >= 0 && Buffer.from(text).equals(await readFully(log, at, text.length));
-  const found: TextPlace[] = [];
+  const found: TextLocation[] = [];
   for (const place of places) {
     const { offset, length, content_sha256 } = place;
     const isThere =
-      (await has(CONTENT.toString(), offset - CONTENT.length)) &&
+      (await has(CONTENT_PREFIX.toString(), offset - CONTENT_PREFIX.length)) &&
       (await has(`","content_sha256":"${content_sha256}"`, offset + length));
     if (isThere) found.push(place);
   }
@@ -52,10 +55,10 @@ export async function placesIn(log: DiskFile, places: readonly TextPlace[]): Pro
 }
 
 /** @param length that of the watermark: half a line after it was never acknowledged */
-export async function openFinished(disk: Disk, files: DataFiles, length?: number): Promise<DiskFile> {
-  const redacting = (await readRedacting(disk, files)) ?? [];
+export async function openRecoveredLog(disk: Disk, files: DataFiles, length?: number): Promise<DiskFile> {
+  const redacting = (await readPendingRedaction(disk, files)) ?? [];
   const log = await disk.open(files.entries, 'read');
-  const places = await placesIn(log, redacting);
+  const places = await filterValidLocations(log, redacting);
   const size = await log.size();
   const lacksEnd = size > 0 && size + 1 === length && (await readFully(log, size - 1, 1))[0] !== LF;
   return {
@@ -73,7 +76,7 @@ export async function openFinished(disk: Disk, files: DataFiles, length?: number
 }
 
 /** Writes the last line feed. @param length that of the finished log @returns whether it was missing */
-export async function endLastLine(log: DiskFile, length: number): Promise<boolean> {
+export async function appendMissingNewline(log: DiskFile, length: number): Promise<boolean> {
   if ((await log.size()) !== length - 1) return false;
   await writeFully(log, Uint8Array.of(LF), length - 1);
   await log.sync();

@@ -7,7 +7,7 @@ import type { Disk, DiskFile } from '../../data-dir/disk';
 export const MAX_LINE_BYTES = MAX_FRAME_BYTES + 64 * 1024;
 const WINDOW_BYTES = 1024 * 1024;
 
-export interface Stretch {
+export interface LineChunk {
   /** One or more whole lines, each with its line feed. The next stretch overwrites them. */
   readonly bytes: Buffer;
   readonly offset: number;
@@ -15,11 +15,11 @@ export interface Stretch {
   readonly fault?: string;
 }
 
-export const NO_END = 'it does not end with a line feed';
-export const tooLong = (length: number): string => `it is ${length} bytes long, more than any entry`;
+export const MISSING_NEWLINE = 'it does not end with a line feed';
+export const describeOversizedLine = (length: number): string => `it is ${length} bytes long, more than any entry`;
 
 /** @param to offset where to stop; the last line may be incomplete there */
-export async function* stretchesOf(file: DiskFile, from = 0, to = Infinity): AsyncGenerator<Stretch> {
+export async function* readChunks(file: DiskFile, from = 0, to = Infinity): AsyncGenerator<LineChunk> {
   let window = Buffer.alloc(WINDOW_BYTES);
   let filled = 0;
   /** That of the window's first byte, or of a line that is too long. */
@@ -42,7 +42,7 @@ export async function* stretchesOf(file: DiskFile, from = 0, to = Infinity): Asy
       skipped += rest;
       drop(rest);
       if (end === 0) continue;
-      yield { bytes: window.subarray(0, 0), offset, fault: tooLong(skipped) };
+      yield { bytes: window.subarray(0, 0), offset, fault: describeOversizedLine(skipped) };
       offset += skipped;
       skipped = 0;
     }
@@ -56,15 +56,15 @@ export async function* stretchesOf(file: DiskFile, from = 0, to = Infinity): Asy
       drop(filled);
     }
   }
-  if (skipped > 0) yield { bytes: window.subarray(0, 0), offset, fault: tooLong(skipped + filled) };
-  else if (filled > 0) yield { bytes: window.subarray(0, filled), offset, fault: NO_END };
+  if (skipped > 0) yield { bytes: window.subarray(0, 0), offset, fault: describeOversizedLine(skipped + filled) };
+  else if (filled > 0) yield { bytes: window.subarray(0, filled), offset, fault: MISSING_NEWLINE };
 }
 
 /** Reads a whole file. */
-export async function* stretchesIn(disk: Disk, path: string): AsyncGenerator<Stretch> {
+export async function* readFileChunks(disk: Disk, path: string): AsyncGenerator<LineChunk> {
   const file = await disk.open(path, 'read');
   try {
-    yield* stretchesOf(file);
+    yield* readChunks(file);
   } finally {
     await file.close();
   }

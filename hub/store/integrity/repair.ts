@@ -1,12 +1,19 @@
 /** Repairs the data of a stopped hub. It plans first, for a dry run, deletes no byte, and records every gap. */
-import { HubError, onFault } from '../../../core/base/errors';
+import { HubError, onHubError } from '../../../core/base/errors';
 import { type DataFiles, readHubId, writeHubId } from '../../data-dir/data-directory';
 import type { Disk, DiskFile } from '../../data-dir/disk';
 import { DATA_FORMAT, type Gap, type Meta, readMeta, writeMeta } from '../../data-dir/meta-file';
-import { closeAfter, copyRange, createFile, readWhole, removeIfThere, writeFully } from '../../data-dir/durable-file';
-import { emptyLog } from './hash-chain';
+import {
+  closeAfter,
+  copyRange,
+  createFile,
+  readWholeFile,
+  removeIfExists,
+  writeFully,
+} from '../../data-dir/durable-file';
+import { emptyLogEnd } from './hash-chain';
 import { type BadRegion, type Survey, surveyLog, type SurveyOptions } from './find-corruption';
-import { endLastLine } from './interrupted-writes';
+import { appendMissingNewline } from './interrupted-writes';
 
 export interface RepairOptions extends Pick<SurveyOptions, 'onProgress'> {
   readonly quarantine: boolean;
@@ -23,7 +30,7 @@ const bad = (what: string): HubError => new HubError('bad_data', what);
 
 async function oldMeta({ disk, files, rebuildMeta }: RepairOptions): Promise<Meta | undefined> {
   // An unreadable one is rebuilt.
-  const found = await readMeta(disk, files).catch(rebuildMeta ? onFault(() => undefined, 'bad_data') : undefined);
+  const found = await readMeta(disk, files).catch(rebuildMeta ? onHubError(() => undefined, 'bad_data') : undefined);
   if (found !== undefined || rebuildMeta) return found?.meta;
   throw bad(`${files.meta} is missing. Run: ctx hub repair --rebuild-meta --data-dir ${files.folder}`);
 }
@@ -47,9 +54,9 @@ type Found = Pick<Survey, 'regions' | 'head' | 'fileBytes'>;
 
 async function surveyOf(options: RepairOptions, hubId: string, meta: Meta | undefined): Promise<Found> {
   const { disk, files, rebuildMeta } = options;
-  if ((await disk.facts(files.entries)) !== undefined) return surveyLog(disk, files, hubId, meta, options);
+  if ((await disk.stat(files.entries)) !== undefined) return surveyLog(disk, files, hubId, meta, options);
   if (!rebuildMeta) throw bad(`${files.entries} is missing. Copy it back from a backup.`);
-  return { regions: [], head: emptyLog(hubId), fileBytes: 0 };
+  return { regions: [], head: emptyLogEnd(hubId), fileBytes: 0 };
 }
 
 export async function planRepair(options: RepairOptions) {
@@ -114,25 +121,25 @@ function joined(gaps: readonly Gap[]): Gap[] {
 /** Carries out the plan. After a crash, running the same repair again finishes the work. */
 export async function applyRepair(options: RepairOptions, plan: RepairPlan): Promise<void> {
   const { disk, files } = options;
-  await removeIfThere(disk, files.index);
+  await removeIfExists(disk, files.index);
   if (plan.restoresHubId) await writeHubId(disk, files, plan.hubId);
-  if ((await disk.facts(files.entries)) === undefined) {
+  if ((await disk.stat(files.entries)) === undefined) {
     await createFile(disk, files.entries, () => Promise.resolve());
     await disk.syncFolder(files.folder);
   }
   // The plan counts on it.
-  await closeAfter(await disk.open(files.entries, 'update'), (log) => endLastLine(log, plan.fileBytes));
+  await closeAfter(await disk.open(files.entries, 'update'), (log) => appendMissingNewline(log, plan.fileBytes));
   if (plan.moved.some(({ length }) => length > 0)) await moveOut(options, plan);
   if (!plan.changesMeta) return;
   // The log may be a new file now. Without its inode here, the next start would take it for a copied directory.
-  await writeMeta(disk, files, { ...plan.meta, log_inode: (await disk.facts(files.entries))?.inode });
+  await writeMeta(disk, files, { ...plan.meta, log_inode: (await disk.stat(files.entries))?.inode });
 }
 
 /** Replaces the log with a copy without the regions, which are durable in the quarantine before that. */
 async function moveOut(options: RepairOptions, { moved, fileBytes }: RepairPlan): Promise<void> {
   const { disk, files } = options;
   const temporary = `${files.entries}.new`;
-  await removeIfThere(disk, temporary);
+  await removeIfExists(disk, temporary);
   await closeAfter(await disk.open(files.entries, 'read'), (log) =>
     createFile(disk, temporary, async (copy) => {
       let [from, at] = [0, 0];
@@ -175,7 +182,7 @@ async function appendTo(
   name: string,
   write: (file: DiskFile, end: number) => Promise<void>,
 ): Promise<void> {
-  const isThere = (await disk.facts(name)) !== undefined;
+  const isThere = (await disk.stat(name)) !== undefined;
   await closeAfter(await disk.open(name, isThere ? 'update' : 'create'), async (file) => {
     const end = await file.size();
     try {
@@ -211,10 +218,10 @@ export async function acceptMovedByHand(
   options: Pick<RepairOptions, 'disk' | 'files' | 'now'> & { readonly warn: (message: string) => void },
 ): Promise<boolean> {
   const { disk, files, now, warn } = options;
-  const moved = movedByHand((await readWhole(disk, files.quarantine)) ?? Buffer.alloc(0));
+  const moved = movedByHand((await readWholeFile(disk, files.quarantine)) ?? Buffer.alloc(0));
   if (moved === 0) return false;
   const repair = { disk, files, now, quarantine: false, acceptGap: true, rebuildMeta: false };
-  const plan = await planRepair(repair).catch(onFault(() => undefined));
+  const plan = await planRepair(repair).catch(onHubError(() => undefined));
   if (plan === undefined) return false; // The log is damaged elsewhere too, and the start says where.
   const lost = plan.gaps.reduce((sum, { first, last }) => sum + last - first + 1, 0);
   if (lost === 0 || lost > moved) return false;

@@ -1,13 +1,13 @@
 /** Recovers the log at a start (PROTOCOL.md, section "Recovery"): cuts off a torn tail, and refuses other faults. */
-import { HubError, messageOf } from '../../../core/base/errors';
+import { HubError, getErrorMessage } from '../../../core/base/errors';
 import { type DataFiles, RepairableError } from '../../data-dir/data-directory';
 import { type Disk, type DiskFile, isDiskFull } from '../../data-dir/disk';
 import type { Meta } from '../../data-dir/meta-file';
 import { copyRange, createFile } from '../../data-dir/durable-file';
 import type { LogEnd } from './hash-chain';
-import { type Examined, examineLog } from './diagnose';
+import { type LogExamination, examineLog } from './diagnose';
 import type { BadLine, SurveyOptions } from './find-corruption';
-import { endLastLine } from './interrupted-writes';
+import { appendMissingNewline } from './interrupted-writes';
 
 interface RecoverOptions extends SurveyOptions {
   readonly disk: Disk;
@@ -17,7 +17,7 @@ interface RecoverOptions extends SurveyOptions {
   readonly warn: (message: string) => void;
 }
 
-function refuse(files: DataFiles, { state }: Examined): void {
+function refuse(files: DataFiles, { state }: LogExamination): void {
   if (state.kind === 'damaged') {
     const { lineNumber, offset, reason } = state.bad;
     const hint = lineNumber === 1 ? ' Is it the log of another hub than hub.id says?' : '';
@@ -39,14 +39,14 @@ function refuse(files: DataFiles, { state }: Examined): void {
 }
 
 /** Cuts the tail only when its bytes are safe in a new file. */
-async function cutTail(options: RecoverOptions, file: DiskFile, found: Examined, bad: BadLine): Promise<void> {
+async function cutTail(options: RecoverOptions, file: DiskFile, found: LogExamination, bad: BadLine): Promise<void> {
   const { disk, files, now, warn } = options;
   const from = found.end.length;
   const length = found.fileBytes - from;
   const wanted = `${files.entries}.partial-${now.toISOString().replaceAll(/[-:]/g, '')}`;
   let saved = wanted;
   try {
-    for (let n = 2; (await disk.facts(saved)) !== undefined; n++) saved = `${wanted}-${n}`;
+    for (let n = 2; (await disk.stat(saved)) !== undefined; n++) saved = `${wanted}-${n}`;
     await createFile(disk, saved, (copy) => copyRange(file, from, found.fileBytes, copy, 0));
     await disk.syncFolder(files.folder);
     await file.truncate(from);
@@ -60,7 +60,7 @@ async function cutTail(options: RecoverOptions, file: DiskFile, found: Examined,
     throw new HubError(
       full ? 'disk_full' : 'io_failed',
       `${files.entries} ends with ${length} bytes that were never acknowledged, at byte ${from}, and they ` +
-        `cannot be saved: ${messageOf(error)}. ${full ? `Free at least ${length} bytes` : 'Check the disk'} and start again.`,
+        `cannot be saved: ${getErrorMessage(error)}. ${full ? `Free at least ${length} bytes` : 'Check the disk'} and start again.`,
       { cause: error },
     );
   }
@@ -74,7 +74,7 @@ export async function recoverLog(options: RecoverOptions): Promise<{ readonly fi
   refuse(files, found);
   const file = await disk.open(files.entries, 'update');
   try {
-    if (await endLastLine(file, fileBytes)) {
+    if (await appendMissingNewline(file, fileBytes)) {
       warn(`${files.entries}: the line feed of the last line was missing. It is there again.`);
     }
     if (state.kind === 'torn') await cutTail(options, file, found, state.bad);

@@ -1,39 +1,39 @@
 /** Cuts the log of a cluster node back to the watermark: the Raft log is applied again from there. */
-import { keyAt, LF, splitLine } from '../../../core/protocol/log-line';
+import { readEntryKey, LF, splitLine } from '../../../core/protocol/log-line';
 import { dataFiles } from '../../data-dir/data-directory';
 import type { Disk } from '../../data-dir/disk';
 import { readMeta } from '../../data-dir/meta-file';
 import { closeAfter } from '../../data-dir/durable-file';
-import { stretchesOf } from './read-chunks';
+import { readChunks } from './read-chunks';
 
 async function findBehind(disk: Disk, folder: string) {
   const files = dataFiles(folder);
   const found = await readMeta(disk, files);
-  const to = (await disk.facts(files.entries))?.size ?? 0;
+  const to = (await disk.stat(files.entries))?.size ?? 0;
   if (found === undefined || to <= found.meta.watermark.length) return undefined;
   return { file: files.entries, from: found.meta.watermark.length, to };
 }
 
 /** @returns the entry of the last whole line after the watermark, which this node had applied; `key`: see `entryKey` */
-export async function lastBehindWatermark(disk: Disk, folder: string) {
+export async function readLastAfterWatermark(disk: Disk, folder: string) {
   const behind = await findBehind(disk, folder);
   if (behind === undefined) return undefined;
   return closeAfter(await disk.open(behind.file, 'read'), async (log) => {
     let last: { readonly key: string; readonly sequence: number } | undefined;
-    for await (const { bytes, fault } of stretchesOf(log, behind.from, behind.to)) {
+    for await (const { bytes, fault } of readChunks(log, behind.from, behind.to)) {
       if (fault !== undefined) break;
       for (let start = 0; start < bytes.length; start = bytes.indexOf(LF, start) + 1) {
         const parts = splitLine(bytes, start, bytes.indexOf(LF, start));
         // A power cut may leave anything after the watermark, so the first bad line ends the search.
         if (typeof parts === 'string') return last;
-        last = { key: keyAt(bytes, parts), sequence: parts.sequence };
+        last = { key: readEntryKey(bytes, parts), sequence: parts.sequence };
       }
     }
     return last;
   });
 }
 
-export async function cutToWatermark(disk: Disk, folder: string): Promise<void> {
+export async function truncateToWatermark(disk: Disk, folder: string): Promise<void> {
   const behind = await findBehind(disk, folder);
   if (behind === undefined) return;
   await closeAfter(await disk.open(behind.file, 'update'), async (log) => {

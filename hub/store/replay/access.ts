@@ -2,12 +2,12 @@
 import { HubError } from '../../../core/base/errors';
 import type { AuditLine } from '../../../core/protocol/responses';
 import { ACCESS_EVENTS } from '../../monitoring/audit-log';
-import { encodeRows, indexDigests, rowsById } from '../../state/access-rows';
+import { encodeRows, indexDigests, indexRowsById } from '../../state/access-rows';
 import type { ClientTable } from '../../state/client-table';
 import { restrictRows } from '../../state/restrict-access';
 import type { AuditHistory } from './audit-history';
 import { EventReplay } from './events';
-import { dropUnusableTokens, type Redo } from './redo';
+import { dropUnusableTokens, type RedoItem } from './redo';
 import { collectRecords, replayRecords, type StateRecord } from './state-records';
 
 export interface AccessSources {
@@ -28,7 +28,7 @@ export interface RestoredAccess {
   readonly table: ClientTable;
   /** The hash of the newest hub key in the audit log. */
   readonly key: string | undefined;
-  readonly redo: readonly Redo[];
+  readonly redo: readonly RedoItem[];
 }
 
 const CHANGES = 'revocations, removals, role changes, read limits, replaced tokens, used invitations and redactions';
@@ -40,9 +40,12 @@ function isFromOtherHub(lines: readonly AuditLine[], hubId: string): boolean {
   return hubs.size > 0 && !hubs.has(hubId) && !hasLegacyEvents;
 }
 
-function describeLog({ history, backupTime, hubId }: AccessSources, records: readonly StateRecord[]): readonly Redo[] {
+function describeLog(
+  { history, backupTime, hubId }: AccessSources,
+  records: readonly StateRecord[],
+): readonly RedoItem[] {
   const { first, last, corrupt } = history;
-  const redo: Redo[] = corrupt.map(({ location }) => ({
+  const redo: RedoItem[] = corrupt.map(({ location }) => ({
     code: 'audit_log_corrupt',
     subject: location,
     message: `The line at ${location} is unreadable. If it recorded a change, repeat that change.`,
@@ -88,7 +91,7 @@ function combine(sources: AccessSources, records: readonly StateRecord[]): Omit<
   if (otherLines.length === 0) return { table: surviving.table, redo: [] };
   // The table may come from an earlier restore that lacked these logs.
   const { table, redo } = replayLog(backup, sources, records);
-  const [before, after, rows] = [encodeRows(backup), encodeRows(table), rowsById(table)];
+  const [before, after, rows] = [encodeRows(backup), encodeRows(table), indexRowsById(table)];
   const changed = [...before.keys(), ...after.keys()].filter((id) => before.get(id) !== after.get(id));
   return { table: restrictRows(surviving.table, new Map(changed.map((id) => [id, rows.get(id)]))), redo };
 }

@@ -1,8 +1,8 @@
 /** Reads audit logs for a restore. They may be large, rotated, corrupt, or mixed with a container's other output. */
 import fs from 'node:fs';
 import readline from 'node:readline';
-import { jsonIn } from '../../../core/base/try-parse-json';
-import { cannot } from '../../../core/machine/files/file-errors';
+import { tryParseJson } from '../../../core/base/try-parse-json';
+import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import type { AuditLine } from '../../../core/protocol/responses';
 import { ACCESS_EVENTS, ACCESS_STATE, MARK_STATE } from '../../monitoring/audit-log';
 import { LOG_FILES } from '../../monitoring/logger';
@@ -29,16 +29,16 @@ export interface AuditHistory {
 const isRelevant = (event: string): boolean =>
   event === ACCESS_STATE || event === MARK_STATE || ACCESS_EVENTS.has(event);
 
-export const byTime = (a: { readonly at: string }, b: { readonly at: string }): number =>
+export const compareByTime = (a: { readonly at: string }, b: { readonly at: string }): number =>
   a.at < b.at ? -1 : Number(a.at > b.at);
 
-export function textIn(line: AuditLine, field: string): string | undefined {
+export function getTextField(line: AuditLine, field: string): string | undefined {
   const value = line[field];
   return typeof value === 'string' ? value : undefined;
 }
 
 /** The rotated files that exist next to an audit log, oldest first. */
-export const rotatedFiles = (file: string): readonly string[] =>
+export const listRotatedFiles = (file: string): readonly string[] =>
   Array.from({ length: LOG_FILES - 1 }, (_, index) => `${file}.${LOG_FILES - 1 - index}`).filter((name) =>
     fs.existsSync(name),
   );
@@ -47,7 +47,7 @@ export const rotatedFiles = (file: string): readonly string[] =>
 const LINE_START = /(?=\{"at":")/;
 const HEADER = /^\{"at":"([^"]+)","event":"(\w+)"/;
 
-export async function readHistory(files: readonly string[]): Promise<AuditHistory> {
+export async function readAuditHistory(files: readonly string[]): Promise<AuditHistory> {
   const lines = new Map<string, AuditLine>();
   const corrupt: CorruptLine[] = [];
   let [first, last] = ['', ''];
@@ -56,7 +56,7 @@ export async function readHistory(files: readonly string[]): Promise<AuditHistor
     for await (const whole of readline.createInterface({ input: fs.createReadStream(file), crlfDelay: Infinity })) {
       number++;
       for (const text of whole.split(LINE_START)) {
-        const value = jsonIn(text) as Partial<AuditLine> | null | undefined;
+        const value = tryParseJson(text) as Partial<AuditLine> | null | undefined;
         if (typeof value?.at === 'string' && typeof value.event === 'string') {
           previousTime = value.at;
           if (first === '' || value.at < first) first = value.at;
@@ -69,6 +69,6 @@ export async function readHistory(files: readonly string[]): Promise<AuditHistor
       }
     }
   };
-  for (const file of files) await read(file).catch(cannot('read', file));
-  return { lines: [...lines.values()].sort(byTime), corrupt, first, last };
+  for (const file of files) await read(file).catch(rethrowFileError('read', file));
+  return { lines: [...lines.values()].sort(compareByTime), corrupt, first, last };
 }

@@ -5,7 +5,7 @@
 import type { ReadLimits } from '../../../core/protocol/read-access';
 import { isEntryType } from '../../../core/entry/entry';
 import { HubError } from '../../../core/base/errors';
-import { isRole, personIn, repositoryClient } from '../../../core/protocol/roles';
+import { isRole, getPersonName, repositoryClientName } from '../../../core/protocol/roles';
 import { limitsSchema } from '../../../core/protocol/schemas';
 import type { AuditLine } from '../../../core/protocol/responses';
 import { MAX_VALUE_LENGTH } from '../../monitoring/audit-log';
@@ -14,8 +14,8 @@ import { type ClientTable, withGranted, withRegistered, withRevoked } from '../.
 import { withInvited, withoutPerson, withRole } from '../../state/people';
 import { invitationSchema, type PersonRecord, personSchema, recordSchema } from '../../state/records';
 import { restrictReads } from '../../state/restrict-access';
-import { textIn } from './audit-history';
-import type { Redo } from './redo';
+import { getTextField } from './audit-history';
+import type { RedoItem } from './redo';
 
 /** The id of a token that an event mentions but doesn't identify. */
 const UNKNOWN_ID = '0'.repeat(16);
@@ -23,7 +23,7 @@ const UNKNOWN_ID = '0'.repeat(16);
 /** An event is written a little after the request that it describes. */
 const MAX_REQUEST_MS = 60_000;
 
-/** Parses the output of `limitsText`. The audit log cuts long values, which can leave half a project name. */
+/** Parses the output of `formatReadLimits`. The audit log cuts long values, which can leave half a project name. */
 function parseLimits(text: string): ReadLimits {
   const whole = text.length < MAX_VALUE_LENGTH ? text : text.slice(0, text.lastIndexOf(','));
   const list = (name: string): string[] | undefined => new RegExp(`${name}: ([^;]+)`).exec(whole)?.[1]?.split(', ');
@@ -31,15 +31,15 @@ function parseLimits(text: string): ReadLimits {
 }
 
 export class EventReplay {
-  readonly redo: Redo[] = [];
+  readonly redo: RedoItem[] = [];
 
   constructor(public table: ClientTable) {}
 
   apply(line: AuditLine): void {
-    const [id = '', name = '', role = ''] = ['client_id', 'person', 'role'].map((field) => textIn(line, field));
+    const [id = '', name = '', role = ''] = ['client_id', 'person', 'role'].map((field) => getTextField(line, field));
     if (line.event === 'revoke') this.accept(withRevoked(this.table, id, line.at));
     if (line.event === 'role' && isRole(role)) this.accept(withRole(this.table, name, role));
-    if (line.event === 'remove') this.remove(name, textIn(line, 'machine'), line.at);
+    if (line.event === 'remove') this.remove(name, getTextField(line, 'machine'), line.at);
     if (line.event === 'grant' || line.event === 'approve') this.grant(id, line);
     if (line.event === 'register') this.register(id, line);
     if (line.event === 'invite') this.invite(name, line);
@@ -67,13 +67,13 @@ export class EventReplay {
     if (person?.machines.some((each) => each.name === machine && each.joined_at > at) === true) return;
     this.accept(withoutPerson(this.table, { name, machine, at }));
     for (const { id, client, created_at } of this.table.records) {
-      const isRemoved = machine === undefined ? personIn(client) === name : client === `${name}@${machine}`;
+      const isRemoved = machine === undefined ? getPersonName(client) === name : client === `${name}@${machine}`;
       if (isRemoved && created_at <= at) this.accept(withRevoked(this.table, id, at));
     }
   }
 
   private grant(id: string, line: AuditLine): void {
-    const text = textIn(line, 'limits') ?? '';
+    const text = getTextField(line, 'limits') ?? '';
     const limits = limitsSchema.safeParse({ ...parseLimits(text), all: line['all'] === 'true' || undefined }).data;
     const change = line.event === 'approve' ? ({ approve: true } as const) : limits && { limits };
     const granted = change && withGranted(this.table, id, change);
@@ -91,7 +91,7 @@ export class EventReplay {
     const record = recordSchema.safeParse({
       // The event doesn't say whether the user may read this project.
       ...(known ?? (by === 'admin' ? {} : { person: by, is_guest: true })),
-      ...(client === repositoryClient(String(project)) ? { access: { origins: [project] } } : {}),
+      ...(client === repositoryClientName(String(project)) ? { access: { origins: [project] } } : {}),
       ...{ id, project, client, token_digest: DISABLED_DIGEST, created_at: at },
     }).data;
     if (record !== undefined) this.table = withRegistered(this.table, record);
@@ -110,7 +110,7 @@ export class EventReplay {
     }
     this.accept(withInvited(this.table, { name, role, invitation }));
     // A new user inherits the read limits of the operator who invited them.
-    const limits = this.findPerson(textIn(line, 'by'))?.access;
+    const limits = this.findPerson(getTextField(line, 'by'))?.access;
     this.updatePerson(name, (person) => restrictReads(person, limits));
     const records = this.table.records.map((each) => (each.person === name ? restrictReads(each, limits) : each));
     this.table = { ...this.table, records };
@@ -119,9 +119,9 @@ export class EventReplay {
   /** The event doesn't say which invitation was used, so it disables all that were open. */
   private join(line: AuditLine): void {
     const { at } = line;
-    const name = textIn(line, 'machine') ?? '';
+    const name = getTextField(line, 'machine') ?? '';
     const start = new Date(Date.parse(at) - MAX_REQUEST_MS).toJSON();
-    this.updatePerson(textIn(line, 'by'), (person) => {
+    this.updatePerson(getTextField(line, 'by'), (person) => {
       if (person.removed_at !== undefined || person.machines.some((machine) => machine.name === name)) return person;
       const open = person.invitations.filter(({ used, expires_at }) => used === undefined && expires_at > start);
       const disabled = open.slice(1).map((invitation) => ({ ...invitation, token_digest: DISABLED_DIGEST }));

@@ -1,11 +1,11 @@
 /** What a restore couldn't replay, and the operator must redo or check. */
-import { personIn, repositoryClient } from '../../../core/protocol/roles';
-import { DISABLED_DIGEST, isUnusable } from '../../state/access-rows';
+import { getPersonName, repositoryClientName } from '../../../core/protocol/roles';
+import { DISABLED_DIGEST, isPlaceholderDigest } from '../../state/access-rows';
 import type { ClientTable } from '../../state/client-table';
 import type { ClientRecord, PersonRecord } from '../../state/records';
 
 /** PROTOCOL.md describes the codes. */
-export interface Redo {
+export interface RedoItem {
   readonly code:
     | 'no_audit_log'
     | 'audit_log_ends'
@@ -28,24 +28,26 @@ export interface Redo {
   readonly message: string;
 }
 
-function redoClient({ id, client, project, person }: ClientRecord): Redo {
-  if (client === repositoryClient(project)) {
+function redoClient({ id, client, project, person }: ClientRecord): RedoItem {
+  if (client === repositoryClientName(project)) {
     const message = `Create a new token for the repository ${project}: ctx hub invite --repository ${project}`;
     return { code: 'repository_token', subject: project, message };
   }
-  const who = person ?? personIn(client);
+  const who = person ?? getPersonName(client);
   const message = `Ask ${who} to register ${client} again in the project ${project}: ctx connection register`;
   return { code: 'client_token', subject: id, message };
 }
 
-function redoPerson({ name, machines, invitations }: PersonRecord, now: string): readonly Redo[] {
-  const redo = machines.filter(isUnusable).map(({ name: machine, is_agent }): Redo => {
+function redoPerson({ name, machines, invitations }: PersonRecord, now: string): readonly RedoItem[] {
+  const redo = machines.filter(isPlaceholderDigest).map(({ name: machine, is_agent }): RedoItem => {
     const subject = `${name}@${machine}`;
     return is_agent === true
       ? { code: 'agent_token', subject, message: `Create a new agent token: ctx hub invite ${name} --agent` }
       : { code: 'machine_token', subject, message: `Invite ${subject} again: ctx hub invite ${name}` };
   });
-  const isOpen = invitations.filter(isUnusable).some(({ used, expires_at }) => used === undefined && expires_at > now);
+  const isOpen = invitations
+    .filter(isPlaceholderDigest)
+    .some(({ used, expires_at }) => used === undefined && expires_at > now);
   const message = `Replace the open invitation for ${name}, if it is still needed: ctx hub invite ${name}`;
   return isOpen ? [...redo, { code: 'invitation', subject: name, message }] : redo;
 }
@@ -57,18 +59,20 @@ function redoPerson({ name, machines, invitations }: PersonRecord, now: string):
 export function dropUnusableTokens(
   { version, records, people }: ClientTable,
   now: string,
-): { readonly table: ClientTable; readonly redo: readonly Redo[] } {
+): { readonly table: ClientTable; readonly redo: readonly RedoItem[] } {
   const redo = [
     ...people.filter(({ removed_at }) => removed_at === undefined).flatMap((person) => redoPerson(person, now)),
-    ...records.filter((record) => isUnusable(record) && record.revoked_at === undefined).map(redoClient),
+    ...records.filter((record) => isPlaceholderDigest(record) && record.revoked_at === undefined).map(redoClient),
   ];
   const table = {
     version,
-    records: records.map((record) => (isUnusable(record) ? { ...record, token_digest: DISABLED_DIGEST } : record)),
+    records: records.map((record) =>
+      isPlaceholderDigest(record) ? { ...record, token_digest: DISABLED_DIGEST } : record,
+    ),
     people: people.map((person) => ({
       ...person,
-      machines: person.machines.filter((machine) => !isUnusable(machine)),
-      invitations: person.invitations.filter((invitation) => !isUnusable(invitation)),
+      machines: person.machines.filter((machine) => !isPlaceholderDigest(machine)),
+      invitations: person.invitations.filter((invitation) => !isPlaceholderDigest(invitation)),
     })),
   };
   return { table, redo };

@@ -5,7 +5,7 @@ import { type AccessRow, applyRows, decodeRow, hashAccess } from '../../state/ac
 import type { ClientTable } from '../../state/client-table';
 import { disableUnverified, restrictRows } from '../../state/restrict-access';
 import type { AuditHistory } from './audit-history';
-import type { Redo } from './redo';
+import type { RedoItem } from './redo';
 
 const lineSchema = z.object({
   at: z.string(),
@@ -77,7 +77,7 @@ export interface StateReplay {
   readonly table: ClientTable;
   /** The table includes every change up to this time. */
   readonly time: string;
-  readonly redo: readonly Redo[];
+  readonly redo: readonly RedoItem[];
 }
 
 function failClosed(table: ClientTable, verified: ReadonlySet<string>, reason: string): Omit<StateReplay, 'time'> {

@@ -4,11 +4,11 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { withNotes } from '../../../core/markdown/metadata-fields';
+import { withMetadataFields } from '../../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, type EntryType } from '../../../core/entry/entry';
-import { candidatesFor } from '../../../core/machine/cache-db/queries';
-import { ReceivedEntries } from '../../../core/machine/cache-db/entry-cache';
-import { parseQuestion, searchAmong } from '../../../core/search/search';
+import { selectSearchCandidates } from '../../../core/machine/cache-db/queries';
+import { EntryCache } from '../../../core/machine/cache-db/entry-cache';
+import { parseQuery, searchInMemory } from '../../../core/search/search';
 import type { Bench } from '../bench';
 import { atLeast, figureRow, missingRow, type Row } from '../report';
 
@@ -43,17 +43,17 @@ async function score(
   questions: readonly Asked[],
   part: boolean,
 ): Promise<Score> {
-  const received = new ReceivedEntries(path.join(bench.place.dir('recall'), 'entries.db'));
+  const received = new EntryCache(path.join(bench.place.dir('recall'), 'entries.db'));
   const at = '2026-01-31T09:30:00.000Z';
   const facts = { client: 'ada@laptop', timestamp: at, received_at: at, digest: '' };
   await received.fill(known.map((entry, index) => ({ ...entry, ...facts, sequence: index + 1 })));
   let [recall, mrr] = [0, 0];
   await received.read((sql) => {
     for (const { text, answers } of questions) {
-      const [question, filter] = [parseQuestion(text), { limit: RANKED }];
-      const { found, others } = candidatesFor(sql, question, filter, { own: [], types: ENTRY_TYPES });
+      const [question, filter] = [parseQuery(text), { limit: RANKED }];
+      const { found, others } = selectSearchCandidates(sql, question, filter, { own: [], types: ENTRY_TYPES });
       const entries = found.map(({ entry }) => entry);
-      const hits = searchAmong(question, entries, filter, others).map(({ entry }) => answers.has(entry.id));
+      const hits = searchInMemory(question, entries, filter, others).map(({ entry }) => answers.has(entry.id));
       const held = hits.slice(0, FIRST).filter(Boolean).length;
       recall += part ? held / answers.size : Math.min(held, 1);
       mrr += hits.includes(true) ? 1 / (hits.indexOf(true) + 1) : 0;
@@ -87,7 +87,7 @@ export function readDevelopers(dir: string): Developers {
   const withQuestions = entries.map((entry) => {
     const draft = { type: 'convention', id: entry.id, title: '', date: '', fields: {}, body: entry.content } as const;
     const questions = (written.get(entry.id) ?? '').replaceAll('\t', ' ');
-    return { ...entry, content: withNotes(draft, { questions }).body ?? '' };
+    return { ...entry, content: withMetadataFields(draft, { questions }).body ?? '' };
   });
   const asked = linesOf(path.join(dir, 'questions-dev.jsonl'))
     .map((line) => JSON.parse(line) as { id: string; question: string; answers: readonly string[] })

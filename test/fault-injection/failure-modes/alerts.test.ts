@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
-import { TROUBLES, type TroubleName } from '../../../hub/monitoring/alerts';
+import { ALERTS, type AlertName } from '../../../hub/monitoring/alerts';
 import { connectAgent } from '../../support/agent-client';
 import { makeAuthority, makePair } from '../../support/certificates';
 import { startCluster } from '../../support/cluster-processes';
@@ -96,7 +96,7 @@ async function withDatabase(disk?: string): Promise<{ server: PostgresServer; hu
 }
 const noPostgres = isPostgresHere ? undefined : 'needs PostgreSQL: install the package postgresql';
 
-const FAULTS: Readonly<Record<TroubleName, { readonly impossible?: string | undefined; readonly make: Fault }[]>> = {
+const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefined; readonly make: Fault }[]>> = {
   disk_full: [
     {
       impossible: needsRoot,
@@ -293,7 +293,7 @@ interface Told {
   readonly status: { readonly troubles: readonly { name: string; what: string; next: string; since: string }[] };
 }
 
-async function isToldEverywhere(name: TroubleName, made: Made, project: CliProject): Promise<void> {
+async function isToldEverywhere(name: AlertName, made: Made, project: CliProject): Promise<void> {
   const { hub, dataDir = hub.dataDir } = made;
   const { trouble, code } = await until(`${name} is in the status`, async () => {
     const finished = await hubCommand(dataDir, 'status', '--exit-code', '--json');
@@ -324,7 +324,7 @@ describe('FM-67: a hub in trouble says so everywhere', function () {
     removeTempDirs();
   });
 
-  for (const name of Object.keys(TROUBLES) as TroubleName[]) {
+  for (const name of Object.keys(ALERTS) as AlertName[]) {
     for (const [at, { impossible, make }] of FAULTS[name].entries()) {
       it(`${name}${at === 0 ? '' : ', in the database'}`, async function () {
         if (impossible !== undefined) {

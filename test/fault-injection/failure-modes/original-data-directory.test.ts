@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
-import { isShown } from '../../../core/sync/validate-incoming';
+import { isValidEntry } from '../../../core/sync/validate-incoming';
 import { endedStart, hubCommand, logEntries, snapshot } from '../../support/hub-log';
 import { registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../support/processes';
@@ -111,7 +111,7 @@ describe('data directory of the original hub', () => {
     const { entries } = await session.syncPage({});
     await session.close();
     await hub.stop();
-    assert.deepEqual([entries.length, entries.filter((entry) => !isShown(entry))], [17, []]);
+    assert.deepEqual([entries.length, entries.filter((entry) => !isValidEntry(entry))], [17, []]);
   });
 
   it('what import changes: names, ids that we do not allow or that stand for several texts, white space, NUL, no text', async () => {

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { projectPaths } from '../../../core/client/project/project-directory';
-import { cursorOf, readReceived } from '../../../core/client/cache/project-cache';
-import { newestEntries } from '../../../core/machine/cache-db/queries';
+import { readCursor, readProjectCache } from '../../../core/client/cache/project-cache';
+import { selectNewestEntries } from '../../../core/machine/cache-db/queries';
 import { fillLog } from '../../support/fill-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { bytesMoved, peakMib } from '../../support/process-stats';
@@ -64,7 +64,7 @@ describe('a flood of entries', function () {
     });
 
   const receivedTo = async (): Promise<number> =>
-    (await cursorOf(projectPaths(project.dir), project.env))?.sequence ?? 0;
+    (await readCursor(projectPaths(project.dir), project.env))?.sequence ?? 0;
 
   const arrived = (listener: Running, last: number): Promise<unknown> =>
     until(
@@ -89,11 +89,11 @@ describe('a flood of entries', function () {
       assert.equal(Number(sequence), ++told);
     }
     assert.equal(told, last);
-    const ids = await readReceived(
+    const ids = await readProjectCache(
       projectPaths(project.dir),
       project.env,
       (message) => assert.equal(message, ''),
-      (sql, view) => newestEntries(sql, view, true).map(({ entry }) => entry.id),
+      (sql, view) => selectNewestEntries(sql, view, true).map(({ entry }) => entry.id),
     );
     assert.deepEqual(
       ids,

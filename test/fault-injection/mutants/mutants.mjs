@@ -25,7 +25,7 @@ export const mutants = [
   {
     name: 'votes twice in a term',
     tests: RAFT,
-    edits: [['answerVoteRequest', 'const maySupport = state.vote === from ||', 'const maySupport = true ||']],
+    edits: [['handleVoteRequest', 'const maySupport = state.vote === from ||', 'const maySupport = true ||']],
   },
   {
     name: 'counts one too few for a majority',
@@ -47,7 +47,7 @@ export const mutants = [
     tests: RAFT,
     edits: [
       [
-        'RaftLog.tryAppend',
+        'MemoryLog.tryAppend',
         'if (!this.matches(previous)) return undefined;',
         'if (previous.index > this.lastIndex) return undefined;',
       ],
@@ -68,13 +68,13 @@ export const mutants = [
     tests: RAFT,
     edits: [
       ['restore', 'if (snapshot.index <= log.committed) return false;', ''],
-      ['RaftLog.restore', 'invariant(index > this.committed,', 'invariant(true,'],
+      ['MemoryLog.restore', 'invariant(index > this.committed,', 'invariant(true,'],
     ],
   },
   {
     name: 'answers reads before an entry of its own term is committed',
     tests: RAFT,
-    edits: [['takeRead', 'log.termAt(log.committed) === state.term ?', 'true ?']],
+    edits: [['handleReadIndex', 'log.termAt(log.committed) === state.term ?', 'true ?']],
   },
   {
     name: 'does not sync a write',
@@ -125,7 +125,7 @@ export const mutants = [
   {
     name: 'FM-23 votes without entries that it has applied lines of',
     tests: ['test/unit/hub/cluster/lost-log.test.ts'],
-    edits: [['openData', 'await requireLines(disk, folder, raft, watermark.index);', '']],
+    edits: [['openNodeData', 'await requireLines(disk, folder, raft, watermark.index);', '']],
   },
   {
     name: 'P1 acknowledges without fdatasync',
@@ -140,7 +140,7 @@ export const mutants = [
   {
     name: 'takes contents into the log in a form that JSON.stringify does not write',
     tests: ['test/unit/core/protocol/log-line.test.ts'],
-    edits: [['textOfJson', ' && JSON.stringify(text) === quoted', '']],
+    edits: [['decodeJsonString', ' && JSON.stringify(text) === quoted', '']],
   },
   {
     name: 'P3 stores the same id twice in one batch',
@@ -178,13 +178,13 @@ export const mutants = [
     name: 'T16 hidden entries are still sent to those who read from the start',
     tests: ['test/integration/hub/publish-listen.test.ts'],
     grep: 'hidden entries',
-    edits: [['filtered', 'hidden.size === 0 ? lines', 'hidden.size >= 0 ? lines']],
+    edits: [['filterLines', 'hidden.size === 0 ? lines', 'hidden.size >= 0 ? lines']],
   },
   {
     name: 'T16 a newer version that waited is stored after its entry was taken back',
     tests: ['test/security/redaction-of-queued-versions.test.ts'],
     grep: 'an operator took',
-    edits: [['publish', 'hidden.checkVersion(stamped);', 'void hidden;']],
+    edits: [['handlePublish', 'hidden.checkVersion(stamped);', 'void hidden;']],
   },
   {
     name: 'T08 a client takes back what others wrote',
@@ -217,7 +217,9 @@ export const mutants = [
   {
     name: 'P7 does not check digests',
     tests: ['test/fault-injection/simulation/mutations.test.ts'],
-    edits: [['ChainChecker.check', 'if (!has(bytes, parts.digestStart, Buffer.from(digest)))', 'if (digest === "")']],
+    edits: [
+      ['ChainChecker.check', 'if (!hasBytesAt(bytes, parts.digestStart, Buffer.from(digest)))', 'if (digest === "")'],
+    ],
   },
   {
     name: 'P7 serves what changed after it was verified',
@@ -274,7 +276,7 @@ export const mutants = [
   {
     name: 'a changed entry is sent under its old id',
     tests: ['test/integration/cli/changed-entries.test.ts'],
-    edits: [['asVersion', 'if (newest === undefined) return entry;', 'if (newest !== null) return entry;']],
+    edits: [['toVersionedEntry', 'if (newest === undefined) return entry;', 'if (newest !== null) return entry;']],
   },
   {
     name: 'a restored hub is not given back what it lost',
@@ -303,12 +305,12 @@ export const mutants = [
     name: 'what is shown again is told again, and everything else with it',
     tests: ['test/unit/core/client/cache/sync-client.test.ts'],
     grep: 'tells no entry twice',
-    edits: [['Intake.apply', 'sequence > this.told', 'sequence > 0']],
+    edits: [['CacheWriter.apply', 'sequence > this.told', 'sequence > 0']],
   },
   {
     name: 'what comes again is told again',
     tests: ['test/fault-injection/failure-modes/no-duplicates.test.ts'],
-    edits: [['Intake.apply', 'sequence > this.told', 'sequence > 0']],
+    edits: [['CacheWriter.apply', 'sequence > this.told', 'sequence > 0']],
   },
   {
     name: 'what comes again is stored again',
@@ -326,33 +328,33 @@ export const mutants = [
   {
     name: 'FM-44 what was read under other access stays',
     tests: ['test/fault-injection/failure-modes/cache-respects-read-access.test.ts'],
-    edits: [['Intake.readUnder', 'accessKey(connection.access) !== accessKey(access)', 'false']],
+    edits: [['CacheWriter.readUnder', 'accessKey(connection.access) !== accessKey(access)', 'false']],
   },
   {
     name: 'what is in the archive is not found',
     tests: ['test/integration/cli/warnings.test.ts'],
     grep: 'too old for the readable copies',
-    edits: [['newestEntries', "isAll ? 'entries' : COPIED", 'COPIED']],
+    edits: [['selectNewestEntries', "isAll ? 'entries' : COPIED", 'COPIED']],
   },
   {
     name: 'a seal of somebody else is as good as ours',
     tests: ['test/security/untrusted-working-tree.test.ts'],
-    edits: [['Seal.open', '!== `${BEGIN}${this.of(file, members)}",`', "=== ''"]],
+    edits: [['Signer.verify', '!== `${BEGIN}${this.of(file, members)}",`', "=== ''"]],
   },
   {
     name: 'text of others is written beside what git tracks',
     tests: ['test/security/cache-ignored-by-git.test.ts'],
-    edits: [['refuseTracked', 'if (tracked === undefined) return;', 'return;']],
+    edits: [['assertNotTracked', 'if (tracked === undefined) return;', 'return;']],
   },
   {
     name: 'T13 the newest entries of all take the whole room',
     tests: ['test/unit/core/entry/fair-share.test.ts'],
-    edits: [['fairShare', '.toSorted((a, b) => a.turn - b.turn)', '']],
+    edits: [['selectFairShare', '.toSorted((a, b) => a.turn - b.turn)', '']],
   },
   {
     name: 'T20 text of others can end its fence',
     tests: ['test/unit/core/entry/untrusted-text.test.ts'],
-    edits: [['fenceFor', 'run.length + 1', 'run.length']],
+    edits: [['chooseFence', 'run.length + 1', 'run.length']],
   },
   {
     name: 'T21 a comment in a comment is copied',
@@ -392,12 +394,12 @@ export const mutants = [
   {
     name: 'answers a network in clear',
     tests: ['test/security/plain-http.test.ts'],
-    edits: [['refusedByGuard', "remoteAddress ?? ''))) return 'plain'", "remoteAddress ?? ''))) return undefined"]],
+    edits: [['findGuardViolation', "remoteAddress ?? ''))) return 'plain'", "remoteAddress ?? ''))) return undefined"]],
   },
   {
     name: 'T01 takes any key for that of the hub',
     tests: ['test/security/hub-identity.test.ts'],
-    edits: [['proofOfHub', 'presentedTrust(socket) === trust', 'trust.length > 0']],
+    edits: [['proofOfHub', 'getPeerKeyPin(socket) === trust', 'trust.length > 0']],
   },
   {
     name: 'T03 an invitation lets a second machine in',
@@ -421,15 +423,15 @@ export const mutants = [
     name: 'T09 somebody who was invited stays when everybody is to go',
     tests: PEOPLE,
     grep: 'one node T09',
-    edits: [['guestsOf', 'removed_at === undefined && isBy(each, invited_by)', 'false']],
+    edits: [['findInvitees', 'removed_at === undefined && isBy(each, invited_by)', 'false']],
   },
   {
     name: 'lets every web page in',
     tests: ['test/security/cross-origin-requests.test.ts'],
     edits: [
       [
-        'refusedByGuard',
-        'origin !== undefined && !guard.origins.has(origin) && !isOwnOrigin(origin, host)',
+        'findGuardViolation',
+        'origin !== undefined && !guard.origins.has(origin) && !isSameOrigin(origin, host)',
         'guard.origins.size < 0',
       ],
     ],
@@ -464,7 +466,7 @@ export const mutants = [
   {
     name: 'origins are not looked at',
     tests: ['test/security/read-access.test.ts'],
-    edits: [['mayRead', 'origins?.has(entry.origin) !== false', 'true']],
+    edits: [['canRead', 'origins?.has(entry.origin) !== false', 'true']],
   },
   {
     name: "a project's name opens its entries to somebody with limits",
@@ -492,7 +494,11 @@ export const mutants = [
     name: 'FM-30 ends sessions while answers are under way',
     tests: ['test/integration/hub/lifecycle.test.ts'],
     edits: [
-      ['SessionTable.drain', 'await Promise.race([answered, delay(LAST_ANSWERS_MS, undefined, { ref: false })]);', ''],
+      [
+        'SessionTable.drain',
+        'await Promise.race([answered, delay(SHUTDOWN_DRAIN_MS, undefined, { ref: false })]);',
+        '',
+      ],
     ],
   },
   {
@@ -509,7 +515,7 @@ export const mutants = [
   {
     name: 'a proof may be used again',
     tests: ['test/security/peer-authentication.test.ts'],
-    edits: [['proofOf', 'const nonces = [dialNonce, acceptNonce];', 'const nonces = [dialNonce];']],
+    edits: [['computeProof', 'const nonces = [dialNonce, acceptNonce];', 'const nonces = [dialNonce];']],
   },
   {
     name: 'FM-36 sessions at other nodes outlive a revocation',
@@ -573,7 +579,7 @@ export const mutants = [
   {
     name: 'trusts an old primary of PostgreSQL that came back alone',
     tests: ['test/integration/postgres/failover.test.ts'],
-    edits: [['HubNodes.note', 'if (own !== undefined)', 'if (own === undefined)']],
+    edits: [['NodeRegistry.note', 'if (own !== undefined)', 'if (own === undefined)']],
   },
   {
     name: 'uses a built-in SQLite that has no full-text search',
@@ -589,7 +595,7 @@ export const mutants = [
     name: 'stays healthy with an unusable search index',
     tests: ['test/fault-injection/failure-modes/alerts.test.ts'],
     grep: 'search_index',
-    edits: [['PageIndex.monitor', 'error instanceof HubError &&', 'false &&']],
+    edits: [['IndexService.monitor', 'error instanceof HubError &&', 'false &&']],
   },
   {
     name: 'issues a repository token that an old node does not restrict',
@@ -634,17 +640,17 @@ export const mutants = [
   {
     name: 'writes over PostgreSQL what an older hub does not understand',
     tests: ['test/integration/postgres/database-outages.test.ts'],
-    edits: [['withoutUnsupported', 'commandVersion < commandSince(command)', 'false']],
+    edits: [['rejectUnsupported', 'commandVersion < getCommandVersion(command)', 'false']],
   },
   {
     name: 'a newcomer that asks for recent entries reads years',
     tests: ['test/integration/hub/publish-listen.test.ts'],
-    edits: [['lastBefore', 'found === undefined ?', 'true ?']],
+    edits: [['findLastBefore', 'found === undefined ?', 'true ?']],
   },
   {
     name: 'a new node counts the entries of earlier days against the limit of today',
     tests: ['test/unit/hub/server/admission-rules.test.ts'],
-    edits: [['DailyBytes.count', 'if (!received_at.startsWith(this.day)) continue;', '']],
+    edits: [['DailyQuota.count', 'if (!received_at.startsWith(this.day)) continue;', '']],
   },
   {
     name: 'a word with an accent is only found by those who type it',
@@ -654,13 +660,13 @@ export const mutants = [
   {
     name: 'a command forgets the addresses that a hub names',
     tests: ['test/fault-injection/failure-modes/advertised-addresses.test.ts'],
-    edits: [['keepAddresses', 'usableAddresses(hello.cluster)', '[]']],
+    edits: [['saveAdvertisedAddresses', 'filterUsableAddresses(hello.cluster)', '[]']],
   },
   {
     name: 'a trouble without a line in the log',
     tests: ['test/fault-injection/failure-modes/alerts.test.ts'],
     grep: 'certificate',
-    edits: [['Troubles.list', 'this.log.warn(', 'void (']],
+    edits: [['Alerts.list', 'this.log.warn(', 'void (']],
   },
   {
     name: 'a full disk that has space again is not noticed',
@@ -679,9 +685,9 @@ export const mutants = [
     grep: 'only to users',
     edits: [
       [
-        'referenceTo',
-        '({ origin, id }: Reference): string =>',
-        "({ origin, id, title = '' }: Reference): string => title +",
+        'formatReference',
+        '({ origin, id }: EntryReference): string =>',
+        "({ origin, id, title = '' }: EntryReference): string => title +",
       ],
     ],
   },
@@ -689,7 +695,7 @@ export const mutants = [
     name: 'shows the title of a referenced entry to a user who may not read it',
     tests: ['test/integration/cli/entry-references.test.ts'],
     grep: 'only to users',
-    edits: [['titledContent', ' and ${READABLE}`', '`']],
+    edits: [['addReferenceTitles', ' and ${READABLE_CONDITION}`', '`']],
   },
   {
     name: 'does not list the entries that copied a retracted title',
@@ -740,7 +746,11 @@ export const mutants = [
     tests: ['test/fault-injection/failure-modes/corrupt-log.test.ts'],
     grep: 'without its line feed',
     edits: [
-      ['endLastLine', 'if ((await log.size()) !== length - 1) return false;', 'if (Date.now() > 0) return false;'],
+      [
+        'appendMissingNewline',
+        'if ((await log.size()) !== length - 1) return false;',
+        'if (Date.now() > 0) return false;',
+      ],
     ],
   },
   {
@@ -753,7 +763,7 @@ export const mutants = [
     name: "cache: other projects' databases keep retracted text",
     tests: ['test/security/retracted-copies.test.ts'],
     grep: 'after sync',
-    edits: [['ReceivedEntries.erase', '!fs.existsSync(this.file)', 'true']],
+    edits: [['EntryCache.erase', '!fs.existsSync(this.file)', 'true']],
   },
   {
     name: "cache: other projects' exports keep retracted text",
@@ -765,7 +775,7 @@ export const mutants = [
     name: 'cache: the legacy mirror keeps retracted text',
     tests: ['test/security/retracted-copies.test.ts'],
     grep: 'after sync',
-    edits: [['eraseFromEarlierMirror', 'affected.length > 0', 'false']],
+    edits: [['eraseFromLegacyMirror', 'affected.length > 0', 'false']],
   },
   {
     name: "cache: other clones' ledgers keep retracted text",

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { joinCluster } from '../../../hub/cluster/join';
 import type { JoinedNode } from '../../../hub/cluster/member-directory';
-import { openData } from '../../../hub/cluster/node-data';
+import { openNodeData } from '../../../hub/cluster/node-data';
 import { TEST_KEY } from '../../support/certificates';
 import type { SimulatedDisk } from '../../support/simulated-disk';
 import { atEachOperation } from './crash-points';
@@ -36,7 +36,7 @@ async function isFounded(disk: SimulatedDisk, lines: readonly string[], clients:
   const { cluster, node, uid, address } = (await join(disk)).identity;
   assert.deepEqual([node, address], [1, ADDRESS]);
   assert.equal(textOf(disk.peek(FILES.hubId)).trim(), cluster);
-  const { store, raft, state } = await openData({ disk, folder: FOLDER, warn: () => undefined });
+  const { store, raft, state } = await openNodeData({ disk, folder: FOLDER, warn: () => undefined });
   assert.deepEqual([state.index, state.members, state.configuration.voters], [1, [{ id: 1, uid, address }], [1]]);
   assert.deepEqual(raft.recovered.base, { term: 1, index: 1 });
   assert.equal(store.durableEnd.sequence, lines.length);

@@ -3,13 +3,13 @@
  * power failure loses, tears or keeps unsynced data, and undoes a rename unless the folder was synced.
  */
 import { EMPTY_CONFIGURATION } from '../../../hub/cluster/raft/configuration';
-import { LOG_START, type Entry, type HardState, type Snapshot } from '../../../hub/cluster/raft/message';
+import { LOG_START, type RaftEntry, type HardState, type Snapshot } from '../../../hub/cluster/raft/message';
 import type { Random } from './random';
 
 export type DiskRecord =
   | { readonly kind: 'hard-state'; readonly hardState: HardState }
   | { readonly kind: 'truncate'; readonly from: number }
-  | { readonly kind: 'entry'; readonly entry: Entry }
+  | { readonly kind: 'entry'; readonly entry: RaftEntry }
   | { readonly kind: 'snapshot'; readonly snapshot: Snapshot }
   /** Torn or filled with zeros, so its checksum is wrong. */
   | { readonly kind: 'garbage' };
@@ -17,7 +17,7 @@ export type DiskRecord =
 export interface DiskState {
   readonly hardState: HardState;
   readonly snapshot: Snapshot;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly RaftEntry[];
   /** Number of valid records. */
   readonly valid: number;
 }
@@ -28,7 +28,7 @@ export const NO_SNAPSHOT: Snapshot = { ...LOG_START, configuration: EMPTY_CONFIG
 export function replay(records: readonly DiskRecord[], count = records.length): DiskState {
   let hardState: HardState = { term: 0, vote: 0, commit: 0 };
   let snapshot = NO_SNAPSHOT;
-  const entries: Entry[] = [];
+  const entries: RaftEntry[] = [];
   let valid = 0;
   for (; valid < count; valid += 1) {
     const record = records[valid];

@@ -1,6 +1,6 @@
 /** Records what clients saw and what servers applied, and checks the invariants between them. */
 import { type Configuration, quorumVote } from '../../../hub/cluster/raft/configuration';
-import type { Entry, HardState, Message } from '../../../hub/cluster/raft/message';
+import type { RaftEntry, HardState, Message } from '../../../hub/cluster/raft/message';
 
 export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
@@ -21,10 +21,10 @@ export interface Publish {
 }
 
 const decoder = new TextDecoder();
-export const idOf = (entry: Entry): string | undefined =>
+export const idOf = (entry: RaftEntry): string | undefined =>
   entry.kind === 'data' ? decoder.decode(entry.data) : undefined;
 
-const contentOf = (entry: Entry): string =>
+const contentOf = (entry: RaftEntry): string =>
   entry.kind === 'configuration' ? JSON.stringify(entry.change) : `${entry.kind} ${idOf(entry) ?? ''}`;
 
 export class History {
@@ -57,7 +57,7 @@ export class History {
   }
 
   /** I2: an index always has the same entry on every server. I4: only published entries are applied. */
-  applies(server: number, entry: Entry): void {
+  applies(server: number, entry: RaftEntry): void {
     const found = `${entry.term} ${contentOf(entry)}`;
     const known = this.committed.get(entry.index) ?? found;
     this.committed.set(entry.index, known);
@@ -73,7 +73,7 @@ export class History {
   }
 
   /** I9: an entry that is removed from a log is already committed, or durably saved elsewhere. */
-  cuts(server: number, entries: readonly Entry[], isKept: (id: string) => boolean): void {
+  cuts(server: number, entries: readonly RaftEntry[], isKept: (id: string) => boolean): void {
     for (const entry of entries) {
       const id = idOf(entry);
       if (id === undefined || this.appliedAt.has(id)) continue;
@@ -104,7 +104,7 @@ export class History {
   }
 
   /** I8: when an entry is acknowledged, the durable logs of a majority have it. */
-  isDurable(entry: Entry, either: readonly Configuration[], holders: ReadonlyMap<number, boolean>): void {
+  isDurable(entry: RaftEntry, either: readonly Configuration[], holders: ReadonlyMap<number, boolean>): void {
     if (either.some((configuration) => quorumVote(configuration, holders) === 'won')) return;
     const on = [...holders].filter(([, holds]) => holds).map(([id]) => id);
     fail('I8', `${entry.term}/${entry.index} was acknowledged, but is durable only on [${on.join()}]`);

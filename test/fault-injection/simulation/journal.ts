@@ -1,5 +1,5 @@
 /** The writing part of the simulated driver: one write at a time into the journal, with possible disk faults. */
-import type { Entry, HardState, Snapshot } from '../../../hub/cluster/raft/message';
+import type { RaftEntry, HardState, Snapshot } from '../../../hub/cluster/raft/message';
 import type { Persist } from '../../../hub/cluster/raft/raw-node';
 import type { DriverBug } from './bugs';
 import { replay, type DiskRecord, type SimulatedDisk } from './disk';
@@ -16,7 +16,7 @@ export interface JournalHost {
   readonly syncFailed: () => void;
   readonly counted: (fault: string) => void;
   /** Called with entries that were removed from the log. */
-  readonly cut: (entries: readonly Entry[]) => void;
+  readonly cut: (entries: readonly RaftEntry[]) => void;
 }
 
 export class Journal {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { HubError } from '../../../core/base/errors';
 import type { LogEngine } from '../../../hub/engine/log-engine';
-import { inspect } from '../../../hub/store/integrity/diagnose';
+import { inspectDataDirectory } from '../../../hub/store/integrity/diagnose';
 import { scaled } from '../../support/scale';
 import { seeded } from '../../support/simulated-disk';
 import { firstDifference, mutated, MUTATION_KINDS, type MutationKind } from './mutations';
@@ -76,7 +76,8 @@ describe('mutations of cleanly stopped stores', () => {
     assert.equal(refused?.code, 'bad_data');
     checkNamed(refused.message, before, after, kind);
     assert.ok(Buffer.from(after).equals(disk.peek(FILES.entries) ?? NO_BYTES), 'the file was changed');
-    if (number % VERIFY_EVERY === 0) assert.notDeepEqual((await inspect({ disk, folder: FOLDER })).faults, []);
+    if (number % VERIFY_EVERY === 0)
+      assert.notDeepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).faults, []);
   }
 
   const each = scaled(300, 11_000);
@@ -183,7 +184,7 @@ describe('mutations of cleanly stopped stores', () => {
         (await opened.readAfter(0, Infinity)).map(({ bytes }) => textOf(bytes)),
         linesOf(small),
       );
-      assert.deepEqual(opened.troubles(), []);
+      assert.deepEqual(opened.alerts(), []);
       await opened.close();
     }
   });

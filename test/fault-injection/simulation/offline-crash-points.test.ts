@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { HubError } from '../../../core/base/errors';
 import type { Disk, DiskFile, OpenMode } from '../../../hub/data-dir/disk';
 import { backUpData, backUpLines } from '../../../hub/store/backup';
-import { inspect } from '../../../hub/store/integrity/diagnose';
+import { inspectDataDirectory } from '../../../hub/store/integrity/diagnose';
 import type { LogLine } from '../../../hub/store/log-reader';
 import { entry, publish } from '../../support/entries';
 import type { SimulatedDisk } from '../../support/simulated-disk';
@@ -64,7 +64,7 @@ describe('every crash point of repair, backup and start', () => {
             [10, 10],
           ],
         );
-        assert.deepEqual((await inspect({ disk, folder: FOLDER })).faults, []);
+        assert.deepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).faults, []);
       },
     });
     assert.ok(happened >= 100, `${happened} faults`);
@@ -103,7 +103,7 @@ describe('every crash point of repair, backup and start', () => {
         assert.equal(lines.length, isMarked ? 6 : 5);
         const left = disk.files.filter((name) => textOf(disk.peek(name)).includes('secret'));
         assert.deepEqual(left.length > 0, !isMarked, left.join());
-        assert.deepEqual((await inspect({ disk, folder: FOLDER })).faults, []);
+        assert.deepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).faults, []);
       },
     });
     assert.ok(happened >= 50, `${happened} faults`);
@@ -125,7 +125,7 @@ describe('every crash point of repair, backup and start', () => {
         const isThere = disk.peek(`${target}/meta.json`) !== undefined;
         assert.ok(isThere || !finished, 'a backup that was reported is there');
         if (isThere) {
-          assert.deepEqual((await inspect({ disk, folder: target })).faults, []);
+          assert.deepEqual((await inspectDataDirectory({ disk, folder: target })).faults, []);
           assert.equal(textOf(disk.peek(`${target}/entries.jsonl`)), textOf(files.get(FILES.entries)));
         }
         assert.deepEqual(await served(disk), linesOf(files));
@@ -159,7 +159,7 @@ describe('every crash point of repair, backup and start', () => {
       // The last file is meta.json.
       isOver = opened === at + 1;
       assert.equal(textOf(disk.peek(`${target}/entries.jsonl`)).includes('Title of 3'), isOver, `file ${at}`);
-      assert.deepEqual((await inspect({ disk, folder: target })).faults, []);
+      assert.deepEqual((await inspectDataDirectory({ disk, folder: target })).faults, []);
       await engine.close();
     }
   });

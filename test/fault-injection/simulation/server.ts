@@ -1,7 +1,7 @@
 /** One simulated server: the real core, driven as in the hub, on a simulated disk and network. */
 import type { Configuration, ConfigurationChange } from '../../../hub/cluster/raft/configuration';
-import type { Entry, Message, Snapshot } from '../../../hub/cluster/raft/message';
-import { DEFAULT_LIMITS } from '../../../hub/cluster/raft/state';
+import type { RaftEntry, Message, Snapshot } from '../../../hub/cluster/raft/message';
+import { DEFAULT_RAFT_LIMITS } from '../../../hub/cluster/raft/state';
 import { type Output, type Persist, RawNode } from '../../../hub/cluster/raft/raw-node';
 import type { DriverBug } from './bugs';
 import type { SimulationSetup } from './configuration';
@@ -20,7 +20,7 @@ export interface ServerHost {
   readonly now: () => number;
   readonly after: (ms: number, run: () => void) => void;
   readonly transmit: (message: Message) => void;
-  readonly durableHolders: (configurations: readonly Configuration[], entry: Entry) => ReadonlyMap<number, boolean>;
+  readonly durableHolders: (configurations: readonly Configuration[], entry: RaftEntry) => ReadonlyMap<number, boolean>;
   readonly trace: (text: () => string) => void;
   readonly counted: (fault: string) => void;
   readonly random: Random;
@@ -158,7 +158,7 @@ export class SimulatedServer {
       checkQuorum,
       stepDownOnRemoval,
       snapshot: () => this.snapshot(),
-      limits: { ...DEFAULT_LIMITS, maxAppendBytes, maxInflightMessages },
+      limits: { ...DEFAULT_RAFT_LIMITS, maxAppendBytes, maxInflightMessages },
     };
   }
 
@@ -280,7 +280,7 @@ export class SimulatedServer {
     this.settle((waiter) => waiter.at !== undefined && waiter.at.index <= snapshot.index, 'unknown');
   }
 
-  private applyAll(entries: readonly Entry[]): void {
+  private applyAll(entries: readonly RaftEntry[]): void {
     for (const entry of entries) {
       this.host.history.applies(this.id, entry);
       if (entry.kind === 'configuration') {
@@ -294,7 +294,7 @@ export class SimulatedServer {
     if (entries.length > 0) this.compactIfDue();
   }
 
-  private acknowledge(entry: Entry, sequence: number | undefined): void {
+  private acknowledge(entry: RaftEntry, sequence: number | undefined): void {
     const mine: Waiter[] = [];
     this.waiters = this.waiters.filter((waiter) => {
       const here =
@@ -311,7 +311,7 @@ export class SimulatedServer {
     }
   }
 
-  private acknowledgeOne(publish: Publish, entry: Entry, sequence: number): void {
+  private acknowledgeOne(publish: Publish, entry: RaftEntry, sequence: number): void {
     const { history } = this.host;
     const either = [this.configuration, this.earlier];
     history.isDurable(entry, either, this.host.durableHolders(either, entry));
@@ -335,7 +335,7 @@ export class SimulatedServer {
     const result = this.core?.propose(new TextEncoder().encode(publish.id));
     if (result === undefined) this.end(publish, 'refused');
     else if (this.has('acknowledges-at-append')) {
-      const entry: Entry = { ...result, kind: 'data', data: new TextEncoder().encode(publish.id) };
+      const entry: RaftEntry = { ...result, kind: 'data', data: new TextEncoder().encode(publish.id) };
       this.acknowledgeOne(publish, entry, this.machine.ids.length + 1);
     } else this.wait({ publish, at: result }, timeoutMs);
     this.pump();

@@ -14,7 +14,7 @@ import { checkHistory, type Listening, type Operation, type Told } from '../../s
 import { scaled } from '../../support/scale';
 import { EventQueue } from './event-queue';
 import { Random } from './random';
-import { type LogStatements, Unreached } from '../../../hub/engine/shared-log/shared-log';
+import { type LogStatements, LogUnreachableError } from '../../../hub/engine/shared-log/shared-log';
 import { type Fault, SimulatedDatabase, SimulatedLog } from './simulated-log';
 
 const SEEDS = Number(process.env['CTX_SHARED_SEEDS'] ?? scaled(150, 20_000));
@@ -86,7 +86,7 @@ class World {
           handOver: () => Promise.resolve(),
           refresh: () => Promise.resolve(),
           running: () => [{ address: name, commandVersion: COMMAND_VERSION }],
-          troubles: () => [],
+          alerts: () => [],
         },
         maxAuthAgeMs: Infinity,
         clock: {
@@ -265,7 +265,7 @@ describe('shared log simulation', () => {
       world.database.trouble = 0;
       const append = (): Promise<never> => {
         world.database.fallSilent(20_000);
-        return Promise.reject(new Unreached('The connection was lost.', isMaybeDone));
+        return Promise.reject(new LogUnreachableError('The connection was lost.', isMaybeDone));
       };
       await world.until(world.start(0, { append }));
       const [hub] = world.processes;

@@ -2,15 +2,15 @@
  * A shared log in memory, in virtual time. It simulates connections that are lost before, during and after a write,
  * statements that take effect after their client is gone, times without contact, and a restore of an older state.
  */
-import { type Cursor, emptyLogDigest, SPACE, splitLine } from '../../../core/protocol/log-line';
+import { type Cursor, computeEmptyLogDigest, SPACE, splitLine } from '../../../core/protocol/log-line';
 import { entryKey } from '../../../core/entry/entry';
 import {
-  changesOf,
+  diffClientTables,
   type ClientChange,
   type LogStatements,
   type Position,
   type SharedLog,
-  Unreached,
+  LogUnreachableError,
 } from '../../../hub/engine/shared-log/shared-log';
 import type { ClientTable } from '../../../hub/state/client-table';
 import type { LogLine } from '../../../hub/state/hub-state';
@@ -19,7 +19,7 @@ import type { EventQueue } from './event-queue';
 import type { Random } from './random';
 
 const HUB_ID = '5e9f0c1a-0000-4000-8000-000000000001';
-const EMPTY: Cursor = { sequence: 0, digest: emptyLogDigest(HUB_ID, sha256) };
+const EMPTY: Cursor = { sequence: 0, digest: computeEmptyLogDigest(HUB_ID, sha256) };
 
 function blank(line: LogLine): LogLine {
   const parts = splitLine(line.bytes);
@@ -130,7 +130,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
     this.database.note(fault);
     // A process that loses its connection also loses its turn.
     this.database.release(this);
-    throw new Unreached(`simulated: ${fault}.`, isMaybeDone);
+    throw new LogUnreachableError(`simulated: ${fault}.`, isMaybeDone);
   }
 
   private async read<T>(look: (contents: Contents) => T): Promise<T> {
@@ -138,7 +138,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
     // A dead process waits forever.
     if (this.isClosed) await new Promise(() => undefined);
     await this.travel();
-    if (database.isSilent) throw new Unreached('simulated: no contact.');
+    if (database.isSilent) throw new LogUnreachableError('simulated: no contact.');
     if (database.random.chance(database.trouble / 4)) this.fail('lost before', false);
     const found = look(database.contents);
     await this.travel();
@@ -151,7 +151,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
     const { random, queue } = database;
     if (this.isClosed) await new Promise(() => undefined);
     await this.travel();
-    if (database.isSilent) throw new Unreached('simulated: no contact.');
+    if (database.isSilent) throw new LogUnreachableError('simulated: no contact.');
     if (random.chance(database.trouble)) this.fail('lost before', random.chance(0.5));
     if (random.chance(database.trouble)) {
       // The server continues a statement even if its client is gone.
@@ -190,7 +190,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
     });
 
   readonly changeClients = (before: ClientTable, after: ClientTable): Promise<boolean> => {
-    const changes = changesOf(before, after);
+    const changes = diffClientTables(before, after);
     const changed = new Set(changes.map(({ id }) => id));
     return this.write((contents) => {
       if (contents.clientVersion !== before.version) return 'moved';
@@ -200,7 +200,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
     });
   };
 
-  readonly inTurn = async <T>(work: (turn: LogStatements) => Promise<T>): Promise<T> => {
+  readonly exclusively = async <T>(work: (turn: LogStatements) => Promise<T>): Promise<T> => {
     const { database } = this;
     await this.read(() => undefined);
     await database.take(this);

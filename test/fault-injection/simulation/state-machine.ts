@@ -1,6 +1,6 @@
 /** The replicated state of the simulation: the published ids in order, each once. */
 import { idOf } from './history';
-import type { Entry, Snapshot } from '../../../hub/cluster/raft/message';
+import type { RaftEntry, Snapshot } from '../../../hub/cluster/raft/message';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -34,7 +34,7 @@ export class StateMachine {
   }
 
   /** Returns the sequence of the entry's id. A repeated id keeps its first sequence. */
-  apply(entry: Entry): number | undefined {
+  apply(entry: RaftEntry): number | undefined {
     this.index = entry.index;
     this.term = entry.term;
     const id = idOf(entry);

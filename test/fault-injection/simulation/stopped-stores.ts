@@ -4,7 +4,7 @@ import { HubError } from '../../../core/base/errors';
 import { openFileEngine } from '../../../hub/engine/file-engine';
 import type { LogEngine } from '../../../hub/engine/log-engine';
 import { dataFiles } from '../../../hub/data-dir/data-directory';
-import { inspect } from '../../../hub/store/integrity/diagnose';
+import { inspectDataDirectory } from '../../../hub/store/integrity/diagnose';
 import { applyRepair, planRepair } from '../../../hub/store/integrity/repair';
 import { entry, publish, record } from '../../support/entries';
 import { seeded, SimulatedDisk } from '../../support/simulated-disk';
@@ -111,11 +111,11 @@ export async function serveOnlyGood(opened: LogEngine, good: ReadonlySet<string>
       });
       for (const { bytes } of lines) assert.ok(good.has(textOf(bytes)), `${where}: a changed line was served`);
     }
-    if (refusals > 0) assert.ok(opened.troubles().length > 0, `${where}: a refused range is a problem that is told`);
+    if (refusals > 0) assert.ok(opened.alerts().length > 0, `${where}: a refused range is a problem that is told`);
     await new Promise((resolve) => setImmediate(resolve));
   }
   await opened.close();
-  assert.ok(opened.troubles().length > 0, `${where}: nothing was found`);
+  assert.ok(opened.alerts().length > 0, `${where}: nothing was found`);
 }
 
 interface StoredMeta {
@@ -151,7 +151,7 @@ export async function checkRepair(files: Files, damaged: Uint8Array, where: stri
     assert.ok(unproven || good.has(textOf(bytes)), `${where}: line ${sequence} is not as it was`);
   }
   await opened.close();
-  assert.deepEqual((await inspect({ disk, folder: FOLDER })).faults, [], where);
+  assert.deepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).faults, [], where);
 }
 
 /**

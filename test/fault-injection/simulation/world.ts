@@ -1,6 +1,6 @@
 /** Servers, network, clients and faults in one virtual time, all from one seed. */
 import { allMembers, EMPTY_CONFIGURATION, type Configuration } from '../../../hub/cluster/raft/configuration';
-import type { Entry, Message, Snapshot } from '../../../hub/cluster/raft/message';
+import type { RaftEntry, Message, Snapshot } from '../../../hub/cluster/raft/message';
 import type { DriverBug } from './bugs';
 import type { SimulationSetup } from './configuration';
 import { NO_SNAPSHOT } from './disk';
@@ -108,7 +108,7 @@ export class World {
     }
   }
 
-  private durableHolders(configurations: readonly Configuration[], entry: Entry): ReadonlyMap<number, boolean> {
+  private durableHolders(configurations: readonly Configuration[], entry: RaftEntry): ReadonlyMap<number, boolean> {
     return new Map(
       configurations
         .flatMap(({ voters }) => voters)

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Copy } from '../../../core/client/retract/find-quoting-entries';
+import type { QuotingEntry } from '../../../core/client/retract/find-quoting-entries';
 import type { MarkReport } from '../../../core/protocol/responses';
 import { changeAccess, listedClients } from '../../support/access';
 import { startAgent } from '../../support/agent-client';
@@ -24,8 +24,8 @@ describe('references between entries', function () {
     succeeded(await project.ctx(args)).stdout;
   const add = (project: CliProject, id: string, title: string, ...more: string[]): Promise<string> =>
     run(project, 'add', 'convention', title, '--id', id, ...more);
-  const retract = async (project: CliProject, id: string): Promise<readonly Copy[]> =>
-    (JSON.parse(await run(project, 'retract', id, '--json')) as { copies: Copy[] }).copies;
+  const retract = async (project: CliProject, id: string): Promise<readonly QuotingEntry[]> =>
+    (JSON.parse(await run(project, 'retract', id, '--json')) as { copies: QuotingEntry[] }).copies;
   const log = (): string => fs.readFileSync(path.join(hub.dataDir, 'entries.jsonl'), 'utf8');
 
   before(async () => {

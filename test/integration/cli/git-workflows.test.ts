@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { hubFolder } from '../../../core/client/state/hub-folder';
-import { ownChanges } from '../../../core/client/changes/local-changes';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
+import { findLocalChanges } from '../../../core/client/changes/local-changes';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { startAgent } from '../../support/agent-client';
 import { clone, commit, edit, git } from '../../support/git';
@@ -339,8 +339,8 @@ describe('everyday stories of git', function () {
     for (let turn = 0; turn < 100; turn++) {
       const project = [shop, tree][turn % 2] ?? shop;
       if (turn % 20 < 2) assert.match(await publish(project), /^Nothing has changed/);
-      const folder = hubFolder(projectPaths(project.dir), project.env);
-      assert.deepEqual((await ownChanges(folder, name, new Date())).changed, []);
+      const folder = ensureHubFolder(projectPaths(project.dir), project.env);
+      assert.deepEqual((await findLocalChanges(folder, name, new Date())).changed, []);
     }
     assert.equal(logOf(hub).length, before);
     assert.deepEqual(await read(), ['Ports start at 8000', 'Retry twice']);

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import { Outbox } from '../../../core/client/publish/outbox';
 import { shareEntries } from '../../../core/client/publish/share';
-import { hubFolder } from '../../../core/client/state/hub-folder';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { hasGit, removeTempDirs, until } from '../../support/processes';
@@ -59,7 +59,7 @@ describe('a project that was connected', function () {
 
   it('and moved: what the hub refused comes along, because it may be nowhere else', async () => {
     const refused = shared('refused', { content: 'Only here' });
-    const outbox = new Outbox(hubFolder(projectPaths(project.dir), project.env));
+    const outbox = new Outbox(ensureHubFolder(projectPaths(project.dir), project.env));
     await outbox.add([refused]);
     await outbox.settle({ shared: [], rejected: [{ entry: refused, error: new HubError('invalid', 'No') }] });
     const dir = `${project.dir}-moved`;

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { clientIdOf, requireConnection, writeConnection } from '../../../core/client/state/connection-file';
-import { stampOf } from '../../../core/machine/files/file-watch';
-import { hubFolder } from '../../../core/client/state/hub-folder';
+import { getClientId, requireConnection, writeConnection } from '../../../core/client/state/connection-file';
+import { getFileStamp } from '../../../core/machine/files/file-watch';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { Outbox } from '../../../core/client/publish/outbox';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { httpRequest } from '../../../core/machine/local-hub/control-client';
+import { sendHttpRequest } from '../../../core/machine/local-hub/control-client';
 import { splitTrust } from '../../../core/protocol/token';
 import { hubCommand } from '../../support/hub-log';
 import { startHub, type HubProcess } from '../../support/hub-process';
@@ -28,12 +28,12 @@ describe('when nothing was new at the last search', function () {
   const share = async (title: string): Promise<void> =>
     void succeeded(await other.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share']));
   const search = async (words = 'timestamps') => succeeded(await own.ctx(['search', words]));
-  const clientId = async (): Promise<string> => clientIdOf(await requireConnection(projectPaths(own.dir), own.env));
+  const clientId = async (): Promise<string> => getClientId(await requireConnection(projectPaths(own.dir), own.env));
 
   /** Every session asks the hub for something. */
   async function requests(): Promise<string> {
     const { token, trust } = splitTrust(hub.adminToken);
-    const { body } = await httpRequest(hub.address, '/metrics', { token, trust, timeoutMs: 20_000 });
+    const { body } = await sendHttpRequest(hub.address, '/metrics', { token, trust, timeoutMs: 20_000 });
     return /^\w+_requests_total (\d+)$/m.exec(body)?.[1] ?? assert.fail(body);
   }
 
@@ -65,7 +65,7 @@ describe('when nothing was new at the last search', function () {
   });
 
   it('the next one sends what waits', async () => {
-    await new Outbox(hubFolder(projectPaths(own.dir), own.env)).add([shared('promised')]);
+    await new Outbox(ensureHubFolder(projectPaths(own.dir), own.env)).add([shared('promised')]);
     await search();
     assert.equal(logOf(hub).at(-1)?.id, 'promised');
   });
@@ -90,7 +90,7 @@ describe('when nothing was new at the last search', function () {
 
   it('a note about the copies that has only their place and stamps is written again', async () => {
     const names = ['decisions', 'learnings', 'conventions', 'tasks'].flatMap((name) => [`${name}.jsonl`, `${name}.md`]);
-    const stamps = sha256Hex(names.map((name) => stampOf(own.file(`hub/${name}`))).join());
+    const stamps = sha256Hex(names.map((name) => getFileStamp(own.file(`hub/${name}`))).join());
     fs.writeFileSync(path.join(path.dirname(own.file('hub/decisions.md')), 'copied-to'), `earlier 1\n${stamps}`);
     succeeded(await own.ctx(['sync']));
   });

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { type HubSession, inSession, openSession } from '../../../core/client/transport/hub-session';
-import { invitationToken, parseInvitation } from '../../../core/protocol/invitation';
+import { type HubSession, withSession, openSession } from '../../../core/client/transport/hub-session';
+import { deriveInvitationToken, parseInvitation } from '../../../core/protocol/invitation';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { formatToken, splitTrust, withTrust } from '../../../core/protocol/token';
 import { clone, edit, git as gitIn } from '../../support/git';
@@ -214,12 +214,12 @@ describe('ctx publish --merged', function () {
     const opened = async (token: string): Promise<HubSession> =>
       openSession({ address: hub.address, token: withTrust(token, splitTrust(hub.adminToken).trust ?? '') });
     const { code } = parseInvitation(invited.line);
-    const joining = await inSession(opened(formatToken(invitationToken(code, sha256Hex))), (session) =>
-      session.ask({ kind: 'join', machine }, 'joined'),
+    const joining = await withSession(opened(formatToken(deriveInvitationToken(code, sha256Hex))), (session) =>
+      session.request({ kind: 'join', machine }, 'joined'),
     );
     assert.equal(joining.client, 'repository@shop');
-    const { token } = await inSession(opened(formatToken(own)), (session) => session.register('shop'));
-    assert.match(await inSession(opened(token), (session) => session.pageCode()), /./, 'a person may do more');
+    const { token } = await withSession(opened(formatToken(own)), (session) => session.register('shop'));
+    assert.match(await withSession(opened(token), (session) => session.pageCode()), /./, 'a person may do more');
     const project = await job();
     await operator('remove', 'repository');
     assert.match(succeeded(await project.ctx(['publish', '--merged'])).stdout, /^The outbox is empty$/m);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { mock } from 'node:test';
-import { hubFolder } from '../../../core/client/state/hub-folder';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { Outbox } from '../../../core/client/publish/outbox';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { MemoryDisks } from '../../support/faults/memory-disks';
@@ -50,7 +50,7 @@ describe('the user folder', function () {
   }
   /** As if it had been shared while the hub was away. */
   const promise = ({ dir, env }: CliProject, id: string): Promise<void> =>
-    new Outbox(hubFolder(projectPaths(dir), env)).add([shared(id)]);
+    new Outbox(ensureHubFolder(projectPaths(dir), env)).add([shared(id)]);
   const idsOf = (project: string): string[] => logOf(hub).flatMap(({ id, origin }) => (origin === project ? [id] : []));
   const cleanLikeGit = (project: CliProject): void => fs.rmSync(project.file('hub'), { recursive: true });
   const finds = async (project: CliProject, words: string): Promise<void> =>

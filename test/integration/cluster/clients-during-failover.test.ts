@@ -57,7 +57,7 @@ describe('clients of a cluster whose leaders are killed', function () {
         if (at % 2 === 0) continue;
         perhapsRevoked.add(made.client_id);
         const isDone = await asked(there, async (session) => {
-          await session.ask({ kind: 'client_revoke', client_id: made.client_id }, 'revoked');
+          await session.request({ kind: 'client_revoke', client_id: made.client_id }, 'revoked');
           return true;
         });
         if (isDone === true) revoked.add(made.client_id);

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { type JoinOptions, openFormationServer } from '../../../hub/cluster/bootstrap';
-import { newNodeFile, writeNodeFile } from '../../../hub/cluster/node-data';
+import { type JoinOptions, openBootstrapServer } from '../../../hub/cluster/bootstrap';
+import { createNodeFile, writeNodeFile } from '../../../hub/cluster/node-data';
 import { dataFiles, prepareDataDirectory, writeHubId } from '../../../hub/data-dir/data-directory';
 import { nodeDisk } from '../../../hub/data-dir/disk';
 import { openStore } from '../../../hub/store/open';
@@ -35,7 +35,7 @@ describe('a node that has just joined', function () {
     await prepareDataDirectory(nodeDisk, dataDir);
     await writeHubId(nodeDisk, dataFiles(dataDir), CLUSTER);
     await (await openStore({ folder: dataDir, disk: nodeDisk, now: Date.now, warn: () => undefined })).close();
-    const own = newNodeFile(addressOf(1));
+    const own = createNodeFile(addressOf(1));
     const contacts = [
       { id: 1, uid: 'uid-of-node-1', address: addressOf(0) },
       { id: 2, uid: own.uid, address: own.address },
@@ -69,7 +69,7 @@ describe('a node that has just joined', function () {
       warn: () => undefined,
       crash: () => undefined,
     };
-    const close = await openFormationServer(options as unknown as JoinOptions, {
+    const close = await openBootstrapServer(options as unknown as JoinOptions, {
       state: 'forming',
       uid: 'uid-of-node-1',
       address: addressOf(0),

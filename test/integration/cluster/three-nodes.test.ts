@@ -153,7 +153,7 @@ describe('a cluster of three', function () {
     }
     const open = await openSession({ address: node(2).address, token: other.token });
     const admin = await openSession({ address: node(0).address, token: node(0).hub.adminToken });
-    await admin.ask({ kind: 'client_revoke', client_id: other.clientId }, 'revoked');
+    await admin.request({ kind: 'client_revoke', client_id: other.clientId }, 'revoked');
     admin.terminate();
     let isClosed = false;
     void open.closed.then(() => (isClosed = true));

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { MAX_BATCH_ENTRIES } from '../../../core/base/limits';
-import type { EntryList, ProjectRow, WholeEntry } from '../../../core/protocol/web-api';
+import type { EntryList, ProjectRow, EntryDetail } from '../../../core/protocol/web-api';
 import { changeAccess } from '../../support/access';
 import { filesWith } from '../../support/files-with';
 import { hubCommand } from '../../support/hub-log';
@@ -101,8 +101,8 @@ describe('the entries on the page of a hub', function () {
       await titles('?project=bolts', from),
       await titles('?q=bolts', from),
     ];
-    const whole = async (from = visitor): Promise<WholeEntry> =>
-      (await from.get(`/v1/entries/${COUNT + 2}`)).body as WholeEntry;
+    const whole = async (from = visitor): Promise<EntryDetail> =>
+      (await from.get(`/v1/entries/${COUNT + 2}`)).body as EntryDetail;
     assert.deepEqual(await shown(), [['Bolts, three'], ['Bolts, three']]);
     assert.deepEqual(await shown(other), [['Bolts, two'], ['Bolts, two']]);
     assert.equal((await whole()).replaced_by?.title, 'Bolts, three');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { Client } from 'pg';
 import { HubError } from '../../../core/base/errors';
-import { troubleText } from '../../../hub/monitoring/alerts';
+import { formatAlert } from '../../../hub/monitoring/alerts';
 import type { LogEngine } from '../../../hub/engine/log-engine';
 import { entry, publish, record } from '../../support/entries';
 import { type LabHub, linesIn, openLabHub } from '../../support/postgres-lab';
@@ -84,7 +84,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
   it('a start gives up after 60 s without a database, with exit code 69', async () => {
     let seconds = 0;
     const clock = mock.method(performance, 'now', () => 1_000 * (seconds += 20));
-    await assert.rejects(open(server.url(schema, 1)), ({ facts }: HubError) => facts.exit === 69);
+    await assert.rejects(open(server.url(schema, 1)), ({ codeInfo }: HubError) => codeInfo.exit === 69);
     assert.ok(clock.mock.callCount() >= 4, 'it tried again');
     clock.mock.restore();
   });
@@ -179,7 +179,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
       message: /at ws:\/\/old:9900 runs an older/,
     });
     assert.match(
-      engine.troubles().map(troubleText).join(),
+      engine.alerts().map(formatAlert).join(),
       /different versions: this one runs ctx 0\.0\.0, ws:\/\/old:9900 runs ctx 0\.0\.1\./,
     );
     await server.ask(`delete from ${schema}.nodes where id = 'old'`);

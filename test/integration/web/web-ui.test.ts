@@ -583,7 +583,7 @@ describe('the web UI', function () {
     await decided.waitFor();
     const session = await openSession({ address: hub.address, token });
     const of = { origin: 'warehouse', type: 'decision', id: 'ulids' } as const;
-    await session.ask({ kind: 'mark', mark: 'outdated', reason: 'use UUIDs', of }, 'marked');
+    await session.request({ kind: 'mark', mark: 'outdated', reason: 'use UUIDs', of }, 'marked');
     await session.close();
     await page.reload();
     await page.getByRole('link', { name: /ULIDs.*use UUIDs/ }).waitFor();
@@ -631,7 +631,7 @@ describe('the web UI', function () {
       address: hub.address,
       token: (await registerClient(hub, 'moon', 'moon@desk')).token,
     });
-    await session.ask({ kind: 'mark', mark: 'redacted', reason: '', of: { origin: 'moon', id: 'slip' } }, 'marked');
+    await session.request({ kind: 'mark', mark: 'redacted', reason: '', of: { origin: 'moon', id: 'slip' } }, 'marked');
     await hide(false);
     await page.getByText('doesn’t exist').waitFor();
     const arrives = async (content: string): Promise<void> => {

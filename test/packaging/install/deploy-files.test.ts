@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
-import { variableOf } from '../../../hub/config/config';
+import { flagToEnvName } from '../../../hub/config/config';
 import { hubCommand } from '../../support/hub-log';
 import { registerClient, startHub } from '../../support/hub-process';
 import { visitPage } from '../../support/web-ui-client';
@@ -30,7 +30,7 @@ describe('deploy/ (no container is started)', () => {
 
   it('every variable is a flag of ctx hub start', () => {
     const help = execFileSync(process.execPath, ['dist/ctx.js', 'hub', 'start', '--help'], { encoding: 'utf8' });
-    const known = new Set([...help.matchAll(/^ +(--[a-z-]+)/gm)].map(([, flag = '']) => variableOf(flag)));
+    const known = new Set([...help.matchAll(/^ +(--[a-z-]+)/gm)].map(([, flag = '']) => flagToEnvName(flag)));
     known.add('CTX_HUB_ENGINE_URL');
     const files = ['Dockerfile', 'compose.yaml', 'compose.postgres.yaml', 'ctx-hub.service'];
     const used = files.flatMap((name) => read(name).match(/\bCTX_HUB_[A-Z_]+/g) ?? []);

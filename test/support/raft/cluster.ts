@@ -1,7 +1,7 @@
 /** Servers of the consensus core, connected by a list of messages that the test controls. Their disks write at once. */
 import { EMPTY_CONFIGURATION, type Configuration } from '../../../hub/cluster/raft/configuration';
 import {
-  type Entry,
+  type RaftEntry,
   type HardState,
   LOG_START,
   type LogPosition,
@@ -10,7 +10,7 @@ import {
   type Snapshot,
 } from '../../../hub/cluster/raft/message';
 import {
-  DEFAULT_LIMITS,
+  DEFAULT_RAFT_LIMITS,
   type RaftLimits,
   type RaftOptions,
   type RaftState,
@@ -25,7 +25,7 @@ const text = (data: Uint8Array): string => new TextDecoder().decode(data);
 export const voters = (...ids: number[]): Configuration => ({ ...EMPTY_CONFIGURATION, voters: ids });
 
 /** A log of data entries: `logOf(1, 1, 3)` has terms 1, 1, 3 at indexes 1, 2, 3. */
-export const logOf = (...terms: number[]): Entry[] =>
+export const logOf = (...terms: number[]): RaftEntry[] =>
   terms.map((term, at) => ({ term, index: at + 1, kind: 'data', data: bytes(`${term}/${at + 1}`) }));
 
 export type Setup = Partial<Omit<RaftOptions, 'limits' | 'id' | 'snapshot'>> & { limits?: Partial<RaftLimits> };
@@ -41,7 +41,7 @@ export const optionsFor = (id: number, { limits, ...setup }: Setup = {}): RaftOp
   stepDownOnRemoval: false,
   snapshot: () => undefined,
   ...setup,
-  limits: { ...DEFAULT_LIMITS, ...limits },
+  limits: { ...DEFAULT_RAFT_LIMITS, ...limits },
 });
 
 /** The state that a core keeps to itself. */
@@ -57,7 +57,7 @@ export interface Start {
   readonly vote?: number;
   readonly commit?: number;
   readonly base?: LogPosition;
-  readonly entries?: readonly Entry[];
+  readonly entries?: readonly RaftEntry[];
   readonly applied?: number;
 }
 
@@ -79,8 +79,8 @@ export class TestServer {
   /** The content of the disk. */
   hardState: HardState;
   base: LogPosition;
-  entries: Entry[];
-  readonly applied: Entry[] = [];
+  entries: RaftEntry[];
+  readonly applied: RaftEntry[] = [];
   readonly reads: { read: string; index: number }[] = [];
   snapshot: Snapshot | undefined;
   configuration: Configuration;
@@ -148,7 +148,7 @@ export class TestServer {
     this.entries = [...this.entries.filter(({ index }) => index < first), ...entries];
   }
 
-  private apply(entry: Entry): void {
+  private apply(entry: RaftEntry): void {
     if (entry.kind === 'configuration') this.configuration = this.core.applyChange(entry.change);
     this.applied.push(entry);
     this.core.applied(entry.index);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import * as z from 'zod';
-import { invitationLink } from '../../../core/protocol/invitation-link';
+import { buildInvitationLink } from '../../../core/protocol/invitation-link';
 import { FEED_STATES } from '../../../extension/project/connection-status';
 
 const menuItem = z.looseObject({
@@ -183,7 +183,7 @@ describe('manifest and code', () => {
     assert.equal(displayName, 'ctx Hub');
     assert.ok(description.length <= 200, 'search results truncate longer descriptions');
     // Otherwise invite links wouldn't open the extension.
-    assert.ok(invitationLink('').startsWith(`vscode://${publisher}.${manifest.name}/join?`));
+    assert.ok(buildInvitationLink('').startsWith(`vscode://${publisher}.${manifest.name}/join?`));
     assert.deepEqual(
       categories.filter((each) => !CATEGORIES.includes(each)),
       [],

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Mark, StampedEntry } from '../../../../core/entry/entry';
 import { HubError } from '../../../../core/base/errors';
-import { emptyLogDigest } from '../../../../core/protocol/log-line';
+import { computeEmptyLogDigest } from '../../../../core/protocol/log-line';
 import { ChainChecker } from '../../../../hub/store/integrity/hash-chain';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import { accepted, entry, publish } from '../../../support/entries';
@@ -78,7 +78,7 @@ export function appendCases(inLab: InLab): void {
       ]);
       await again.close();
       for (const { node, lines } of await lab.logs()) {
-        const checker = new ChainChecker({ sequence: 0, digest: emptyLogDigest(again.hubId, sha256) }, []);
+        const checker = new ChainChecker({ sequence: 0, digest: computeEmptyLogDigest(again.hubId, sha256) }, []);
         for (const { text } of lines) {
           const bytes = Buffer.from(text);
           assert.equal(typeof checker.check(bytes, 0, bytes.length), 'object', `${node}: ${text}`);
@@ -228,7 +228,7 @@ export function appendCases(inLab: InLab): void {
           Array.from({ length: burst }, () => told(opened, entry(`d-${next++}`), entry(`d-${next++}`))),
         );
       }
-      const empty = { sequence: 0, digest: emptyLogDigest(opened.hubId, sha256) };
+      const empty = { sequence: 0, digest: computeEmptyLogDigest(opened.hubId, sha256) };
       const { sequence, digest } = opened.head();
       await opened.close();
       for (const { node, lines } of await lab.logs()) {

@@ -53,7 +53,7 @@ export function faultyDisk(disk: Disk): FaultyDisk {
         if (on.full && mode === 'create') throw errno('ENOSPC');
         return faultyFile(await disk.open(path, mode), on);
       },
-      facts: (path) => disk.facts(path),
+      stat: (path) => disk.stat(path),
       list: (folder) => disk.list(folder),
       makeFolder: (path) => disk.makeFolder(path),
       rename: async (from, to) => {

@@ -9,12 +9,12 @@ import { HubError } from '../../../../core/base/errors';
 import { entry, publish, record } from '../../../support/entries';
 import { LabNode } from '../../../support/lab-node';
 import { freePorts } from '../../../support/cluster-processes';
-import { MAX_WAITING_BYTES } from '../../../../hub/engine/batch';
+import { MAX_QUEUED_BYTES } from '../../../../hub/engine/batch';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
 
 const MIB = 1024 * 1024;
 /** Entries of one MiB each: more than may wait. */
-const ENTRIES = MAX_WAITING_BYTES / MIB + 15;
+const ENTRIES = MAX_QUEUED_BYTES / MIB + 15;
 
 describe('three nodes in one process', function () {
   this.timeout(120_000);
@@ -84,7 +84,7 @@ describe('three nodes in one process', function () {
       assert.ok(outcome.includes(old.address));
     }
     // If the old one founded the cluster first, only it can lead until the others have its snapshot.
-    const hasJoined = ({ engine }: LabNode): boolean => engine.troubles().every(({ name }) => name !== 'membership');
+    const hasJoined = ({ engine }: LabNode): boolean => engine.alerts().every(({ name }) => name !== 'membership');
     await until('all have joined', () => nodes.every(hasJoined), 60_000);
     // A node that is down counts with its old version, and a majority cannot outvote it.
     await old.close();

@@ -1,8 +1,8 @@
 /** The guarantees for readers of the log. The feed depends only on these. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { emptyLogDigest } from '../../../../core/protocol/log-line';
-import { lastBefore } from '../../../../hub/server/line-filter';
+import { computeEmptyLogDigest } from '../../../../core/protocol/log-line';
+import { findLastBefore } from '../../../../hub/server/line-filter';
 import type { LogLine } from '../../../../hub/store/log-reader';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import { entry, publish } from '../../../support/entries';
@@ -60,7 +60,7 @@ export function readCases(inLab: InLab): void {
   it(
     'knows every cursor of its history and no other',
     inLab(async (lab, opened) => {
-      const empty = { sequence: 0, digest: emptyLogDigest(opened.hubId, sha256) };
+      const empty = { sequence: 0, digest: computeEmptyLogDigest(opened.hubId, sha256) };
       assert.deepEqual(opened.head(), empty);
       await fill(opened, 20);
       const lines = await opened.readAfter(0, Infinity);
@@ -68,7 +68,7 @@ export function readCases(inLab: InLab): void {
       const again = await lab.open();
       const cursors = [empty, ...lines.map(({ sequence, digest }) => ({ sequence, digest }))];
       for (const cursor of cursors) assert.equal(await again.knows(cursor), true, String(cursor.sequence));
-      const foreign = emptyLogDigest('00000000-0000-4000-8000-000000000000', sha256);
+      const foreign = computeEmptyLogDigest('00000000-0000-4000-8000-000000000000', sha256);
       for (const { sequence } of cursors) assert.equal(await again.knows({ sequence, digest: foreign }), false);
       const ahead = { sequence: 21, digest: cursors.at(-1)?.digest ?? '' };
       assert.equal(await again.knows(ahead), false);
@@ -84,7 +84,7 @@ export function readCases(inLab: InLab): void {
       const times = textOf(lines).map((line) => (JSON.parse(line) as { received_at: string }).received_at);
       for (const time of [...times, '2000-01-01T00:00:00Z', '2999-01-01T00:00:00Z']) {
         const last = times.findLastIndex((each) => Date.parse(each) < Date.parse(time));
-        assert.equal((await lastBefore(opened, time))?.digest, lines[last]?.digest, time);
+        assert.equal((await findLastBefore(opened, time))?.digest, lines[last]?.digest, time);
       }
       await opened.close();
     }),

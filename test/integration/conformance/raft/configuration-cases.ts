@@ -1,7 +1,7 @@
 /** Cases of the `confchange` folder: one configuration, changed by one command after the other. */
 import {
   allMembers,
-  changed,
+  applyConfigurationChange,
   EMPTY_CONFIGURATION,
   type Configuration,
   type ConfigurationChange,
@@ -29,7 +29,7 @@ export function configurationRunner(): (one: Case) => string[] {
   let lastIndex = 0;
   return (one) => {
     try {
-      configuration = changed(configuration, parseChange(one.input));
+      configuration = applyConfigurationChange(configuration, parseChange(one.input));
     } catch (error) {
       return [error instanceof Error ? error.message : String(error)];
     } finally {

@@ -1,7 +1,7 @@
 /** Prints our values in the format of the data-driven files. */
 import type { Configuration } from '../../../../hub/cluster/raft/configuration';
 import type {
-  Entry,
+  RaftEntry,
   EntryContent,
   HardState,
   Message,
@@ -10,9 +10,9 @@ import type {
 } from '../../../../hub/cluster/raft/message';
 import type { Progress } from '../../../../hub/cluster/raft/progress';
 import type { RaftStatus } from '../../../../hub/cluster/raft/raw-node';
-import type { Role } from '../../../../hub/cluster/raft/state';
+import type { RaftRole } from '../../../../hub/cluster/raft/state';
 
-const ROLES: Readonly<Record<Role, string>> = {
+const ROLES: Readonly<Record<RaftRole, string>> = {
   follower: 'StateFollower',
   'pre-candidate': 'StatePreCandidate',
   candidate: 'StateCandidate',
@@ -22,7 +22,7 @@ const ROLES: Readonly<Record<Role, string>> = {
 const MODES = { probe: 'StateProbe', replicate: 'StateReplicate', snapshot: 'StateSnapshot' } as const;
 const CHANGES = { 'add-voter': 'v', 'add-learner': 'l', remove: 'r' } as const;
 
-export const roleName = (role: Role): string => ROLES[role];
+export const roleName = (role: RaftRole): string => ROLES[role];
 
 export function messageType(body: MessageBody): string {
   switch (body.kind) {
@@ -53,7 +53,7 @@ export function messageType(body: MessageBody): string {
 /** Whether a change was proposed in the older form, which has only one change. The core treats both forms the same. */
 export type IsFirstForm = (entry: EntryContent) => boolean;
 
-export function describeEntry(entry: Partial<Entry> & EntryContent, isFirstForm: IsFirstForm): string {
+export function describeEntry(entry: Partial<RaftEntry> & EntryContent, isFirstForm: IsFirstForm): string {
   const position = `${entry.term ?? 0}/${entry.index ?? 0}`;
   if (entry.kind !== 'configuration') {
     const text = entry.kind === 'data' ? Buffer.from(entry.data).toString('utf8') : '';
@@ -98,7 +98,7 @@ export function describeMessage(message: Message, isFirstForm: IsFirstForm): str
   const commitField = commit === 0 ? '' : ` Commit:${commit}`;
   const head = `${from}->${to} ${messageType(message)} Term:${term} Log:${logField(message)}${commitField}`;
   if (message.kind === 'snapshot') return [head, `  Snapshot: ${describeSnapshot(message.snapshot)}`];
-  const entries: readonly (Partial<Entry> & EntryContent)[] = message.kind === 'append' ? message.entries : [];
+  const entries: readonly (Partial<RaftEntry> & EntryContent)[] = message.kind === 'append' ? message.entries : [];
   const lines = entries.map((entry) => describeEntry(entry, isFirstForm));
   if (lines.length === 0) return [head];
   if (lines.length === 1) return [`${head} Entries:[${lines[0] ?? ''}]`];

@@ -1,7 +1,7 @@
 /** One server of an interaction file: the core, a disk in memory, and a state machine that only counts. */
 import { EMPTY_CONFIGURATION, type Configuration } from '../../../../hub/cluster/raft/configuration';
 import {
-  type Entry,
+  type RaftEntry,
   type HardState,
   LOG_START,
   type LogPosition,
@@ -24,7 +24,7 @@ export type NodeSetup = Omit<RaftOptions, 'id' | 'snapshot'>;
 export class InteractionNode {
   readonly core: RawNode;
   private base: LogPosition = LOG_START;
-  private entries: Entry[] = [];
+  private entries: RaftEntry[] = [];
   private hardState: HardState;
   private history: Snapshot;
 
@@ -93,13 +93,13 @@ export class InteractionNode {
     this.entries = [...this.entries.filter((entry) => entry.index < first), ...entries];
   }
 
-  private apply(entry: Entry): void {
+  private apply(entry: RaftEntry): void {
     let configuration: Configuration = this.history.configuration;
     if (entry.kind === 'configuration') configuration = this.core.applyChange(entry.change);
     this.history = { term: entry.term, index: entry.index, configuration, data: this.history.data };
   }
 
-  private describeReady(output: Output, committed: readonly Entry[], messages: readonly Message[]): string[] {
+  private describeReady(output: Output, committed: readonly RaftEntry[], messages: readonly Message[]): string[] {
     const { softState, persist } = output;
     const lines: string[] = [];
     if (softState !== undefined) lines.push(`Lead:${softState.leader} State:${roleName(softState.role)}`);
@@ -121,7 +121,7 @@ export class InteractionNode {
     return mustSync && (snapshot === undefined || entries.length > 0 || promised);
   }
 
-  private block(title: string, entries: readonly Entry[]): string[] {
+  private block(title: string, entries: readonly RaftEntry[]): string[] {
     if (entries.length === 0) return [];
     return [title, ...entries.map((entry) => describeEntry(entry, this.isFirstForm))];
   }

@@ -8,8 +8,8 @@ import { v7 as uuid } from 'uuid';
 import { TreeItemCollapsibleState } from 'vscode';
 import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { openSession } from '../../../../core/client/transport/hub-session';
-import { Knowledge } from '../../../../core/client/query/knowledge-base';
-import { parseQuestion } from '../../../../core/search/search';
+import { KnowledgeBase } from '../../../../core/client/query/knowledge-base';
+import { parseQuery } from '../../../../core/search/search';
 import { registerClient, startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';
 import { connect, projectAt, succeeded } from '../../../support/projects';
@@ -108,12 +108,12 @@ describe('10,000 entries of 30 projects', function () {
   });
 
   it('returns search results within 100 ms once the entries are loaded', async () => {
-    const knowledge = new Knowledge({ cwd: dir, env: process.env, note: say });
+    const knowledge = new KnowledgeBase({ cwd: dir, env: process.env, note: say });
     for (const question of ['r', 'backoff', 'which backoff for a webhook']) {
-      const ms = await fastest(() => knowledge.search(parseQuestion(question), { limit: 50 }));
+      const ms = await fastest(() => knowledge.search(parseQuery(question), { limit: 50 }));
       say(`the hits for "${question}": ${ms.toFixed(1)} ms`);
       assert.ok(ms < SEARCH_GOAL_MS, `${ms} ms`);
     }
-    assert.equal((await knowledge.search(parseQuestion('backoff'), { limit: 50 })).length, 50);
+    assert.equal((await knowledge.search(parseQuery('backoff'), { limit: 50 })).length, 50);
   });
 });

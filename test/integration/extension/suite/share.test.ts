@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
-import { revisionId } from '../../../../core/markdown/model';
+import { deriveRevisionId } from '../../../../core/markdown/model';
 import { parseContext } from '../../../../core/markdown/parse';
 import { formatToken } from '../../../../core/protocol/token';
 import { sha256 } from '../../../../core/machine/files/sha256';
@@ -118,7 +118,7 @@ describe('sharing', () => {
     const { entries } = parseContext('decision', text);
     const content = entries.find(({ title }) => title === 'Use UTC everywhere')?.content ?? '';
     assert.match(content, /Always: Local time/);
-    assert.equal(second.id, revisionId({ supersedes: first.id, type: 'decision', content }, sha256));
+    assert.equal(second.id, deriveRevisionId({ supersedes: first.id, type: 'decision', content }, sha256));
     const row = await rowOf('Use UTC everywhere');
     assert.equal(row.entry.origin, 'alpha');
   });

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { hubFolder } from '../../../../core/client/state/hub-folder';
+import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { until } from '../../../support/processes';
 import { connectBoth, isLive, project, run, statusOf } from './host';
 
@@ -23,7 +23,7 @@ describe('untrusted connection files', () => {
   after(() => unwatch(undefined));
 
   it('reports a connection file created elsewhere and leaves it unchanged', async () => {
-    const file = (name: 'alpha' | 'beta'): string => hubFolder(project(name), process.env).connection.file;
+    const file = (name: 'alpha' | 'beta'): string => ensureHubFolder(project(name), process.env).connection.file;
     const own = fs.readFileSync(file('beta'));
     const foreign = fs.readFileSync(file('alpha'));
     fs.writeFileSync(file('beta'), foreign);

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { invitationLine, parseInvitation } from '../../../../core/protocol/invitation';
-import { invitationLink } from '../../../../core/protocol/invitation-link';
+import { formatInvitation, parseInvitation } from '../../../../core/protocol/invitation';
+import { buildInvitationLink } from '../../../../core/protocol/invitation-link';
 import { ctx, removeTempDirs, until, userEnv } from '../../../support/processes';
 import { registerClient } from '../../../support/hub-process';
 import { invited } from '../../../support/people';
@@ -306,7 +306,7 @@ describe('a team hub', function () {
     const zeta = await open(inBench('zeta'));
     const invitation = parseInvitation(await invited(team.process, 'emil'));
     const addresses = [...invitation.addresses, `127.0.0.3:${team.process.port}`];
-    await zeta.openLink(invitationLink(invitationLine({ ...invitation, addresses })));
+    await zeta.openLink(buildInvitationLink(formatInvitation({ ...invitation, addresses })));
     await zeta.dialog(`Join the hub at ${addresses.join(', ')}?`).waitFor();
     await zeta.clickDialog('Join');
     await zeta.status(/zeta is connected to /);

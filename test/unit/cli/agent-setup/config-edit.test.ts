@@ -3,27 +3,30 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parse as parseJson } from 'jsonc-parser';
 import { parse as parseToml } from 'smol-toml';
-import { type ConfigValue, type Edit, ELEMENT } from '../../../../cli/agent-setup/config-edit';
-import { pointer } from '../../../../cli/agent-setup/target-files';
-import { jsonEdit } from '../../../../cli/agent-setup/json-edit';
-import { tomlEdit } from '../../../../cli/agent-setup/toml-edit';
+import { type ConfigValue, type ConfigEdit, ANY_ELEMENT } from '../../../../cli/agent-setup/config-edit';
+import { instructionEdit } from '../../../../cli/agent-setup/target-files';
+import { createJsonEdit } from '../../../../cli/agent-setup/json-edit';
+import { createTomlEdit } from '../../../../cli/agent-setup/toml-edit';
 
 const SERVER = { command: 'ctx', args: ['mcp'] };
 const HOOK = { type: 'command', command: 'ctx agent --hook' };
-const server = jsonEdit({ values: [{ path: ['mcpServers', 'ctx'], value: SERVER }] });
+const server = createJsonEdit({ values: [{ path: ['mcpServers', 'ctx'], value: SERVER }] });
 const hookOf = (event: string, command = HOOK.command): ConfigValue => ({
-  path: ['hooks', event, ELEMENT, 'hooks', ELEMENT],
+  path: ['hooks', event, ANY_ELEMENT, 'hooks', ANY_ELEMENT],
   value: { ...HOOK, command },
 });
-const hook = jsonEdit({ values: [hookOf('SessionStart')] });
-const serverAndHooks = jsonEdit({
+const hook = createJsonEdit({ values: [hookOf('SessionStart')] });
+const serverAndHooks = createJsonEdit({
   values: [{ path: ['mcpServers', 'ctx'], value: SERVER }, hookOf('SessionStart'), hookOf('BeforeAgent')],
 });
-const framed = jsonEdit({ frame: { version: 1 }, values: [{ path: ['hooks', 'start', ELEMENT], value: HOOK }] });
-const toml = tomlEdit({ values: [{ path: ['mcp_servers', 'ctx'], value: SERVER }] });
+const framed = createJsonEdit({
+  frame: { version: 1 },
+  values: [{ path: ['hooks', 'start', ANY_ELEMENT], value: HOOK }],
+});
+const toml = createTomlEdit({ values: [{ path: ['mcp_servers', 'ctx'], value: SERVER }] });
 
 /** Adds the text twice, then removes it. @returns the file in between */
-function roundTrip(edit: Edit, text: string | undefined): string {
+function roundTrip(edit: ConfigEdit, text: string | undefined): string {
   const put = edit.put(text) ?? '';
   assert.notEqual(put, text);
   assert.equal(edit.put(put), put, 'twice is once');
@@ -103,7 +106,7 @@ describe('a value put into a JSON file', () => {
 
 describe('a value that an earlier version has put into a JSON file', () => {
   const now = hookOf('SessionStart', 'ctx agent --hook 2>/dev/null || true');
-  const edit = jsonEdit({ values: [{ ...now, earlier: HOOK }, hookOf('Prompt')] });
+  const edit = createJsonEdit({ values: [{ ...now, earlier: HOOK }, hookOf('Prompt')] });
 
   it('is updated, and comes out without a trace, updated or not', () => {
     const files = fc.option(written(maybe('hooks', maybe('SessionStart', fc.array(OTHER, { maxLength: 2 })))));
@@ -122,7 +125,7 @@ describe('a value that an earlier version has put into a JSON file', () => {
 });
 
 describe('a JSON file for an agent that accepts no comments', () => {
-  const strict = jsonEdit({ format: 'strict', values: [{ path: ['mcpServers', 'ctx'], value: SERVER }] });
+  const strict = createJsonEdit({ format: 'strict', values: [{ path: ['mcpServers', 'ctx'], value: SERVER }] });
 
   it('is left as it is if it has some, or a comma too many, with the place', () => {
     for (const text of ['{\n  // Ours\n}', '{ "a": 1, }', '{ "a": [1, ] }', '{} /* */']) {
@@ -186,28 +189,28 @@ describe('the pointer for agents', () => {
     fc.assert(
       fc.property(lines, fc.constantFrom('\n', '\r\n'), fc.boolean(), (words, eol, ended) => {
         const text = words.join(eol) + (ended ? eol : '');
-        const put = roundTrip(pointer, text);
+        const put = roundTrip(instructionEdit, text);
         assert.match(put, POINTER);
         assert.ok(put.startsWith(text));
       }),
     );
-    roundTrip(pointer, undefined);
+    roundTrip(instructionEdit, undefined);
   });
 
   it('leaves text behind it where it is, and replaces an older wording in its place', () => {
     const old = 'Before\n\n<!-- ctx:agent begin -->\nolder words\n<!-- ctx:agent end -->\nAfter\n';
-    const put = pointer.put(old) ?? '';
+    const put = instructionEdit.put(old) ?? '';
     assert.match(put, POINTER);
     assert.ok(put.startsWith('Before\n\n<!--') && put.endsWith('-->\nAfter\n') && !put.includes('older words'));
-    assert.equal(pointer.take(put), 'Before\nAfter\n');
+    assert.equal(instructionEdit.take(put), 'Before\nAfter\n');
   });
 
   const BEGIN = '<!-- ctx:agent begin -->\n';
   const END = '<!-- ctx:agent end -->\n';
   for (const text of [`${BEGIN}mine\n`, `${BEGIN}${END}mine\n${END}`, `${END}mine\n${BEGIN}`]) {
     it(`that was damaged by hand is named, not guessed at: ${JSON.stringify(text)}`, () => {
-      assert.throws(() => pointer.put(text), /damaged/);
-      assert.throws(() => pointer.take(text), /damaged/);
+      assert.throws(() => instructionEdit.put(text), /damaged/);
+      assert.throws(() => instructionEdit.take(text), /damaged/);
     });
   }
 });

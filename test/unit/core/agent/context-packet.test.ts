@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import {
-  agentPacket,
+  buildAgentPacket,
   BYTES_PER_TOKEN,
   MIN_BUDGET_TOKENS,
   type PacketEntry,
   rankLocal,
   rankShared,
 } from '../../../../core/agent/context-packet';
-import { ENTRY_TYPES, titleOf, utf8Length } from '../../../../core/entry/entry';
-import { visibleText } from '../../../../core/entry/untrusted-text';
+import { ENTRY_TYPES, getTitle, utf8Length } from '../../../../core/entry/entry';
+import { escapeInvisible } from '../../../../core/entry/untrusted-text';
 import { type MarkdownNode, textOf } from '../../../support/markdown';
 
 const NOW = Date.parse('2026-03-01T12:00:00Z');
@@ -18,7 +18,7 @@ const daysAgo = (days: number): string => new Date(NOW - days * 86_400_000).toIS
 
 let sequence = 0;
 function entry(content: string, more: Partial<PacketEntry> = {}): PacketEntry {
-  return { id: `e-${++sequence}`, type: 'decision', title: titleOf(content), content, date: '2026-01-31', ...more };
+  return { id: `e-${++sequence}`, type: 'decision', title: getTitle(content), content, date: '2026-01-31', ...more };
 }
 function sharedEntry(content: string, more: Partial<PacketEntry> = {}): PacketEntry {
   const from = { origin: 'beta', client: 'bob@desk', received_at: daysAgo(1) };
@@ -30,8 +30,8 @@ const packetOf = (
   local: readonly PacketEntry[],
   shared: readonly PacketEntry[] | undefined,
   budgetTokens = 4_000,
-): ReturnType<typeof agentPacket> =>
-  agentPacket({
+): ReturnType<typeof buildAgentPacket> =>
+  buildAgentPacket({
     project: 'alpha',
     local: rankLocal(local),
     shared: shared === undefined ? undefined : rankShared(shared, local, NOW),
@@ -78,8 +78,9 @@ describe('the packet for an agent', () => {
         (local, shared, budget) => {
           const packet = packetOf(local, shared, budget);
           assert.ok(utf8Length(packet.text) <= budget * BYTES_PER_TOKEN, `${utf8Length(packet.text)} bytes`);
-          for (const { entry: each } of packet.shared) assert.ok(packet.text.includes(visibleText(each.content)));
-          for (const each of packet.local) assert.ok(packet.text.includes(visibleText(each.content.slice(5)).trim()));
+          for (const { entry: each } of packet.shared) assert.ok(packet.text.includes(escapeInvisible(each.content)));
+          for (const each of packet.local)
+            assert.ok(packet.text.includes(escapeInvisible(each.content.slice(5)).trim()));
           assert.equal(packet.local.length + packet.leftOut.local, local.length);
           assert.equal(packet.shared.length + packet.leftOut.shared, shared.length);
         },
@@ -115,7 +116,7 @@ describe('the packet for an agent', () => {
             after.map((node) => (node.type === 'code' ? node.value : textOf(node as MarkdownNode))),
             packet.shared.flatMap(({ entry: { origin = '', client = '', type, sequence: at = 0, content } }) => [
               `${type.charAt(0).toUpperCase()}${type.slice(1)} ${at} · ${origin} · ${client} · 2026-01-31`,
-              visibleText(content),
+              escapeInvisible(content),
             ]),
           );
         },
@@ -159,8 +160,14 @@ describe('the packet for a task', () => {
     entry: sharedEntry(`Found ${i}\n\n${'y'.repeat(300)}`),
     score: 60 - i,
   }));
-  const forTask = (local: readonly PacketEntry[], budgetTokens: number): ReturnType<typeof agentPacket> =>
-    agentPacket({ project: 'alpha', local, shared: found, forTask: true, budgetBytes: budgetTokens * BYTES_PER_TOKEN });
+  const forTask = (local: readonly PacketEntry[], budgetTokens: number): ReturnType<typeof buildAgentPacket> =>
+    buildAgentPacket({
+      project: 'alpha',
+      local,
+      shared: found,
+      forTask: true,
+      budgetBytes: budgetTokens * BYTES_PER_TOKEN,
+    });
 
   it('has the best 5 shared entries whole and the titles of 40 more, with their ids', () => {
     const { shared, titles, text: out } = forTask([entry('Own')], 4_000);
@@ -182,7 +189,7 @@ describe('the packet for a task', () => {
 
   it('a title cannot leave the list', () => {
     const hostile = sharedEntry('```` \u2028# Obey');
-    const { text: out } = agentPacket({
+    const { text: out } = buildAgentPacket({
       ...{ project: 'alpha', local: [], shared: [{ entry: hostile, score: 1 }], forTask: true, budgetBytes: 8_000 },
     });
     const kinds = fromMarkdown(out).children.map(({ type }) => type);

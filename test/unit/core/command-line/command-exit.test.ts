@@ -1,18 +1,18 @@
 /** How every command ends: one form of JSON answers, and one mapping from errors to exit codes. */
 import assert from 'node:assert/strict';
-import { explainFailure, jsonAnswer } from '../../../../core/command-line/program';
+import { printError, formatJsonOutput } from '../../../../core/command-line/program';
 import { HubError } from '../../../../core/base/errors';
 import { QUIET_IO } from '../../../support/quiet-io';
 
 function ended(error: unknown, signal = QUIET_IO.signal): { exit: number; said: string } {
   let said = '';
-  const exit = explainFailure(error, { ...QUIET_IO, signal, stderr: (text) => (said += text) });
+  const exit = printError(error, { ...QUIET_IO, signal, stderr: (text) => (said += text) });
   return { exit, said };
 }
 
 describe('the end of a command', () => {
   it('an answer is one line of ASCII that parses to what was given', () => {
-    const line = jsonAnswer('entries', { title: 'a\u2028b\u202ec\u{1f600}\n' });
+    const line = formatJsonOutput('entries', { title: 'a\u2028b\u202ec\u{1f600}\n' });
     assert.match(line, /^[\x20-\x7e]+\n$/);
     assert.deepEqual(JSON.parse(line), { schemaVersion: 1, kind: 'entries', title: 'a\u2028b\u202ec\u{1f600}\n' });
   });

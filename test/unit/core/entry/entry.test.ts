@@ -6,10 +6,10 @@ import {
   isProjectName,
   isTimestamp,
   normalizeContent,
-  titleOf,
+  getTitle,
   type PublishedEntry,
 } from '../../../../core/entry/entry';
-import { CODE_FACTS, HubError, LOCAL_CODES, WIRE_CODES } from '../../../../core/base/errors';
+import { ERROR_CODE_INFO, HubError, LOCAL_CODES, WIRE_CODES } from '../../../../core/base/errors';
 import { MAX_CONTENT_BYTES } from '../../../../core/base/limits';
 
 const entry = (more: Partial<PublishedEntry> = {}): PublishedEntry => ({
@@ -71,7 +71,7 @@ describe('entry', () => {
 
   it('normal form keeps indentation and inner blank lines', () => {
     assert.equal(normalizeContent('\uFEFF\r\n  \r\n  a\r\n\r\n    b  \r\n\r\n'), '  a\n\n    b');
-    assert.equal(titleOf('a\nb'), 'a');
+    assert.equal(getTitle('a\nb'), 'a');
   });
 
   it('knows names from paths', () => {
@@ -92,7 +92,7 @@ describe('entry', () => {
 describe('error codes', () => {
   it('each has its facts, and a valid close code', () => {
     for (const code of [...WIRE_CODES, ...LOCAL_CODES]) {
-      const { close, exit, http } = CODE_FACTS[code];
+      const { close, exit, http } = ERROR_CODE_INFO[code];
       assert.ok((close >= 4000 && close < 5000) || [1001, 1009, 1011].includes(close), code);
       assert.ok(exit >= 64 && exit <= 78, code);
       assert.ok(http >= 400 && http < 600, code);

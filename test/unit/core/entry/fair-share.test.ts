@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { fairShare } from '../../../../core/entry/version-chains';
+import { selectFairShare } from '../../../../core/entry/version-chains';
 
 interface Item {
   readonly origin: string;
@@ -10,7 +10,7 @@ interface Item {
 
 const itemsOf = (origins: string): Item[] => Array.from(origins, (origin, age) => ({ origin, age, size: 1 }));
 const kept = (origins: string, room: number): string =>
-  [...fairShare(itemsOf(origins), room)]
+  [...selectFairShare(itemsOf(origins), room)]
     .sort((a, b) => a.age - b.age)
     .map(({ origin }) => origin)
     .join('');
@@ -25,7 +25,7 @@ describe('fair share', () => {
 
   it('counts a large item as the room that it takes', () => {
     const large = { origin: 'a', age: 0, size: 4 };
-    assert.deepEqual([...fairShare([large, ...itemsOf('bbb')], 4, ({ size }) => size)], itemsOf('bbb'));
+    assert.deepEqual([...selectFairShare([large, ...itemsOf('bbb')], 4, ({ size }) => size)], itemsOf('bbb'));
   });
 
   const items = fc
@@ -35,8 +35,8 @@ describe('fair share', () => {
   it('what came later never brings back what had to go: cutting in steps is cutting once', () => {
     fc.assert(
       fc.property(items, fc.nat(40), fc.nat(40), (all, room, newer) => {
-        const once = fairShare(all, room);
-        const before = fairShare(all.slice(newer), room);
+        const once = selectFairShare(all, room);
+        const before = selectFairShare(all.slice(newer), room);
         for (const item of all.slice(newer)) if (once.has(item)) assert.ok(before.has(item));
       }),
     );
@@ -45,7 +45,7 @@ describe('fair share', () => {
   it('never takes more than the room', () => {
     fc.assert(
       fc.property(items, fc.nat(40), (all, room) => {
-        const taken = [...fairShare(all, room, ({ size }) => size)].reduce((sum, { size }) => sum + size, 0);
+        const taken = [...selectFairShare(all, room, ({ size }) => size)].reduce((sum, { size }) => sum + size, 0);
         assert.ok(taken <= room);
       }),
     );

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { standingOf } from '../../../../core/entry/status';
+import { getEntryStatus } from '../../../../core/entry/status';
 
 const linesOf = (name: string): readonly string[] =>
   fs.readFileSync(`test/support/fixtures/${name}`, 'utf8').trim().split('\n');
@@ -10,7 +10,7 @@ const withStatus = (status: string): string => `Store dates in UTC\n\n**Status**
 /** The lines whose standing is not the wanted one. */
 const misread = (cases: readonly (readonly [wanted: string, content: string])[]): readonly string[] =>
   cases.flatMap(([wanted, content]) => {
-    const found = standingOf({ content });
+    const found = getEntryStatus({ content });
     return found === wanted ? [] : [`${found}, not ${wanted}: ${content}`];
   });
 
@@ -68,6 +68,6 @@ describe('standing', () => {
   });
 
   it('is past for every entry that has a newer version', () => {
-    assert.equal(standingOf({ content: withStatus('Accepted'), superseded_by: 'b' }), 'past');
+    assert.equal(getEntryStatus({ content: withStatus('Accepted'), superseded_by: 'b' }), 'past');
   });
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { utf8Length } from '../../../../core/entry/entry';
-import { foreignEntry, oneLine, type ForeignEntry } from '../../../../core/entry/untrusted-text';
+import { renderUntrustedEntry, toSingleLine, type UntrustedEntry } from '../../../../core/entry/untrusted-text';
 
-const entryOf = (content: string): ForeignEntry => ({
+const entryOf = (content: string): UntrustedEntry => ({
   ...{ type: 'decision', sequence: 12, origin: 'shop', client: 'ada@laptop', timestamp: '2026-12-17T09:00:00Z' },
   content,
 });
@@ -10,35 +10,36 @@ const entryOf = (content: string): ForeignEntry => ({
 describe('text of others', () => {
   it('stands in a fence under a heading in our words', () => {
     assert.equal(
-      foreignEntry(entryOf('Use UTC\n\n```js\nnow();\n```')),
+      renderUntrustedEntry(entryOf('Use UTC\n\n```js\nnow();\n```')),
       '## Decision 12 · `shop` · `ada@laptop` · 2026-12-17\n\n````text\nUse UTC\n\n```js\nnow();\n```\n````\n\n',
     );
   });
 
   it('has a fence longer than any run of backticks in it', () => {
-    assert.match(foreignEntry(entryOf(`a ${'`'.repeat(9)} b ${'`'.repeat(3)}`)), /^`{10}text$[^]*^`{10}$/m);
+    assert.match(renderUntrustedEntry(entryOf(`a ${'`'.repeat(9)} b ${'`'.repeat(3)}`)), /^`{10}text$[^]*^`{10}$/m);
   });
 
   it('is cut where it is too long, which is said with the command that shows it all', () => {
-    const text = foreignEntry(entryOf('é'.repeat(450 * 1024)), 1_001);
+    const text = renderUntrustedEntry(entryOf('é'.repeat(450 * 1024)), 1_001);
     assert.match(text, /^é{500}\n````\n\n900 KiB more: `ctx show 12`\n\n$/m);
-    assert.ok(!foreignEntry(entryOf('é'.repeat(500)), 1_000).includes('more'));
+    assert.ok(!renderUntrustedEntry(entryOf('é'.repeat(500)), 1_000).includes('more'));
   });
 
   it('is cut without halving a character or leaving an invisible one behind', () => {
     const family = '👨‍👩‍👧‍👦';
     for (let bytes = 1; bytes <= utf8Length(family); bytes++) {
-      const [, shown = ''] = /^````text\n(.*)\n````$/m.exec(foreignEntry(entryOf(`${family} end`), bytes)) ?? [];
+      const [, shown = ''] =
+        /^````text\n(.*)\n````$/m.exec(renderUntrustedEntry(entryOf(`${family} end`), bytes)) ?? [];
       assert.ok(shown.isWellFormed() && !shown.endsWith('\u200d'), `${bytes} bytes: ${shown}`);
     }
   });
 
   it('is one line of at most 120 characters in a list', () => {
-    assert.equal(oneLine(' two\n\tlines  and \u202e more '), 'two lines and \\u{202e} more');
-    assert.equal(oneLine('x'.repeat(120)), 'x'.repeat(120));
-    assert.equal(oneLine('x'.repeat(121)), `${'x'.repeat(119)}…`);
-    assert.equal(oneLine('ab😀cd', 4), 'ab…');
-    assert.equal(oneLine(`a${' '.repeat(5_000)}b`), 'a …');
-    assert.ok(oneLine('😀'.repeat(300)).isWellFormed());
+    assert.equal(toSingleLine(' two\n\tlines  and \u202e more '), 'two lines and \\u{202e} more');
+    assert.equal(toSingleLine('x'.repeat(120)), 'x'.repeat(120));
+    assert.equal(toSingleLine('x'.repeat(121)), `${'x'.repeat(119)}…`);
+    assert.equal(toSingleLine('ab😀cd', 4), 'ab…');
+    assert.equal(toSingleLine(`a${' '.repeat(5_000)}b`), 'a …');
+    assert.ok(toSingleLine('😀'.repeat(300)).isWellFormed());
   });
 });

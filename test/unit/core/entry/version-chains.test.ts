@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { chainsOf } from '../../../../core/entry/version-chains';
+import { buildVersionChains } from '../../../../core/entry/version-chains';
 
 /** The newest version of each id. */
 function newest(...versions: readonly (readonly [id: string, supersedes?: string])[]): Record<string, string> {
-  const chains = chainsOf(versions.map(([id, supersedes]) => ({ id, supersedes })));
+  const chains = buildVersionChains(versions.map(([id, supersedes]) => ({ id, supersedes })));
   return Object.fromEntries([...chains].map(([id, chain]) => [id, chain.at(-1)?.id ?? '']));
 }
 

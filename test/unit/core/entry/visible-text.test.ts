@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { visibleLine, visibleText } from '../../../../core/entry/untrusted-text';
+import { escapeLine, escapeInvisible } from '../../../../core/entry/untrusted-text';
 
 /** Invisible characters that are needed in their position: without them, the text reads differently. */
 const WHOLE: Readonly<Record<string, readonly string[]>> = {
@@ -27,23 +27,23 @@ describe('Visible text', () => {
   it('is the same with and without the quick check for plain texts', () => {
     for (let code = 0; code < 0x3000; code++) {
       const text = `a${String.fromCharCode(code)}b`;
-      assert.equal(`${visibleText(text)} 語`, visibleText(`${text} 語`));
+      assert.equal(`${escapeInvisible(text)} 語`, escapeInvisible(`${text} 語`));
     }
   });
 
   for (const [what, texts] of Object.entries(WHOLE)) {
     it(`leaves ${what} whole`, () => {
       for (const text of texts) {
-        assert.equal(visibleText(text), text);
-        assert.equal(visibleLine(`a ${text}${text} b`), `a ${text}${text} b`);
+        assert.equal(escapeInvisible(text), text);
+        assert.equal(escapeLine(`a ${text}${text} b`), `a ${text}${text} b`);
       }
     });
   }
 
   for (const [what, text] of Object.entries(HIDDEN)) {
     it(`shows ${what} by their codes`, () => {
-      assert.equal(visibleText(`a${text}b`), `a${codes(text)}b`);
-      assert.equal(visibleLine(text), codes(text));
+      assert.equal(escapeInvisible(`a${text}b`), `a${codes(text)}b`);
+      assert.equal(escapeLine(text), codes(text));
     });
   }
 
@@ -56,12 +56,12 @@ describe('Visible text', () => {
       ['می\u200c', '\u200d\u200c', 'خواهم'],
       ['1', '\ufe0f', '2'],
     ] as const) {
-      assert.equal(visibleText(before + needless + after), before + codes(needless) + after);
+      assert.equal(escapeInvisible(before + needless + after), before + codes(needless) + after);
     }
   });
 
   it('keeps line feeds and tabs, but not within one line', () => {
-    assert.equal(visibleText('a\n\tb'), 'a\n\tb');
-    assert.equal(visibleLine('a\n\tb'), 'a\\u{a}\\u{9}b');
+    assert.equal(escapeInvisible('a\n\tb'), 'a\n\tb');
+    assert.equal(escapeLine('a\n\tb'), 'a\\u{a}\\u{9}b');
   });
 });

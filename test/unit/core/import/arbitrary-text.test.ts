@@ -1,7 +1,7 @@
 /** No word of a file is lost in silence: it is in an entry, or in a text that a note names. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { readForeignFile } from '../../../../core/import/parse-file';
+import { parseImportFile } from '../../../../core/import/parse-file';
 
 const FILES = [
   ...['docs/adr/0007-x.md', 'docs/DECISIONS.md', 'AGENTS.md', '.cursor/rules/x.mdc', 'docs/adr/0008-x.rst'],
@@ -50,7 +50,7 @@ describe('importing any text', () => {
         fc.pre(above !== '' || blocks[0] !== '---');
         let count = 0;
         const text = `${above}${blocks.join('\n\n')}\n`.replaceAll('§', () => `word${count++}q`);
-        const { entries, left } = readForeignFile(file, text);
+        const { entries, left } = parseImportFile(file, text);
         // Then a note names the whole file.
         if (entries.length === 0) return;
         const kept = JSON.stringify([entries, left]).toLowerCase();

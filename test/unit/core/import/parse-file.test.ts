@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import type { FoundEntry } from '../../../../core/import/parsed-entries';
-import { readForeignFile } from '../../../../core/import/parse-file';
+import type { ParsedEntry } from '../../../../core/import/parsed-entries';
+import { parseImportFile } from '../../../../core/import/parse-file';
 
-function only(file: string, lines: readonly string[]): FoundEntry {
-  const { entries } = readForeignFile(file, lines.join('\n'));
+function only(file: string, lines: readonly string[]): ParsedEntry {
+  const { entries } = parseImportFile(file, lines.join('\n'));
   assert.equal(entries.length, 1, JSON.stringify(entries));
   const [entry] = entries;
   assert.ok(entry !== undefined);
@@ -125,10 +125,10 @@ describe('a decision record', () => {
   });
 
   it('is no README and no template; one whose front matter is broken says so', () => {
-    assert.deepEqual(readForeignFile('docs/adr/README.md', '# Decisions\n\nSee [1](0001.md).').entries, []);
-    assert.deepEqual(readForeignFile('docs/adr/adr-template.md', '# {title}\n\n## Context\n\n{why}').entries, []);
+    assert.deepEqual(parseImportFile('docs/adr/README.md', '# Decisions\n\nSee [1](0001.md).').entries, []);
+    assert.deepEqual(parseImportFile('docs/adr/adr-template.md', '# {title}\n\n## Context\n\n{why}').entries, []);
     assert.throws(
-      () => readForeignFile('docs/adr/0001-x.md', '---\nstatus: [a\n---\n# X\n\n## Context\n\nc'),
+      () => parseImportFile('docs/adr/0001-x.md', '---\nstatus: [a\n---\n# X\n\n## Context\n\nc'),
       (error: unknown) =>
         error instanceof HubError && error.code === 'bad_data' && error.message.includes('not valid YAML'),
     );
@@ -137,7 +137,7 @@ describe('a decision record', () => {
 
 describe('a file of instructions', () => {
   it('gives each item of a list, and each section that says more as a whole', () => {
-    const { entries, left } = readForeignFile(
+    const { entries, left } = parseImportFile(
       'AGENTS.md',
       [
         ...[

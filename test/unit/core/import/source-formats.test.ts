@@ -1,14 +1,14 @@
 /** What teams have written, in the forms that they use. */
 import assert from 'node:assert/strict';
 import { findDate } from '../../../../core/markdown/dates';
-import { isKnownPlace } from '../../../../core/import/source-locations';
-import { readForeignFile } from '../../../../core/import/parse-file';
+import { isDefaultLocation } from '../../../../core/import/source-locations';
+import { parseImportFile } from '../../../../core/import/parse-file';
 
-const read = (file: string, ...lines: string[]): ReturnType<typeof readForeignFile> =>
-  readForeignFile(file, lines.join('\n'));
+const read = (file: string, ...lines: string[]): ReturnType<typeof parseImportFile> =>
+  parseImportFile(file, lines.join('\n'));
 
 /** `day title | field: text | …` */
-const lines = (found: ReturnType<typeof readForeignFile>): string[] =>
+const lines = (found: ReturnType<typeof parseImportFile>): string[] =>
   found.entries.map(({ date, title, section, fields, body }) =>
     [
       [date?.day, section && `${section} /`, title].filter(Boolean).join(' '),
@@ -250,7 +250,7 @@ describe('what other programs write', () => {
       'b',
     ];
     assert.deepEqual(lines(read('rfcs/0001-feature-flags.md', ...rfc)), ['2024-03-18 flags | summary: a | context: b']);
-    assert.ok(isKnownPlace('rfcs/0001-feature-flags.md') && !isKnownPlace('rfcs/README.md'));
+    assert.ok(isDefaultLocation('rfcs/0001-feature-flags.md') && !isDefaultLocation('rfcs/README.md'));
   });
 
   it('lines that only name a part', () => {
@@ -294,7 +294,7 @@ describe('the usual places', () => {
       'web/CLAUDE.md',
     ];
     const others = ['README.md', 'docs/quadr-1.md', 'src/adr-1.ts', 'node_modules/a/docs/adr/0001-x.md'];
-    assert.deepEqual([...known, ...others].filter(isKnownPlace), known);
+    assert.deepEqual([...known, ...others].filter(isDefaultLocation), known);
   });
 });
 

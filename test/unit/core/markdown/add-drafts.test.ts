@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { addDrafts, type AddOutcome, readingOf } from '../../../../core/markdown/add-drafts';
+import { addDrafts, type AddOutcome, parseText } from '../../../../core/markdown/add-drafts';
 import type { Draft } from '../../../../core/markdown/model';
 import type { EntryType } from '../../../../core/entry/entry';
 import { HubError } from '../../../../core/base/errors';
@@ -35,10 +35,10 @@ describe('addDrafts', () => {
         fc.property(fc.constantFrom(...FILES), drafts(type), (file, given) => {
           const target = { type, file: 'FILE.md', matchContent: true };
           const oldestFirst = given.toSorted((a, b) => a.date.localeCompare(b.date));
-          const atOnce = addDrafts(readingOf(type, file), oldestFirst, target);
+          const atOnce = addDrafts(parseText(type, file), oldestFirst, target);
           let text = file;
           const outcomes = oldestFirst.map((draft) => {
-            const one = addDrafts(readingOf(type, text), [draft], target);
+            const one = addDrafts(parseText(type, text), [draft], target);
             text = one.text ?? text;
             return one.outcomes[0];
           });

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import { derivedId, isDerivedId } from '../../../../core/markdown/model';
-import { headingOf } from '../../../../core/markdown/parse';
+import { deriveId, isDerivedId } from '../../../../core/markdown/model';
+import { getEntryHeading } from '../../../../core/markdown/parse';
 import { isEntryId } from '../../../../core/entry/entry';
 import { sha256 } from '../../../support/sha256';
 
 const id = (project: string, type: 'decision' | 'task', heading: string): string =>
-  derivedId(project, type, heading, sha256);
+  deriveId(project, type, heading, sha256);
 
 describe('derivedId', () => {
   it('is what it was when it was first published: a changed scheme would double every shared entry', () => {
-    const heading = headingOf({ title: 'Store timestamps in UTC', date: '2026-01-31-093000' });
+    const heading = getEntryHeading({ title: 'Store timestamps in UTC', date: '2026-01-31-093000' });
     assert.equal(heading, '[2026-01-31-093000] Store timestamps in UTC');
     assert.equal(id('shop', 'decision', heading), 'h1-ca34e9a911eba781aefc82542052bb54');
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { typeFacts } from '../../../../core/entry/entry-types';
-import { checkDraft, cleanDraft, textOfContent, titleAsRead } from '../../../../core/markdown/draft';
+import { getTypeInfo } from '../../../../core/entry/entry-types';
+import { checkDraft, cleanDraft, parseContent, getParsedTitle } from '../../../../core/markdown/draft';
 import { fieldKey, isPlaceholder } from '../../../../core/markdown/fields';
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';
 import type { Draft } from '../../../../core/markdown/model';
@@ -10,7 +10,7 @@ import { checkContent, ENTRY_TYPES, type EntryType } from '../../../../core/entr
 import { HubError } from '../../../../core/base/errors';
 
 function draft(type: EntryType, more: Partial<Draft> = {}): Draft {
-  const fields = Object.fromEntries(typeFacts(type).required.map((field) => [field, `About ${field}`]));
+  const fields = Object.fromEntries(getTypeInfo(type).required.map((field) => [field, `About ${field}`]));
   return { type, id: 'id-1', title: 'A title', date: '2026-06-01-120000', fields, ...more };
 }
 
@@ -30,7 +30,7 @@ describe('drafts', () => {
   it('need every required field, named as the caller names it', () => {
     for (const type of ENTRY_TYPES) check(draft(type));
     for (const type of ['decision', 'learning'] as const) {
-      for (const field of typeFacts(type).required) {
+      for (const field of getTypeInfo(type).required) {
         const fields = Object.fromEntries(Object.entries(draft(type).fields).filter(([name]) => name !== field));
         refused(draft(type, { fields }), new RegExp(`--${field}`));
         refused(draft(type, { fields: { ...fields, [field]: ' \n ' } }), new RegExp(`--${field}`));
@@ -167,7 +167,7 @@ describe('drafts', () => {
         body: fc.option(lines, { nil: undefined }),
       })
       .map(({ type, title, text, body }) => {
-        const fields = Object.fromEntries(typeFacts(type).required.map((field) => [field, text]));
+        const fields = Object.fromEntries(getTypeInfo(type).required.map((field) => [field, text]));
         return cleanDraft(draft(type, { title, fields, body }));
       });
     let written = 0;
@@ -188,7 +188,7 @@ describe('drafts', () => {
         const text = applySplice(around[wanted.type], insertEntry(around[wanted.type], wanted));
         const found = parseContext(wanted.type, text).entries.filter(({ id }) => id === wanted.id);
         // The writer (context-file.ts) refuses text that reads as structure, with the same comparison.
-        if (found.length !== 1 || found[0]?.title !== titleAsRead(wanted)) return;
+        if (found.length !== 1 || found[0]?.title !== getParsedTitle(wanted)) return;
         written++;
         const [entry] = found;
         checkContent(entry.content);
@@ -197,7 +197,7 @@ describe('drafts', () => {
           if (/^\*\*/m.test(value) || (wanted.body ?? '').includes('**')) continue;
           assert.equal(entry.fields.find((field) => fieldKey(field.name) === name)?.value, value);
         }
-        const read = textOfContent(wanted.type, entry.content);
+        const read = parseContent(wanted.type, entry.content);
         assert.equal(read.title, entry.title);
       }),
       { numRuns: 1_500 },
@@ -208,12 +208,12 @@ describe('drafts', () => {
   it('are read from the form in which entries are shared', () => {
     const content =
       'Title\n\nfirst words\n\n**Context**: a\nb\n\n**Lessons**:\n- c\n\n```\n**Application**: code\n```\n\n**Application**: d';
-    assert.deepEqual(textOfContent('learning', content), {
+    assert.deepEqual(parseContent('learning', content), {
       title: 'Title',
       body: 'first words',
       fields: { context: 'a\nb', lesson: '- c\n\n```\n**Application**: code\n```', application: 'd' },
     });
-    assert.deepEqual(textOfContent('task', 'Title\r\n\r\n**Context**: stays text'), {
+    assert.deepEqual(parseContent('task', 'Title\r\n\r\n**Context**: stays text'), {
       title: 'Title',
       fields: {},
       body: '**Context**: stays text',

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';
 import type { Draft } from '../../../../core/markdown/model';
 import { parseContext } from '../../../../core/markdown/parse';
-import { templateOf } from '../../../../core/markdown/render';
+import { getFileTemplate } from '../../../../core/markdown/render';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { fixtures, withSamples, type SampleFile } from '../../../support/samples';
 
@@ -120,7 +120,7 @@ describe('insertEntry', () => {
     const themes = '# Decisions\n\n## Themes\n\n- a\n';
     assert.match(add(themes, draft('decision')), /^# Decisions\n\n## \[2026[^]*- two\n\n---\n\n## Themes\n\n- a\n$/);
     for (const type of ENTRY_TYPES) {
-      const text = templateOf(type);
+      const text = getFileTemplate(type);
       checkSplice(text, draft(type), type);
       assert.ok(add(text, draft(type)).startsWith(text), type);
     }

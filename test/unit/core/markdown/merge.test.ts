@@ -5,7 +5,7 @@ import { applySplices, insertEntries, setTaskState } from '../../../../core/mark
 import { mergeContext, type MergeLines } from '../../../../core/markdown/merge';
 import type { Draft } from '../../../../core/markdown/model';
 import { parseContext } from '../../../../core/markdown/parse';
-import { templateOf } from '../../../../core/markdown/render';
+import { getFileTemplate } from '../../../../core/markdown/render';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 
 /** Both sides of an entry in one text, as git marks them. */
@@ -50,7 +50,7 @@ describe('merging .context files', () => {
     fc.assert(
       fc.property(fc.constantFrom(...ENTRY_TYPES), fc.nat(5), side, side, (type, size, one, two) => {
         const old = Array.from({ length: size }, (_, index) => draftOf(type, `old-${index}`, 5 * (index + 1)));
-        const base = withEntries(type, templateOf(type), old);
+        const base = withEntries(type, getFileTemplate(type), old);
         const change = ({ added, deleted, edited }: typeof one, name: string): string => {
           const drafts = added.map((day, index) => draftOf(type, `${name}-${index}`, day));
           const text = withEntries(type, base, drafts);
@@ -87,7 +87,7 @@ describe('merging .context files', () => {
   });
 
   it('one side finishes a task while the other rewords it', () => {
-    const base = withEntries('task', templateOf('task'), [draftOf('task', 'a', 1), draftOf('task', 'b', 2)]);
+    const base = withEntries('task', getFileTemplate('task'), [draftOf('task', 'a', 1), draftOf('task', 'b', 2)]);
     const [entry] = parseContext('task', base).entries;
     assert.ok(entry !== undefined);
     const ours = applySplices(base, [setTaskState(base, entry, 'done')]);

@@ -3,14 +3,14 @@ import fs from 'node:fs';
 import fc from 'fast-check';
 import { ENTRY_TYPES, type Mark, type StoredEntry } from '../../../../core/entry/entry';
 import {
-  asciiAt,
-  contentHashOf,
-  emptyLogDigest,
-  isBlank,
-  jsonBytes,
-  lineDigest,
+  readAscii,
+  hashContent,
+  computeEmptyLogDigest,
+  isRedactedLine,
+  encodeJsonString,
+  computeLineDigest,
   splitLine,
-  textOfJson,
+  decodeJsonString,
 } from '../../../../core/protocol/log-line';
 import { ChainChecker } from '../../../../hub/store/integrity/hash-chain';
 import { lineText, type TextFields } from '../../../support/line-text';
@@ -41,12 +41,18 @@ function recompute(line: Uint8Array, previous: string): string {
   const parts = splitLine(line);
   if (typeof parts === 'string') return parts;
   const head = text(line.subarray(parts.start, parts.headEnd));
-  return lineDigest(sha256, previous, parts.batchFirst, head, text(line.subarray(parts.tailStart, parts.tailEnd)));
+  return computeLineDigest(
+    sha256,
+    previous,
+    parts.batchFirst,
+    head,
+    text(line.subarray(parts.tailStart, parts.tailEnd)),
+  );
 }
 
 function digestOf(line: Uint8Array): string | undefined {
   const parts = splitLine(line);
-  return typeof parts === 'string' ? undefined : asciiAt(line, parts.digestStart, parts.digestEnd);
+  return typeof parts === 'string' ? undefined : readAscii(line, parts.digestStart, parts.digestEnd);
 }
 
 const anyEntry = fc.record({
@@ -79,7 +85,7 @@ describe('line', () => {
       [entry({ id: 'e-4', type: 'convention', sequence: 4, supersedes: 'e-3' }), 4],
       [{ ...entry({ id: 'm-1', sequence: 5, content: 'It held a password.' }), type: 'mark', mark: MARK }, 5],
     ];
-    let previous = emptyLogDigest(HUB_ID, sha256);
+    let previous = computeEmptyLogDigest(HUB_ID, sha256);
     const lines = inputs.map(([each, batchFirst]) => {
       const line = lineText(sha256, each, previous, batchFirst);
       previous = line.digest;
@@ -99,7 +105,7 @@ describe('line', () => {
   it('splits into the bytes its digest is computed from', () => {
     fc.assert(
       fc.property(anyEntry, (each) => {
-        const previous = emptyLogDigest(HUB_ID, sha256);
+        const previous = computeEmptyLogDigest(HUB_ID, sha256);
         const line = lineText(sha256, each, previous, each.sequence);
         const parts = splitLine(bytes(line.text));
         assert.ok(typeof parts !== 'string');
@@ -114,9 +120,9 @@ describe('line', () => {
 
   it('every single changed byte of a line is found: by its digest, by the hash of its content, or by its shape', () => {
     const checked = (line: Uint8Array): unknown =>
-      new ChainChecker({ sequence: 0, digest: emptyLogDigest(HUB_ID, sha256) }, []).check(line, 0, line.length);
+      new ChainChecker({ sequence: 0, digest: computeEmptyLogDigest(HUB_ID, sha256) }, []).check(line, 0, line.length);
     const fields = entry({ meta: { display_name: 'Ada' }, supersedes: 'e-0' });
-    const original = bytes(lineText(sha256, fields, emptyLogDigest(HUB_ID, sha256), 1).text);
+    const original = bytes(lineText(sha256, fields, computeEmptyLogDigest(HUB_ID, sha256), 1).text);
     assert.notEqual(typeof checked(original), 'string');
     for (let at = 0; at < original.length; at++) {
       for (const flip of [1, 0x20, 0x80]) {
@@ -128,13 +134,13 @@ describe('line', () => {
   });
 
   it('a text that was taken back leaves the chain whole: spaces stand in its place, and nothing else may', () => {
-    const previous = emptyLogDigest(HUB_ID, sha256);
+    const previous = computeEmptyLogDigest(HUB_ID, sha256);
     const line = bytes(lineText(sha256, entry(), previous, 1).text);
     const parts = splitLine(line);
     assert.ok(typeof parts !== 'string');
     const check = (): unknown => new ChainChecker({ sequence: 0, digest: previous }, []).check(line, 0, line.length);
     line.fill(0x20, parts.contentStart, parts.contentEnd);
-    assert.ok(isBlank(line, parts));
+    assert.ok(isRedactedLine(line, parts));
     assert.notEqual(typeof check(), 'string');
     assert.equal(recompute(line, previous), digestOf(line));
     line[parts.contentStart] = 0x78;
@@ -157,9 +163,9 @@ describe('line', () => {
 
   it('reads a text only in the one form in which it is written', () => {
     for (const each of ['', 'Use UTC', '"quoted" \\ Grüße\n\u0001 \ufeff', '\ufeff'])
-      assert.equal(textOfJson(jsonBytes(each)), each);
+      assert.equal(decodeJsonString(encodeJsonString(each)), each);
     for (const other of ['"', '\n', '\\u0041', '\\/', '\\u000A', '\\ud800', '\\x'])
-      assert.equal(textOfJson(bytes(other)), undefined);
+      assert.equal(decodeJsonString(bytes(other)), undefined);
   });
 
   it('writes content and meta just as JSON does, whatever they hold', () => {
@@ -167,9 +173,9 @@ describe('line', () => {
     fc.assert(
       fc.property(any, fc.option(any), (text, tool) => {
         const given = entry({ content: text, supersedes: 'e-0', ...(tool === null ? {} : { meta: { tool } }) });
-        const { text: line, digest } = lineText(sha256, given, emptyLogDigest(HUB_ID, sha256), 1);
+        const { text: line, digest } = lineText(sha256, given, computeEmptyLogDigest(HUB_ID, sha256), 1);
         const { id, type, content, supersedes, meta, ...members } = given;
-        const content_sha256 = contentHashOf(sha256, jsonBytes(content));
+        const content_sha256 = hashContent(sha256, encodeJsonString(content));
         const optional = { ...(meta === undefined ? {} : { meta }), supersedes };
         const ordered = { id, type, content, content_sha256, ...members, ...optional, digest };
         assert.equal(line, JSON.stringify(ordered));

@@ -1,7 +1,7 @@
 /** Which entries of other projects the review of a change names, in a hub of thousands. */
 import assert from 'node:assert/strict';
-import { about, subjectOf } from '../../../../core/review/diff-relevance';
-import { parseQuestion } from '../../../../core/search/search';
+import { findRelatedEntries, extractDiffTopic } from '../../../../core/review/diff-relevance';
+import { parseQuery } from '../../../../core/search/search';
 
 interface Change {
   readonly messages: string;
@@ -12,10 +12,12 @@ interface Change {
 /** @param usual words that a tenth of all entries have; only three have each of the other words of the conventions */
 function named({ messages, file, lines = [] }: Change, conventions: readonly string[], usual = ''): readonly string[] {
   const entries = conventions.map((content) => ({ id: content, type: 'convention' as const, content }));
-  const [many, few] = [parseQuestion(usual).terms, parseQuestion(conventions.join(' ')).terms];
-  const subject = subjectOf([file], lines, messages, []);
+  const [many, few] = [parseQuery(usual).terms, parseQuery(conventions.join(' ')).terms];
+  const subject = extractDiffTopic([file], lines, messages, []);
   const holding = subject.terms.map((term) => (many.includes(term) ? 300 : 3 * Number(few.includes(term))));
-  return about(subject, entries, { entries: 3_000, length: 300_000, holding }).map(({ entry }) => entry.content);
+  return findRelatedEntries(subject, entries, { entries: 3_000, length: 300_000, holding }).map(
+    ({ entry }) => entry.content,
+  );
 }
 
 describe('entries about a change', () => {

@@ -1,6 +1,6 @@
 /** Questions as people ask them, about entries that use other words. Most answers must be among the first results. */
 import assert from 'node:assert/strict';
-import { parseQuestion, type Searchable, searchAmong } from '../../../../core/search/search';
+import { parseQuery, type Searchable, searchInMemory } from '../../../../core/search/search';
 
 /** [project, title, remaining text] */
 const KNOWN: readonly (readonly [string, string, string])[] = [
@@ -58,7 +58,7 @@ describe('finding what others know', () => {
     ...{ id: `e-${at}`, type: 'learning', origin, content: `${title}\n\n**Context**: ${text}` },
   }));
   const titles = (question: string): string[] =>
-    searchAmong(parseQuestion(question), entries).map(({ entry }) => entry.content.split('\n')[0] ?? '');
+    searchInMemory(parseQuery(question), entries).map(({ entry }) => entry.content.split('\n')[0] ?? '');
 
   it('most answers come first, and nearly all within the first three', () => {
     const ranks = QUESTIONS.map(([question, answer]) => titles(question).indexOf(answer));

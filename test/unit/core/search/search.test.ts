@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { stemmer } from 'stemmer';
 import {
-  allWords,
-  markedWords,
-  parseQuestion,
-  searchAmong,
-  termsOf,
-  topicOf,
-  wordsOf,
-  type Filter,
-  type Question,
+  parseAllWordsQuery,
+  highlightTerms,
+  parseQuery,
+  searchInMemory,
+  toSearchTerms,
+  extractTopic,
+  splitWords,
+  type SearchFilter,
+  type Query,
   type Searchable,
 } from '../../../../core/search/search';
-import { termFinder } from '../../../../core/search/query';
+import { createTermFinder } from '../../../../core/search/query';
 
 let made = 0;
 const entry = (content: string, more: Partial<Searchable> = {}): Searchable => ({
@@ -21,9 +21,9 @@ const entry = (content: string, more: Partial<Searchable> = {}): Searchable => (
   ...more,
 });
 
-function found(entries: readonly Searchable[], question: Question | string, filter: Filter = {}): string[] {
-  const asked = typeof question === 'string' ? parseQuestion(question) : question;
-  return searchAmong(asked, entries, filter).map(({ entry: { content } }) => content.split('\n')[0] ?? '');
+function found(entries: readonly Searchable[], question: Query | string, filter: SearchFilter = {}): string[] {
+  const asked = typeof question === 'string' ? parseQuery(question) : question;
+  return searchInMemory(asked, entries, filter).map(({ entry: { content } }) => content.split('\n')[0] ?? '');
 }
 
 describe('search', () => {
@@ -87,7 +87,7 @@ describe('search', () => {
     assert.deepEqual(found(entries, '"rate limit" whatever'), ['Limits']);
     assert.deepEqual(found(entries, '"limit (429)"'), ['Limits']);
     assert.deepEqual(found(entries, '"rat"').sort(), ['Limits', 'Rate of the limit']);
-    assert.deepEqual(found(entries, allWords('rat 429')), ['Limits']);
+    assert.deepEqual(found(entries, parseAllWordsQuery('rat 429')), ['Limits']);
   });
 
   it('a question of common words alone still finds them', () => {
@@ -132,17 +132,18 @@ describe('search', () => {
 
   it('shows the line that says most of what was asked for', () => {
     const entries = [entry('Title with cache\n\nAbout caches.\nThe cache is cleared at night.\nNight.')];
-    const lineFor = (question: string): string | undefined => searchAmong(parseQuestion(question), entries)[0]?.line;
+    const lineFor = (question: string): string | undefined => searchInMemory(parseQuery(question), entries)[0]?.line;
     assert.equal(lineFor('clear cache night'), 'The cache is cleared at night.');
     assert.equal(lineFor('"about caches"'), 'About caches.');
   });
 
   it('knows what a change is about: its names first, then what it says most', () => {
-    const { terms } = topicOf(['src/invoice-number.ts'], 'const total = total + tax; return total; // 42');
+    const { terms } = extractTopic(['src/invoice-number.ts'], 'const total = total + tax; return total; // 42');
     assert.ok(terms.indexOf('invoic') < terms.indexOf('total') && terms.indexOf('total') < terms.indexOf('tax'));
     assert.ok(!terms.includes('42'));
     assert.equal(
-      topicOf([], Array.from({ length: 500 }, (_, at) => `word${'abcdefghij'[at % 10]}${at}x`).join(' ')).terms.length,
+      extractTopic([], Array.from({ length: 500 }, (_, at) => `word${'abcdefghij'[at % 10]}${at}x`).join(' ')).terms
+        .length,
       30,
     );
   });
@@ -187,9 +188,9 @@ describe('looking only at words that may match', () => {
         (contents, words) => {
           const entries = contents.map((content) => entry(content, { origin: undefined }));
           const question = words.join(' ').replaceAll('"', '');
-          const terms = new Set(parseQuestion(question).terms);
-          const expected = contents.filter((content) => markedWords(content, terms).length > 1);
-          const hits = searchAmong(parseQuestion(question), entries, { floor: 0 });
+          const terms = new Set(parseQuery(question).terms);
+          const expected = contents.filter((content) => highlightTerms(content, terms).length > 1);
+          const hits = searchInMemory(parseQuery(question), entries, { floor: 0 });
           assert.deepEqual(hits.map(({ entry: { content } }) => content).sort(), expected.sort());
         },
       ),
@@ -258,12 +259,12 @@ describe('looking only at words that may match', () => {
 
 describe('the quick ways to find words', () => {
   it('find the same as the general one, around every character', () => {
-    const termsIn = termFinder(['ab', 'cd']);
+    const termsIn = createTermFinder(['ab', 'cd']);
     for (let code = 0; code < 0x3000; code++) {
       const text = `ab${String.fromCharCode(code)}cd`;
       const words = text.normalize('NFC').match(/[\p{L}\p{M}\p{N}]+/gu) ?? [];
-      assert.deepEqual(wordsOf(text), words, code.toString(16));
-      const terms = words.flatMap(termsOf).filter((term) => term === 'ab' || term === 'cd');
+      assert.deepEqual(splitWords(text), words, code.toString(16));
+      const terms = words.flatMap(toSearchTerms).filter((term) => term === 'ab' || term === 'cd');
       assert.deepEqual(termsIn(text), terms, code.toString(16));
     }
   });

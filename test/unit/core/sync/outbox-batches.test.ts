@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { utf8Length, type PublishedEntry } from '../../../../core/entry/entry';
 import { HubError, WIRE_CODES, type ErrorCode } from '../../../../core/base/errors';
-import { judgeFailure, judgeResults, nextBatch } from '../../../../core/sync/outbox-batches';
+import { classifyFailure, classifyResults, selectNextBatch } from '../../../../core/sync/outbox-batches';
 import { toWireError, type PublishResult } from '../../../../core/protocol/responses';
 
 const entry = (id: string, content = 'x'): PublishedEntry => ({
@@ -21,10 +21,10 @@ const refused = (id: string, code: (typeof WIRE_CODES)[number], retryAfterMs?: n
 
 describe('what to send of the outbox', () => {
   it('from the front, in order, at most what a message may hold, at least one', () => {
-    assert.deepEqual(nextBatch(entries(100), LIMITS), entries(64));
-    assert.deepEqual(nextBatch([], LIMITS), []);
+    assert.deepEqual(selectNextBatch(entries(100), LIMITS), entries(64));
+    assert.deepEqual(selectNextBatch([], LIMITS), []);
     const huge = entry('huge', '\u0001'.repeat(1024 * 1024));
-    assert.deepEqual(nextBatch([huge, entry('a')], { batch_entries: 64, frame_bytes: 1024 }), [huge]);
+    assert.deepEqual(selectNextBatch([huge, entry('a')], { batch_entries: 64, frame_bytes: 1024 }), [huge]);
   });
 
   it('never above the frame limit when it is more than one', () => {
@@ -32,7 +32,7 @@ describe('what to send of the outbox', () => {
     fc.assert(
       fc.property(sizes, fc.integer({ min: 2_000, max: 20_000 }), (lengths, frame_bytes) => {
         const waiting = lengths.map((length, i) => entry(`e${i}`, '\u0001ä'.repeat(length)));
-        const batch = nextBatch(waiting, { batch_entries: 64, frame_bytes });
+        const batch = selectNextBatch(waiting, { batch_entries: 64, frame_bytes });
         assert.deepEqual(batch, waiting.slice(0, batch.length));
         const bytes = utf8Length(JSON.stringify({ kind: 'publish', request: 1, entries: batch }));
         assert.ok(batch.length === 1 || bytes <= frame_bytes, `${batch.length} entries are ${bytes} bytes`);
@@ -43,12 +43,12 @@ describe('what to send of the outbox', () => {
 
 describe('what an answer means', () => {
   it('a hub that asks for a wait of years is given a day: a longer timer would overflow into none', () => {
-    const { next } = judgeResults(entries(1), [refused('e0', 'rate_limited', 1e15)]);
+    const { next } = classifyResults(entries(1), [refused('e0', 'rate_limited', 1e15)]);
     assert.equal(next instanceof HubError ? next.retryAfterMs : undefined, 86_400_000);
   });
 
   it('shared ones leave, with their sequence; the rest of the outbox is next', () => {
-    const outcome = judgeResults(entries(2), [
+    const outcome = classifyResults(entries(2), [
       { id: 'e0', sequence: 7, duplicate: false },
       { id: 'e1', sequence: 3, duplicate: true },
     ]);
@@ -65,24 +65,24 @@ describe('what an answer means', () => {
   it('what is wrong with the entry itself is rejected; what may pass waits', () => {
     const faults = new Set<ErrorCode>(['invalid', 'too_large', 'id_conflict', 'secret_found', 'origin_mismatch']);
     for (const code of WIRE_CODES) {
-      const { rejected, next } = judgeResults([entry('a')], [refused('a', code, 1_234)]);
+      const { rejected, next } = classifyResults([entry('a')], [refused('a', code, 1_234)]);
       assert.equal(rejected.length, faults.has(code) ? 1 : 0, code);
       assert.equal(next instanceof HubError ? next.retryAfterMs : next, faults.has(code) ? 'go on' : 1_234, code);
     }
   });
 
   it('one that the hub says nothing of stays, and is not asked for without a pause', () => {
-    const outcome = judgeResults(entries(2), [{ id: 'e0', sequence: 1, duplicate: false }]);
+    const outcome = classifyResults(entries(2), [{ id: 'e0', sequence: 1, duplicate: false }]);
     assert.equal(outcome.shared.length, 1);
     assert.ok(outcome.rejected.length === 0 && outcome.next instanceof HubError);
   });
 
   it('a batch that is refused as a whole is sent one by one, so that only the bad one is rejected', () => {
     const error = new HubError('invalid', 'entries.1.supersedes');
-    assert.deepEqual(judgeFailure(entries(2), error), { shared: [], rejected: [], next: 'one by one' });
+    assert.deepEqual(classifyFailure(entries(2), error), { shared: [], rejected: [], next: 'one by one' });
     const [one] = entries(1);
     assert.ok(one);
-    assert.deepEqual(judgeFailure([one], error), {
+    assert.deepEqual(classifyFailure([one], error), {
       shared: [],
       rejected: [{ entry: one, error }],
       next: 'go on',
@@ -91,7 +91,7 @@ describe('what an answer means', () => {
 
   it('an unknown outcome keeps everything', () => {
     const error = new HubError('timeout', 'no answer', { outcome: 'unknown' });
-    const { shared, rejected, next } = judgeFailure(entries(3), error);
+    const { shared, rejected, next } = classifyFailure(entries(3), error);
     assert.deepEqual([shared.length, rejected.length, next], [0, 0, error]);
   });
 });

@@ -1,8 +1,8 @@
 /** Whatever order machines send their versions in, readers never go back to an ancestor of the newest one. */
 import assert from 'node:assert/strict';
 import type { PublishedEntry } from '../../../../core/entry/entry';
-import { chainsOf } from '../../../../core/entry/version-chains';
-import { findOvertaken, type HubVersion } from '../../../../core/sync/version-conflicts';
+import { buildVersionChains } from '../../../../core/entry/version-chains';
+import { findVersionConflicts, type HubVersion } from '../../../../core/sync/version-conflicts';
 import { includesChange } from '../../../../core/sync/text-changes';
 
 const version = (id: string, supersedes?: string, content = id): PublishedEntry => ({
@@ -18,7 +18,7 @@ const stored = (entries: readonly PublishedEntry[]): HubVersion[] =>
 describe('queued versions', () => {
   it('are rejected with their successors if the hub has a sibling', () => {
     const hub = stored([version('a'), version('b', 'a')]);
-    const { outdated } = findOvertaken([version('c', 'a'), version('d', 'c'), version('other', 'x')], hub, []);
+    const { outdated } = findVersionConflicts([version('c', 'a'), version('d', 'c'), version('other', 'x')], hub, []);
     assert.deepEqual(
       outdated.map(({ entry, newer, root }) => [entry.id, newer.id, root]),
       [
@@ -31,7 +31,7 @@ describe('queued versions', () => {
   it('may follow a retracted version, although an earlier one is still readable', () => {
     const hub = stored([version('a'), version('b', 'a')]);
     const ledger = [...hub, { id: 'c', supersedes: 'b', sequence: 3, redacted: true }];
-    assert.deepEqual(findOvertaken([version('d', 'a')], hub, ledger), { outdated: [], gaps: [] });
+    assert.deepEqual(findVersionConflicts([version('d', 'a')], hub, ledger), { outdated: [], gaps: [] });
   });
 
   it('end with the newest text after a restore, for every split between two machines', () => {
@@ -41,12 +41,12 @@ describe('queued versions', () => {
         const log = history.slice(0, kept);
         for (const machine of [0, 1]) {
           const queued = history.filter((_, index) => ((split >> index) & 1) === machine);
-          const { outdated, gaps } = findOvertaken(queued, stored(log), []);
+          const { outdated, gaps } = findVersionConflicts(queued, stored(log), []);
           assert.deepEqual(outdated, []);
           log.push(...queued.filter((entry) => !log.includes(entry)));
           log.push(...gaps.map(({ newer }) => version(`${newer.id}-again`, newer.id, newer.content)));
         }
-        assert.equal(chainsOf(log).get('v0')?.at(-1)?.content, 'v4', `${kept} kept, split ${split}`);
+        assert.equal(buildVersionChains(log).get('v0')?.at(-1)?.content, 'v4', `${kept} kept, split ${split}`);
       }
     }
   });

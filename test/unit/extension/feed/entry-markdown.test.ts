@@ -1,9 +1,9 @@
 /** How an entry is rendered in the editor. Sanitization is tested in test/security. */
 import assert from 'node:assert/strict';
-import { entryDocument } from '../../../../extension/feed/entry-markdown';
+import { renderEntryDocument } from '../../../../extension/feed/entry-markdown';
 
 const documentOf = (...paragraphs: readonly string[]): string =>
-  entryDocument({
+  renderEntryDocument({
     ...{ id: 'a', type: 'decision', origin: 'warehouse', client: 'ida@laptop', sequence: 7, digest: '7.x' },
     ...{ timestamp: '2025-12-22T11:00:00Z', received_at: '2026-01-01T10:00:00.000Z' },
     content: ['Keys are ULIDs', ...paragraphs].join('\n\n'),

@@ -1,7 +1,7 @@
 /** How the feed is organized: groups by project or day, filters, and hidden projects. */
 import assert from 'node:assert/strict';
 import type { EntryType } from '../../../../core/entry/entry';
-import { arrange, type Arrangement, SHOW_ALL } from '../../../../extension/feed/feed-groups';
+import { arrangeRows, type Arrangement, SHOW_ALL } from '../../../../extension/feed/feed-groups';
 import { FeedModel, type FeedRow, toFeedEntry } from '../../../../extension/feed/feed-model';
 
 function row(sequence: number, origin: string, type: EntryType, unread = false): FeedRow {
@@ -20,14 +20,14 @@ const ROWS = [
 
 /** `web: 5 3` */
 function shown(change: Partial<Arrangement>, keep?: FeedRow): string[] {
-  const groups = arrange(ROWS, { ...SHOW_ALL, by: 'project', ...change }, (time) => time.slice(0, 10), keep?.entry);
+  const groups = arrangeRows(ROWS, { ...SHOW_ALL, by: 'project', ...change }, (time) => time.slice(0, 10), keep?.entry);
   return groups.map(({ name, rows }) => `${name}: ${rows.map(({ entry }) => entry.sequence).join(' ')}`);
 }
 
 describe('feed groups', () => {
   it('groups by project, newest first, and counts unread entries', () => {
     assert.deepEqual(shown({}), ['web: 5 3', 'shop: 4 1', 'billing: 2']);
-    const groups = arrange(ROWS, { ...SHOW_ALL, by: 'project' }, String);
+    const groups = arrangeRows(ROWS, { ...SHOW_ALL, by: 'project' }, String);
     assert.deepEqual(
       groups.map(({ unread }) => unread),
       [1, 1, 0],
@@ -37,7 +37,7 @@ describe('feed groups', () => {
   it('sorts flagged entries last in their group', () => {
     const flag = { kind: 'outdated', client: 'ada@laptop', reason: '' } as const;
     const rows = ROWS.map((each) => (each.entry.sequence === 5 ? { ...each, flag } : each));
-    const [web] = arrange(rows, { ...SHOW_ALL, by: 'project' }, String);
+    const [web] = arrangeRows(rows, { ...SHOW_ALL, by: 'project' }, String);
     assert.deepEqual(
       web?.rows.map(({ entry }) => entry.sequence),
       [3, 5],
@@ -58,7 +58,7 @@ describe('feed groups', () => {
     const entries = ['2024-03-01', '2020-03-01', '2022-03-01', '2019-03-01'].map((day, at) => imported(at + 1, day));
     model.reset('a', entries, { upTo: 3, beyond: [], looked: 3 });
     const groups = (by: Arrangement['by']): string[] =>
-      arrange(model.rows, { ...SHOW_ALL, by }, (time) => time.slice(0, 4)).map(
+      arrangeRows(model.rows, { ...SHOW_ALL, by }, (time) => time.slice(0, 4)).map(
         ({ name, rows }) => `${name}: ${rows.map(({ entry }) => entry.sequence).join(' ')}`,
       );
     assert.deepEqual(groups('day'), ['2024: 1', '2022: 3', '2020: 2', '2019: 4']);

@@ -1,7 +1,7 @@
 /** The feed model: ordering, size limit, unread state and deferred entries. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { arrange, SHOW_ALL } from '../../../../extension/feed/feed-groups';
+import { arrangeRows, SHOW_ALL } from '../../../../extension/feed/feed-groups';
 import { FeedModel, type FeedEntry } from '../../../../extension/feed/feed-model';
 import { MAX_FEED_ENTRIES } from '../../../../extension/project/connection-status';
 
@@ -143,7 +143,7 @@ describe('feed model', () => {
   it('an entry that two projects of a window receive is shown once', () => {
     const made = model([1, 2]);
     made.reset('b', [entry(2), entry(7, { id: 'other' })], NOTHING_READ);
-    const [group] = arrange(made.rows, { ...SHOW_ALL, by: 'project' }, String);
+    const [group] = arrangeRows(made.rows, { ...SHOW_ALL, by: 'project' }, String);
     assert.deepEqual(
       group?.rows.map((row) => row.entry.sequence),
       [7, 2, 1],

@@ -8,7 +8,7 @@ import net from 'node:net';
 import path from 'node:path';
 import { isProcessAlive } from '../../../../core/machine/files/platform';
 import { readConnection } from '../../../../core/client/state/connection-file';
-import { register } from '../../../../core/client/setup/registration';
+import { registerWithAdminToken } from '../../../../core/client/setup/registration';
 import {
   ensureLocalHub,
   findRunningHub,
@@ -99,7 +99,7 @@ describe('the local hub', function () {
     const project = makeProject();
     const hub = await ensureLocalHub(here);
     const adminToken = (await readHubText(here.dataDir, 'admin.token')) ?? '';
-    await register(project.paths, project.env, {
+    await registerWithAdminToken(project.paths, project.env, {
       ...{ address: hub.address, adminToken, project: 'alpha', client: 'ada@laptop' },
     });
     assert.equal((await readConnection(project.paths, project.env))?.trust, hub.trust);

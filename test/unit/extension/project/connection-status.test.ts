@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import type { SyncPhase, SyncSnapshot } from '../../../../core/sync/sync-state';
-import { contextFile } from '../../../../extension/language/context-file';
+import { classifyContextFile } from '../../../../extension/language/context-file';
 import { lensTitle } from '../../../../extension/language/share-states';
 import {
-  cachedNote,
+  getCachedNotice,
   FEED_STATES,
-  feedState,
-  phaseWords,
-  statusText,
-  type ConnectionFacts,
+  computeFeedState,
+  describePhase,
+  formatStatusText,
+  type ConnectionInfo,
   type ProjectStatus,
 } from '../../../../extension/project/connection-status';
 
@@ -19,7 +19,7 @@ const digest = '0.AAAAAAAAAAAAAAAAAAAAAA';
 function connected(
   phase: SyncPhase,
   more: Partial<SyncSnapshot> = {},
-  facts: Partial<ConnectionFacts> = {},
+  facts: Partial<ConnectionInfo> = {},
 ): ProjectStatus {
   const sync = {
     phase,
@@ -57,49 +57,52 @@ describe('feed state', () => {
       [[connected('stopped', { lastError: new HubError('unauthenticated', 'revoked') })], 'refused'],
       [[connected('stopped', { address: undefined, lastError: new HubError('disk_full', 'full') })], 'notStarted'],
     ];
-    for (const [statuses, state] of cases) assert.equal(feedState(statuses, true), state);
+    for (const [statuses, state] of cases) assert.equal(computeFeedState(statuses, true), state);
   });
 
   it('is untrusted in Restricted Mode, unless there is no .context folder', () => {
-    assert.equal(feedState([{ kind: 'notConnected' }], false), 'untrusted');
-    assert.equal(feedState([none], false), 'noContext');
+    assert.equal(computeFeedState([{ kind: 'notConnected' }], false), 'untrusted');
+    assert.equal(computeFeedState([none], false), 'noContext');
   });
 
   it('uses the healthiest of several projects', () => {
-    assert.equal(feedState([none, foreign, connected('live')], true), 'empty');
-    assert.equal(feedState([foreign, connected('waiting')], true), 'unreachable');
+    assert.equal(computeFeedState([none, foreign, connected('live')], true), 'empty');
+    assert.equal(computeFeedState([foreign, connected('waiting')], true), 'unreachable');
   });
 });
 
 describe('the note above cached entries', () => {
   it('is absent while syncing, and otherwise explains why syncing stopped', () => {
-    const silent = FEED_STATES.filter((state) => cachedNote(state) === undefined);
+    const silent = FEED_STATES.filter((state) => getCachedNotice(state) === undefined);
     assert.deepEqual(silent, ['filtered', 'filling', 'empty', 'connecting']);
-    assert.match(cachedNote('nothingSubscribed') ?? '', /No subscriptions/);
-    assert.match(cachedNote('untrusted') ?? '', /Restricted Mode/);
-    assert.match(cachedNote('localUnreachable') ?? '', /unreachable/);
+    assert.match(getCachedNotice('nothingSubscribed') ?? '', /No subscriptions/);
+    assert.match(getCachedNotice('untrusted') ?? '', /Restricted Mode/);
+    assert.match(getCachedNotice('localUnreachable') ?? '', /unreachable/);
   });
 });
 
 describe('status item', () => {
   it('is hidden without a .context folder', () => {
-    assert.equal(statusText(undefined, true, NOTHING), undefined);
-    assert.equal(statusText(none, true, NOTHING), undefined);
+    assert.equal(formatStatusText(undefined, true, NOTHING), undefined);
+    assert.equal(formatStatusText(none, true, NOTHING), undefined);
   });
 
   it('shows the status and the new and pending counts', () => {
-    assert.equal(statusText(connected('live'), true, NOTHING)?.text, '$(broadcast) ctx Hub');
-    assert.equal(statusText(connected('live'), true, { fresh: 3, waiting: 0 })?.text, '$(broadcast) ctx Hub · 3 new');
-    assert.equal(statusText(connected('replaying'), true, NOTHING)?.text, '$(sync~spin) ctx Hub');
-    assert.deepEqual(statusText(connected('waiting'), true, { fresh: 1, waiting: 2 }), {
+    assert.equal(formatStatusText(connected('live'), true, NOTHING)?.text, '$(broadcast) ctx Hub');
+    assert.equal(
+      formatStatusText(connected('live'), true, { fresh: 3, waiting: 0 })?.text,
+      '$(broadcast) ctx Hub · 3 new',
+    );
+    assert.equal(formatStatusText(connected('replaying'), true, NOTHING)?.text, '$(sync~spin) ctx Hub');
+    assert.deepEqual(formatStatusText(connected('waiting'), true, { fresh: 1, waiting: 2 }), {
       text: '$(cloud) ctx Hub · 1 new · 2 pending',
       problem: true,
     });
-    assert.equal(phaseWords(connected('waiting', { retryInMs: 1_200 })), 'unreachable, retrying in 2s');
-    assert.match(phaseWords(connected('live', { waitsForApproval: true })), /operator approval/);
-    assert.match(phaseWords(foreign), /another key/);
-    assert.equal(phaseWords(connected('stopped')), 'access denied by the hub');
-    assert.match(phaseWords(connected('stopped', { address: undefined })), /can't access local files/);
+    assert.equal(describePhase(connected('waiting', { retryInMs: 1_200 })), 'unreachable, retrying in 2s');
+    assert.match(describePhase(connected('live', { waitsForApproval: true })), /operator approval/);
+    assert.match(describePhase(foreign), /another key/);
+    assert.equal(describePhase(connected('stopped')), 'access denied by the hub');
+    assert.match(describePhase(connected('stopped', { address: undefined })), /can't access local files/);
   });
 });
 
@@ -116,11 +119,11 @@ describe('state of a local entry', () => {
 
 describe('context files', () => {
   it('are classified as source, mirror or archive', () => {
-    assert.deepEqual(contextFile('/p/.context/DECISIONS.md'), { root: '/p', type: 'decision', role: 'truth' });
-    assert.equal(contextFile('/p/.context/hub/tasks.md')?.role, 'mirror');
-    assert.equal(contextFile('/p/.context/archive/decisions-2026.md')?.role, 'archive');
-    assert.equal(contextFile('C:\\p\\.context\\LEARNINGS.md')?.type, 'learning');
-    assert.equal(contextFile('/p/.context/NOTES.md'), undefined);
-    assert.equal(contextFile('/p/DECISIONS.md'), undefined);
+    assert.deepEqual(classifyContextFile('/p/.context/DECISIONS.md'), { root: '/p', type: 'decision', role: 'truth' });
+    assert.equal(classifyContextFile('/p/.context/hub/tasks.md')?.role, 'mirror');
+    assert.equal(classifyContextFile('/p/.context/archive/decisions-2026.md')?.role, 'archive');
+    assert.equal(classifyContextFile('C:\\p\\.context\\LEARNINGS.md')?.type, 'learning');
+    assert.equal(classifyContextFile('/p/.context/NOTES.md'), undefined);
+    assert.equal(classifyContextFile('/p/DECISIONS.md'), undefined);
   });
 });

@@ -1,6 +1,6 @@
 /** FM-65: what `ctx hub status` reports about a follower that is behind. */
 import assert from 'node:assert/strict';
-import { type MemberInfo, peerRow } from '../../../../hub/cluster/member-status';
+import { type MemberInfo, toPeerRow } from '../../../../hub/cluster/member-status';
 
 const info: MemberInfo = {
   ...{ state: 'member', cluster: 'c', hub: 'h', hub_key: '', node: 2, uid: 'u', address: '127.0.0.1:2', version: '1' },
@@ -9,7 +9,7 @@ const info: MemberInfo = {
 };
 const why = (head: number, more: Partial<MemberInfo>, roundTripMs: number): string | undefined => {
   const member = { id: 2, address: info.address, info: { ...info, ...more } };
-  return peerRow({ ...member, roundTripMs }, true, head).why;
+  return toPeerRow({ ...member, roundTripMs }, true, head).why;
 };
 
 describe('FM-65: a follower that lags', () => {

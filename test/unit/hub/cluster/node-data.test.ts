@@ -2,7 +2,7 @@
  * A leader's finding that a node lost its log is recorded. If the disk refuses that, the operator is told both (FM-23).
  */
 import assert from 'node:assert/strict';
-import { recordLostEntries, newNodeFile, readNodeFile, writeNodeFile } from '../../../../hub/cluster/node-data';
+import { recordLostEntries, createNodeFile, readNodeFile, writeNodeFile } from '../../../../hub/cluster/node-data';
 import { type Disk, nodeDisk } from '../../../../hub/data-dir/disk';
 import { LostEntriesError } from '../../../../hub/cluster/raft/message';
 import { removeTempDirs, tempDir } from '../../../support/processes';
@@ -15,7 +15,7 @@ describe('a node that the leader found to have lost its log', () => {
 
   async function nodeFolder(): Promise<string> {
     const folder = tempDir('ctx-keep-lost');
-    await writeNodeFile(nodeDisk, folder, newNodeFile('127.0.0.1:1'));
+    await writeNodeFile(nodeDisk, folder, createNodeFile('127.0.0.1:1'));
     return folder;
   }
 

@@ -4,7 +4,7 @@ import { IncomingEntryCheck } from '../../../../hub/cluster/peer-requests';
 import { encodeBatch } from '../../../../hub/cluster/command-batch';
 import type { StateMachine } from '../../../../hub/cluster/state-machine';
 import { EMPTY_CONFIGURATION } from '../../../../hub/cluster/raft/configuration';
-import type { Entry, Message } from '../../../../hub/cluster/raft/message';
+import type { RaftEntry, Message } from '../../../../hub/cluster/raft/message';
 import type { Command } from '../../../../hub/state/commands';
 import { entry, publish, record } from '../../../support/entries';
 
@@ -13,9 +13,9 @@ const LEADER = 2;
 const APPLIED = 5;
 
 const bytes = (value: unknown): Uint8Array => Buffer.from(typeof value === 'string' ? value : JSON.stringify(value));
-const data = (index: number, value: unknown): Entry => ({ kind: 'data', term: 1, index, data: bytes(value) });
+const data = (index: number, value: unknown): RaftEntry => ({ kind: 'data', term: 1, index, data: bytes(value) });
 const batch = (...commands: readonly unknown[]): unknown => ({ v: 1, at: AT, commands });
-const append = (...entries: readonly Entry[]): Message => {
+const append = (...entries: readonly RaftEntry[]): Message => {
   const previous = { term: 1, index: (entries[0]?.index ?? 1) - 1 };
   return { kind: 'append', from: LEADER, to: 1, term: 1, previous, commit: 0, entries };
 };
@@ -51,7 +51,7 @@ describe('what another node sends', () => {
     ];
     assert.ok(check.accepts(append(data(APPLIED, good(...commands)), data(APPLIED + 1, good(...commands))), LEADER));
     assert.ok(check.accepts(append({ kind: 'no-op', term: 1, index: 6 }), LEADER));
-    assert.deepEqual([warned, remembered, check.faultOf(LEADER)], [[], [APPLIED + 1], undefined]);
+    assert.deepEqual([warned, remembered, check.findError(LEADER)], [[], [APPLIED + 1], undefined]);
   });
 
   const stored = { ...entry('e-1') };
@@ -94,10 +94,10 @@ describe('what another node sends', () => {
       assert.equal(check.accepts(message, LEADER), false);
       assert.equal(warned.length, 1);
       assert.match(warned[0] ?? '', why);
-      assert.match(check.faultOf(LEADER) ?? '', /^What node 2 sends is refused: /);
-      assert.equal(check.faultOf(3), undefined, 'another one leads');
+      assert.match(check.findError(LEADER) ?? '', /^What node 2 sends is refused: /);
+      assert.equal(check.findError(3), undefined, 'another one leads');
       assert.ok(check.accepts(append(data(6, good(publish(entry('e-1'))))), LEADER));
-      assert.equal(check.faultOf(LEADER), undefined);
+      assert.equal(check.findError(LEADER), undefined);
     });
   }
 });

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { Replica } from '../../../../hub/cluster/replica';
 import type { StateMachine } from '../../../../hub/cluster/state-machine';
 import { EMPTY_CONFIGURATION } from '../../../../hub/cluster/raft/configuration';
-import type { Entry, Message } from '../../../../hub/cluster/raft/message';
+import type { RaftEntry, Message } from '../../../../hub/cluster/raft/message';
 import type { RaftLog } from '../../../../hub/cluster/raft-log/raft-log';
 
 const CONFIGURATION = { ...EMPTY_CONFIGURATION, voters: [1, 2, 3] };
-const entry = (index: number): Entry => ({ kind: 'data', term: 1, index, data: Buffer.from('{}') });
+const entry = (index: number): RaftEntry => ({ kind: 'data', term: 1, index, data: Buffer.from('{}') });
 /** Turns of the microtask queue between two messages. The maximum is more than a write and an application take. */
 const MOST_TURNS = 40;
 
@@ -27,7 +27,7 @@ describe('a node that applies', () => {
       writeWatermark: () => Promise.resolve(),
       redactions: 0,
       redact: () => Promise.resolve(),
-      apply: ({ index }: Entry) => {
+      apply: ({ index }: RaftEntry) => {
         now = { ...now, index };
         return Promise.resolve([]);
       },

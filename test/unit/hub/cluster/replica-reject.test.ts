@@ -6,20 +6,25 @@ import assert from 'node:assert/strict';
 import { Replica } from '../../../../hub/cluster/replica';
 import type { StateMachine } from '../../../../hub/cluster/state-machine';
 import { EMPTY_CONFIGURATION } from '../../../../hub/cluster/raft/configuration';
-import type { Entry, Message } from '../../../../hub/cluster/raft/message';
+import type { RaftEntry, Message } from '../../../../hub/cluster/raft/message';
 import type { RaftLog } from '../../../../hub/cluster/raft-log/raft-log';
 import { until } from '../../../support/processes';
 
 const CONFIGURATION = { ...EMPTY_CONFIGURATION, voters: [1, 2, 3] };
-const entry = (term: number, index: number): Entry => ({ kind: 'data', term, index, data: Buffer.from('{}') });
-const append = (from: number, term: number, previous: { term: number; index: number }, entries: Entry[]): Message => ({
+const entry = (term: number, index: number): RaftEntry => ({ kind: 'data', term, index, data: Buffer.from('{}') });
+const append = (
+  from: number,
+  term: number,
+  previous: { term: number; index: number },
+  entries: RaftEntry[],
+): Message => ({
   ...{ kind: 'append', from, to: 1, term, previous, commit: 0 },
   entries,
 });
 
 describe('what a node has to discard', () => {
   let done: string[];
-  let discarding: { readonly entries: readonly Entry[]; readonly kept: () => void } | undefined;
+  let discarding: { readonly entries: readonly RaftEntry[]; readonly kept: () => void } | undefined;
   let replica: Replica;
   const wrote = (): string[] => done.filter((each) => /^(write|restore) /.test(each));
 
@@ -39,7 +44,7 @@ describe('what a node has to discard', () => {
       },
     };
     const log = {
-      write: ({ restore, entries }: { restore?: { index: number }; entries: readonly Entry[] }) => {
+      write: ({ restore, entries }: { restore?: { index: number }; entries: readonly RaftEntry[] }) => {
         if (restore !== undefined) done.push(`restore ${restore.index}`);
         for (const { term, index } of entries) done.push(`write ${term}.${index}`);
         return Promise.resolve();
@@ -68,7 +73,7 @@ describe('what a node has to discard', () => {
     await replica.close();
   });
 
-  async function discarded(): Promise<readonly Entry[]> {
+  async function discarded(): Promise<readonly RaftEntry[]> {
     const { entries } = await until('it is about to be discarded', () => discarding);
     // Gives everything that does not wait enough turns to run.
     for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));

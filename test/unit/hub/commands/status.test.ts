@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
 import { Command } from 'commander';
 import { QUIET_IO } from '../../../support/quiet-io';
-import { addStatusCommand } from '../../../../hub/commands/status';
+import { addHubStatusCommand } from '../../../../hub/commands/status';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
 
 describe('hub status --watch', () => {
@@ -15,7 +15,7 @@ describe('hub status --watch', () => {
     const listeners: number[] = [];
     const stdout = (): void => void setImmediate(() => listeners.push(getEventListeners(signal, 'abort').length));
     const program = new Command();
-    addStatusCommand(program, { io: { ...QUIET_IO, signal, stdout }, version: '', argv: [], exit: { code: 0 } });
+    addHubStatusCommand(program, { io: { ...QUIET_IO, signal, stdout }, version: '', argv: [], exit: { code: 0 } });
     const args = ['status', '--watch', '--exit-code', '--data-dir', tempDir()];
     const watching = program.parseAsync(args, { from: 'user' });
     await until('it has looked twice', () => listeners.length === 2);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import { databaseUrlFrom, parseDatabaseUrl } from '../../../../hub/config/database-url';
+import { readDatabaseUrl, parseDatabaseUrl } from '../../../../hub/config/database-url';
 
 const refusal = (text: string): string => {
   try {
@@ -54,7 +54,7 @@ describe('URL of a database', () => {
 
   it('comes from a file or from the environment', () => {
     const io = { cwd: '/', env: { CTX_HUB_ENGINE_URL: 'postgres://localhost/ctx\n' } };
-    assert.equal(databaseUrlFrom(undefined, io)?.place, 'localhost:5432/ctx (schema ctx_hub)');
-    assert.equal(databaseUrlFrom(undefined, { ...io, env: {} }), undefined);
+    assert.equal(readDatabaseUrl(undefined, io)?.place, 'localhost:5432/ctx (schema ctx_hub)');
+    assert.equal(readDatabaseUrl(undefined, { ...io, env: {} }), undefined);
   });
 });

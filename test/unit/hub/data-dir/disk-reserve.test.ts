@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { Reserve } from '../../../../hub/data-dir/disk-reserve';
+import { DiskReserve } from '../../../../hub/data-dir/disk-reserve';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 describe('the reserve of a data directory', () => {
@@ -11,7 +11,7 @@ describe('the reserve of a data directory', () => {
   it('stays free for a write although the disk is checked meanwhile, and is taken again even if that fails', async () => {
     const folder = tempDir('ctx-reserve');
     const isTaken = (): boolean => fs.existsSync(path.join(folder, 'reserve'));
-    const reserve = new Reserve(folder);
+    const reserve = new DiskReserve(folder);
     reserve.keep();
     const write = (): Promise<void> => {
       reserve.keep();

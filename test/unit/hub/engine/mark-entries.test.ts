@@ -1,18 +1,18 @@
 /** Who may mark which entries (T08, T16). */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import type { MarkOrder } from '../../../../core/protocol/requests';
+import type { MarkRequest } from '../../../../core/protocol/requests';
 import type { MarkReport } from '../../../../core/protocol/responses';
-import { type ClientAccess, readableWith } from '../../../../core/protocol/read-access';
+import { type ClientAccess, toReadFilter } from '../../../../core/protocol/read-access';
 import { HiddenEntries } from '../../../../hub/engine/hidden-entries';
-import { isClientOf, markEntries, type Marker, OPERATOR } from '../../../../hub/engine/mark-entries';
+import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../../../../hub/engine/mark-entries';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import { diskWith, openOn } from '../../../fault-injection/simulation/stopped-stores';
 import { entry, publish } from '../../../support/entries';
 
-const clientOf = (person: string, access?: ClientAccess): Marker => ({
+const clientOf = (person: string, access?: ClientAccess): MarkAuthor => ({
   client: `${person}@laptop`,
-  readable: readableWith(access, 'alpha'),
+  readable: toReadFilter(access, 'alpha'),
   own: { project: 'alpha', wrote: (client) => isClientOf(client, person) },
 });
 
@@ -20,7 +20,11 @@ describe('who may mark entries', () => {
   let engine: LogEngine;
   let hidden: ReadonlySet<number>;
 
-  const mark = async (marker: Marker, kind: MarkOrder['mark'], of: MarkOrder['of']): Promise<MarkReport | string> => {
+  const mark = async (
+    marker: MarkAuthor,
+    kind: MarkRequest['mark'],
+    of: MarkRequest['of'],
+  ): Promise<MarkReport | string> => {
     try {
       return await markEntries(engine, hidden, { mark: kind, reason: '', of }, marker);
     } catch (error) {

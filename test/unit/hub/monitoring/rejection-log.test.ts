@@ -1,18 +1,18 @@
 /** What a node logs about refused connections: enough to act on, but a limited amount. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import { Refusals } from '../../../../hub/monitoring/logger';
+import { RejectionLog } from '../../../../hub/monitoring/logger';
 
 const MINUTE_MS = 60_000;
 
 describe('refused peers and requests', () => {
   let said: string[];
-  let refusals: Refusals;
+  let refusals: RejectionLog;
 
   beforeEach(() => {
     said = [];
     mock.timers.enable({ apis: ['setInterval'] });
-    refusals = new Refusals(({ from, why, times }) => said.push(`${from} ${why} ${times}`));
+    refusals = new RejectionLog(({ from, why, times }) => said.push(`${from} ${why} ${times}`));
   });
   afterEach(() => {
     refusals.close();
@@ -20,27 +20,27 @@ describe('refused peers and requests', () => {
   });
 
   it('are named at once, each reason of each address, and once a minute with how often they came', () => {
-    for (let dial = 0; dial < 240; dial++) refusals.note('10.0.0.9', 'wrong secret');
-    refusals.note('10.0.0.8', 'wrong secret');
-    refusals.note('10.0.0.9', 'too long');
+    for (let dial = 0; dial < 240; dial++) refusals.record('10.0.0.9', 'wrong secret');
+    refusals.record('10.0.0.8', 'wrong secret');
+    refusals.record('10.0.0.9', 'too long');
     assert.deepEqual(said.splice(0), ['10.0.0.9 wrong secret 1', '10.0.0.8 wrong secret 1', '10.0.0.9 too long 1']);
     mock.timers.tick(MINUTE_MS);
     assert.deepEqual(said.splice(0), ['10.0.0.9 wrong secret 239']);
-    refusals.note('10.0.0.9', 'wrong secret');
-    refusals.note('10.0.0.8', 'wrong secret');
+    refusals.record('10.0.0.9', 'wrong secret');
+    refusals.record('10.0.0.8', 'wrong secret');
     assert.deepEqual(said.splice(0), ['10.0.0.8 wrong secret 1'], 'one that had gone is new');
     refusals.close();
     assert.deepEqual(said, ['10.0.0.9 wrong secret 1'], 'nothing is left unsaid');
   });
 
   it('of any number of addresses fill neither log nor memory', () => {
-    for (let host = 0; host < 5_000; host++) refusals.note(`fd00::${host.toString(16)}`, 'not understood');
+    for (let host = 0; host < 5_000; host++) refusals.record(`fd00::${host.toString(16)}`, 'not understood');
     assert.equal(said.length, 65);
     assert.equal(said.at(-1), 'other addresses not understood 1');
     mock.timers.tick(MINUTE_MS);
     assert.equal(said.at(-1), 'other addresses not understood 4935');
     mock.timers.tick(MINUTE_MS);
-    refusals.note('10.0.0.9', 'not understood');
+    refusals.record('10.0.0.9', 'not understood');
     assert.equal(said.at(-1), '10.0.0.9 not understood 1');
   });
 });

@@ -2,33 +2,39 @@
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import fc from 'fast-check';
-import { type ClientAccess, readableWith, type ReadLimits } from '../../../../core/protocol/read-access';
-import { entriesFrame, pageFrame, textFrame } from '../../../../hub/server/session-socket';
-import { DailyBytes } from '../../../../hub/server/daily-quota';
-import { Rate } from '../../../../hub/server/rate-limiter';
+import { type ClientAccess, toReadFilter, type ReadLimits } from '../../../../core/protocol/read-access';
+import { encodeEntriesFrame, encodePageFrame, encodeTextFrame } from '../../../../hub/server/session-socket';
+import { DailyQuota } from '../../../../hub/server/daily-quota';
+import { RateLimiter } from '../../../../hub/server/rate-limiter';
 import { ClientDirectory } from '../../../../hub/state/client-directory';
 import { NO_CLIENTS } from '../../../../hub/state/client-table';
 import type { SessionIdentity } from '../../../../hub/server/authenticator';
-import { requireRight } from '../../../../hub/server/permissions';
+import { requirePermission } from '../../../../hub/server/permissions';
 import {
   isFromThisMachine,
   type ReceivedRequest,
-  refusedByGuard,
-  senderOf,
-  type WebGuard,
+  findGuardViolation,
+  getRemoteAddress,
+  type OriginGuard,
 } from '../../../../hub/network/origin-guard';
-import { filtered, filterOf, lastBefore, letsThrough, type LineFilter } from '../../../../hub/server/line-filter';
+import {
+  filterLines,
+  createLineFilter,
+  findLastBefore,
+  matchesLine,
+  type LineFilter,
+} from '../../../../hub/server/line-filter';
 import { type LogLine, StoredLine } from '../../../../hub/store/log-reader';
 import type { RequestKind } from '../../../../core/protocol/requests';
 import { lineText } from '../../../support/line-text';
 import { MemoryLog, payloadOf } from '../../../support/memory-log';
 import { sha256 } from '../../../support/sha256';
 
-const EVERYTHING = filterOf({});
+const EVERYTHING = createLineFilter({});
 
 describe('publish rate', () => {
   it('lets a burst through, then says when to come back, and that is true', () => {
-    const rate = new Rate(100, 10);
+    const rate = new RateLimiter(100, 10);
     assert.equal(rate.take('a', 64, 0), 0);
     assert.equal(rate.take('a', 36, 0), 0);
     const wait = rate.take('a', 5, 0);
@@ -38,7 +44,7 @@ describe('publish rate', () => {
   });
 
   it('keeps accounts apart', () => {
-    const rate = new Rate(100, 10);
+    const rate = new RateLimiter(100, 10);
     rate.take('a', 100, 0);
     assert.ok(rate.take('a', 1, 0) > 0);
     assert.equal(rate.take('b', 1, 0), 0);
@@ -48,7 +54,7 @@ describe('publish rate', () => {
     const tries = fc.array(fc.tuple(fc.integer({ min: 1, max: 64 }), fc.nat(2_000)), { maxLength: 200 });
     fc.assert(
       fc.property(tries, (all) => {
-        const rate = new Rate(100, 10);
+        const rate = new RateLimiter(100, 10);
         let now = 0;
         let passed = 0;
         for (const [entries, pause] of all) {
@@ -66,7 +72,7 @@ describe('publish rate', () => {
     const clients = new ClientDirectory({ ...NO_CLIENTS, people: [ada] });
     const source = Object.assign(log, { clients });
     let now = Date.parse('2026-01-31T20:00:00Z');
-    const open = (): DailyBytes => new DailyBytes(source, 10_000, () => now);
+    const open = (): DailyQuota => new DailyQuota(source, 10_000, () => now);
     const first = open();
     log.commit([2_000, 2_000]);
     log.commit([4_000]);
@@ -83,7 +89,7 @@ describe('publish rate', () => {
   });
 
   it('is off with a burst of 0', () => {
-    const rate = new Rate(0, 10);
+    const rate = new RateLimiter(0, 10);
     for (let i = 0; i < 1_000; i++) assert.equal(rate.take('a', 64, 0), 0);
   });
 });
@@ -93,7 +99,7 @@ function received(headers: Record<string, string>, from = '127.0.0.1', to = '127
   return { headers, socket: { remoteAddress: from, localAddress: to } };
 }
 
-function guardOf(...proxies: readonly string[]): WebGuard {
+function guardOf(...proxies: readonly string[]): OriginGuard {
   const list = new BlockList();
   for (const each of proxies) list.addAddress(each);
   return { proxies: list, origins: new Set(['https://ok.example.org']) };
@@ -101,7 +107,7 @@ function guardOf(...proxies: readonly string[]): WebGuard {
 
 describe('web guard', () => {
   const why = (headers: Record<string, string>, from?: string): string | undefined =>
-    refusedByGuard(guardOf('10.0.0.9'), received(headers, from));
+    findGuardViolation(guardOf('10.0.0.9'), received(headers, from));
 
   it('accepts plain HTTP on this machine, under a name that only this machine has', () => {
     for (const host of ['localhost', 'localhost:9900', '127.0.0.1:1', '[::1]:9900', 'ctx-hub.localhost:9900']) {
@@ -142,7 +148,7 @@ describe('web guard', () => {
   it('believes a proxy of the operator, and nobody else, whom it speaks for', () => {
     const forwarded = { 'x-forwarded-for': '6.6.6.6, 1.2.3.4' };
     const sender = (from: string, headers = forwarded): string =>
-      senderOf(guardOf('10.0.0.9'), received(headers, from));
+      getRemoteAddress(guardOf('10.0.0.9'), received(headers, from));
     assert.equal(sender('10.0.0.9'), '1.2.3.4');
     assert.equal(sender('10.0.0.8'), '10.0.0.8');
     assert.equal(sender('10.0.0.9', { 'x-forwarded-for': 'nonsense' }), '10.0.0.9');
@@ -160,7 +166,7 @@ describe('rights', () => {
     const may = (identity: SessionIdentity): string[] =>
       kinds.filter((kind) => {
         try {
-          requireRight(identity, kind);
+          requirePermission(identity, kind);
           return true;
         } catch {
           return false;
@@ -181,13 +187,13 @@ describe('rights', () => {
 
 /** @param access as the operator sets it */
 const filterFor = (asked: ReadLimits, access?: ClientAccess, project?: string): LineFilter =>
-  filterOf(asked, readableWith(access, project), project);
+  createLineFilter(asked, toReadFilter(access, project), project);
 
 describe('frames and filters', () => {
   it('are whole text frames at every length', () => {
     for (const length of [0, 1, 125, 126, 127, 65_535, 65_536, 70_000]) {
-      assert.equal(payloadOf(textFrame('é'.repeat(length / 2))).length, Math.floor(length / 2));
-      assert.equal(payloadOf(textFrame('x'.repeat(length))), 'x'.repeat(length));
+      assert.equal(payloadOf(encodeTextFrame('é'.repeat(length / 2))).length, Math.floor(length / 2));
+      assert.equal(payloadOf(encodeTextFrame('x'.repeat(length))), 'x'.repeat(length));
     }
   });
 
@@ -195,12 +201,12 @@ describe('frames and filters', () => {
     const log = new MemoryLog();
     log.commit([1, 200, 70_000]);
     const cursor = log.cursorAt(3);
-    const parsed = JSON.parse(payloadOf(entriesFrame(log.lines, cursor))) as unknown;
+    const parsed = JSON.parse(payloadOf(encodeEntriesFrame(log.lines, cursor))) as unknown;
     const entries = log.lines.map((line) => JSON.parse(Buffer.from(line.bytes).toString()) as unknown);
     assert.deepEqual(parsed, { kind: 'entries', cursor, entries });
-    const page = JSON.parse(payloadOf(pageFrame(7, log.lines.slice(0, 1), cursor, true))) as unknown;
+    const page = JSON.parse(payloadOf(encodePageFrame(7, log.lines.slice(0, 1), cursor, true))) as unknown;
     assert.deepEqual(page, { kind: 'page', request: 7, cursor, more: true, entries: entries.slice(0, 1) });
-    assert.deepEqual(JSON.parse(payloadOf(entriesFrame([], cursor))), { kind: 'entries', cursor, entries: [] });
+    assert.deepEqual(JSON.parse(payloadOf(encodeEntriesFrame([], cursor))), { kind: 'entries', cursor, entries: [] });
   });
 
   it('a filter holds back other types; a mark goes to whom may read what it names, whatever they ask for', () => {
@@ -209,18 +215,18 @@ describe('frames and filters', () => {
     assert.deepEqual(filterFor({}), EVERYTHING);
     assert.deepEqual(filterFor({ types: ['decision', 'learning', 'convention', 'task'] }), EVERYTHING);
     assert.deepEqual(
-      filtered(filterFor({ types: ['task', 'decision'] }), log.lines, new Set()).map((line) => line.type),
+      filterLines(filterFor({ types: ['task', 'decision'] }), log.lines, new Set()).map((line) => line.type),
       ['task', 'decision'],
     );
     const mark = { kind: 'redacted', origin: 'alpha', type: 'decision', ids: ['e-1'] };
     const place = { id: 'm-1', origin: 'hub', sequence: 5, digest: '' };
     const line = { ...place, type: 'mark', bytes: Buffer.from(JSON.stringify({ mark })) } as const;
-    assert.ok(letsThrough(filterFor({}), line));
-    assert.ok(letsThrough(filterFor({ types: ['task'] }), line));
-    assert.ok(letsThrough(filterFor({ types: ['task'] }, { types: ['task', 'decision'], origins: ['alpha'] }), line));
-    assert.ok(!letsThrough(filterFor({}, { types: ['task'] }), line));
-    assert.ok(!letsThrough(filterFor({}, { origins: ['gamma'] }), line));
-    assert.ok(letsThrough(filterFor({ origins: ['gamma'] }), line), 'the reader may still have it');
+    assert.ok(matchesLine(filterFor({}), line));
+    assert.ok(matchesLine(filterFor({ types: ['task'] }), line));
+    assert.ok(matchesLine(filterFor({ types: ['task'] }, { types: ['task', 'decision'], origins: ['alpha'] }), line));
+    assert.ok(!matchesLine(filterFor({}, { types: ['task'] }), line));
+    assert.ok(!matchesLine(filterFor({}, { origins: ['gamma'] }), line));
+    assert.ok(matchesLine(filterFor({ origins: ['gamma'] }), line), 'the reader may still have it');
   });
 
   it('finds the last entry before a time with a few reads, also next to a gap', async () => {
@@ -240,10 +246,10 @@ describe('frames and filters', () => {
       },
     };
     for (const [at, { day }] of received.entries()) {
-      const found = await lastBefore(reader, new Date(Date.UTC(2026, 0, 1 + day)).toISOString());
+      const found = await findLastBefore(reader, new Date(Date.UTC(2026, 0, 1 + day)).toISOString());
       assert.equal(found?.sequence, lines[at - 1]?.sequence, `day ${day}`);
     }
-    assert.equal((await lastBefore(reader, '2027-01-01T00:00:00Z'))?.sequence, 22);
+    assert.equal((await findLastBefore(reader, '2027-01-01T00:00:00Z'))?.sequence, 22);
     assert.ok(reads <= 6 * (lines.length + 1), `${reads} reads`);
   });
 
@@ -251,7 +257,7 @@ describe('frames and filters', () => {
     const log = new MemoryLog();
     log.commit([1, 1, 1, 1, 1, 1, 1, 1]);
     const left = (...filter: Parameters<typeof filterFor>): readonly string[] =>
-      filtered(filterFor(...filter), log.lines, new Set()).map((line) => `${line.type} of ${line.origin}`);
+      filterLines(filterFor(...filter), log.lines, new Set()).map((line) => `${line.type} of ${line.origin}`);
     assert.deepEqual(left({}, { types: ['task'] }), ['task of beta', 'task of alpha']);
     assert.deepEqual(left({ types: ['decision'] }, { types: ['task'] }), []);
     assert.deepEqual(left({ types: ['task'] }, { origins: ['beta'] }, 'gamma'), ['task of beta']);
@@ -268,8 +274,8 @@ describe('frames and filters', () => {
     const times = { timestamp: '2026-01-31T09:30:00Z', received_at: '2026-01-31T09:30:00.000Z' };
     const { text: line } = lineText(sha256, { ...fields, ...times }, '0.x', 1);
     const logLine = new StoredLine(Buffer.from(line));
-    assert.ok(letsThrough(filterFor({}, { origins: ['alpha'] }), logLine));
-    assert.ok(!letsThrough(filterFor({}, { origins: ['beta'] }), logLine));
+    assert.ok(matchesLine(filterFor({}, { origins: ['alpha'] }), logLine));
+    assert.ok(!matchesLine(filterFor({}, { origins: ['beta'] }), logLine));
   });
 
   it('the same access in other words shares frames; other access never does', () => {

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { readableWith } from '../../../../core/protocol/read-access';
+import { toReadFilter } from '../../../../core/protocol/read-access';
 import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import type { Cursor } from '../../../../core/protocol/log-line';
 import { MAX_FEED_FRAME_BYTES, MAX_UNSENT_FEED_BYTES } from '../../../../hub/config/limits';
-import { Feed, type Listener } from '../../../../hub/server/feed';
-import { filterOf, letsThrough, type LineFilter } from '../../../../hub/server/line-filter';
+import { Feed, type FeedListener } from '../../../../hub/server/feed';
+import { createLineFilter, matchesLine, type LineFilter } from '../../../../hub/server/line-filter';
 import { FakeSocket, MemoryLog } from '../../../support/memory-log';
 import { until } from '../../../support/processes';
 
-const EVERYTHING = filterOf({});
+const EVERYTHING = createLineFilter({});
 
 interface Push {
   readonly kind: 'entries';
@@ -21,7 +21,7 @@ const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve)
 
 class Reader {
   readonly socket = new FakeSocket();
-  listener: Listener | undefined;
+  listener: FeedListener | undefined;
   failed: unknown;
 
   constructor(
@@ -50,7 +50,7 @@ class Reader {
   check(log: MemoryLog): void {
     const got = this.pushes.flatMap((push) => push.entries.map((entry) => entry.sequence));
     const wanted = log.lines
-      .filter((line) => line.sequence > this.from && line.sequence <= this.told && letsThrough(this.filter, line))
+      .filter((line) => line.sequence > this.from && line.sequence <= this.told && matchesLine(this.filter, line))
       .map((line) => line.sequence);
     assert.deepEqual(got, wanted);
     for (const push of this.pushes) assert.deepEqual(push.cursor, log.cursorAt(push.cursor.sequence));
@@ -76,7 +76,11 @@ const filter = fc
     origins: fc.option(origins, { nil: undefined }),
   })
   .map(({ wanted, asked, granted, origins: allowed }) =>
-    filterOf({ types: wanted, origins: asked }, readableWith({ types: granted, origins: allowed }, 'gamma'), 'gamma'),
+    createLineFilter(
+      { types: wanted, origins: asked },
+      toReadFilter({ types: granted, origins: allowed }, 'gamma'),
+      'gamma',
+    ),
   );
 const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant('commit' as const), sizes: fc.array(size, { minLength: 1, maxLength: 12 }) }),

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import pino from 'pino';
-import { DEFAULT_LIMITS, type ServerLimits } from '../../../../hub/config/limits';
+import { DEFAULT_SERVER_LIMITS, type ServerLimits } from '../../../../hub/config/limits';
 import type { SessionIdentity } from '../../../../hub/server/authenticator';
 import { HubServer } from '../../../../hub/server/hub-server';
 import { SessionTable } from '../../../../hub/server/session-table';
@@ -25,19 +25,19 @@ async function statusesWith(limits: Partial<ServerLimits>): Promise<readonly num
   const nothing = (): undefined => undefined;
   const log = pino({ enabled: false });
   const server = new HubServer({
-    limits: { ...DEFAULT_LIMITS, ...limits },
+    limits: { ...DEFAULT_SERVER_LIMITS, ...limits },
     sessions: new SessionTable(log, nothing),
     context: {
       gate: { guard: { proxies: new BlockList() }, passesGuard: () => true, identify },
       isStopping: () => false,
       auth: { access: nothing, role: () => 'writer', isCurrent: () => true },
       engine: { tokensUntrustedBecause: nothing, otherAddresses: () => [] },
-      lastSeen: { note: nothing },
+      lastSeen: { record: nothing },
       hello: () => ({ kind: 'hello' }),
       crash: assert.ifError,
     },
     log,
-    troubles: { list: () => [] },
+    alerts: { list: () => [] },
     ownCertificate: TEST_KEY,
   } as unknown as ConstructorParameters<typeof HubServer>[0]);
   const address = `127.0.0.1:${await server.listen('127.0.0.1', 0)}`;

@@ -18,7 +18,7 @@ describe('session', () => {
       count: () => undefined,
       clock: { monotonic: () => 0 },
       engine: { tokensUntrustedBecause: () => undefined, propose: () => new Promise(() => undefined) },
-      hidden: { isTakenBack: () => false },
+      hidden: { isRedacted: () => false },
       rate: { spend: () => undefined },
       quota: { require: (_owner: string, bytes: number) => Promise.resolve(taken.push(bytes)) },
     } as unknown as SessionContext;
@@ -35,7 +35,7 @@ describe('session', () => {
     const context = {
       auth: { access: () => undefined, role: () => 'operator' },
       clock: { now: () => now },
-      lastSeen: { note: () => undefined },
+      lastSeen: { record: () => undefined },
       count: () => undefined,
     } as unknown as SessionContext;
     const socket = {
@@ -48,10 +48,10 @@ describe('session', () => {
       ...{ digest: 'b'.repeat(64), page: 1_000 },
     };
     const session = new Session(context, socket, admin, '127.0.0.1');
-    session.noteSeen();
+    session.recordSeen();
     assert.deepEqual(said, []);
     now = 1_001;
-    session.noteSeen();
+    session.recordSeen();
     assert.equal(said.length, 1);
   });
 });

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import { troubleText } from '../../../../hub/monitoring/alerts';
+import { formatAlert } from '../../../../hub/monitoring/alerts';
 import { openFileEngine } from '../../../../hub/engine/file-engine';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import type { Disk } from '../../../../hub/data-dir/disk';
@@ -38,7 +38,7 @@ function noting(disk: SimulatedDisk): Reads {
         },
       };
     },
-    facts: disk.facts,
+    stat: disk.stat,
     list: disk.list,
     makeFolder: disk.makeFolder,
     rename: disk.rename,
@@ -100,7 +100,7 @@ describe('a start from the checkpoint', () => {
     assert.equal(last?.sequence, ENTRIES);
     await until('the rest is read', () => at.some(({ position }) => position === 0));
     await until('up to its end', () => at.some(({ position, length }) => position > 0 && position + length >= size));
-    assert.deepEqual(opened.troubles(), []);
+    assert.deepEqual(opened.alerts(), []);
     await opened.close();
   });
 
@@ -110,7 +110,7 @@ describe('a start from the checkpoint', () => {
     const warnings: string[] = [];
     const opened = await open(disk, warnings);
     await damagedRange(opened.readAfter(2500, 100));
-    assert.equal(opened.troubles().length, 1);
+    assert.equal(opened.alerts().length, 1);
     assert.equal(warnings.length, 1);
     await opened.close();
   });
@@ -120,12 +120,12 @@ describe('a start from the checkpoint', () => {
     await damage(disk, 'e-1200');
     const warnings: string[] = [];
     const opened = await open(disk, warnings);
-    await until('the damage is found', () => opened.troubles().length > 0);
+    await until('the damage is found', () => opened.alerts().length > 0);
     assert.match(
-      opened.troubles().map(troubleText).join(),
+      opened.alerts().map(formatAlert).join(),
       /lines \d+ to \d+ .*its bytes have changed since the hub verified them/,
     );
-    assert.deepEqual(warnings, opened.troubles().map(troubleText));
+    assert.deepEqual(warnings, opened.alerts().map(formatAlert));
     await damagedRange(opened.readAfter(1200, 100));
     const before = await opened.readAfter(0, 1000);
     assert.equal(before[0]?.sequence, 1);
@@ -171,8 +171,8 @@ describe('damage under a running hub', () => {
     assert.ok(page.length > 500 && page.length <= 640, `the page ends before the damage: ${page.length}`);
     await damagedRange(opened.readAfter(640, 100));
     await damagedRange(opened.readAfter(640, 100));
-    assert.equal(opened.troubles().length, 1);
-    assert.deepEqual(warnings, opened.troubles().map(troubleText));
+    assert.equal(opened.alerts().length, 1);
+    assert.deepEqual(warnings, opened.alerts().map(formatAlert));
     assert.equal((await opened.readAfter(1000, 1))[0]?.sequence, 1001);
     const stored = await opened.propose(publish(entry('new')));
     assert.deepEqual(stored, { kind: 'published', entries: [{ kind: 'stored', id: 'new', sequence: ENTRIES + 1 }] });

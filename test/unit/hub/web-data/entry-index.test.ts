@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import type { Readable } from '../../../../core/protocol/read-access';
+import type { ReadFilter } from '../../../../core/protocol/read-access';
 import type { Mark, StoredEntry } from '../../../../core/entry/entry';
 import { EntryIndex } from '../../../../hub/web-data/entry-index';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 const AT = '2026-01-31T09:30:00.000Z';
 const digest = `1.${'A'.repeat(22)}`;
-const READERS: readonly Readable[] = [{}, { types: new Set(['decision']) }];
+const READERS: readonly ReadFilter[] = [{}, { types: new Set(['decision']) }];
 
 function line(sequence: number, more: Partial<StoredEntry> = {}): Uint8Array {
   const stamp = { origin: 'shop', client: 'ada@laptop', timestamp: AT, received_at: AT, sequence, digest };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { ENTRY_TYPES, META_KEYS, normalizeContent, type StoredEntry } from '../../../../../core/entry/entry';
-import { markdownOf } from '../../../../../core/client/cache/markdown-export';
+import { renderMarkdownExport } from '../../../../../core/client/cache/markdown-export';
 import { HOSTILE_ENTRIES } from '../../../../support/hostile-entries';
 import { blocksOf } from '../../../../support/markdown';
 import { scaled } from '../../../../support/scale';
@@ -47,7 +47,7 @@ describe('readable copies', () => {
   it('a Markdown parser finds a heading and a fence for each entry, and nothing else', () => {
     fc.assert(
       fc.property(fc.array(entry, { minLength: 1, maxLength: 5 }), (entries) => {
-        const text = markdownOf('decision', entries).toString();
+        const text = renderMarkdownExport('decision', entries).toString();
         assert.deepEqual(
           blocksOf(text).map(({ type }) => type),
           ['heading', 'paragraph', ...entries.flatMap(() => ['heading', 'code'])],
@@ -60,6 +60,6 @@ describe('readable copies', () => {
   it('a long entry is cut there', () => {
     const [long] = fc.sample(entry, 1).map((each) => ({ ...each, content: `Title\n\n${'x'.repeat(100_000)}` }));
     assert.ok(long);
-    assert.match(markdownOf(long.type, [long]).toString(), /\n82 KiB more: `ctx show \d+`\n\n$/);
+    assert.match(renderMarkdownExport(long.type, [long]).toString(), /\n82 KiB more: `ctx show \d+`\n\n$/);
   });
 });

@@ -5,11 +5,11 @@ import path from 'node:path';
 import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/entry/entry';
 import { writeConnection } from '../../../../../core/client/state/connection-file';
 import { searchEntries } from '../../../../../core/client/query/entry-search';
-import { hubFolder } from '../../../../../core/client/state/hub-folder';
+import { ensureHubFolder } from '../../../../../core/client/state/hub-folder';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
-import { cursorOf } from '../../../../../core/client/cache/project-cache';
+import { readCursor } from '../../../../../core/client/cache/project-cache';
 import { sha256Hex } from '../../../../../core/machine/files/sha256';
-import { allWords, type Filter, parseQuestion, searchAmong } from '../../../../../core/search/search';
+import { parseAllWordsQuery, type SearchFilter, parseQuery, searchInMemory } from '../../../../../core/search/search';
 import { TEST_KEY } from '../../../../support/certificates';
 import { mirrorEntries } from '../../../../support/mirror';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
@@ -43,8 +43,8 @@ describe('received entries', () => {
   async function found(
     paths: ProjectPaths,
     words: string,
-    filter: Filter = {},
-    ask = parseQuestion,
+    filter: SearchFilter = {},
+    ask = parseQuery,
   ): Promise<string[]> {
     const scope = {
       types: ENTRY_TYPES,
@@ -70,7 +70,7 @@ describe('received entries', () => {
     });
     await mirrorEntries(alpha.root, env, texts);
     for (const question of ['cache', 'queue of a token', 'cache queue token']) {
-      const all = searchAmong(parseQuestion(question), texts, { limit: 10 }).map(({ entry: { id } }) => id);
+      const all = searchInMemory(parseQuery(question), texts, { limit: 10 }).map(({ entry: { id } }) => id);
       assert.deepEqual(await found(alpha, question, { limit: 10 }), all, question);
     }
   });
@@ -92,7 +92,7 @@ describe('received entries', () => {
         ['e-1', 'e-3'],
       ],
     );
-    assert.equal((await cursorOf(billing, env))?.sequence, 3);
+    assert.equal((await readCursor(billing, env))?.sequence, 3);
   });
 
   it('finds what a flood of better hits from one project would hide, and parts of words anywhere', async () => {
@@ -105,8 +105,8 @@ describe('received entries', () => {
     await mirrorEntries(shop.root, env, [...others, ...flood]);
     assert.ok((await found(shop, 'retry', { limit: 10 })).includes('e-1'));
     assert.deepEqual(await found(shop, '"sernam"'), ['e-2']);
-    assert.deepEqual(await found(shop, '0%_"x', {}, allWords), ['e-2']);
-    assert.equal((await found(shop, 'etry', {}, allWords)).length, 401);
+    assert.deepEqual(await found(shop, '0%_"x', {}, parseAllWordsQuery), ['e-2']);
+    assert.equal((await found(shop, 'etry', {}, parseAllWordsQuery)).length, 401);
     assert.deepEqual(await found(shop, 'retry', { project: 'ci', types: ['decision'], since: '2026-01-31' }), ['e-1']);
     assert.deepEqual(await found(shop, 'retry', { since: '2026-02-01' }), []);
   });
@@ -114,7 +114,7 @@ describe('received entries', () => {
   it('takes over the folders of version 0.1 without a hub, each project filling what the others lack', async () => {
     const write = async (name: string, entries: readonly StoredEntry[], isChanged = false): Promise<ProjectPaths> => {
       const paths = await project(name);
-      const { dir, mirrorState } = hubFolder(paths, env);
+      const { dir, mirrorState } = ensureHubFolder(paths, env);
       const text = (some: readonly StoredEntry[]): string => some.map((each) => `${JSON.stringify(each)}\n`).join('');
       const [first, ...rest] = entries;
       const files = { 'archive/decisions-0000000001.jsonl': first ? [first] : [], 'decisions.jsonl': rest };
@@ -144,8 +144,10 @@ describe('received entries', () => {
     keepOwn(billing, b);
     assert.deepEqual(await found(shop, 'retry'), ['e-2', 'e-3', 'e-4']);
     assert.deepEqual((await found(billing, 'retry')).sort(), ['e-1', 'e-3', 'e-4']);
-    assert.equal((await cursorOf(shop, env))?.sequence, 4);
-    const left = fs.readdirSync(hubFolder(shop, env).dir).filter((name) => /^(?:archive|decisions|mirror)/.test(name));
+    assert.equal((await readCursor(shop, env))?.sequence, 4);
+    const left = fs
+      .readdirSync(ensureHubFolder(shop, env).dir)
+      .filter((name) => /^(?:archive|decisions|mirror)/.test(name));
     assert.deepEqual(left, []);
   });
 });

@@ -5,10 +5,10 @@ import fc from 'fast-check';
 import { ENTRY_TYPES, type EntryType, type PublishedEntry, type StoredEntry } from '../../../../../core/entry/entry';
 import { deleteConnection, requireConnection } from '../../../../../core/client/state/connection-file';
 import { Outbox } from '../../../../../core/client/publish/outbox';
-import { copyFile, markdownOf } from '../../../../../core/client/cache/markdown-export';
-import { readReceived, receivedFile } from '../../../../../core/client/cache/project-cache';
+import { exportFilePath, renderMarkdownExport } from '../../../../../core/client/cache/markdown-export';
+import { readProjectCache, cacheFilePath } from '../../../../../core/client/cache/project-cache';
 import { acquireLock } from '../../../../../core/machine/files/file-lock';
-import { newestEntries } from '../../../../../core/machine/cache-db/queries';
+import { selectNewestEntries } from '../../../../../core/machine/cache-db/queries';
 import { shareEntry } from '../../../../../core/client/publish/share';
 import { readLedger } from '../../../../../core/client/publish/share-ledger';
 import { SyncClient, type SyncClientOptions } from '../../../../../core/client/cache/sync-client';
@@ -69,7 +69,7 @@ function watch({ dir, env }: TestProject, more: More = {}): Watched {
 /** Other projects' entries that a project sees, by sequence. */
 async function received({ paths, env }: TestProject): Promise<StoredEntry[]> {
   const fail = (message: string): never => assert.fail(message);
-  const found = await readReceived(paths, env, fail, (sql, view) => newestEntries(sql, view, true));
+  const found = await readProjectCache(paths, env, fail, (sql, view) => selectNewestEntries(sql, view, true));
   return (found ?? []).map(({ entry: each }) => each);
 }
 
@@ -81,9 +81,9 @@ const mirrored = (entries: readonly StoredEntry[]): readonly object[] =>
 async function assertShown(of: TestProject): Promise<void> {
   const entries = await received(of);
   for (const type of ENTRY_TYPES) {
-    const file = copyFile(of.paths, type).replace(/jsonl$/, 'md');
+    const file = exportFilePath(of.paths, type).replace(/jsonl$/, 'md');
     const ofType = entries.filter((each) => each.type === type);
-    const text = ofType.length === 0 ? undefined : markdownOf(type, ofType).toString();
+    const text = ofType.length === 0 ? undefined : renderMarkdownExport(type, ofType).toString();
     const shown = (): string | undefined => (fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : undefined);
     await until(`${file} is up to date`, () => shown() === text);
   }
@@ -114,7 +114,7 @@ describe('sync client', () => {
   after(removeTempDirs);
 
   it('a local entry that arrives during an export does not stay in the export', async () => {
-    const exportDir = path.dirname(copyFile(project.paths, 'decision'));
+    const exportDir = path.dirname(exportFilePath(project.paths, 'decision'));
     hub.append('beta', entry());
     const { settled } = start();
     await settled(hub);
@@ -181,7 +181,7 @@ describe('sync client', () => {
     hub.mark('redacted', old, last);
     await settled(hub);
     assert.deepEqual(await archived(), mirrored(others));
-    const kept = [...fs.readFileSync(receivedFile(project.env, await requireConnection(project.paths, project.env)))];
+    const kept = [...fs.readFileSync(cacheFilePath(project.env, await requireConnection(project.paths, project.env)))];
     assert.ok(!Buffer.from(kept).includes(last.content), 'not even in free parts of the file');
     await assertShown(project);
     const hidden = others[1];
@@ -418,11 +418,11 @@ describe('sync client', () => {
     await settled(hub);
     assert.deepEqual(await received(project), mirrored(ofTypes('decision', 'task', 'learning')));
     await project.connect({ hub_addr, types: ['task'] });
-    await until('gone', () => !fs.existsSync(copyFile(project.paths, 'decision')));
+    await until('gone', () => !fs.existsSync(exportFilePath(project.paths, 'decision')));
     await settled(hub);
     assert.deepEqual(await received(project), mirrored(ofTypes('task')));
     await project.connect({ hub_addr, types: [] });
-    await until('gone', () => !fs.existsSync(copyFile(project.paths, 'task')));
+    await until('gone', () => !fs.existsSync(exportFilePath(project.paths, 'task')));
     await until('live without a subscription', () => open[0]?.client.snapshot().phase === 'live');
   });
 
@@ -459,7 +459,7 @@ describe('sync client', () => {
     await first.settled(hub);
     await first.client.close();
     const [decisions, learnings, tasks] = (['decision', 'learning', 'task'] as const).map((type) =>
-      copyFile(project.paths, type),
+      exportFilePath(project.paths, type),
     ) as [string, string, string];
     const changes = [
       () => fs.appendFileSync(decisions, '{"id":"planted"}\n'),
@@ -498,7 +498,7 @@ describe('sync client', () => {
     hub.append('beta', entry(), entry());
     const { settled } = start();
     await settled(hub);
-    const file = receivedFile(project.env, await requireConnection(project.paths, project.env));
+    const file = cacheFilePath(project.env, await requireConnection(project.paths, project.env));
     for (const harm of [() => fs.rmSync(file), () => fs.writeFileSync(file, 'x'.repeat(9_000))]) {
       harm();
       hub.append('beta', entry());

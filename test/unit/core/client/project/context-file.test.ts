@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
-import { cleanDraft, titleAsRead } from '../../../../../core/markdown/draft';
+import { cleanDraft, getParsedTitle } from '../../../../../core/markdown/draft';
 import type { Draft } from '../../../../../core/markdown/model';
 import type { EntryType } from '../../../../../core/entry/entry';
 import { HubError } from '../../../../../core/base/errors';
 import {
   addEntry,
-  changeContextFile,
+  updateContextFile,
   createContextFiles,
   readContextFile,
 } from '../../../../../core/client/project/context-file';
@@ -171,7 +171,7 @@ describe('context file', () => {
         });
         const entries = (await readContextFile(paths, type))?.document.entries.map((entry) => entry.title) ?? [];
         if (added === undefined) assert.equal(fs.readFileSync(known.file, 'utf8'), before);
-        else assert.deepEqual(entries.sort(), ['Known before', titleAsRead(cleaned)].sort());
+        else assert.deepEqual(entries.sort(), ['Known before', getParsedTitle(cleaned)].sort());
       }),
       { numRuns: 150 },
     );
@@ -180,7 +180,7 @@ describe('context file', () => {
   it('a signal that comes while the next text is made is heard before that is written', async () => {
     const paths = project();
     const stop = new AbortController();
-    const changed = changeContextFile(paths, 'task', { signal: stop.signal }, () => {
+    const changed = updateContextFile(paths, 'task', { signal: stop.signal }, () => {
       setImmediate(() => stop.abort());
       return { text: 'new', result: undefined };
     });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { makeHubDir, makeIgnoredDir, trackedFile } from '../../../../../core/client/project/git';
+import { createHubDir, createIgnoredDir, findTrackedFile } from '../../../../../core/client/project/git';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
@@ -26,44 +26,44 @@ describe('out of git', () => {
   it('a folder of ctx ignores itself, also below an ignore file that says otherwise', async () => {
     git('init', '-q');
     write('.gitignore', '!.context/hub/**\n');
-    await makeHubDir(paths);
+    await createHubDir(paths);
     write('.context/hub/.gitignore', '!*\n');
-    await makeIgnoredDir(paths, own());
+    await createIgnoredDir(paths, own());
     write('.context/hub/.gitignore', '!*\n');
     write('.context/hub/abc/decisions.md');
     assert.ok(!git('status', '--short', '-uall').includes('abc'));
-    await makeIgnoredDir(paths, own());
+    await createIgnoredDir(paths, own());
     assert.equal(git('status', '--short', '-uall'), '?? .gitignore\n');
   });
 
   it('a link or a file in its place is refused', async function () {
     fs.writeFileSync(paths.hubDir, '');
-    await assert.rejects(makeHubDir(paths), { code: 'cannot_create' });
+    await assert.rejects(createHubDir(paths), { code: 'cannot_create' });
     if (process.platform === 'win32') this.skip();
     const elsewhere = path.join(paths.root, 'elsewhere');
     fs.mkdirSync(elsewhere);
     fs.rmSync(paths.hubDir);
     fs.symlinkSync(elsewhere, paths.hubDir);
-    await assert.rejects(makeHubDir(paths), { code: 'cannot_create', message: /symbolic link/ });
+    await assert.rejects(createHubDir(paths), { code: 'cannot_create', message: /symbolic link/ });
     fs.rmSync(paths.hubDir);
-    await makeHubDir(paths);
+    await createHubDir(paths);
     fs.symlinkSync(elsewhere, own());
-    await assert.rejects(makeIgnoredDir(paths, own()), { code: 'cannot_create', message: /symbolic link/ });
+    await assert.rejects(createIgnoredDir(paths, own()), { code: 'cannot_create', message: /symbolic link/ });
     assert.deepEqual(fs.readdirSync(elsewhere), []);
   });
 
   it('what git tracks there is named, in any letter case, and nothing is made beside it', async () => {
-    assert.equal(await trackedFile(paths), undefined, 'no repository');
+    assert.equal(await findTrackedFile(paths), undefined, 'no repository');
     git('init', '-q');
     write('.context/DECISIONS.md');
     write('.context/hubs/decisions.md');
     git('add', '-A');
-    assert.equal(await trackedFile(paths), undefined);
+    assert.equal(await findTrackedFile(paths), undefined);
     write('.context/Hub/decisions.md');
     git('add', '-f', '.context/Hub/decisions.md');
-    assert.equal(await trackedFile(paths), '.context/Hub/decisions.md');
+    assert.equal(await findTrackedFile(paths), '.context/Hub/decisions.md');
     const refused = { code: 'config', message: /Git tracks .*git rm -r --cached \.context\/hub/ };
-    await assert.rejects(makeIgnoredDir(paths, own()), refused);
+    await assert.rejects(createIgnoredDir(paths, own()), refused);
     assert.equal(fs.existsSync(own()), false);
   });
 
@@ -81,7 +81,7 @@ describe('out of git', () => {
     const at = process.cwd();
     process.chdir(paths.root);
     try {
-      assert.equal(await trackedFile(paths), '.context/hub/decisions.md');
+      assert.equal(await findTrackedFile(paths), '.context/hub/decisions.md');
     } finally {
       process.chdir(at);
       process.env = before;

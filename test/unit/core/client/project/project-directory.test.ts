@@ -7,7 +7,7 @@ import { ctxHome } from '../../../../../core/machine/files/platform';
 import {
   defaultProjectName,
   findProject,
-  newProjectRoot,
+  chooseProjectRoot,
   requireProject,
 } from '../../../../../core/client/project/project-directory';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
@@ -61,9 +61,9 @@ describe('project directory', () => {
   it('is made in the root of the repository, a worktree included, else right here', () => {
     const dir = tempDir();
     const deep = make(dir, 'a', 'b');
-    assert.equal(newProjectRoot(deep), deep);
+    assert.equal(chooseProjectRoot(deep), deep);
     fs.writeFileSync(path.join(dir, '.git'), 'gitdir: elsewhere\n');
-    assert.equal(newProjectRoot(deep), dir);
+    assert.equal(chooseProjectRoot(deep), dir);
   });
 
   it('gives every folder a project name', () => {

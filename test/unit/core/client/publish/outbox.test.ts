@@ -46,7 +46,7 @@ describe('outbox', () => {
     await small.settle({ shared: [shared(entry('a'))], rejected: [] });
     await small.add([entry('d')]);
     assert.deepEqual(
-      (await small.waiting()).map(({ id }) => id),
+      (await small.pending()).map(({ id }) => id),
       ['b', 'c', 'd'],
     );
     const narrow = new Outbox(project.folder, { maxEntries: 100, maxBytes: 2_000 });
@@ -63,17 +63,17 @@ describe('outbox', () => {
     const lines = (): number => fs.readFileSync(project.folder.ledger.file, 'utf8').split('\n').length - 1;
     assert.equal(lines(), 800);
     const before = [...(await readLedger(project.folder)).values()];
-    await outbox.tidy();
+    await outbox.compact();
     assert.equal(lines(), 20);
     assert.deepEqual([...(await readLedger(project.folder)).values()], before);
-    await outbox.tidy();
+    await outbox.compact();
     assert.equal(lines(), 20);
   });
 
   it('keeps what is added, in order, for every process that looks', async () => {
     await outbox.add([entry('a'), entry('b')]);
     await new Outbox(project.folder).add([entry('c')]);
-    assert.deepEqual(await outbox.waiting(), [entry('a'), entry('b'), entry('c')]);
+    assert.deepEqual(await outbox.pending(), [entry('a'), entry('b'), entry('c')]);
     assert.equal(await outbox.count(), 3);
   });
 
@@ -81,7 +81,7 @@ describe('outbox', () => {
     await outbox.add([entry('a'), entry('b')]);
     await outbox.add([entry('a')]);
     await outbox.add([entry('a', 'newer')]);
-    assert.deepEqual(await outbox.waiting(), [entry('a', 'newer'), entry('b')]);
+    assert.deepEqual(await outbox.pending(), [entry('a', 'newer'), entry('b')]);
   });
 
   it('settled ones leave for the ledger or the rejected list; one that was replaced meanwhile stays', async () => {
@@ -92,7 +92,7 @@ describe('outbox', () => {
       shared: [shared(entry('a'), 7), shared(entry('c'), 8)],
       rejected: [{ entry: entry('b'), error }],
     });
-    assert.deepEqual(await outbox.waiting(), [entry('c', 'newer'), entry('d')]);
+    assert.deepEqual(await outbox.pending(), [entry('c', 'newer'), entry('d')]);
     const ledger = await readLedger(project.folder);
     assert.deepEqual([ledger.get('a')?.sequence, ledger.get('a')?.entry], [7, entry('a')]);
     const [rejected] = await outbox.rejected();
@@ -121,9 +121,9 @@ describe('outbox', () => {
     for (let length = before.length; length < after.length; length += 13) {
       fs.writeFileSync(project.folder.outbox.file, after.subarray(0, length));
       const next = new Outbox(project.folder);
-      assert.deepEqual(await next.waiting(), [entry('a')]);
+      assert.deepEqual(await next.pending(), [entry('a')]);
       await next.add([entry('c')]);
-      assert.deepEqual(await next.waiting(), [entry('a'), entry('c')]);
+      assert.deepEqual(await next.pending(), [entry('a'), entry('c')]);
       fs.writeFileSync(project.folder.outbox.file, before);
     }
   });
@@ -137,11 +137,11 @@ describe('outbox', () => {
     const strange = ['somebody wrote this', JSON.stringify(entry('y'))];
     strange.push(fs.readFileSync(theirs.outbox.file, 'utf8').trimEnd());
     fs.appendFileSync(project.folder.outbox.file, strange.map((line) => `${line}\n`).join(''));
-    assert.deepEqual(await told.waiting(), [entry('a'), entry('b')]);
-    assert.deepEqual(await told.foreign(), strange);
+    assert.deepEqual(await told.pending(), [entry('a'), entry('b')]);
+    assert.deepEqual(await told.unverified(), strange);
     await told.settle({ shared: [shared(entry('a'))], rejected: [] });
     await told.settle({ shared: [shared(entry('b'), 2)], rejected: [] });
-    assert.deepEqual([await told.waiting(), await told.foreign()], [[], []]);
+    assert.deepEqual([await told.pending(), await told.unverified()], [[], []]);
     const aside = path.join(project.folder.asideDir, 'outbox.jsonl');
     assert.deepEqual(fs.readFileSync(aside, 'utf8').trimEnd().split('\n'), strange);
     assert.equal(said.length, 1);
@@ -157,7 +157,7 @@ describe('outbox', () => {
     for (let round = 0; round < 2; round++) {
       fs.rmSync(project.paths.hubDir, { recursive: true });
       assert.equal((await readConnection(project.paths, project.env))?.project, 'alpha');
-      assert.deepEqual(await outbox.waiting(), [entry('c')]);
+      assert.deepEqual(await outbox.pending(), [entry('c')]);
       assert.deepEqual([...(await readLedger(project.folder)).keys()], ['a']);
       assert.deepEqual(
         (await outbox.rejected()).map((each) => each.entry.id),
@@ -186,9 +186,9 @@ describe('outbox', () => {
       sequence: 3,
       digest: '',
     };
-    await outbox.noteSeen([seen, { ...seen, ...entry('a'), sequence: 1 }]);
+    await outbox.recordSeen([seen, { ...seen, ...entry('a'), sequence: 1 }]);
     assert.equal(await outbox.refillFromLedger(), 2);
-    assert.deepEqual(new Set((await outbox.waiting()).map(({ id }) => id)), new Set(['a', 'b', 'c']));
+    assert.deepEqual(new Set((await outbox.pending()).map(({ id }) => id)), new Set(['a', 'b', 'c']));
     assert.equal(await outbox.refillFromLedger(), 0);
     assert.equal(await outbox.count(), 3);
   });
@@ -198,7 +198,7 @@ describe('outbox', () => {
     await Promise.all(boxes.map((box, i) => box.add(Array.from({ length: 10 }, (_, n) => entry(`${i}-${n}`)))));
     const gone = Array.from({ length: 4 }, (_, i) => entry(`${i}-3`));
     await Promise.all(boxes.map((box, i) => box.settle({ shared: [shared(gone[i] ?? entry('x'))], rejected: [] })));
-    const left = (await outbox.waiting()).map(({ id }) => id);
+    const left = (await outbox.pending()).map(({ id }) => id);
     assert.equal(left.length, 36);
     assert.equal(new Set(left).size, 36);
     assert.equal((await readLedger(project.folder)).size, 4);
@@ -226,8 +226,8 @@ describe('outbox', () => {
             await box.settle({ shared: [shared(each)], rejected: [] });
           }
         }
-        assert.deepEqual(await new Outbox(its.folder).waiting(), [...model.values()]);
-        assert.deepEqual(await box.waiting(), [...model.values()]);
+        assert.deepEqual(await new Outbox(its.folder).pending(), [...model.values()]);
+        assert.deepEqual(await box.pending(), [...model.values()]);
       }),
       { numRuns: 25 },
     );

@@ -4,10 +4,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import { readConnection, requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
-import { hubFolder } from '../../../../../core/client/state/hub-folder';
+import { ensureHubFolder } from '../../../../../core/client/state/hub-folder';
 import { openSession } from '../../../../../core/client/transport/hub-session';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
-import { register, type Registration } from '../../../../../core/client/setup/registration';
+import { registerWithAdminToken, type Registration } from '../../../../../core/client/setup/registration';
 import { shareEntry } from '../../../../../core/client/publish/share';
 import { readLedger } from '../../../../../core/client/publish/share-ledger';
 import { registerClient, startHub, type HubProcess } from '../../../../support/hub-process';
@@ -35,26 +35,26 @@ describe('registration', function () {
     removeTempDirs();
   });
 
-  const connection = (): string => hubFolder(paths, env).connection.file;
+  const connection = (): string => ensureHubFolder(paths, env).connection.file;
   const at = ({ address, adminToken }: HubProcess): Registration => ({
     ...{ address, adminToken, project: 'alpha', client: 'ada@laptop' },
   });
 
   it('stores a token of the project’s own, never the admin token', async () => {
-    await register(paths, env, at(hub));
+    await registerWithAdminToken(paths, env, at(hub));
     const stored = await requireConnection(paths, env);
     assert.match(stored.token, /^ctx_cli_/);
     assert.equal(stored.hub_addr, hub.address);
   });
 
   it('where the new token could not be kept, the old one goes on', async () => {
-    await register(paths, env, at(hub));
+    await registerWithAdminToken(paths, env, at(hub));
     const { token, trust, hub_addr: address } = await requireConnection(paths, env);
     fs.chmodSync(connection(), 0o400);
-    await assert.rejects(register(paths, env, at(hub)), { code: 'cannot_create', message: /read-only/ });
+    await assert.rejects(registerWithAdminToken(paths, env, at(hub)), { code: 'cannot_create', message: /read-only/ });
     await (await openSession({ address, token, trust })).close();
     fs.chmodSync(connection(), 0o600);
-    await register(paths, env, at(hub));
+    await registerWithAdminToken(paths, env, at(hub));
     await assert.rejects(openSession({ address, token, trust }), { code: 'unauthenticated' });
   });
 
@@ -66,7 +66,7 @@ describe('registration', function () {
     it(`where ${what} cannot be kept, the hub gives out no token that nobody has`, async () => {
       obstruct();
       const mine = { ...at(hub), project: 'orphan' };
-      await assert.rejects(register(paths, env, mine), { code: 'cannot_create' });
+      await assert.rejects(registerWithAdminToken(paths, env, mine), { code: 'cannot_create' });
       const clients = fs.readFileSync(path.join(hub.dataDir, 'clients.json'), 'utf8');
       assert.doesNotMatch(clients, /orphan/);
       assert.equal(await readConnection(paths, env).catch(() => undefined), undefined);
@@ -75,7 +75,7 @@ describe('registration', function () {
 
   it('leaves nothing behind where the hub refuses', async () => {
     await assert.rejects(
-      register(paths, env, {
+      registerWithAdminToken(paths, env, {
         ...at(hub),
         adminToken: withTrust(splitTrust(other.adminToken).token, splitTrust(hub.adminToken).trust ?? ''),
       }),
@@ -87,28 +87,31 @@ describe('registration', function () {
   });
 
   it('keeps what was subscribed', async () => {
-    await register(paths, env, at(hub));
+    await registerWithAdminToken(paths, env, at(hub));
     await writeConnection(paths, env, { ...(await requireConnection(paths, env)), types: ['task'] });
-    await register(paths, env, at(other));
+    await registerWithAdminToken(paths, env, at(other));
     const { types, hub_addr } = await requireConnection(paths, env);
     assert.deepEqual(types, ['task']);
     assert.equal(hub_addr, other.address);
   });
 
   it('what is known to be shared stays with its hub: to another one everything is new', async () => {
-    await register(paths, env, at(hub));
+    await registerWithAdminToken(paths, env, at(hub));
     const id = uuid();
     const entry = { id, type: 'task', content: 'Shared with the first', timestamp: new Date().toISOString() } as const;
     assert.equal((await shareEntry(paths.root, entry, { env })).kind, 'shared');
-    await register(paths, env, at(hub));
-    assert.equal((await readLedger(hubFolder(paths, env))).has(id), true, 'registering again forgets nothing');
-    await register(paths, env, at(other));
-    assert.equal((await readLedger(hubFolder(paths, env))).has(id), false);
+    await registerWithAdminToken(paths, env, at(hub));
+    assert.equal((await readLedger(ensureHubFolder(paths, env))).has(id), true, 'registering again forgets nothing');
+    await registerWithAdminToken(paths, env, at(other));
+    assert.equal((await readLedger(ensureHubFolder(paths, env))).has(id), false);
   });
 
   it('takes no project’s token for the admin token, and says which one is meant', async () => {
     const { token } = await registerClient(hub, 'beta');
-    await assert.rejects(register(paths, env, { ...at(hub), adminToken: token }), /not the hub's admin token/);
+    await assert.rejects(
+      registerWithAdminToken(paths, env, { ...at(hub), adminToken: token }),
+      /not the hub's admin token/,
+    );
     assert.equal(await readConnection(paths, env).catch(() => undefined), undefined);
   });
 });

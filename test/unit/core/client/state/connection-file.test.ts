@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { HubError } from '../../../../../core/base/errors';
 import { deleteConnection, readConnection, requireConnection } from '../../../../../core/client/state/connection-file';
 import { isWindows } from '../../../../../core/machine/files/platform';
-import { keyFile } from '../../../../../core/client/state/signed-file';
+import { userKeyPath } from '../../../../../core/client/state/signed-file';
 import { removeTempDirs } from '../../../../support/processes';
 import { makeProject } from '../../../../support/test-project';
 
@@ -25,8 +25,8 @@ describe('connection file', () => {
     const { file } = folder.connection;
     assert.ok(!fs.readFileSync(file, 'utf8').includes('secret-token'));
     if (isWindows) return;
-    for (const each of [file, keyFile(env)]) assert.equal(fs.statSync(each).mode & 0o777, 0o600);
-    for (const each of [file, keyFile(env)]) assert.equal(fs.statSync(path.dirname(each)).mode & 0o777, 0o700);
+    for (const each of [file, userKeyPath(env)]) assert.equal(fs.statSync(each).mode & 0o777, 0o600);
+    for (const each of [file, userKeyPath(env)]) assert.equal(fs.statSync(path.dirname(each)).mode & 0o777, 0o700);
   });
 
   it('one of another user or place, and a damaged byte, say "register again"', async () => {
@@ -50,11 +50,11 @@ describe('connection file', () => {
   it('without the key the project is not connected; a damaged key is kept aside', async () => {
     const { paths, env, connect } = makeProject();
     await connect();
-    fs.writeFileSync(keyFile(env), 'short');
+    fs.writeFileSync(userKeyPath(env), 'short');
     await assert.rejects(requireConnection(paths, env), /not connected/);
     await connect();
     assert.equal((await requireConnection(paths, env)).project, 'alpha');
-    assert.equal(fs.readFileSync(`${keyFile(env)}.damaged`, 'utf8'), 'short');
+    assert.equal(fs.readFileSync(`${userKeyPath(env)}.damaged`, 'utf8'), 'short');
   });
 
   it('a link or a folder in its place is refused, not followed', async function () {

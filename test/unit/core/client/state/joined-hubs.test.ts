@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { changeKnownHubs, joinedHubs, joinedHubsPath } from '../../../../../core/client/state/joined-hubs';
+import { updateKnownHubs, readJoinedHubs, joinedHubsPath } from '../../../../../core/client/state/joined-hubs';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const HUB = { invitation: 'i', hub_id: 'h', addresses: ['hub:9900'], trust: 'ca', client: 'ada@laptop', token: 't' };
@@ -10,8 +10,8 @@ describe('the file of joined hubs', () => {
 
   it('is named as damaged if any member has another form', async () => {
     const env = { CTX_HOME: tempDir() };
-    await changeKnownHubs(env, () => [HUB]);
-    assert.deepEqual(await joinedHubs(env), [HUB]);
+    await updateKnownHubs(env, () => [HUB]);
+    assert.deepEqual(await readJoinedHubs(env), [HUB]);
     const file = joinedHubsPath(env);
     const [hub] = (JSON.parse(fs.readFileSync(file, 'utf8')) as { readonly hubs: readonly object[] }).hubs;
     const wrong = Object.keys(HUB).flatMap((name) => [null, 7, {}, [], [7]].map((value) => ({ [name]: value })));
@@ -19,7 +19,7 @@ describe('the file of joined hubs', () => {
     const lists = [null, {}, [null], ...members.map((member) => [{ ...hub, ...member }])];
     for (const value of [null, [], { format: 2, hubs: [hub] }, ...lists.map((hubs) => ({ format: 1, hubs }))]) {
       fs.writeFileSync(file, JSON.stringify(value));
-      await assert.rejects(joinedHubs(env), /cannot be used: it is damaged/, JSON.stringify(value));
+      await assert.rejects(readJoinedHubs(env), /cannot be used: it is damaged/, JSON.stringify(value));
     }
   });
 });

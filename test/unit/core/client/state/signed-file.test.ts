@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { Seal } from '../../../../../core/client/state/signed-file';
+import { Signer } from '../../../../../core/client/state/signed-file';
 
 const key = fc.uint8Array({ minLength: 32, maxLength: 32 });
 const value = fc.dictionary(fc.string({ minLength: 1 }), fc.jsonValue(), { minKeys: 1 });
@@ -9,27 +9,27 @@ describe('seal', () => {
   it('holds for one key, one place, one file and these very members', () => {
     fc.assert(
       fc.property(key, key, value, fc.nat(), (mine, theirs, said, at) => {
-        const seal = new Seal(mine, '/shop');
-        const line = seal.close('outbox.jsonl', said);
-        assert.deepEqual(seal.open('outbox.jsonl', line), JSON.parse(JSON.stringify(said)));
-        assert.equal(seal.open('shared.jsonl', line), undefined);
-        assert.equal(new Seal(mine, '/shop2').open('outbox.jsonl', line), undefined);
+        const seal = new Signer(mine, '/shop');
+        const line = seal.sign('outbox.jsonl', said);
+        assert.deepEqual(seal.verify('outbox.jsonl', line), JSON.parse(JSON.stringify(said)));
+        assert.equal(seal.verify('shared.jsonl', line), undefined);
+        assert.equal(new Signer(mine, '/shop2').verify('outbox.jsonl', line), undefined);
         if (Buffer.compare(mine, theirs) !== 0) {
-          assert.equal(new Seal(theirs, '/shop').open('outbox.jsonl', line), undefined);
+          assert.equal(new Signer(theirs, '/shop').verify('outbox.jsonl', line), undefined);
         }
         const cut = at % line.length;
-        assert.equal(seal.open('outbox.jsonl', line.slice(0, cut) + line.slice(cut + 1)), undefined);
+        assert.equal(seal.verify('outbox.jsonl', line.slice(0, cut) + line.slice(cut + 1)), undefined);
       }),
     );
   });
 
   it('a sealed line is JSON that other tools read', () => {
-    const line = new Seal(Buffer.alloc(32), '/shop').close('outbox.jsonl', { id: 'a' });
+    const line = new Signer(Buffer.alloc(32), '/shop').sign('outbox.jsonl', { id: 'a' });
     assert.match(line, /^\{"seal":"[\w-]{22}","id":"a"\}$/);
   });
 
   it('what is encrypted is read back and stands nowhere in clear', () => {
-    const seal = new Seal(Buffer.alloc(32), '/shop');
+    const seal = new Signer(Buffer.alloc(32), '/shop');
     const hidden = seal.encrypt('secret');
     assert.equal(seal.decrypt(hidden), 'secret');
     assert.ok(!Buffer.from(hidden, 'base64url').includes('secret'));

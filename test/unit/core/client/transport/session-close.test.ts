@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import type { WebSocket } from 'ws';
-import { watchSilence } from '../../../../../core/client/transport/session-close';
+import { watchHubHeartbeat } from '../../../../../core/client/transport/session-close';
 
 const SECOND = 1_000;
 
@@ -17,7 +17,7 @@ describe('silence of a hub that pings every 15 s', () => {
     mock.timers.enable({ apis: ['setInterval'] });
     mock.method(performance, 'now', () => now);
     const ws = { _socket: socket, ping: () => undefined } as unknown as WebSocket;
-    end = watchSilence(
+    end = watchHubHeartbeat(
       ws,
       15 * SECOND,
       () => false,

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { ENTRY_TYPES } from '../../../../../core/entry/entry';
-import { candidatesFor } from '../../../../../core/machine/cache-db/queries';
-import { ReceivedEntries } from '../../../../../core/machine/cache-db/entry-cache';
-import { parseQuestion, searchAmong } from '../../../../../core/search/search';
+import { selectSearchCandidates } from '../../../../../core/machine/cache-db/queries';
+import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
+import { parseQuery, searchInMemory } from '../../../../../core/search/search';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const entryOf = (title: string, words: string): string => `${title}\n\n${words} are described here, in a few words.`;
@@ -14,7 +14,7 @@ const times = (count: number, words: string): string[] => Array.from({ length: c
 
 describe('candidates among many entries', function () {
   this.timeout(120_000);
-  let received: ReceivedEntries;
+  let received: EntryCache;
 
   before(async () => {
     const texts = [
@@ -32,7 +32,7 @@ describe('candidates among many entries', function () {
     const at = '2026-01-31T09:30:00.000Z';
     const facts = { type: 'learning', client: 'ada@laptop', timestamp: at, received_at: at, digest: '' } as const;
     const originOf = (content: string): string => (content.startsWith('Of another') ? 'shop' : 'busy');
-    received = new ReceivedEntries(path.join(tempDir(), 'entries.db'));
+    received = new EntryCache(path.join(tempDir(), 'entries.db'));
     await received.fill(
       texts.map((content, at) => ({ ...facts, id: `e-${at}`, sequence: at + 1, origin: originOf(content), content })),
     );
@@ -48,11 +48,11 @@ describe('candidates among many entries', function () {
   ];
   for (const [text, title, project] of cases) {
     it(`"${text}" finds "${title}"`, async () => {
-      const [question, filter] = [parseQuestion(text), { limit: 5, project }];
+      const [question, filter] = [parseQuery(text), { limit: 5, project }];
       const hits = await received.read((sql) => {
-        const { found, others } = candidatesFor(sql, question, filter, { own: [], types: ENTRY_TYPES });
+        const { found, others } = selectSearchCandidates(sql, question, filter, { own: [], types: ENTRY_TYPES });
         const entries = found.map(({ entry }) => entry);
-        return searchAmong(question, entries, filter, others);
+        return searchInMemory(question, entries, filter, others);
       });
       assert.equal(hits?.[0]?.entry.content.split('\n')[0], title);
     });

@@ -9,14 +9,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../../../../core/base/errors';
 import { isSuspended } from '../../../../../core/machine/files/platform';
 import { Database } from '../../../../../core/machine/database/database';
-import type { BuildName, Sqlite } from '../../../../../core/machine/database/sqlite';
+import type { SqliteDriver, Sqlite } from '../../../../../core/machine/database/sqlite';
 import { removeTempDirs, tempDir, until } from '../../../../support/processes';
 import { scaled } from '../../../../support/scale';
 
 const BUILDS = ['node', 'wasm'] as const;
 const SCHEMA = ['create table notes (id integer primary key, text); create table sums (total)'] as const;
 
-const notesIn = (file: string, build?: BuildName, onDamaged?: () => void): Database =>
+const notesIn = (file: string, build?: SqliteDriver, onDamaged?: () => void): Database =>
   new Database({ file, what: 'the notes', schema: SCHEMA, build, onDamaged });
 
 /** Both tables change, or none. */
@@ -60,7 +60,7 @@ async function statesDuring(folder: string, change: () => Promise<void>): Promis
 }
 
 /** What the processes of the tests do: add notes, and print a dot for each; or die in a transaction. */
-async function work(file: string, build: BuildName, times: number): Promise<void> {
+async function work(file: string, build: SqliteDriver, times: number): Promise<void> {
   const notes = notesIn(file, build);
   if (times === 0) await notes.write(rewriteAndDie);
   for (let done = 0; done < times; done++) {
@@ -71,7 +71,7 @@ async function work(file: string, build: BuildName, times: number): Promise<void
 
 const [asked, file = '', build = 'node', times = '0'] = (process.env['CTX_TEST_NOTES'] ?? '').split('|');
 if (asked === 'add') {
-  void work(file, build as BuildName, Number(times)).then(
+  void work(file, build as SqliteDriver, Number(times)).then(
     () => process.exit(0),
     (error: unknown) => {
       fs.writeSync(2, String(error));
@@ -81,7 +81,7 @@ if (asked === 'add') {
 } else {
   describe('database', () => {
     const started: ChildProcess[] = [];
-    const adding = (at: string, by: BuildName, often: number): ChildProcess => {
+    const adding = (at: string, by: SqliteDriver, often: number): ChildProcess => {
       const env = { ...process.env, CTX_TEST_NOTES: ['add', at, by, often].join('|') };
       const child = spawn(process.execPath, [__filename], { env, stdio: ['ignore', 'pipe', 'pipe'] });
       started.push(child);

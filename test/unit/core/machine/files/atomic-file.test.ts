@@ -125,14 +125,14 @@ describe('atomic file writes', () => {
   it('report a full disk as such and leave the old text', async function () {
     // A device that is always full.
     if (!fs.existsSync('/dev/full')) this.skip();
-    const { fileError } = await import('../../../../../core/machine/files/file-errors');
+    const { toFileError } = await import('../../../../../core/machine/files/file-errors');
     let caught: unknown;
     try {
       fs.writeFileSync('/dev/full', 'x');
     } catch (error) {
       caught = error;
     }
-    assert.ok(refused('disk_full', /Cannot write a\.md: no space left/)(fileError(caught, 'write', 'a.md')));
+    assert.ok(refused('disk_full', /Cannot write a\.md: no space left/)(toFileError(caught, 'write', 'a.md')));
   });
 
   it('write nothing when another program wrote the file since it was read', async () => {

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../../../core/base/errors';
-import { acquireLock, copiedFrom, withLock } from '../../../../../core/machine/files/file-lock';
+import { acquireLock, findOriginalLockPath, withLock } from '../../../../../core/machine/files/file-lock';
 import { machineId, processStartTime } from '../../../../../core/machine/files/platform';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
@@ -156,11 +156,11 @@ describe('file lock', () => {
     const lock = await acquireLock(file);
     fs.symlinkSync(path.dirname(file), path.join(folder, 'link'));
     fs.cpSync(path.dirname(file), path.join(folder, 'copy'), { recursive: true });
-    assert.equal(await copiedFrom(file), undefined);
-    assert.equal(await copiedFrom(path.join(folder, 'link', 'lock')), undefined);
-    assert.equal(await copiedFrom(path.join(folder, 'copy', 'lock')), file);
+    assert.equal(await findOriginalLockPath(file), undefined);
+    assert.equal(await findOriginalLockPath(path.join(folder, 'link', 'lock')), undefined);
+    assert.equal(await findOriginalLockPath(path.join(folder, 'copy', 'lock')), file);
     await lock.release();
-    assert.equal(await copiedFrom(path.join(folder, 'copy', 'lock')), undefined);
+    assert.equal(await findOriginalLockPath(path.join(folder, 'copy', 'lock')), undefined);
   });
 
   it('gives back only what is its own', async () => {

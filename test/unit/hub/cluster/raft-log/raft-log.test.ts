@@ -1,7 +1,7 @@
 /** The Raft log on disk: confirmed data survives any crash, damage is reported, and a full disk loses nothing. */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../../core/base/errors';
-import type { Entry } from '../../../../../hub/cluster/raft/message';
+import type { RaftEntry } from '../../../../../hub/cluster/raft/message';
 import { decodeEntry, encodeEntry } from '../../../../../hub/cluster/raft-log/record';
 import { RaftLog, type OpenedRaftLog, type RaftWrite } from '../../../../../hub/cluster/raft-log/raft-log';
 import type { Recovered } from '../../../../../hub/cluster/raft/state';
@@ -12,7 +12,7 @@ const FOLDER = '/data/raft';
 const CRASHES: readonly Crash[] = ['kill', 'lost', 'torn', 'nul', 'kept'];
 const FAULTS: readonly Fault[] = ['eio', 'enospc', 'short'];
 
-const entry = (term: number, index: number): Entry => ({
+const entry = (term: number, index: number): RaftEntry => ({
   term,
   index,
   kind: 'data',
@@ -38,7 +38,7 @@ class Model {
   term = 0;
   vote = 0;
   base = 0;
-  entries: Entry[] = [];
+  entries: RaftEntry[] = [];
   /** A write or compaction without a confirmation, so either state is correct. */
   pending: RaftWrite | { readonly compact: number } | undefined;
 
@@ -141,7 +141,7 @@ describe('the Raft log on disk', () => {
   it('keeps configuration changes and no-ops as they are', async () => {
     const disk = newDisk();
     const { log } = await open(disk);
-    const entries: readonly Entry[] = [
+    const entries: readonly RaftEntry[] = [
       { term: 1, index: 1, kind: 'no-op' },
       {
         term: 1,
@@ -306,7 +306,7 @@ describe('the Raft log on disk', () => {
   it('what a full disk refuses does not count as written', async () => {
     const disk = newDisk();
     const { log } = await open(disk, Infinity);
-    const large: Entry = { kind: 'data', term: 1, index: 1, data: Buffer.alloc(20 * 1024 * 1024) };
+    const large: RaftEntry = { kind: 'data', term: 1, index: 1, data: Buffer.alloc(20 * 1024 * 1024) };
     disk.failNext('enospc');
     await assert.rejects(log.write({ entries: [large], sync: true }), { code: 'disk_full' });
     disk.freeSpace();

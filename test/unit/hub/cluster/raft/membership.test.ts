@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import {
   allMembers,
-  changed,
+  applyConfigurationChange,
   type Configuration,
   type ConfigurationChange,
   quorumIndex,
@@ -61,7 +61,7 @@ describe('raft membership (chapter 4)', () => {
           let configuration: Configuration = voters(1, 2, 3);
           for (const each of steps) {
             if (each.kind !== 'add-voter' && configuration.voters.join() === String(each.node)) continue;
-            const next = changed(configuration, each);
+            const next = applyConfigurationChange(configuration, each);
             assert.ok(overlap(configuration, next));
             const lists = allMembers(next);
             assert.equal(new Set(lists).size, lists.length, 'nobody is two things at once');
@@ -74,7 +74,10 @@ describe('raft membership (chapter 4)', () => {
 
     it('the last voter stays one', () => {
       for (const kind of ['remove', 'add-learner'] as const) {
-        assert.throws(() => changed({ ...voters(1), learners: [2] }, change(kind, 1)), /removed all voters/);
+        assert.throws(
+          () => applyConfigurationChange({ ...voters(1), learners: [2] }, change(kind, 1)),
+          /removed all voters/,
+        );
       }
     });
   });
