@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { listSourceFiles } from '../support/source-files';
 
 const root = process.cwd();
 
@@ -44,17 +45,6 @@ function readLayers(): readonly string[] {
   return [...read('ARCHITECTURE.md').matchAll(/^\| `([a-z/-]+)\/` *\|/gm)].map((match) => match[1] ?? '');
 }
 
-function sources(): string[] {
-  return ['core', 'hub', 'cli', 'extension']
-    .filter((top) => fs.existsSync(path.join(root, top)))
-    .flatMap((top) =>
-      fs
-        .readdirSync(path.join(root, top), { recursive: true, encoding: 'utf8' })
-        .filter((name) => /\.tsx?$/.test(name))
-        .map((name) => path.posix.join(top, name.replaceAll('\\', '/'))),
-    );
-}
-
 const read = (file: string): string => fs.readFileSync(path.join(root, file), 'utf8');
 
 /**
@@ -71,18 +61,23 @@ const LAYERS = readLayers();
 
 const productOf = (folder: string): string => folder.split('/')[0] ?? '';
 
-function violations(file: string): string[] {
+/** Whether the import would pull server code into the browser, or the client library into the server. */
+function crossesRuntime(file: string, target: string): boolean {
+  if (inside(file, 'hub/web-ui')) return !inside(target, 'hub/web-ui') && !inside(target, 'core');
+  return inside(file, 'hub') && !inside(file, 'hub/commands') && inside(target, 'core/client');
+}
+
+function violations(file: string, code: string): string[] {
   const rule = RULES.find((each) => inside(file, each.folder));
   const folder = path.posix.dirname(file);
   assert.ok(rule !== undefined && LAYERS.includes(folder), `${folder} is not in the map of ARCHITECTURE.md`);
-  const code = read(file);
   const wrong = importsOf(code).flatMap((specifier) => {
     if (!specifier.startsWith('.')) return rule.packages.test(specifier) ? [] : [`${file} imports ${specifier}`];
     const target = path.posix.join(folder, specifier);
     const into = path.posix.dirname(target);
     const isBelow = LAYERS.includes(into) && LAYERS.indexOf(into) <= LAYERS.indexOf(folder);
     const isOwn = into === folder || (rule.alone !== true && ['core', productOf(folder)].includes(productOf(into)));
-    return isBelow && isOwn ? [] : [`${file} imports ${target}`];
+    return isBelow && isOwn && !crossesRuntime(file, target) ? [] : [`${file} imports ${target}`];
   });
   const word = rule.forbidden?.exec(code.replaceAll(/\/\*[\s\S]*?\*\/|\/\/.*/g, ''))?.[0];
   return word === undefined ? wrong : [...wrong, `${file} uses ${word}`];
@@ -139,11 +134,14 @@ function findCircle(edges: Graph): string[] | undefined {
 
 describe('layers', () => {
   it('a folder imports only folders above it in the map; pure ones hold no clock, randomness or I/O', () => {
-    assert.deepEqual(sources().flatMap(violations), []);
+    assert.deepEqual(
+      listSourceFiles().flatMap((file) => violations(file, read(file))),
+      [],
+    );
   });
 
   it('no files and no folders import each other, not even types, and not through others', () => {
-    const files = importsBetween(sources());
+    const files = importsBetween(listSourceFiles());
     assert.equal(findCircle(files)?.join(' → '), undefined);
     assert.equal(findCircle(betweenFolders(files))?.join(' → '), undefined);
   });
@@ -159,7 +157,10 @@ describe('layers', () => {
   });
 
   it('the map names every folder once, and no other', () => {
-    assert.deepEqual([...LAYERS].sort(), [...new Set(sources().map((file) => path.posix.dirname(file)))].sort());
+    assert.deepEqual(
+      [...LAYERS].sort(),
+      [...new Set(listSourceFiles().map((file) => path.posix.dirname(file)))].sort(),
+    );
   });
 
   it('the check itself sees a circle', () => {
@@ -171,6 +172,21 @@ describe('layers', () => {
     assert.equal(findCircle(files), undefined);
     assert.deepEqual(findCircle(betweenFolders(files)), ['a', 'b', 'a']);
   });
+
+  for (const [file, specifier] of [
+    ['core/base/example.ts', '../entry/entry'],
+    ['core/client/state/example.ts', '../transport/hub-session'],
+    ['core/client/cache/example.ts', '../query/load-entries'],
+    ['hub/monitoring/example.ts', '../server/session'],
+    ['hub/server/example.ts', '../../core/client/publish/outbox'],
+    ['hub/web-ui/example.ts', '../state/people'],
+    ['cli/example.ts', '../hub/main'],
+  ] as const) {
+    it(`the check rejects an import of ${specifier} in ${path.posix.dirname(file)}`, () => {
+      const target = path.posix.join(path.posix.dirname(file), specifier);
+      assert.deepEqual(violations(file, `import { x } from '${specifier}';`), [`${file} imports ${target}`]);
+    });
+  }
 
   it('the check itself sees a forbidden import', () => {
     assert.deepEqual(importsOf("import { a } from '../hub/x';\nconst b = await import('vscode');"), [
