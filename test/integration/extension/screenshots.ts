@@ -1,4 +1,4 @@
-/** Takes the screenshots for the walkthrough and the manual, with sample entries. Run by scripts/screenshots.mjs. */
+/** Takes the screenshots for the walkthrough and the manual, with sample entries. Run by take-screenshots.mjs. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';

@@ -1,12 +1,12 @@
-// `node scripts/screenshots.mjs`: retakes the screenshots in media/pictures, using the packaged extension in a real
+// Run with `node` to retake the screenshots in media/pictures, using the packaged extension in a real
 // VS Code and the web UI in Chromium. Requires pngquant. Review the images before you commit them.
 import os from 'node:os';
 import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { buildProducts, bundleTests } from '../esbuild.mjs';
-import { root, runOrEnd } from './prepare.mjs';
-import { CURRENT_VERSION, ensureChrome, ensureServer } from './vscode-server.mjs';
+import { buildProducts, bundleTests } from '../../../esbuild.mjs';
+import { root, runOrEnd } from '../../../scripts/prepare.mjs';
+import { CURRENT_VERSION, ensureChrome, ensureServer } from '../../../scripts/vscode-server.mjs';
 
 process.chdir(root);
 const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-screenshots-'));
