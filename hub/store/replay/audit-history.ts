@@ -7,7 +7,7 @@ import type { AuditLine } from '../../../core/protocol/responses';
 import { ACCESS_EVENTS, ACCESS_STATE, MARK_STATE } from '../../monitoring/audit-log';
 import { LOG_FILES } from '../../monitoring/logger';
 
-export interface CorruptLine {
+interface CorruptLine {
   /** `file:line`. */
   readonly location: string;
   /** Its own time if that is readable, else the time of the previous line. */
@@ -29,7 +29,7 @@ export interface AuditHistory {
 const isRelevant = (event: string): boolean =>
   event === ACCESS_STATE || event === MARK_STATE || ACCESS_EVENTS.has(event);
 
-export const compareByTime = (a: { readonly at: string }, b: { readonly at: string }): number =>
+const compareByTime = (a: { readonly at: string }, b: { readonly at: string }): number =>
   a.at < b.at ? -1 : Number(a.at > b.at);
 
 export function getTextField(line: AuditLine, field: string): string | undefined {
