@@ -1,40 +1,42 @@
-/** What each agent reads, and in which format. Another agent is another row. */
+/** The configuration files and formats of each supported AI agent. To support another agent, add a table row. */
 import { type ConfigValue, ANY_ELEMENT } from './config-edit';
 
 export interface AgentConfigFile {
-  /** JSON with comments, unless this says otherwise. A comment in `strict` JSON is refused, in `plain` JSON warned of. */
+  /** Defaults to JSON with comments. A comment is an error in `strict` JSON and a warning in `plain` JSON. */
   readonly format?: 'strict' | 'plain' | 'toml' | 'yaml' | 'script';
   readonly values: readonly ConfigValue[];
-  /** Members that a new file needs. */
+  /** Fields that a new file requires. */
   readonly frame?: Readonly<Record<string, unknown>>;
 }
 
 export interface Agent {
   readonly title: string;
-  /** Files and folders that show that it is used; `~/` is the user's home. Without any, `--install` leaves it out. */
+  /** Paths that indicate the agent is in use (`~/` is the home directory). Agents with none aren't auto-detected. */
   readonly signs: readonly string[];
   readonly files: Readonly<Record<string, AgentConfigFile>>;
-  /** Where it looks for instructions: the first of these that exists. The last one is created. */
+  /** Instruction files, in lookup order. The first existing file is used; if none exists, the last is created. */
   readonly reads: readonly string[];
-  /** Whether it runs hooks in the user's login shell, which may have another PATH. */
+  /** Whether the agent runs hooks in the user's login shell, which may have a different PATH. */
   readonly hasLoginShell?: true;
-  /** What else its user has to do. */
+  /** Any manual step the user must take after installation. */
   readonly note?: string;
 }
 
-/** Project files are committed, so this contains no path of this machine. */
+/** The MCP server definition. Project files are committed, so it contains no machine-specific paths. */
 const SERVER = { command: 'ctx', args: ['mcp'] };
 const PLAIN_HOOK = 'ctx agent --hook';
-/** Finds any of our hooks in a file, also with a path before it. */
+/** Matches any ctx hook command, with or without a leading path. */
 export const HOOK_PATTERN = /ctx\S* agent --hook/;
 const PROMPT_HOOK = `${PLAIN_HOOK} --prompt`;
 
-/** Committed, so it is silent where `ctx` is missing. It never changes: agents ask to trust a changed text again. */
+/**
+ * Makes a hook silent on machines without `ctx`. Keep this text stable: agents ask users to re-approve changed hooks.
+ */
 const quiet = (command: string): string => `${command} 2>/dev/null || true`;
 
 const server = (key = 'mcpServers', value: object = SERVER): ConfigValue => ({ path: [key, 'ctx'], value });
 
-/** In the format of Claude Code, which others have copied. */
+/** Builds a session start hook in Claude Code's format, which several other agents also use. */
 const atStart = (event: string, more: object = {}): ConfigValue => ({
   path: ['hooks', event, ANY_ELEMENT, 'hooks', ANY_ELEMENT],
   value: { type: 'command', command: quiet(PLAIN_HOOK), ...more },
@@ -45,7 +47,7 @@ const onPrompt = (event: string, more: object): ConfigValue => ({
   value: { type: 'command', command: quiet(PROMPT_HOOK), ...more },
 });
 
-/** In the format of Cursor and of GitHub. */
+/** Builds a hooks file in the format used by Cursor and GitHub Copilot. */
 const flatHooks = (format: string, more: object = {}): AgentConfigFile => ({
   frame: { version: 1 },
   values: [
@@ -60,7 +62,7 @@ const ofProject = (file: string, key?: string, value?: object): Agent['files'] =
   [file]: { values: [server(key, value)] },
 });
 
-/** Copilot and Devin read the files of Claude Code. Files of their own would tell them everything twice. */
+/** Copilot and Devin also read Claude Code's hooks, so separate files would inject the context twice. */
 const CLAUDE_HOOKS: Agent['files'] = {
   '.claude/settings.json': {
     format: 'plain',
@@ -141,18 +143,18 @@ const TABLE = {
   },
 
   vscode: {
-    title: 'VS Code without the extension ctx Hub',
+    title: 'VS Code without the ctx Hub extension',
     files: ofProject('.vscode/mcp.json', 'servers', { type: 'stdio', ...SERVER }),
   },
   'copilot-cloud': {
     title: 'GitHub Copilot cloud agent',
     files: {
-      'the repository’s settings on GitHub, Copilot, MCP servers': {
+      'GitHub repository settings > Copilot > MCP servers': {
         values: [server('mcpServers', { type: 'local', ...SERVER, tools: ['*'] })],
       },
       '.github/hooks/ctx.json': flatHooks('copilot', { type: 'command' }),
     },
-    note: 'Install ctx in .github/workflows/copilot-setup-steps.yml. Copilot on your machine runs this hook, too.',
+    note: 'Install ctx in .github/workflows/copilot-setup-steps.yml. Copilot also runs this hook on your machine.',
   },
   junie: { title: 'Junie', files: ofProject('.junie/mcp/mcp.json'), reads: ['.junie/AGENTS.md', 'AGENTS.md'] },
   jetbrains: { title: 'JetBrains AI Assistant', files: ofProject('.ai/mcp/mcp.json') },
@@ -168,7 +170,7 @@ const TABLE = {
         values: [{ path: [], value: { command: quiet(`${PLAIN_HOOK} --format cline`) } }],
       },
     },
-    note: 'The hook is a program: chmod +x .clinerules/hooks/TaskStart',
+    note: 'Make the hook executable: chmod +x .clinerules/hooks/TaskStart',
   },
   kiro: {
     title: 'Kiro',
@@ -218,10 +220,10 @@ const TABLE = {
 
 export type AgentName = keyof typeof TABLE;
 
-/** The values of `--print`. */
+/** The agents whose configuration `ctx agent config` can print. */
 export const AGENT_NAMES = Object.keys(TABLE) as readonly AgentName[];
 export const AGENTS = Object.fromEntries(
   Object.entries(TABLE).map(([name, agent]) => [name, { signs: [], reads: ['AGENTS.md'], ...agent }]),
 ) as unknown as Readonly<Record<AgentName, Agent>>;
-/** The values of `--client`. */
+/** The valid values of `--client`. */
 export const CLIENT_NAMES = AGENT_NAMES.filter((name) => AGENTS[name].signs.length > 0);

@@ -1,4 +1,4 @@
-/** Adds our text to the files of agents, or removes it. Each file is written in one step, or left as it was. */
+/** Applies install and uninstall edits to agent configuration files. Each file is written atomically. */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
@@ -13,8 +13,8 @@ import type { ConfigEdit } from './config-edit';
 import { createConfigEdit, type TargetFile } from './target-files';
 
 /**
- * What the files themselves do not tell: for a file with our server, the projects that it was written for. None, also
- * for an empty folder: it was there before, and stays.
+ * The schema of the ownership file. Maps each file that contains our MCP server to the projects it was installed for.
+ * An empty list marks a server or empty directory that existed before installation and must be preserved.
  */
 const OWNERS = z.record(z.string(), z.array(z.string()));
 
@@ -22,10 +22,10 @@ const ownersFile = (env: Env): string => ctxHome(env, 'agent-setup.json');
 
 async function readOwners(env: Env): Promise<z.infer<typeof OWNERS>> {
   const text = await fsp.readFile(ownersFile(env), 'utf8').catch(() => '');
-  return OWNERS.safeParse(tryParseJson(text)).data ?? {}; // Without it, this is like a colleague's machine.
+  return OWNERS.safeParse(tryParseJson(text)).data ?? {}; // A missing file is normal, e.g. on a teammate's machine.
 }
 
-/** @param owners `undefined` forgets the place */
+/** Records which projects own a path. @param owners `undefined` removes the record */
 async function noteOwners(place: string, owners: readonly string[] | undefined, env: Env): Promise<void> {
   const text = JSON.stringify({ ...(await readOwners(env)), [place]: owners });
   if (text !== '{}') return createPrivateDir(ctxHome(env)).then(() => writeFileAtomic(ownersFile(env), text));
@@ -33,7 +33,7 @@ async function noteOwners(place: string, owners: readonly string[] | undefined, 
   await fsp.rmdir(ctxHome(env)).catch(() => undefined);
 }
 
-/** Call this before something is created in `dir`, which may not exist yet. */
+/** Records an existing empty directory so that uninstall preserves it. Call before creating anything in `dir`. */
 async function noteFolder(dir: string, env: Env): Promise<void> {
   if (dir === userHome(env)) return;
   const names = await fsp.readdir(dir).catch(() => undefined);
@@ -42,7 +42,7 @@ async function noteFolder(dir: string, env: Env): Promise<void> {
   if (names?.length === 0) await noteOwners(dir, [], env);
 }
 
-/** Removes `dir` and its parents, as far as they are empty and were not there before. */
+/** Removes `dir` and its parents while they are empty, unless they existed before installation. */
 async function removeFolders(dir: string, env: Env): Promise<void> {
   if (dir === userHome(env) || (await fsp.readdir(dir)).length > 0) return;
   if (dir in (await readOwners(env))) return noteOwners(dir, undefined, env);
@@ -50,7 +50,7 @@ async function removeFolders(dir: string, env: Env): Promise<void> {
   if (!fs.existsSync(dir)) await removeFolders(path.dirname(dir), env);
 }
 
-/** The path of a file with all links resolved. The file need not exist. */
+/** Resolves all symlinks in a path. The file doesn't have to exist. */
 async function realPlace(file: string): Promise<string> {
   try {
     return await fsp.realpath(file);
@@ -61,21 +61,25 @@ async function realPlace(file: string): Promise<string> {
   }
 }
 
-/** A repository could otherwise make us write anywhere. @throws HubError `cannot_create` */
+/**
+ * Resolves a target's real path. Rejects symlinks that leave the project, which would let a repository redirect our
+ * writes.
+ * @throws HubError `cannot_create`
+ */
 async function placeOf({ file, inProject }: TargetFile, root: string): Promise<string> {
   const place = await realPlace(file);
   const way = path.relative(await realPlace(root), place);
   if (!inProject || !(way.startsWith('..') || path.isAbsolute(way))) return place;
-  const what = `${file} leads out of the project, to ${place}, through a symbolic link`;
-  throw new HubError('cannot_create', `${what}. It was not changed.`);
+  const problem = `${file} is a symbolic link to ${place}, which is outside the project`;
+  throw new HubError('cannot_create', `${problem}. The file was not changed.`);
 }
 
 /** The UTF-8 byte order mark, with one character per byte. */
 const BYTE_ORDER_MARK = '\u00EF\u00BB\u00BF';
-/** Windows PowerShell writes UTF-16 with `>`. */
+/** Matches a UTF-16 byte order mark. Windows PowerShell's `>` writes UTF-16. */
 const UTF_16 = /^(?:\u00FF\u00FE|\u00FE\u00FF)/;
 
-/** The next text of the file, after the byte order mark, which stays at the start. @throws HubError `bad_data` */
+/** Returns the file's edited content, preserving any byte order mark. @throws HubError `bad_data` */
 function edited(bytes: string | undefined, { put, take }: ConfigEdit, install: boolean): string | undefined {
   if (bytes !== undefined && UTF_16.test(bytes)) throw new HubError('bad_data', 'it is UTF-16 text. Save it as UTF-8');
   const mark = bytes?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : '';
@@ -89,9 +93,9 @@ export interface ConfigChange {
   /** `undefined` when the file does not exist. */
   readonly before: string | undefined;
   readonly after: string | undefined;
-  /** Whether the file had our text for this project. */
+  /** Whether the file was already configured for this project. */
   readonly wasSetUp: boolean;
-  /** What the user should know about the file as it is left. */
+  /** A warning about the resulting file, if any. */
   readonly doubt: string | undefined;
 }
 
@@ -102,9 +106,12 @@ interface SetupRequest {
   readonly dryRun: boolean;
 }
 
-const SERVER_STAYS = 'its server stays, because it was written by hand or for another project';
+const SERVER_STAYS = 'the MCP server was not removed because it was added manually or for another project';
 
-/** Whose the server in a file is. @returns its next owners, and the edit for `--uninstall` if the server has to stay */
+/**
+ * Determines which projects own the MCP server in a file.
+ * @returns the new owners, plus a hooks-only edit if uninstall must preserve the server
+ */
 async function claim(
   target: TargetFile,
   place: string,
@@ -141,7 +148,7 @@ async function change(target: TargetFile, place: string, request: SetupRequest):
       if (after === undefined) await fsp.rm(place).then(() => removeFolders(dir, env));
       else await writeFileAtomic(place, Buffer.from(after, 'latin1'), { expected: { stats } });
     }
-    // Agents can be set up even if the user folder cannot be written.
+    // Setup should still succeed if the ctx home directory is read-only.
     if (!dryRun && server !== undefined) await noteOwners(place, server.owners, env).catch(() => undefined);
     return { target, before, after, wasSetUp, doubt: why && `${target.file}: ${why}.` };
   } catch (error) {
@@ -150,7 +157,7 @@ async function change(target: TargetFile, place: string, request: SetupRequest):
   }
 }
 
-/** Continues with the other files when one cannot be changed. @returns what became of each file, or why nothing did */
+/** Edits each target, continuing past failures. @returns the changes made and the errors encountered */
 export async function applyAgentEdits(targets: readonly TargetFile[], request: SetupRequest) {
   const files: ConfigChange[] = [];
   const problems: HubError[] = [];
@@ -158,7 +165,7 @@ export async function applyAgentEdits(targets: readonly TargetFile[], request: S
   for (const target of targets) {
     try {
       const place = await placeOf(target, request.root);
-      // Two names may lead to the same file.
+      // Two paths may resolve to the same file.
       if (seen.has(place)) continue;
       seen.add(place);
       files.push(await change(target, place, request));

@@ -1,39 +1,53 @@
-/** Adds our text to a user's file, and removes it. Texts have one character per byte, so that any encoding stays. */
+/**
+ * Shared helpers for adding ctx configuration to a user's file and removing it. Strings hold one character per byte,
+ * which preserves the file's encoding.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { HubError } from '../../core/base/errors';
 
 export interface ConfigEdit {
-  /** Inserts our text once. @param text `undefined` = no such file @throws HubError `bad_data` if that is not safe */
+  /**
+   * Inserts our configuration (idempotent).
+   * @param text `undefined` if the file doesn't exist
+   * @throws HubError `bad_data` if the edit is unsafe
+   */
   readonly put: (text: string | undefined) => string | undefined;
-  /** Returns what `put` got, unless our text was changed; `undefined` if there is no other. @throws HubError */
+  /**
+   * Reverses `put`, unless the user changed our configuration.
+   * @returns `undefined` if nothing else remains
+   * @throws HubError
+   */
   readonly take: (text: string) => string | undefined;
-  /** Why our text may not work in this file, although it can be edited. */
+  /** Returns a warning if the file is editable but our configuration may not take effect. */
   readonly doubt?: (text: string) => string | undefined;
 }
 
-/** A step of a path in JSON: any element of a list. */
+/** A JSON path segment that matches any array element. */
 export const ANY_ELEMENT = Symbol('element');
 export type JsonPathStep = string | typeof ANY_ELEMENT;
 
-/** A value that we put into a file of configuration. */
+/** A value to insert into a configuration file. */
 export interface ConfigValue {
   /** The path from the root to the value. */
   readonly path: readonly JsonPathStep[];
   readonly value: object;
-  /** What an earlier version wrote there. */
+  /** The legacy value that previous versions wrote at this path. */
   readonly earlier?: object;
 }
 
 export const detectEol = (text: string): string => (text.includes('\r\n') ? '\r\n' : '\n');
 
-/** The error for a file whose content only a person can judge. */
+/** Creates the error for a file that the user must fix manually. */
 export const failManualEdit = (what: string): HubError => new HubError('bad_data', what);
 
-/** Whether it runs the same as our value. People add members, and change time limits. */
+/** Whether `found` runs the same command as our value. Ignores other fields, such as timeouts, which users may edit. */
 export const isOurs = (found: unknown, ours: object): boolean =>
   ['command', 'args'].every((key) => isDeepStrictEqual(Reflect.get(Object(found), key), Reflect.get(ours, key)));
 
-/** Appends lines after an empty line. The result ends with a newline only if the text does: see {@link removeBlock}. */
+/**
+ * Appends lines after a blank line. Adds a trailing newline only if `text` has one, so that {@link removeBlock} can
+ * restore the original.
+ */
 export function appendBlock(text: string | undefined, lines: readonly string[]): string {
   const eol = detectEol(text ?? '');
   const block = lines.join(eol);
@@ -42,7 +56,7 @@ export function appendBlock(text: string | undefined, lines: readonly string[]):
   return text.endsWith('\n') ? text + eol + block + eol : text + eol + eol + block;
 }
 
-/** Removes the block, and the line breaks that {@link appendBlock} added. @returns `undefined` if nothing is left */
+/** Removes a block and the line breaks that {@link appendBlock} added. @returns `undefined` if nothing remains */
 export function removeBlock(text: string, start: number, end: number): string | undefined {
   const eol = detectEol(text.slice(start, end));
   const ended = text.startsWith(eol, end);

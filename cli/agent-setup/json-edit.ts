@@ -1,7 +1,7 @@
 /**
- * Inserts values into a JSON file, with or without comments, and removes them again. They are inserted before the existing
- * items, so that no other byte changes. In an existing file, a value and any missing parents are written on one line;
- * in a new file, they are indented. From this format, `take` can restore the previous text.
+ * Inserts and removes values in JSON and JSONC files. New values go before existing items, so no other byte changes. In
+ * an existing file, a value and any missing parents are written on one line; a new file is pretty-printed. This layout
+ * lets `take` restore the original text exactly.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { getNodeValue, parseTree, printParseErrorCode, type Node, type ParseError } from 'jsonc-parser';
@@ -21,7 +21,7 @@ function wrapped([step, ...rest]: readonly JsonPathStep[], value: unknown): unkn
   return step === ANY_ELEMENT ? [wrapped(rest, value)] : { [step]: wrapped(rest, value) };
 }
 
-/** Formats a value on one line, with spaces as people write it: `{ "a": ["b"] }`. */
+/** Formats a value on one line with conventional spacing: `{ "a": ["b"] }`. */
 export function formatInlineJson(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(formatInlineJson).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
@@ -29,7 +29,7 @@ export function formatInlineJson(value: unknown): string {
   return `{ ${members.join(', ')} }`;
 }
 
-/** The text of a new file. */
+/** Renders the content of a new file. */
 export function renderJsonConfig({ frame, values }: AgentConfigFile): string {
   const whole = values.map(({ path, value }) => wrapped(path, value) as Record<string, unknown>);
   const merged: Record<string, unknown> = { ...frame };
@@ -39,7 +39,7 @@ export function renderJsonConfig({ frame, values }: AgentConfigFile): string {
   return `${JSON.stringify(merged, null, 2).replaceAll(/\[\s+("[^"]*")\s+\]/g, '[$1]')}\n`;
 }
 
-/** Skips white space and comments. @param from a position outside of strings and comments */
+/** Skips whitespace and comments. @param from an offset outside any string or comment */
 function skipBlank(text: string, from: number): number {
   const blank = /(?:\s|\/\/[^\r\n]*|\/\*[\s\S]*?\*\/)*/y;
   blank.lastIndex = from;
@@ -55,7 +55,7 @@ function parse(text: string): Node | undefined {
   const errors: ParseError[] = [];
   const root = parseTree(text, errors, { allowTrailingComma: true });
   const [first] = errors;
-  // A file that is empty, or has only comments, counts as an empty object.
+  // Treat an empty or comment-only file as an empty object.
   if (root === undefined && skipBlank(text, 0) === text.length) return undefined;
   if (first === undefined) return root;
   throw failManualEdit(`it is not valid JSON: ${printParseErrorCode(first.error)} at ${placeIn(text, first.offset)}`);
@@ -66,17 +66,19 @@ function whyNotStrict(text: string): string | undefined {
   parse(text);
   if (text.trim() !== '') parseTree(text, errors, { disallowComments: true });
   const [first] = errors;
-  const what = 'a comment or a comma that its agent does not accept, so that it ignores the whole file';
-  return first && `it has ${what}: ${placeIn(text, first.offset)}`;
+  const problem = 'a comment or trailing comma makes the agent ignore the whole file';
+  return first && `${problem} (${placeIn(text, first.offset)})`;
 }
 
 interface Member {
-  /** The element, or the property with its name. */
+  /** The array element, or the whole property including its key. */
   readonly item: Node;
   readonly value: Node;
 }
 
-/** The members that match a step. The last one comes first, because it counts when a name occurs twice. */
+/**
+ * Returns the children that match a path segment. Duplicate keys are returned last first, because the last one wins.
+ */
 function members(container: Node, step: JsonPathStep): readonly Member[] {
   const children = container.children ?? [];
   if (step === ANY_ELEMENT) return isList(container) ? children.map((item) => ({ item, value: item })) : [];
@@ -88,7 +90,7 @@ function members(container: Node, step: JsonPathStep): readonly Member[] {
     .reverse();
 }
 
-/** The members on the path to our value, from the outermost to the innermost; `undefined` if it is not there. */
+/** Returns the nodes on the path to our value, outermost first, or `undefined` if the value is absent. */
 function wayTo(node: Node, [step, ...rest]: readonly JsonPathStep[], ours: ConfigValue): readonly Member[] | undefined {
   if (step === undefined) return isOurs(getNodeValue(node), ours.value) ? [] : undefined;
   for (const member of members(node, step)) {
@@ -103,13 +105,13 @@ const isList = ({ type }: Node): boolean => type === 'array';
 const splice = (text: string, start: number, end: number, inserted = ''): string =>
   text.slice(0, start) + inserted + text.slice(end);
 
-/** The indentation of the line that contains this offset. */
+/** Returns the indentation of the line that contains `offset`. */
 function indentationAt(text: string, offset: number): string {
   const start = text.lastIndexOf('\n', offset - 1) + 1;
   return /^[ \t]*/.exec(text.slice(start, offset))?.[0] ?? '';
 }
 
-/** The end of an opening bracket's line, if only a comment follows on that line. */
+/** Returns the end of an opening bracket's line, if nothing but a comment follows the bracket. */
 function endOfBracketLine(text: string, open: number): number | undefined {
   const rest = /[ \t]*(?:\/\/[^\r\n]*|\/\*[^*\r\n]*\*\/[ \t]*)?(?=\r?\n)/y;
   rest.lastIndex = open;
@@ -129,7 +131,7 @@ function insertFirst(text: string, container: Node, item: string): string {
   return splice(text, open, open, isList(container) ? ` ${item}` : item);
 }
 
-/** Removes the item with its comma, and its line if nothing else is on it. */
+/** Removes an item and its comma, plus the line if that leaves it empty. */
 function removeItem(text: string, container: Node, item: Node): string {
   const siblings = container.children ?? [];
   const before = siblings[siblings.indexOf(item) - 1];
@@ -137,12 +139,11 @@ function removeItem(text: string, container: Node, item: Node): string {
   const behind = skipBlank(text, end);
   const followed = text[behind] === ',';
   const rest = followed ? behind + 1 : end;
-  // Text between an item and its comma is a comment of the user, and stays.
+  // Preserve any user comment between an item and its comma.
   const alone = !followed || behind === end;
   const lineStart = item.offset - indentationAt(text, item.offset).length;
   const ownLine = alone && text[lineStart - 1] === '\n' && /^\r?\n/.test(text.slice(rest, rest + 2));
-  // If other items are on the same line, one space is removed too: the one after the comma, or else the one before the
-  // item.
+  // If other items share the line, also remove one space: after the comma if there is one, otherwise before the item.
   const inFront = !ownLine && !followed && text[item.offset - 1] === ' ' && (before !== undefined || isList(container));
   const start = ownLine ? lineStart - (text[lineStart - 2] === '\r' ? 2 : 1) : item.offset - (inFront ? 1 : 0);
   if (followed) {
@@ -155,8 +156,8 @@ function removeItem(text: string, container: Node, item: Node): string {
 }
 
 /**
- * The index of the outermost member that contains only our value, or -1 if the whole file does. A group of hooks
- * without a hook counts as empty, even if it has other properties.
+ * Returns the index of the outermost node that contains only our value, or -1 if that node is the root. A hook group
+ * with no hooks counts as empty, even if it has other properties.
  */
 function emptiedFrom(root: Node, way: readonly Member[], path: readonly JsonPathStep[]): number {
   let at = way.length - 1;
@@ -183,7 +184,7 @@ function putValue(text: string, ours: ConfigValue): string {
     const wanted = step === ANY_ELEMENT ? 'array' : 'object';
     const place = path.slice(0, depth).map(String).join('.');
     if (container.type !== wanted)
-      throw failManualEdit(`${place === '' ? 'its content' : `"${place}"`} is not an ${wanted}`);
+      throw failManualEdit(`${place === '' ? 'the top-level value' : `"${place}"`} is not an ${wanted}`);
     const [there] = step === ANY_ELEMENT ? [] : members(container, step);
     if (there === undefined) {
       const inner = formatInlineJson(wrapped(path.slice(depth + 1), value));
@@ -191,10 +192,10 @@ function putValue(text: string, ours: ConfigValue): string {
     }
     container = there.value;
   }
-  throw failManualEdit(`its "${path.map(String).join('.')}" is not the one that ctx writes. Rename or remove it`);
+  throw failManualEdit(`"${path.map(String).join('.')}" already exists with a different command. Rename or remove it`);
 }
 
-/** @returns `undefined` when the text contained only the value */
+/** Removes one of our values. @returns `undefined` if the text contained nothing else */
 function takeValue(text: string, ours: ConfigValue): string | undefined {
   const root = parse(text);
   const way = root && wayTo(root, ours.path, ours);
@@ -208,12 +209,12 @@ function takeValue(text: string, ours: ConfigValue): string | undefined {
   const origins = [before, before.replace(/\r?\n$/, ''), ...way.map((_, at) => without(at))];
   const origin = origins.find((each) => putValue(each, ours) === text);
   if (origin !== undefined) return origin;
-  // Somebody has changed the file since. Remove our value and the parents that contain nothing else.
+  // The file was edited after installation. Remove our value and any parents that become empty.
   const at = emptiedFrom(root, way, ours.path);
   return at === -1 && (before + after).trim() === '' ? undefined : without(Math.max(at, 0));
 }
 
-/** @returns `undefined` when only our values are left, and the members that a new file needs */
+/** Removes all our values. @returns `undefined` if the file contained only those values and the required fields */
 function takeAll(before: string, file: AgentConfigFile): string | undefined {
   if (before.replaceAll('\r\n', '\n') === renderJsonConfig(file)) return undefined;
   let text: string | undefined = before;
@@ -229,14 +230,14 @@ export function createJsonEdit(file: AgentConfigFile): ConfigEdit {
   const take = (before: string): string | undefined => withoutOlder(takeAll(before, file));
   return {
     put(before) {
-      const fault = file.format === 'strict' ? whyNotStrict(before ?? '') : undefined;
-      if (fault !== undefined) throw failManualEdit(fault);
+      const problem = file.format === 'strict' ? whyNotStrict(before ?? '') : undefined;
+      if (problem !== undefined) throw failManualEdit(problem);
       const text = withoutOlder(before);
       return text === undefined ? renderJsonConfig(file) : file.values.reduce(putValue, text);
     },
     take,
     doubt(text) {
-      if (HOOK_PATTERN.test(take(text) ?? '')) return 'it has a hook with a changed command, which ctx leaves alone';
+      if (HOOK_PATTERN.test(take(text) ?? '')) return 'a hook with a customized command was left unchanged';
       return file.format === 'plain' && HOOK_PATTERN.test(text) ? whyNotStrict(text) : undefined;
     },
   };

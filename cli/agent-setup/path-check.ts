@@ -1,4 +1,4 @@
-/** Whether agents can start `ctx`, which their files call by its name, and what to do if they cannot. */
+/** Checks that agents can find `ctx` on their PATH, and suggests a fix if they can't. */
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -7,32 +7,32 @@ import { ctxHome, type Env, findCommand, isWindows, userHome } from '../../core/
 import type { Agent } from './agent-configs';
 
 const MAX_LAUNCHER_LENGTH = 4096;
-/** A login shell may take a while. */
+/** The timeout for starting a process. Login shells can be slow. */
 export const START_TIMEOUT_MS = 15_000;
 
-/** The command that `ctx` runs, and whether it is ours: another program can have the same name. */
+/** Finds `ctx` on the PATH and checks whether it is this program or an unrelated one with the same name. */
 export function findCtxOnPath(env: Env) {
   const file = findCommand('ctx', env);
   if (file === undefined) return undefined;
   try {
-    // npm and the editor add `ctx` to PATH as a link to our script, or as a short script that runs it.
+    // npm and the extension install `ctx` as either a symlink to our script or a short wrapper script.
     const isLink = path.basename(fs.realpathSync(file)) === 'ctx.js';
     return { file, isOurs: isLink || readSmallFile(file).slice(0, MAX_LAUNCHER_LENGTH).includes('ctx.js') };
   } catch {
-    return { file, isOurs: false }; // It is large, or cannot be read, as an encrypted program.
+    return { file, isOurs: false }; // Too large or unreadable, so not our launcher.
   }
 }
 
 const foldersOf = ({ PATH = '' }: Env): readonly string[] => PATH.split(path.delimiter).filter((dir) => dir !== '');
 
-/** What agents get: only the terminals of VS Code have the editor's own copy on their PATH. */
+/** Returns the environment that agents see. The extension's copy of `ctx` is on the PATH only in VS Code terminals. */
 export function getAgentEnv(env: Env): Env {
   const own = ctxHome(env, 'bin') + path.sep;
   const folders = foldersOf(env).filter((dir) => !path.resolve(dir, '.').concat(path.sep).startsWith(own));
   return { ...env, PATH: folders.join(path.delimiter) };
 }
 
-/** Whether this user may write the file, or create one in the folder. */
+/** Whether the current user can write to a file, or create files in a directory. */
 export function canWrite(place: string): boolean {
   const { W_OK, X_OK } = fs.constants;
   try {
@@ -46,8 +46,8 @@ export function canWrite(place: string): boolean {
 export const shellQuote = (text: string): string =>
   /^[\w./+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
-/** How to make this `ctx` available to agents. */
-function cure(env: Env): string {
+/** Returns instructions for making this `ctx` available to agents. */
+function suggestFix(env: Env): string {
   const script = path.join(__dirname, 'ctx.js');
   const launcher = ctxHome(env, 'bin', isWindows ? 'ctx.cmd' : 'ctx');
   const program = script.startsWith(path.dirname(launcher)) && fs.existsSync(launcher) ? launcher : script;
@@ -68,25 +68,31 @@ function cure(env: Env): string {
   return `Run: ${links.map(([from, name]) => `${sudo}ln -s ${shellQuote(from)} ${shellQuote(path.join(place, name))}`).join(' && ')}`;
 }
 
-/** The profile of a login shell may set another PATH, without the folders that nvm adds for terminals. */
+/** Checks a login shell's PATH, which may lack directories that tools like nvm add only for interactive shells. */
 function findLoginShellProblem({ title }: Agent, env: Env) {
   const options = { env, encoding: 'utf8', timeout: START_TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
   const { status, stdout } = spawnSync(env['SHELL'] ?? '/bin/sh', ['-lc', 'echo; echo "PATH=$PATH"'], options);
   const PATH = status === 0 ? /^PATH=(.*)$/m.exec(stdout)?.[1] : undefined;
   if (PATH === undefined || findCommand('ctx', { PATH }) !== undefined) return undefined;
-  return { what: `${title} runs hooks in a login shell, and ctx is not on its PATH`, next: cure({ ...env, PATH }) };
+  return {
+    what: `${title} runs hooks in a login shell, and ctx is not on its PATH`,
+    next: suggestFix({ ...env, PATH }),
+  };
 }
 
-/** Why agents cannot start `ctx`, and the cure; `undefined` if they can. @param atLogin an agent with a login shell */
+/**
+ * Returns why agents can't run `ctx` and how to fix it, or `undefined` if they can.
+ * @param atLogin an agent that runs hooks in a login shell
+ */
 export function findPathProblem(env: Env, atLogin: Agent | undefined) {
   const outside = getAgentEnv(env);
   const command = findCtxOnPath(outside);
   if (command?.isOurs === true)
     return atLogin === undefined || isWindows ? undefined : findLoginShellProblem(atLogin, outside);
   if (command !== undefined) {
-    const next = 'Put the folder of this ctx first on your PATH.';
-    return { what: `agents start another program called ctx: ${command.file}`, next };
+    const next = 'Move the directory that contains this ctx to the front of your PATH.';
+    return { what: `agents would run a different program named ctx: ${command.file}`, next };
   }
-  const where = findCommand('ctx', env) === undefined ? 'on your PATH' : 'on the PATH outside the terminals of VS Code';
-  return { what: `agents cannot start ctx, because it is not ${where}`, next: cure(outside) };
+  const where = findCommand('ctx', env) === undefined ? 'on your PATH' : 'on the PATH outside VS Code terminals';
+  return { what: `agents cannot start ctx because it is not ${where}`, next: suggestFix(outside) };
 }

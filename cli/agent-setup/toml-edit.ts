@@ -1,4 +1,4 @@
-/** Appends a table with simple values to a TOML file. The parser only checks that nothing else has changed. */
+/** Adds and removes a simple table in a TOML file. Edits are textual; the parser verifies that nothing else changed. */
 import { isDeepStrictEqual } from 'node:util';
 import { parse as parseToml, TomlError } from 'smol-toml';
 import type { AgentConfigFile } from './agent-configs';
@@ -19,19 +19,19 @@ function parse(text: string): Table {
 const isTable = (value: unknown): value is Table =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** The only table that we add, `[parent.name]`. */
+/** Describes the one table that we add, `[parent.name]`. */
 function tableOf({ values: [first] }: AgentConfigFile) {
   const [parent = '', name = ''] = first?.path.map(String) ?? [];
   const values = first?.value ?? {};
-  // Strings, and lists of strings, have the same format in TOML and JSON.
+  // Strings and string arrays have the same syntax in TOML and JSON.
   const members = Object.entries(values).map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
   return { parent, name, values, lines: [`[${parent}.${name}]`, ...members] };
 }
 
-/** The text of a new file. */
+/** Renders the content of a new file. */
 export const renderTomlConfig = (config: AgentConfigFile): string => `${tableOf(config).lines.join('\n')}\n`;
 
-/** Removes the table and its subtables. Empty lines and comments before the next table stay. */
+/** Removes a table and its subtables. Preserves blank lines and comments before the next table. */
 function cutTables(text: string, parent: string, name: string): string {
   const header = new RegExp(String.raw`^[ \t]*\[[ \t]*(["']?)${parent}\1[ \t]*\.[ \t]*(["']?)${name}\2[ \t]*[.\]]`);
   const kept: string[] = [];
@@ -47,12 +47,12 @@ function cutTables(text: string, parent: string, name: string): string {
 export function createTomlEdit(config: AgentConfigFile): ConfigEdit {
   const { parent, name, values, lines } = tableOf(config);
 
-  /** @returns the value of our table, and everything else */
+  /** Splits the parsed file into our table and everything else. */
   function read(text: string): { readonly ours: unknown; readonly others: Table } {
     const { [parent]: tables, ...others } = parse(text);
     if (!isTable(tables)) return { ours: undefined, others: { ...others, [parent]: tables } };
     const { [name]: ours, ...siblings } = tables;
-    // A table without content counts as absent.
+    // Treat an empty table as absent.
     return { ours, others: { ...others, [parent]: Object.keys(siblings).length === 0 ? undefined : siblings } };
   }
 
@@ -62,7 +62,7 @@ export function createTomlEdit(config: AgentConfigFile): ConfigEdit {
       const [less, more] = [read(without), read(withOurs)];
       return less.ours === undefined && isOurs(more.ours, values) && isDeepStrictEqual(less.others, more.others);
     } catch {
-      return false; // It is no longer valid TOML.
+      return false; // The edit produced invalid TOML.
     }
   }
 
@@ -70,11 +70,11 @@ export function createTomlEdit(config: AgentConfigFile): ConfigEdit {
     const { ours } = read(text ?? '');
     if (text !== undefined && isOurs(ours, values)) return text;
     if (ours !== undefined)
-      throw failManualEdit(`its "${parent}.${name}" is not the one that ctx writes. Rename or remove it`);
+      throw failManualEdit(`"${parent}.${name}" already exists with a different command. Rename or remove it`);
     const next = appendBlock(text, lines);
     if (differInOurs(text ?? '', next)) return next;
     throw failManualEdit(
-      `ctx cannot add a table to "${parent}" as it is written there. Write each table as [${parent}.…]`,
+      `ctx cannot add a table to "${parent}" in its current format. Write each table as [${parent}.…]`,
     );
   }
 
@@ -86,7 +86,7 @@ export function createTomlEdit(config: AgentConfigFile): ConfigEdit {
     if (differInOurs(restored ?? '', text)) return restored;
     const rest = cutTables(text, parent, name);
     if (differInOurs(rest, text)) return rest.trim() === '' ? undefined : rest;
-    throw failManualEdit(`ctx cannot remove "${parent}.${name}" as it is written there. Remove it by hand`);
+    throw failManualEdit(`ctx cannot remove "${parent}.${name}" in its current format. Remove it manually`);
   }
 
   return { put, take };

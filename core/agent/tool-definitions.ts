@@ -1,21 +1,21 @@
-/** What the tools are called and take with which agents search and read, from `ctx mcp` and from a hub. Pure. */
+/** Descriptions and input schemas for the MCP search and read tools, shared by `ctx mcp` and the hub. No I/O. */
 import * as z from 'zod';
 import { ENTRY_TYPES } from '../entry/entry';
 
 export const READ_ONLY = { readOnlyHint: true, openWorldHint: false };
 
-const SEARCH_HELP = `Search what this project and the other projects of the team have decided and learned: decisions with their reasons, \
-learnings from things that went wrong, conventions, tasks. Call it before you choose a design, a library, a name, a format or an API style, \
+const SEARCH_HELP = `Search the decisions (with rationale), learnings, conventions and tasks of this project and the team's other projects. \
+Call it before you choose a design, library, name, format or API style, \
 and whenever something behaves unexpectedly: another project may have solved it.
 
-Put many words into the query: the terms of the task, synonyms, and the names of technologies ("date time timestamp timezone UTC ISO 8601"). \
-Any of them may match, and rare ones count most. Text in "double quotes" must occur as written.`;
+Use many search terms: words from the task, synonyms and technology names ("date time timestamp timezone UTC ISO 8601"). \
+Any term can match, and rare terms rank highest. Text in "double quotes" must match exactly.`;
 
 export const SEARCH_TOOL = { title: 'Search team knowledge', description: SEARCH_HELP, annotations: READ_ONLY };
 export const SEARCH_INPUT = {
-  query: z.string().min(1).max(1_000).describe('search words, as many as are relevant'),
+  query: z.string().min(1).max(1_000).describe('search terms, as many as are relevant'),
   type: z.enum(ENTRY_TYPES).optional().describe('only entries of this type'),
-  project: z.string().max(100).optional().describe('only entries that came from this project'),
+  project: z.string().max(100).optional().describe('only entries from this project'),
   since: z.iso.date().optional().describe('only entries since this date, YYYY-MM-DD'),
   limit: z.int().min(1).max(50).default(8).describe('maximum number of entries'),
 };
@@ -23,12 +23,14 @@ export const SEARCH_INPUT = {
 export const READ_TOOL = {
   title: 'Read team entries',
   description:
-    'Read entries in full, by the ids that the other tools return, or by number. Name the source when you follow one.',
+    'Read entries in full, by number or by the IDs that other tools return. Cite the source when you rely on an entry.',
   annotations: READ_ONLY,
 };
 export const READ_INPUT = { ids: z.array(z.string().min(1).max(200)).min(1).max(20) };
 
-/** Without `$schema`, because VS Code 1.103 loads that from the web, and omits the tool if it cannot. */
+/**
+ * Builds a tool's input schema. Omits `$schema`, because VS Code 1.103 fetches that URL and drops the tool on failure.
+ */
 export function toInputSchema<Shape extends z.ZodRawShape>(shape: Shape): Pick<z.ZodObject<Shape>, '~standard'> {
   const { jsonSchema, validate, vendor } = z.object(shape)['~standard'];
   const input: typeof jsonSchema.input = (options) =>
