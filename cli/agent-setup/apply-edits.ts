@@ -70,7 +70,7 @@ async function placeOf({ file, inProject }: TargetFile, root: string): Promise<s
   const place = await realPlace(file);
   const way = path.relative(await realPlace(root), place);
   if (!inProject || !(way.startsWith('..') || path.isAbsolute(way))) return place;
-  const problem = `${file} is a symbolic link to ${place}, which is outside the project`;
+  const problem = `${file} resolves outside the project, to ${place}, through a symbolic link`;
   throw new HubError('cannot_create', `${problem}. The file was not changed.`);
 }
 

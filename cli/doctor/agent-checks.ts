@@ -61,7 +61,7 @@ export async function checkAgents({ root }: ProjectPaths, { env }: ProgramIo): P
   const { files, problems } = await applyAgentEdits(findConfigTargets(CLIENT_NAMES, root, env), request);
   const faults = [
     // Links to a user's own collection of settings are no fault.
-    ...problems.map(({ message }) => message).filter((message) => !message.includes('leads out of the project')),
+    ...problems.map(({ message }) => message).filter((message) => !message.includes('resolves outside the project')),
     ...files.flatMap(({ before = '', doubt }) => (before.includes('ctx') ? (doubt ?? []) : [])),
   ];
   if (faults.length > 0)

@@ -28,7 +28,7 @@ function installed(agent: 'claude' | 'codex' | 'antigravity', file: string): str
 /** Every file, by its name in the repository. */
 export function agentPlugins(): Readonly<Record<string, string>> {
   const { name, displayName, version, license } = JSON.parse(fs.readFileSync('package.json', 'utf8')) as Product;
-  const description = 'Search what the other projects of your team decided and learned, and add to it.';
+  const description = 'Search and record decisions and learnings across the projects on your team.';
   const about = { name, version, description, license, keywords: ['decisions', 'knowledge', 'team'] };
   const server = { type: 'stdio', command: 'ctx', args: ['mcp'] };
   const start = (): object => {
@@ -41,7 +41,7 @@ export function agentPlugins(): Readonly<Record<string, string>> {
     displayName,
     shortDescription: description,
     longDescription:
-      'Decisions, learnings, conventions and tasks, from Markdown in the .context folders of your projects.',
+      'Share decisions, learnings, conventions and tasks between projects. Entries are Markdown files in .context.',
     developerName: displayName,
     category: 'Productivity',
     capabilities: ['Read', 'Write'],

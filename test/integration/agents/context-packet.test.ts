@@ -64,7 +64,7 @@ describe('ctx agent', function () {
     }
     const text = await agent('--include-hub', '--budget', '500');
     assert.ok(Buffer.byteLength(text) <= 2_000, `${Buffer.byteLength(text)} bytes`);
-    assert.match(text, /Left out to stay within the budget: \d+ own, \d+ shared/);
+    assert.match(text, /Left out to stay within the budget: \d+ local, \d+ shared/);
     for (const title of text.matchAll(/^### (Rule .*)$/gm)) assert.match(title[1] ?? '', /long $|long$/);
   });
 

@@ -249,7 +249,10 @@ describe('ctx agent --install', function () {
     write(project.dir, { '.mcp.json': text });
     const { code, stderr } = await install();
     assert.equal(code, 65);
-    assert.match(stderr, /\.mcp\.json: its "mcpServers\.ctx" is not the one that ctx writes\. Rename or remove it\./);
+    assert.match(
+      stderr,
+      /\.mcp\.json: "mcpServers\.ctx" already exists with a different command\. Rename or remove it\./,
+    );
     assert.equal(read('.mcp.json'), text);
     succeeded(await uninstall());
     assert.equal(read('.mcp.json'), text);
@@ -284,7 +287,7 @@ describe('ctx agent --install', function () {
     assert.deepEqual(all(), before);
     succeeded(await install('--client', 'claude'));
     write(project.dir, { '.claude/settings.json': read('.claude/settings.json').replace('"ctx ', '"/opt/ctx ') });
-    assert.match(succeeded(await uninstall()).stderr, /settings\.json: .*changed command/);
+    assert.match(succeeded(await uninstall()).stderr, /settings\.json: .*customized command/);
   });
 
   it('leaves a server that somebody wrote by hand, with or without --install in between, and says so', async () => {
@@ -295,7 +298,7 @@ describe('ctx agent --install', function () {
     const before = all();
     for (const installs of [[], [['--client', 'cursor']], [[], []]]) {
       for (const more of installs) succeeded(await install(...more));
-      assert.match(succeeded(await uninstall()).stderr, /\.mcp\.json: its server stays/);
+      assert.match(succeeded(await uninstall()).stderr, /\.mcp\.json: the MCP server was not removed/);
       assert.deepEqual(all(), before);
     }
   });
@@ -340,7 +343,7 @@ describe('ctx agent --install', function () {
       succeeded(await second.ctx(['agent', '--install', '--client', client]));
       succeeded(await second.ctx(['agent', '--uninstall', '--client', client]));
       assert.deepEqual(fs.readdirSync(second.dir), ['.context']);
-      assert.match(succeeded(await second.ctx(['agent', '--uninstall'])).stderr, /its server stays/);
+      assert.match(succeeded(await second.ctx(['agent', '--uninstall'])).stderr, /the MCP server was not removed/);
       assert.ok(hasServer());
     }
     succeeded(await uninstall());
@@ -417,7 +420,7 @@ describe('ctx agent --install', function () {
     const before = snapshot(outside);
     const { code, stderr } = await install();
     assert.equal(code, 73);
-    assert.equal(stderr.match(/leads out of the project, to /g)?.length, 2, stderr);
+    assert.equal(stderr.match(/resolves outside the project, to /g)?.length, 2, stderr);
     assert.deepEqual(snapshot(outside), before);
     assert.match(read('docs/agents.md'), /^# Here\n\n<!-- ctx:agent begin/);
     assert.ok(fs.lstatSync(path.join(project.dir, 'CLAUDE.md')).isSymbolicLink());

@@ -72,7 +72,7 @@ describe('what ctx agent --install has written', function () {
     for (const nodes of [withNode, '/nowhere']) {
       const PATH = [nodes, bin, '/bin'].join(path.delimiter);
       const { stderr } = succeeded(await ctx(PATH, ['agent', '--install', '--client', ...CLIENTS]));
-      const [, cure = ''] = /agents cannot start ctx, because it is not on your PATH\. Run: (.*)$/m.exec(stderr) ?? [];
+      const [, cure = ''] = /agents cannot start ctx because it is not on your PATH\. Run: (.*)$/m.exec(stderr) ?? [];
       assert.notEqual(cure, '', stderr);
       assert.match(
         (await ctx(PATH, ['doctor'])).stdout,
@@ -111,9 +111,9 @@ describe('what ctx agent --install has written', function () {
       'has another server',
       '.mcp.json',
       (text) => text.replace('"ctx",', '"/gone/ctx",'),
-      /not the one that ctx writes/,
+      /already exists with a different command/,
     ],
-    ['has another hook', '.cursor/hooks.json', (text) => text.replace('"ctx ', '"/gone/ctx '), /changed command/],
+    ['has another hook', '.cursor/hooks.json', (text) => text.replace('"ctx ', '"/gone/ctx '), /customized command/],
     ['has a comma too many', '.claude/settings.json', (text) => text.replace(/\n\}/, ',\n}'), /comma/],
     ['has a comment', '.agents/hooks.json', (text) => `// Ours\n${text}`, /comment/],
   ] satisfies readonly (readonly [string, string, (text: string) => string, RegExp])[]) {
@@ -153,16 +153,13 @@ describe('what ctx agent --install has written', function () {
     fs.mkdirSync(bin, { recursive: true });
     fs.symlinkSync(CTX, path.join(bin, 'ctx'));
     const { stderr } = succeeded(await ctx([withNode, bin].join(path.delimiter), ['agent', '--install']));
-    assert.match(stderr, /not on the PATH outside the terminals of VS Code\. Run: /);
+    assert.match(stderr, /not on the PATH outside VS Code terminals\. Run: /);
   });
 
   it('is said to start another program that has the same name', async () => {
     const other = folderOf({ ctx: '/bin/true', node: process.execPath });
     const { stderr } = succeeded(await ctx(other, ['agent', '--install']));
-    assert.match(
-      stderr,
-      /agents start another program called ctx: .*\. Put the folder of this ctx first on your PATH\.$/m,
-    );
+    assert.match(stderr, /agents would run a different program named ctx: .*\. Move .* to the front of your PATH\.$/m);
   });
 
   it('says nothing and ends well as a hook where a colleague has no ctx, or an older one', () => {

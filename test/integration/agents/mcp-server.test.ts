@@ -77,7 +77,7 @@ describe('ctx mcp', function () {
       const [, id = ''] = /^(\S+) · decision · shop · \d{4}-\d\d-\d\d$/m.exec(found) ?? [];
       assert.match(found, /^ {2}Store timestamps in UTC$/m);
       const whole = await agent.call('get_team_entries', { ids: [id, 'nobody'] });
-      assert.match(whole, /^No entry has the id nobody\.$/m);
+      assert.match(whole, /^No entry has the ID nobody\.$/m);
       assert.match(whole, /^## Decision 1 · `shop` · `[^`]+` · \d{4}-\d\d-\d\d$/m);
       assert.match(whole, /UTC has no clock changes/);
     });
@@ -105,7 +105,7 @@ describe('ctx mcp', function () {
       assert.match(await search(none), /^Nothing found/);
     }
     assert.match(await agent.call('recent_team_knowledge', {}), /^2 entries, newest first/);
-    assert.match(await agent.refusal('get_team_entries', { ids: ['nobody'] }), /search_team_knowledge returns ids/);
+    assert.match(await agent.refusal('get_team_entries', { ids: ['nobody'] }), /search_team_knowledge to find IDs/);
   });
 
   it('never answers more than 8,000 tokens', async () => {

@@ -73,7 +73,7 @@ describe('ctx agent --hook --prompt', function () {
 
   it('asks once to keep what a user corrects, and keeps no prompt itself', async () => {
     const correction = 'No, we never mock the database in tests.';
-    assert.match(await told(correction, 'three'), /^If this corrects something .*`add_team_entry`.*not shared/);
+    assert.match(await told(correction, 'three'), /^If this correction .*`add_team_entry`.*don't share it/);
     assert.equal(await told('That is wrong again, don’t use a mock.', 'three'), '');
     const home = path.join(shop.env['HOME'] ?? '', '.ctx');
     for (const name of fs.readdirSync(home, { recursive: true, encoding: 'utf8' })) {

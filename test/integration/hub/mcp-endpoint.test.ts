@@ -59,8 +59,8 @@ describe('/mcp on a hub', function () {
     );
     const [first] = logOf(hub);
     const text = await agent.call('get_team_entries', { ids: [first?.id, '2', 'none'] });
-    assert.match(text, /No entry has the id none[^]*Dates are in UTC[^]*Money is in cents/);
-    assert.match(await agent.refusal('get_team_entries', { ids: ['none'] }), /^No entry has one of these ids/);
+    assert.match(text, /No entry has the ID none[^]*Dates are in UTC[^]*Money is in cents/);
+    assert.match(await agent.refusal('get_team_entries', { ids: ['none'] }), /^No entries match these IDs/);
     await agent.close();
   });
 
@@ -82,7 +82,7 @@ describe('/mcp on a hub', function () {
     assert.match(await search('cents'), /^1 entry/);
     const agent = await connectAgent(hub.address, tokenOf(invited));
     const found = await agent.call('get_team_entries', { ids: [first?.id] });
-    assert.ok(found.includes(`Entry ${first?.id} is outdated: its newest version is ${last?.id}.`), found);
+    assert.ok(found.includes(`Entry ${first?.id} is outdated. The latest version is ${last?.id}.`), found);
     await agent.close();
   });
 

@@ -129,7 +129,7 @@ describe('a JSON file for an agent that accepts no comments', () => {
 
   it('is left as it is if it has some, or a comma too many, with the place', () => {
     for (const text of ['{\n  // Ours\n}', '{ "a": 1, }', '{ "a": [1, ] }', '{} /* */']) {
-      assert.throws(() => strict.put(text), /does not accept.*line \d, column \d/);
+      assert.throws(() => strict.put(text), /ignore the whole file.*line \d, column \d/);
       assert.equal(strict.take(text), text);
     }
   });
@@ -209,8 +209,8 @@ describe('the pointer for agents', () => {
   const END = '<!-- ctx:agent end -->\n';
   for (const text of [`${BEGIN}mine\n`, `${BEGIN}${END}mine\n${END}`, `${END}mine\n${BEGIN}`]) {
     it(`that was damaged by hand is named, not guessed at: ${JSON.stringify(text)}`, () => {
-      assert.throws(() => instructionEdit.put(text), /damaged/);
-      assert.throws(() => instructionEdit.take(text), /damaged/);
+      assert.throws(() => instructionEdit.put(text), /malformed/);
+      assert.throws(() => instructionEdit.take(text), /malformed/);
     });
   }
 });

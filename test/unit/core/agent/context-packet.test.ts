@@ -133,7 +133,7 @@ describe('the packet for an agent', () => {
     assert.equal(both.shared.length, 1);
     assert.ok(both.text.indexOf('Own') < both.text.indexOf('Foreign'));
     assert.ok(!alone.text.includes('other projects'));
-    assert.match(alone.text, /Left out to stay within the budget: \d+ own, 0 shared/);
+    assert.match(alone.text, /Left out to stay within the budget: \d+ local, 0 shared/);
   });
 
   it('a large entry that does not fit makes room for smaller ones after it', () => {
