@@ -1,0 +1,167 @@
+/** Finds the rules that a text breaks. The CLI, agent hooks and the language server all use this module. */
+import { groupBy } from '../base/group-by';
+import { toSingleLine } from '../entry/untrusted-text';
+import { normalizeNewlines } from './decode';
+import { findIgnoreComments, IGNORE_MARKER, type IgnoreComment } from './ignore-comments';
+import { hasPatterns, refersToRule, type Rule, type RuleProblem } from './model';
+import { findAddedFindings } from './new-lines';
+import { getRulesForPath, type RuleSet } from './rule-set';
+
+export interface CheckedText {
+  /** Relative to the project, with forward slashes. */
+  readonly path: string;
+  readonly text: string;
+  /** The text before the change: none for a new file, two during a merge. A finding is new if it is new to all. */
+  readonly previous?: readonly string[];
+}
+
+interface FindingBase {
+  /** One-based. Columns count UTF-16 code units, and `endColumn` is exclusive. */
+  readonly line: number;
+  readonly column: number;
+  readonly endColumn: number;
+  readonly lineText: string;
+  readonly isNew: boolean;
+}
+
+export interface RuleViolation extends FindingBase {
+  /** A `require` violation concerns the whole file, and is placed at its start. */
+  readonly kind: 'forbid' | 'require';
+  readonly rule: Rule;
+  readonly pattern: string;
+}
+
+export interface RuleIgnore extends FindingBase {
+  readonly kind: 'ignore';
+  /** The rule as the comment names it. */
+  readonly reference: string;
+  readonly reason: string;
+  readonly state: 'used' | 'unused' | 'no-reason';
+}
+
+export interface TextCheck {
+  /** In the order of the text. Violations that a comment ignores are left out. */
+  readonly violations: readonly RuleViolation[];
+  readonly ignores: readonly RuleIgnore[];
+}
+
+type Finding = (RuleViolation | RuleIgnore) & { readonly key: string; readonly isIgnored?: boolean };
+
+const AGENT_BLOCK_BEGIN = '<!-- ctx:agent begin -->';
+const AGENT_BLOCK_END = '<!-- ctx:agent end -->';
+
+/** Our block in `AGENTS.md` quotes rules, so it would break them. Returns its one-based line range. */
+function findGeneratedLines(path: string, lines: readonly string[]): readonly [first: number, last: number] {
+  const first = /\.mdc?$/i.test(path) ? lines.indexOf(AGENT_BLOCK_BEGIN) : -1;
+  return first === -1 ? [0, 0] : [first + 1, lines.indexOf(AGENT_BLOCK_END, first) + 1];
+}
+
+/** Reports each line once per rule, at the first pattern that matches. */
+function findForbidden(rule: Rule, text: string, getLines: () => readonly string[]): Finding[] {
+  const patterns = rule.forbid.filter((pattern) => pattern.mayMatchLine(text));
+  const findings: Finding[] = [];
+  if (patterns.length === 0) return findings;
+  for (const [index, lineText] of getLines().entries()) {
+    for (const { find, source: pattern } of patterns) {
+      const match = find(lineText);
+      if (match === undefined) continue;
+      const position = { line: index + 1, column: match.start + 1, endColumn: match.end + 1 };
+      // The key ignores indentation, so that wrapping old code in a block doesn't make it new.
+      const key = `forbid ${rule.id} ${lineText.trim()}`;
+      findings.push({ kind: 'forbid', rule, pattern, ...position, lineText, isNew: true, key });
+      break;
+    }
+  }
+  return findings;
+}
+
+function findMissing(rule: Rule, text: string): Finding[] {
+  const position = { line: 1, column: 1, endColumn: 1, lineText: '', isNew: true };
+  return rule.require
+    .filter((pattern) => !pattern.test(text))
+    .map(({ source }) => ({
+      kind: 'require',
+      rule,
+      pattern: source,
+      ...position,
+      key: `require ${rule.id} ${source}`,
+    }));
+}
+
+/** Marks the violations that comments ignore, and adds a finding for each comment. */
+function applyIgnores(violations: readonly Finding[], lines: readonly string[]): Finding[] {
+  const comments = findIgnoreComments(lines);
+  const effective = comments.filter(({ reason }) => reason !== '');
+  const byLine = groupBy(effective, ({ line }) => line);
+  const used = new Set<IgnoreComment>();
+  const marked = violations.map((finding): Finding => {
+    if (finding.kind === 'ignore') return finding;
+    const { kind, line, rule } = finding;
+    const nearby = kind === 'require' ? effective : [line, line - 1].flatMap((number) => byLine.get(number) ?? []);
+    const matching = nearby.filter((comment) => refersToRule(comment.rule, rule));
+    for (const comment of matching) used.add(comment);
+    return { ...finding, isIgnored: matching.length > 0 };
+  });
+  const ignores = comments.map((comment): Finding => {
+    const { rule: reference, reason, line, start, end } = comment;
+    const state = reason === '' ? 'no-reason' : used.has(comment) ? 'used' : 'unused';
+    const position = { line, column: start + 1, endColumn: end + 1, lineText: lines[line - 1] ?? '' };
+    return {
+      kind: 'ignore',
+      reference,
+      reason,
+      state,
+      ...position,
+      isNew: true,
+      key: `${state} ${reference} ${reason}`,
+    };
+  });
+  return [...marked, ...ignores];
+}
+
+function scanText(rules: readonly Rule[], path: string, rawText: string) {
+  const text = normalizeNewlines(rawText);
+  let lines: string[] | undefined;
+  // Most files have no match, and are never split.
+  const getLines = (): string[] => (lines ??= text === '' ? [] : text.replace(/\n$/, '').split('\n'));
+  let findings = rules.flatMap((rule) => [...findMissing(rule, text), ...findForbidden(rule, text, getLines)]);
+  if (text.includes(IGNORE_MARKER)) findings = applyIgnores(findings, getLines());
+  if (findings.length === 0) return { lines: [], findings };
+  const [first, last] = findGeneratedLines(path, getLines());
+  return {
+    lines: getLines(),
+    findings: findings.filter(({ kind, line }) => kind === 'require' || line < first || line > last),
+  };
+}
+
+/** Checks a text against the rules that apply to its path. Takes linear time in the length of the text. */
+export function checkText(set: RuleSet, file: CheckedText, applicable = getRulesForPath(set, file.path)): TextCheck {
+  const rules = applicable.filter(hasPatterns);
+  const current = scanText(rules, file.path, file.text);
+  const previous = current.findings.length === 0 ? [] : (file.previous ?? []);
+  const added = previous.map((text) => new Set(findAddedFindings(current, scanText(rules, file.path, text))));
+  const findings = current.findings
+    .filter(({ isIgnored }) => isIgnored !== true)
+    .map((finding) => ({ ...finding, key: '', isNew: added.every((findings) => findings.has(finding)) }))
+    .sort((a, b) => a.line - b.line || a.column - b.column);
+  // Prose such as "add a ctx-ignore comment" has neither a reason nor the name of a rule.
+  const isProse = ({ state, reference }: RuleIgnore): boolean =>
+    state === 'no-reason' && !rules.some((rule) => refersToRule(reference, rule));
+  return {
+    violations: findings.flatMap((finding) => (finding.kind === 'ignore' ? [] : [finding])),
+    ignores: findings.flatMap((finding) => (finding.kind === 'ignore' && !isProse(finding) ? [finding] : [])),
+  };
+}
+
+/** Reports each example that the rule's patterns get wrong. */
+export function checkRuleExamples(rule: Rule): RuleProblem[] {
+  const breaksRule = (text: string): boolean =>
+    scanText([rule], '', text).findings.some(({ kind }) => kind !== 'ignore');
+  const { pass, fail, line } = rule.examples;
+  return [
+    ...pass.filter(breaksRule).map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),
+    ...fail
+      .filter((text) => !breaksRule(text))
+      .map((text) => `The fail example "${toSingleLine(text, 60)}" doesn't break the rule.`),
+  ].map((message) => ({ file: rule.file, line, severity: 'error', message }));
+}

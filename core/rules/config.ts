@@ -1,0 +1,219 @@
+/** Parses `.context/rules.yml`: the sources a project follows, its extra rule folders, and its exceptions. */
+import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
+import { HubError } from '../base/errors';
+import { isCalendarDay } from '../entry/entry';
+import { toSingleLine } from '../entry/untrusted-text';
+import { expandIndentTabs, findConflictMarkerLine, normalizeNewlines } from './decode';
+import { compileGlobs, type PathMatcher, splitGlobList } from './globs';
+import { MAX_RULE_EXCEPTIONS, MAX_RULE_FILE_BYTES, MAX_RULE_FOLDERS, MAX_RULE_SOURCES } from './limits';
+import { isRuleName, type RuleProblem, RULES_CONFIG_FILE } from './model';
+
+export interface RuleSource {
+  /** The prefix of the source's rule IDs, and the name of its file in `.context/followed`. */
+  readonly name: string;
+  /** The repository address as written, not validated. Undefined if the source is a project on the hub. */
+  readonly git: string | undefined;
+  /** The project on the hub. Undefined if the source is a Git repository. */
+  readonly project: string | undefined;
+  /** A branch or tag of the repository, not validated. */
+  readonly ref: string | undefined;
+  /** The folder in the source that has the rules. */
+  readonly folder: string | undefined;
+  /** The names of the rules to follow. Empty means all. */
+  readonly only: readonly string[];
+  readonly line: number;
+}
+
+export interface RuleException {
+  /** A rule ID, or a rule name without its source. */
+  readonly rule: string;
+  readonly reason: string;
+  /** Globs. Empty means the whole project. */
+  readonly paths: readonly string[];
+  readonly matchesPath: PathMatcher;
+  /** The last day on which the exception applies, as `YYYY-MM-DD`. */
+  readonly until: string | undefined;
+  readonly line: number;
+}
+
+export interface RulesConfig {
+  readonly sources: readonly RuleSource[];
+  /** Rule folders besides `.context/rules`, relative to the project. */
+  readonly folders: readonly { readonly path: string; readonly line: number }[];
+  readonly exceptions: readonly RuleException[];
+  /** The maximum size of the rule index in `AGENTS.md`. */
+  readonly indexLines: number;
+}
+
+export const EMPTY_RULES_CONFIG: RulesConfig = { sources: [], folders: [], exceptions: [], indexLines: 30 };
+
+/** A mistake at a YAML node. It discards one list item or setting, and the rest of the file still applies. */
+class ConfigError extends Error {
+  constructor(
+    readonly node: unknown,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+const isEmptyNode = (node: unknown): boolean =>
+  node === undefined || node === null || (isScalar(node) && node.value === '');
+
+/** Returns a mapping's values by lowercase key. */
+function readFields(
+  node: unknown,
+  keys: readonly string[],
+  onUnknown?: (error: ConfigError) => void,
+): Map<string, unknown> {
+  const fields = new Map<string, unknown>();
+  if (isEmptyNode(node)) return fields;
+  if (!isMap(node)) throw new ConfigError(node, `Expected "name: value" pairs with the names ${keys.join(', ')}.`);
+  for (const { key, value } of node.items) {
+    const name = String(key).toLowerCase();
+    if (keys.includes(name) && !fields.has(name)) {
+      fields.set(name, value);
+      continue;
+    }
+    const unknown = `Unknown setting "${toSingleLine(String(key), 40)}". The settings here are ${keys.join(', ')}.`;
+    const error = new ConfigError(key, fields.has(name) ? `"${name}" is set twice.` : unknown);
+    if (onUnknown === undefined) throw error;
+    onUnknown(error);
+  }
+  return fields;
+}
+
+function readText(node: unknown): string | undefined {
+  if (isEmptyNode(node)) return undefined;
+  if (isScalar(node)) return String(node.value).trim() || undefined;
+  throw new ConfigError(node, 'Expected text. Put it in quotes if it contains a colon or brackets.');
+}
+
+/** A single value counts as a list with one item. */
+const readItems = (node: unknown): unknown[] =>
+  (isSeq(node) ? node.items : [node]).filter((item) => !isEmptyNode(item));
+
+const readTexts = (node: unknown): string[] => readItems(node).flatMap((item) => splitGlobList(readText(item) ?? ''));
+
+function toName(node: unknown, text: string): string {
+  const name = text.normalize('NFC').toLowerCase();
+  if (isRuleName(name)) return name;
+  throw new ConfigError(node, `"${toSingleLine(text, 40)}" is not a valid name. Use letters, digits and hyphens.`);
+}
+
+function readFolder(node: unknown): string {
+  const text = (readText(node) ?? '').replaceAll('\\', '/');
+  const segments = text.split('/').filter((segment) => segment !== '' && segment !== '.');
+  if (/^(?:\/|~|[a-z]:)|\p{Cc}/iu.test(text) || segments.includes('..')) {
+    throw new ConfigError(node, 'A folder must be a relative path that stays inside the project.');
+  }
+  return segments.join('/') || '.';
+}
+
+function readSource(node: unknown, line: number): RuleSource {
+  const fields = isScalar(node)
+    ? new Map([['name', node]])
+    : readFields(node, ['name', 'git', 'project', 'ref', 'folder', 'only']);
+  const [name, git, project, ref] = ['name', 'git', 'project', 'ref'].map((key) => readText(fields.get(key)));
+  const written = name ?? project;
+  if (written === undefined) throw new ConfigError(node, 'The source needs a name.');
+  if (git !== undefined && project !== undefined) throw new ConfigError(node, 'Set either git or project, not both.');
+  if (git === undefined && ref !== undefined) throw new ConfigError(node, 'Only a git source can have a ref.');
+  const sourceName = toName(node, written);
+  return {
+    name: sourceName,
+    git,
+    project: git === undefined ? (project ?? sourceName) : undefined,
+    ref,
+    folder: isEmptyNode(fields.get('folder')) ? undefined : readFolder(fields.get('folder')),
+    only: readTexts(fields.get('only')).map((text) => toName(fields.get('only'), text)),
+    line,
+  };
+}
+
+export const isExceptionDate = (text: string): boolean => /^\d{4}-\d{2}-\d{2}$/.test(text) && isCalendarDay(text);
+
+function readException(node: unknown, line: number): RuleException {
+  const fields = readFields(node, ['rule', 'reason', 'paths', 'until']);
+  const [rule, reason, until] = ['rule', 'reason', 'until'].map((key) => readText(fields.get(key)));
+  if (rule === undefined) throw new ConfigError(node, 'The exception needs a rule.');
+  if (reason === undefined) throw new ConfigError(node, 'The exception needs a reason.');
+  if (until !== undefined && !isExceptionDate(until)) {
+    throw new ConfigError(fields.get('until'), 'Expected a date such as 2030-01-31.');
+  }
+  const id = rule.split('/').map((part) => toName(fields.get('rule'), part));
+  const paths = readTexts(fields.get('paths'));
+  try {
+    return { rule: id.join('/'), reason, paths, matchesPath: compileGlobs(paths), until, line };
+  } catch (error) {
+    throw error instanceof HubError ? new ConfigError(fields.get('paths'), error.message) : error;
+  }
+}
+
+function readIndexLines(node: unknown): number | undefined {
+  const lines = readFields(node, ['lines']).get('lines');
+  const text = readText(lines);
+  if (text === undefined) return undefined;
+  if (/^\d{1,4}$/.test(text) && Number(text) >= 10) return Number(text);
+  throw new ConfigError(lines, 'Expected a number of lines from 10 to 9999.');
+}
+
+/**
+ * Never throws. An invalid item is reported and left out, so a caller that writes files must stop if there are problems:
+ * a source that is missing from the result may only be misspelled.
+ */
+export function parseRulesConfig(text: string): { readonly config: RulesConfig; readonly problems: RuleProblem[] } {
+  const problems: RuleProblem[] = [];
+  const report = (line: number, message: string) => {
+    problems.push({ file: RULES_CONFIG_FILE, line, severity: 'error', message });
+    return { config: EMPTY_RULES_CONFIG, problems };
+  };
+  if (text.length > MAX_RULE_FILE_BYTES) return report(1, `The file is larger than ${MAX_RULE_FILE_BYTES / 1024} KiB.`);
+  const source = expandIndentTabs(normalizeNewlines(text));
+  const conflictLine = findConflictMarkerLine(source);
+  if (conflictLine !== undefined) return report(conflictLine, 'Resolve this merge conflict.');
+
+  const lineCounter = new LineCounter();
+  const document = parseDocument(source, { schema: 'failsafe', prettyErrors: false, uniqueKeys: false, lineCounter });
+  const getLine = (node: unknown): number => (isNode(node) ? lineCounter.linePos(node.range?.[0] ?? 0).line : 1);
+  const [syntaxError] = [...document.errors, ...document.warnings];
+  if (syntaxError !== undefined) {
+    const advice = 'Check the indentation, and put globs and text with a colon in quotes.';
+    return report(
+      lineCounter.linePos(syntaxError.pos[0]).line,
+      `Invalid YAML: ${toSingleLine(syntaxError.message)}. ${advice}`,
+    );
+  }
+  // An unquoted glob such as `**/*.sql` parses as an alias.
+  visit(document, {
+    Alias: (_key, alias) => Object.assign(document.createNode(`*${alias.source}`), { range: alias.range ?? null }),
+  });
+
+  const reportError = (error: ConfigError): void => void report(getLine(error.node), error.message);
+  const attempt = <T>(read: () => T): T[] => {
+    try {
+      return [read()];
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      reportError(error);
+      return [];
+    }
+  };
+  const [fields] = attempt(() =>
+    readFields(document.contents, ['sources', 'folders', 'exceptions', 'index'], reportError),
+  );
+  const readList = <T>(key: string, limit: number, read: (node: unknown, line: number) => T): T[] => {
+    const items = readItems(fields?.get(key));
+    if (items.length > limit) report(getLine(items[limit]), `Too many ${key}: the limit is ${limit}.`);
+    return items.slice(0, limit).flatMap((item) => attempt(() => read(item, getLine(item))));
+  };
+  const sources = readList('sources', MAX_RULE_SOURCES, readSource).filter(({ name, line }, index, all) => {
+    const isFirst = all.findIndex((other) => other.name === name) === index;
+    if (!isFirst) report(line, `Another source is already named "${name}".`);
+    return isFirst;
+  });
+  const folders = readList('folders', MAX_RULE_FOLDERS, (node, line) => ({ path: readFolder(node), line }));
+  const exceptions = readList('exceptions', MAX_RULE_EXCEPTIONS, readException);
+  const [indexLines = EMPTY_RULES_CONFIG.indexLines] = attempt(() => readIndexLines(fields?.get('index')));
+  return { config: { sources, folders, exceptions, indexLines }, problems };
+}

@@ -1,0 +1,30 @@
+/** Turns the bytes of rule files and checked files into text. */
+
+/** Like Git, look for a NUL byte at the start of the file. */
+export const BINARY_PROBE_BYTES = 8000;
+
+function detectEncoding(bytes: Uint8Array): string {
+  if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
+  return bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : 'utf-8';
+}
+
+export const isBinaryContent = (bytes: Uint8Array): boolean =>
+  detectEncoding(bytes) === 'utf-8' && bytes.subarray(0, BINARY_PROBE_BYTES).includes(0);
+
+/** Decodes UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes. Returns undefined for binary data. */
+export function decodeTextFile(bytes: Uint8Array): string | undefined {
+  return isBinaryContent(bytes) ? undefined : new TextDecoder(detectEncoding(bytes)).decode(bytes);
+}
+
+/** Removes a byte order mark and converts CRLF to LF. Line numbers stay the same. */
+export const normalizeNewlines = (text: string): string => text.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
+
+/** YAML forbids tabs for indentation, but editors insert them. */
+export const expandIndentTabs = (text: string): string =>
+  text.replaceAll(/^[ \t]+/gm, (indent) => indent.replaceAll('\t', '    '));
+
+/** Returns the number of the first line that Git wrote to mark a merge conflict. */
+export function findConflictMarkerLine(text: string): number | undefined {
+  const index = text.split('\n').findIndex((line) => /^(?:<{7}|>{7}) /.test(line));
+  return index === -1 ? undefined : index + 1;
+}

@@ -1,0 +1,57 @@
+/** Writes a rule in our own file format, which `parseRuleFile` reads back unchanged. */
+import type { Rule, RuleExamples, RuleScope, RuleSeverity } from './model';
+
+/** A rule as plain data. */
+export interface RuleDefinition {
+  readonly title: string;
+  readonly body: string;
+  readonly scope: RuleScope;
+  readonly globs: readonly string[];
+  readonly forbid: readonly string[];
+  readonly require: readonly string[];
+  readonly severity: RuleSeverity;
+  readonly examples: RuleExamples;
+}
+
+export function toRuleDefinition(rule: Rule): RuleDefinition {
+  const { title, body, scope, globs, severity, examples } = rule;
+  const forbid = rule.forbid.map(({ source }) => source);
+  const require = rule.require.map(({ source }) => source);
+  return {
+    title,
+    body,
+    scope,
+    globs,
+    forbid,
+    require,
+    severity,
+    examples: { pass: examples.pass, fail: examples.fail },
+  };
+}
+
+/** Prefers single quotes, in which backslashes need no escaping. */
+const quote = (text: string): string =>
+  /\p{Cc}/u.test(text) ? JSON.stringify(text) : `'${text.replaceAll("'", "''")}'`;
+
+const formatList = (items: readonly string[]): string => `[${items.map(quote).join(', ')}]`;
+
+function formatPatterns(key: string, patterns: readonly string[]): string[] {
+  if (patterns.length <= 1) return patterns.map((pattern) => `${key}: ${quote(pattern)}`);
+  return [`${key}:`, ...patterns.map((pattern) => `  - ${quote(pattern)}`)];
+}
+
+export function formatRuleFile(rule: RuleDefinition): string {
+  const examples = (['pass', 'fail'] as const)
+    .filter((kind) => rule.examples[kind].length > 0)
+    .map((kind) => `  ${kind}: ${formatList(rule.examples[kind])}`);
+  const settings = [
+    ...(rule.scope === 'on-demand' ? ['alwaysApply: false'] : []),
+    ...(rule.globs.length > 0 ? [`globs: ${formatList(rule.globs)}`] : []),
+    ...formatPatterns('forbid', rule.forbid),
+    ...formatPatterns('require', rule.require),
+    ...(rule.severity === 'error' ? ['severity: error'] : []),
+    ...(examples.length > 0 ? ['examples:', ...examples] : []),
+  ];
+  const frontMatter = settings.length > 0 ? [['---', ...settings, '---'].join('\n')] : [];
+  return `${[...frontMatter, `# ${rule.title}`, ...(rule.body === '' ? [] : [rule.body])].join('\n\n')}\n`;
+}

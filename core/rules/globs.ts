@@ -1,0 +1,144 @@
+/**
+ * Globs that match in linear time. picomatch translates them, but its regular expressions backtrack on globs such as
+ * `*a*a*a*a*b`, so RE2 runs them.
+ */
+import picomatch from 'picomatch';
+import { RE2JS, RE2JSException } from 're2js';
+import { HubError } from '../base/errors';
+import { toSingleLine } from '../entry/untrusted-text';
+import { MAX_GLOB_LENGTH, MAX_GLOBS, MAX_TOTAL_GLOB_LENGTH } from './limits';
+
+/** Takes a path relative to the project, with forward slashes and in Unicode form NFC. */
+export type PathMatcher = (path: string) => boolean;
+
+const PICOMATCH_OPTIONS = {
+  dot: true,
+  fastpaths: false,
+  keepQuotes: true,
+  // Escaping and the `**/` prefix make a glob longer.
+  maxLength: 3 * MAX_GLOB_LENGTH,
+  nobrace: true,
+  noextglob: true,
+  nonegate: true,
+  posix: true,
+  strictSlashes: true,
+  windows: false,
+};
+
+/** RE2 has no lookahead. These only rule out empty, `.` and `..` segments, which normalized paths don't have. */
+const LOOKAHEADS = [String.raw`(?!(?:^|\/)\.{1,2}(?:\/|$))`, String.raw`(?!\.{1,2}(?:\/|$))`, '(?=.)'];
+
+const invalidGlob = (glob: string, reason: string): HubError =>
+  new HubError('bad_data', `Invalid glob "${toSingleLine(glob, 60)}": ${reason}.`);
+
+/** Splits `*.ts, *.{js,jsx}` at the commas that are outside braces and brackets. */
+export function splitGlobList(list: string): string[] {
+  const globs: string[] = [];
+  let depth = 0;
+  let start = 0;
+  for (let index = 0; index < list.length; index++) {
+    const char = list[index];
+    if (char === '\\') index++;
+    else if (char === '{' || char === '[') depth++;
+    else if (char === '}' || char === ']') depth = Math.max(0, depth - 1);
+    else if (char === ',' && depth === 0) {
+      globs.push(list.slice(start, index));
+      start = index + 1;
+    }
+  }
+  return [...globs, list.slice(start)].map((glob) => glob.trim());
+}
+
+/** Finds the first outermost pair of braces, and returns one glob for each of its alternatives. */
+function expandFirstBraces(glob: string): string[] | undefined {
+  let depth = 0;
+  let open = 0;
+  for (let index = 0; index < glob.length; index++) {
+    const char = glob[index];
+    if (char === '\\') index++;
+    else if (char === '{' && depth++ === 0) open = index;
+    else if (char === '}' && depth > 0 && --depth === 0) {
+      const alternatives = splitGlobList(glob.slice(open + 1, index));
+      return alternatives.map((alternative) => glob.slice(0, open) + alternative + glob.slice(index + 1));
+    }
+  }
+  if (depth > 0) throw invalidGlob(glob, 'a closing brace is missing');
+  return undefined;
+}
+
+/** Stops as soon as a limit is exceeded, because braces multiply: 20 pairs would give a million globs. */
+function expandBraces(globs: readonly string[]): string[] {
+  const pending = [...globs];
+  const expanded: string[] = [];
+  let length = 0;
+  for (let glob = pending.pop(); glob !== undefined; glob = pending.pop()) {
+    const alternatives = expandFirstBraces(glob);
+    if (alternatives === undefined) {
+      expanded.push(glob);
+      length += glob.length;
+    } else pending.push(...alternatives);
+    if (expanded.length + pending.length > MAX_GLOBS || length > MAX_TOTAL_GLOB_LENGTH) {
+      const limits = `${MAX_GLOBS} globs and ${MAX_TOTAL_GLOB_LENGTH} characters`;
+      throw new HubError('bad_data', `Too many globs: the limit is ${limits}, with braces expanded.`);
+    }
+  }
+  return expanded;
+}
+
+function validateGlob(glob: string): void {
+  if (glob.length > MAX_GLOB_LENGTH) throw invalidGlob(glob, `it is longer than ${MAX_GLOB_LENGTH} characters`);
+  if (glob === '' || glob === '!') throw invalidGlob(glob, 'it is empty');
+  if (/[\p{Cc}\p{Zl}\p{Zp}]/u.test(glob)) throw invalidGlob(glob, 'it contains a control character');
+  if (/\\(?:[\p{L}\p{N}\\/]|\*\*|$)/u.test(glob)) throw invalidGlob(glob, 'use forward slashes in paths');
+  if (/(?:^|[!/])\.\.(?:\/|$)/.test(glob)) throw invalidGlob(glob, 'it must stay inside the project');
+  if (/[@+?*]\(|.!\(/.test(glob)) throw invalidGlob(glob, "extended globs aren't supported; use {a,b} or a ! glob");
+}
+
+/** Applies the conventions of `.gitignore`: no slash means any depth, and a folder includes its contents. */
+function toRegexSource(glob: string): string {
+  const isAnchored = glob.slice(0, -1).includes('/');
+  const relative = glob.replace(/^\.?\//, '');
+  const full = `${isAnchored ? '' : '**/'}${relative}${glob.endsWith('/') ? '**' : ''}`;
+  // picomatch would pass these on as regular expression syntax, but `app/(auth)/` is a real folder name.
+  const escaped = full.replaceAll(/\\.|[()|+]/g, (text) => (text.length === 1 ? `\\${text}` : text));
+  const { output } = picomatch.parse(escaped, PICOMATCH_OPTIONS);
+  const withoutLookaheads = LOOKAHEADS.reduce((rest, lookahead) => rest.replaceAll(lookahead, ''), output);
+  // picomatch lets `/**/` match the end of the path, and relies on a lookahead to reject that afterwards.
+  const source = withoutLookaheads.replaceAll(String.raw`|\/|$)`, String.raw`|\/)`);
+  const mayNameFolder = !/[*?]/.test(full.slice(full.lastIndexOf('/') + 1));
+  return mayNameFolder ? `(?:${source})(?:/.*)?` : `(?:${source})`;
+}
+
+function compileAlternatives(globs: readonly string[]): PathMatcher {
+  try {
+    const sources = globs.filter((glob) => glob !== '').map(toRegexSource);
+    const regex = RE2JS.compile(`^(?:${sources.join('|')})$`, RE2JS.DOTALL);
+    return (path) => regex.test(path);
+  } catch (error) {
+    if (!(error instanceof RE2JSException)) throw error;
+    throw invalidGlob(globs.find((glob) => glob.includes('[')) ?? globs.join(), 'check its brackets');
+  }
+}
+
+/**
+ * A path matches if it matches any glob and no `!` glob, in any order. With only `!` globs, every other path matches.
+ * @throws HubError `bad_data` for invalid globs, or too many
+ */
+export function compileGlobs(globs: readonly string[]): PathMatcher {
+  globs.forEach(validateGlob);
+  const expanded = expandBraces(globs.map((glob) => glob.normalize('NFC')));
+  const included = expanded.filter((glob) => !glob.startsWith('!'));
+  const excluded = expanded.filter((glob) => glob.startsWith('!')).map((glob) => glob.slice(1));
+  const isIncluded = included.length === 0 ? () => true : compileAlternatives(included);
+  const isExcluded = excluded.length === 0 ? () => false : compileAlternatives(excluded);
+  return (path) => isIncluded(path) && !isExcluded(path);
+}
+
+/** Rewrites a glob that is relative to a subfolder, so that it is relative to the project. */
+export function prefixGlob(folder: string, glob: string): string {
+  if (glob.startsWith('!')) return `!${prefixGlob(folder, glob.replace(/^!+/, ''))}`;
+  const prefix = folder.replaceAll(/[*?[\]{},!]/g, '\\$&');
+  const relative = glob.replace(/^\.?\//, '');
+  if (relative.startsWith(`${folder}/`)) return relative;
+  return glob.slice(0, -1).includes('/') ? `${prefix}/${relative}` : `${prefix}/**/${relative}`;
+}

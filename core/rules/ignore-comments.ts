@@ -1,0 +1,31 @@
+/** Finds `ctx-ignore <rule>: <reason>` comments. They work in any comment syntax, because we don't parse the language. */
+import { toRuleName } from './model';
+
+export interface IgnoreComment {
+  /** A rule ID, or a rule name without its source. A comment that lists several rules gives one object for each. */
+  readonly rule: string;
+  /** Empty if it is missing, in which case the comment has no effect. */
+  readonly reason: string;
+  readonly line: number;
+  /** The zero-based range of the marker and the rule names in the line. */
+  readonly start: number;
+  readonly end: number;
+}
+
+export const IGNORE_MARKER = 'ctx-ignore';
+
+const COMMENT =
+  /^ctx-ignore[ \t]+([\p{L}\p{N}][\p{L}\p{M}\p{N}._/-]*(?:, ?[\p{L}\p{N}][\p{L}\p{M}\p{N}._/-]*){0,19})(?:[ \t]*:(.*))?/su;
+const COMMENT_END = /\*\/|-->|--\}\}|#\}|%>/;
+
+export function findIgnoreComments(lines: readonly string[]): IgnoreComment[] {
+  return lines.flatMap((text, index) => {
+    const start = text.indexOf(IGNORE_MARKER);
+    const [, names, rest = ''] = (start === -1 ? null : COMMENT.exec(text.slice(start))) ?? [];
+    if (names === undefined) return [];
+    const reason = (rest.split(COMMENT_END, 1)[0] ?? '').trim();
+    const end = text.indexOf(names, start + IGNORE_MARKER.length) + names.length;
+    const rules = names.split(',').map((id) => id.split('/').map(toRuleName).join('/'));
+    return rules.map((rule) => ({ rule, reason, line: index + 1, start, end }));
+  });
+}

@@ -1,0 +1,72 @@
+/** The rule model, shared by the parsers, the checker and every product. */
+import type { PathMatcher } from './globs';
+import { MAX_RULE_NAME_LENGTH } from './limits';
+import type { Pattern } from './patterns';
+
+/** Paths relative to the project root. */
+export const RULES_DIR = '.context/rules';
+export const RULES_CONFIG_FILE = '.context/rules.yml';
+export const FOLLOWED_RULES_DIR = '.context/followed';
+
+export const RULE_SEVERITIES = ['warning', 'error'] as const;
+export type RuleSeverity = (typeof RULE_SEVERITIES)[number];
+
+/** An `on-demand` rule applies to no file: an agent loads it when its description seems relevant. */
+export type RuleScope = 'always' | 'globs' | 'on-demand';
+
+export interface RuleExamples {
+  readonly pass: readonly string[];
+  readonly fail: readonly string[];
+}
+
+export interface Rule {
+  /** `name` for a local rule, `source/name` for a followed one. */
+  readonly id: string;
+  readonly name: string;
+  /** The name of the source in `rules.yml`, or undefined for a local rule. */
+  readonly source: string | undefined;
+  /** One line without invisible characters. */
+  readonly title: string;
+  /** The Markdown below the title. Untrusted. */
+  readonly body: string;
+  readonly scope: RuleScope;
+  /** Relative to the project. Empty unless the scope is `globs`. */
+  readonly globs: readonly string[];
+  /** Considers the scope, but not the project's exceptions. */
+  readonly matchesPath: PathMatcher;
+  readonly forbid: readonly Pattern[];
+  readonly require: readonly Pattern[];
+  readonly severity: RuleSeverity;
+  readonly examples: RuleExamples & { readonly line: number };
+  /** Where the rule is defined, relative to the project. */
+  readonly file: string;
+  readonly line: number;
+}
+
+/** A mistake in a rule file or in `rules.yml`, or a file that couldn't be checked. The message may quote untrusted text. */
+export interface RuleProblem {
+  readonly file: string;
+  readonly line: number;
+  readonly severity: RuleSeverity;
+  readonly message: string;
+}
+
+export const hasPatterns = (rule: Rule): boolean => rule.forbid.length > 0 || rule.require.length > 0;
+
+/** Reduces text to lowercase letters, digits and single `.`, `_` or `-` separators. The result may be empty. */
+export function toRuleName(text: string): string {
+  const words = text
+    .normalize('NFC')
+    .toLowerCase()
+    .replaceAll(/\p{Default_Ignorable_Code_Point}/gu, '')
+    .replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, (separator) => (separator === '.' || separator === '_' ? separator : '-'));
+  return words.replace(/^[._-]/, '').replace(/[._-]$/, '');
+}
+
+/** A valid rule or source name is safe in a file name, in Markdown and on a terminal. */
+export const isRuleName = (name: string): boolean =>
+  name !== '' && name.length <= MAX_RULE_NAME_LENGTH && toRuleName(name) === name;
+
+/** Exceptions and ignore comments refer to a rule by its ID, or by its name without the source. */
+export const refersToRule = (reference: string, rule: Rule): boolean =>
+  reference === rule.id || reference === rule.name;

@@ -1,0 +1,230 @@
+/** Parses rule files: ours, and those of Cursor, GitHub Copilot and Claude Code. */
+import { HubError } from '../base/errors';
+import { toSingleLine } from '../entry/untrusted-text';
+import { normalizeNewlines } from './decode';
+import {
+  readSettingGlobs,
+  readSettingPatterns,
+  readSettingText,
+  readSettingYaml,
+  type RuleSetting,
+  splitRuleFrontMatter,
+} from './front-matter';
+import { compileGlobs, prefixGlob } from './globs';
+import {
+  MAX_FRONT_MATTER_LENGTH,
+  MAX_RULE_FILE_BYTES,
+  MAX_RULE_NAME_LENGTH,
+  MAX_RULE_PATTERNS,
+  MAX_RULE_TITLE_LENGTH,
+} from './limits';
+import {
+  hasPatterns,
+  isRuleName,
+  type Rule,
+  type RuleExamples,
+  type RuleProblem,
+  type RuleScope,
+  type RuleSeverity,
+  toRuleName,
+} from './model';
+import { compilePattern, type Pattern } from './patterns';
+
+export interface RuleLocation {
+  /** The path for messages. Its extension and folder also determine the default scope. */
+  readonly file: string;
+  readonly name: string;
+  /** Set for a followed rule. */
+  readonly source?: string | undefined;
+  /** The line of `file` where the text starts, if the file contains several rules. */
+  readonly line?: number | undefined;
+}
+
+export interface ParsedRuleFile {
+  /** Undefined if there is an error among the problems, or if the file has no text. */
+  readonly rule: Rule | undefined;
+  readonly problems: readonly RuleProblem[];
+}
+
+const RULE_EXTENSION = /(?:\.instructions)?\.(?:mdc|md|markdown)$/i;
+const GLOB_KEYS = ['globs', 'glob', 'applyto', 'paths'];
+const KNOWN_KEYS = ['globs', 'applyTo', 'paths', 'alwaysApply', 'forbid', 'require', 'severity', 'examples'];
+const MATCH_ALL_GLOBS = ['*', '**', '**/*', '**/**'];
+const EXAMPLES_FORMAT = "Expected { pass: ['…'], fail: ['…'] }.";
+
+/**
+ * Derives a rule's name from its path in the rule folder: `API/Errors.mdc` and `api/errors/RULE.md` give `api-errors`.
+ * @returns undefined if the file isn't Markdown
+ */
+export function getRuleNameFromPath(path: string): string | undefined {
+  if (!RULE_EXTENSION.test(path)) return undefined;
+  return toRuleName(path.replace(RULE_EXTENSION, '').replace(/\/RULE$/, ''));
+}
+
+const normalizeKey = (key: string): string => key.toLowerCase().replaceAll(/[_-]/g, '');
+
+/** Whether one insertion, deletion, replacement or swap turns one word into the other. */
+function isTypoOf(word: string, known: string): boolean {
+  let start = 0;
+  while (start < word.length && word[start] === known[start]) start++;
+  const [a, b] = [word.slice(start), known.slice(start)];
+  const isSwap = a.startsWith(b.charAt(1) + b.charAt(0)) && a.slice(2) === b.slice(2);
+  return word !== known && (isSwap || a.slice(1) === b || a === b.slice(1) || a.slice(1) === b.slice(1));
+}
+
+function readBoolean(setting: RuleSetting): boolean | undefined {
+  const text = readSettingText(setting).toLowerCase();
+  if (text === '') return undefined;
+  if (/^(?:true|yes|on|false|no|off)$/.test(text)) return /^(?:true|yes|on)$/.test(text);
+  throw new HubError('bad_data', 'Expected true or false.');
+}
+
+function readSeverity(setting: RuleSetting): RuleSeverity {
+  const text = readSettingText(setting).toLowerCase();
+  if (text === 'error') return text;
+  if (text === 'warning' || text === 'warn' || text === '') return 'warning';
+  throw new HubError('bad_data', 'Expected error or warning.');
+}
+
+function readExamples(setting: RuleSetting): RuleExamples {
+  const value = readSettingYaml(setting);
+  const examples = { pass: [] as string[], fail: [] as string[] };
+  if (value === '') return examples;
+  if (typeof value !== 'object' || value === null) throw new HubError('bad_data', EXAMPLES_FORMAT);
+  for (const [key, texts] of Object.entries(value)) {
+    const kind = key.toLowerCase();
+    for (const text of [texts as unknown].flat()) {
+      if ((kind !== 'pass' && kind !== 'fail') || typeof text !== 'string') {
+        throw new HubError('bad_data', EXAMPLES_FORMAT);
+      }
+      examples[kind].push(text);
+    }
+  }
+  return examples;
+}
+
+function readPatterns(setting: RuleSetting, key: 'forbid' | 'require'): Pattern[] {
+  const sources = readSettingPatterns(setting);
+  if (sources.length > MAX_RULE_PATTERNS) throw new HubError('bad_data', `The limit is ${MAX_RULE_PATTERNS} patterns.`);
+  return sources.map((source) => compilePattern(source, key));
+}
+
+/** Cursor and Copilot load a rule without globs only on demand. Claude Code always loads it, and so do we. */
+const isOnDemandByDefault = (file: string): boolean => /\.mdc$|\.instructions\.md$|(?:^|\/)\.cursor\//i.test(file);
+
+/** The rules in `web/.cursor/rules` are about the files in `web`. */
+const getOwningFolder = (file: string): string | undefined => /^(.+?)\/\.(?:cursor|claude)\/rules\//s.exec(file)?.[1];
+
+function resolveScope(
+  { file, source }: RuleLocation,
+  written: readonly string[],
+  alwaysApply: boolean | undefined,
+): { readonly scope: RuleScope; readonly globs: readonly string[] } {
+  if (written.length === 0 && !(alwaysApply ?? !isOnDemandByDefault(file))) return { scope: 'on-demand', globs: [] };
+  const matchesAll =
+    written.some((glob) => MATCH_ALL_GLOBS.includes(glob)) && !written.some((glob) => glob.startsWith('!'));
+  const globs = alwaysApply === true || matchesAll ? [] : written;
+  const folder = source === undefined ? getOwningFolder(file) : undefined;
+  if (folder === undefined) return { scope: globs.length === 0 ? 'always' : 'globs', globs };
+  const included = globs.some((glob) => !glob.startsWith('!')) ? [] : ['./**'];
+  return { scope: 'globs', globs: [...included, ...globs].map((glob) => prefixGlob(folder, glob)) };
+}
+
+/** The title is the leading heading. Without one, it is the description or the first line. */
+function splitTitle(text: string, description: string): { readonly title: string; readonly body: string } {
+  const [first = '', ...rest] = text.split('\n');
+  const heading = /^#{1,6}[ \t](.*)/s.exec(first)?.[1]?.trim() ?? '';
+  if (heading !== '') return { title: heading, body: rest.join('\n').replace(/^\n+/, '') };
+  if (description !== '') return { title: description, body: text };
+  const line = text
+    .split('\n')
+    .find((candidate) => /[\p{L}\p{N}]/u.test(candidate) && !/^\s*(?:<|```)/.test(candidate));
+  const title = (line ?? first).trim().replace(/^(?:#{1,6}|[-*>])\s/, '');
+  return { title, body: rest.length === 0 && title.length <= MAX_RULE_TITLE_LENGTH ? '' : text };
+}
+
+/** Never throws: every mistake becomes a problem with a file and a line. */
+export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleFile {
+  const { file, name, source, line: firstLine = 1 } = location;
+  const problems: RuleProblem[] = [];
+  const report = (line: number, message: string, severity: RuleSeverity = 'error'): ParsedRuleFile => {
+    problems.push({ file, line: firstLine + line - 1, severity, message });
+    return { rule: undefined, problems };
+  };
+  if (!isRuleName(name)) return report(1, `A rule name needs 1 to ${MAX_RULE_NAME_LENGTH} letters or digits.`);
+  if (text.length > MAX_RULE_FILE_BYTES) return report(1, `The rule is larger than ${MAX_RULE_FILE_BYTES / 1024} KiB.`);
+
+  const lines = normalizeNewlines(text).split(/[\n\r]/);
+  const { settings, strayLines, bodyStart } = splitRuleFrontMatter(lines);
+  if (bodyStart === undefined) return report(1, 'The front matter has no closing "---" line.');
+  const frontMatter = lines.slice(0, bodyStart);
+  if (frontMatter.join('\n').length > MAX_FRONT_MATTER_LENGTH) {
+    return report(1, `The front matter is larger than ${MAX_FRONT_MATTER_LENGTH / 1024} KiB.`);
+  }
+  const [strayLine] = strayLines;
+  if (strayLine !== undefined) return report(strayLine, 'Expected "name: value" in the front matter.');
+
+  /** Runs a step that may reject a setting, and reports the error at the setting's line. */
+  const attempt = <T>(setting: RuleSetting | undefined, step: () => T): T | undefined => {
+    try {
+      return step();
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+      const prefix = setting === undefined || error.message.startsWith('Invalid') ? '' : `Invalid ${setting.key}. `;
+      report(setting?.line ?? 1, prefix + error.message);
+      return undefined;
+    }
+  };
+  const findAll = (...keys: string[]): RuleSetting[] => settings.filter(({ key }) => keys.includes(normalizeKey(key)));
+  const read = <T>(key: string, reader: (setting: RuleSetting) => T): T | undefined => {
+    const [setting, duplicate] = findAll(key);
+    if (duplicate !== undefined) report(duplicate.line, `"${duplicate.key}" is set twice.`);
+    return setting === undefined ? undefined : attempt(setting, () => reader(setting));
+  };
+
+  for (const { key, line } of settings) {
+    const known = KNOWN_KEYS.find((candidate) => isTypoOf(normalizeKey(key), candidate.toLowerCase()));
+    if (known !== undefined && !GLOB_KEYS.includes(normalizeKey(key))) {
+      report(line, `Unknown setting "${key}". Did you mean "${known}"?`, 'warning');
+    }
+  }
+  const globSettings = findAll(...GLOB_KEYS);
+  const written = globSettings.flatMap((setting) => attempt(setting, () => readSettingGlobs(setting)) ?? []);
+  const { scope, globs } = resolveScope(location, [...new Set(written)], read('alwaysapply', readBoolean));
+  const matchesPath = scope === 'on-demand' ? () => false : attempt(globSettings[0], () => compileGlobs(globs));
+  const forbid = read('forbid', (setting) => readPatterns(setting, 'forbid')) ?? [];
+  const require = read('require', (setting) => readPatterns(setting, 'require')) ?? [];
+  // Other tools use these two keys with other values. They only matter to us in a rule with patterns.
+  const isChecked = findAll('forbid', 'require').length > 0;
+  const severity = (isChecked ? read('severity', readSeverity) : undefined) ?? 'warning';
+  const examples = (isChecked ? read('examples', readExamples) : undefined) ?? { pass: [], fail: [] };
+  const content = lines.slice(bodyStart).join('\n').trim();
+  const needsDescription = !/^#{1,6}[ \t]/.test(content);
+  const [description] = needsDescription ? findAll('description', 'title').map(readSettingText) : [];
+  const { title, body } = splitTitle(content, description ?? '');
+
+  if (title === '' && isChecked) report(bodyStart, 'The rule has no text. Add a title below the front matter.');
+  if (title === '' || matchesPath === undefined || problems.some((problem) => problem.severity === 'error')) {
+    return { rule: undefined, problems };
+  }
+  const rule: Rule = {
+    id: source === undefined ? name : `${source}/${name}`,
+    name,
+    source,
+    title: toSingleLine(title, MAX_RULE_TITLE_LENGTH),
+    body,
+    scope,
+    globs,
+    matchesPath,
+    forbid,
+    require,
+    severity,
+    examples: { ...examples, line: firstLine + (findAll('examples')[0]?.line ?? 1) - 1 },
+    file,
+    line: firstLine,
+  };
+  if (scope === 'on-demand' && hasPatterns(rule)) {
+    report(1, 'The patterns never run, because the rule has no globs. Add globs or "alwaysApply: true".', 'warning');
+  }
+  return { rule, problems };
+}

@@ -1,0 +1,85 @@
+/** Turns the files of rule folders into rules. Every file becomes a rule, a problem, or a skipped file with a reason. */
+import { HubError } from '../base/errors';
+import { decodeTextFile, findConflictMarkerLine } from './decode';
+import { MAX_RULES } from './limits';
+import { hasPatterns, type Rule, type RuleProblem } from './model';
+import { getRuleNameFromPath, parseRuleFile } from './rule-file';
+
+export interface RuleFolderFile {
+  /** The path for messages. */
+  readonly file: string;
+  readonly pathInFolder: string;
+  /** Called only for Markdown files. May throw a HubError, which becomes a problem. */
+  readonly read: () => Uint8Array;
+}
+
+export interface SkippedRuleFile {
+  readonly file: string;
+  readonly reason: string;
+}
+
+export interface ParsedRuleFolders {
+  readonly rules: Rule[];
+  readonly problems: RuleProblem[];
+  readonly skipped: SkippedRuleFile[];
+}
+
+function readRule({ file, read }: RuleFolderFile, name: string, source: string | undefined) {
+  const fail = (message: string, line = 1) => ({
+    rule: undefined,
+    problems: [{ file, line, severity: 'error', message } as const],
+  });
+  try {
+    const text = decodeTextFile(read());
+    if (text === undefined) return fail('The file is not text. Save it as UTF-8.');
+    // A rule about merge conflicts may show the markers in a code block.
+    const conflictLine = findConflictMarkerLine(text.split(/^[ \t]*(?:```|~~~)/m, 1).join());
+    return conflictLine === undefined
+      ? parseRuleFile(text, { file, name, source })
+      : fail('Resolve this merge conflict.', conflictLine);
+  } catch (error) {
+    if (error instanceof HubError) return fail(error.message);
+    throw error;
+  }
+}
+
+/** @param files in order of precedence: of two rules with the same name, the first one wins */
+export function parseRuleFolders(files: readonly RuleFolderFile[], source?: string): ParsedRuleFolders {
+  const rules = new Map<string, Rule>();
+  const problems: RuleProblem[] = [];
+  const skipped: SkippedRuleFile[] = [];
+  const candidates = files.flatMap((entry) => {
+    const name = getRuleNameFromPath(entry.pathInFolder);
+    if (name === undefined) skipped.push({ file: entry.file, reason: 'not a Markdown file' });
+    else if (/(?:^|\/)readme\.(?:md|mdc)$/i.test(entry.pathInFolder))
+      skipped.push({ file: entry.file, reason: 'a README' });
+    else return [{ entry, name }];
+    return [];
+  });
+  const excess = candidates[MAX_RULES];
+  if (excess !== undefined) {
+    const message = `Found ${candidates.length} rule files, but the limit is ${MAX_RULES}. None of them were read.`;
+    return { rules: [], problems: [{ file: excess.entry.file, line: 1, severity: 'error', message }], skipped };
+  }
+  for (const { entry, name } of candidates) {
+    const { file } = entry;
+    const { rule, problems: found } = readRule(entry, name, source);
+    const first = rules.get(name);
+    problems.push(...found);
+    if (rule === undefined) {
+      if (found.length === 0) skipped.push({ file, reason: 'no text' });
+    } else if (first === undefined) rules.set(name, rule);
+    else if (hasPatterns(rule)) {
+      problems.push({
+        file,
+        line: 1,
+        severity: 'error',
+        message: `${first.file} has the same name. Rename one of them.`,
+      });
+    } else {
+      // Many projects keep a copy of each rule for every agent.
+      skipped.push({ file, reason: `same name as ${first.file}` });
+    }
+  }
+  return { rules: [...rules.values()], problems, skipped };
+}

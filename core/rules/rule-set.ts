@@ -1,0 +1,63 @@
+/** The rules in effect in a project, and which of them apply to a path. */
+import type { RuleException } from './config';
+import { MAX_RULES } from './limits';
+import { refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './model';
+
+export interface RuleSet {
+  /** Local rules, then followed rules. Includes rules that an exception turns off, but no shadowed rules. */
+  readonly rules: readonly Rule[];
+  /** Followed rules that a local rule of the same name replaces. */
+  readonly shadowed: readonly { readonly rule: Rule; readonly by: Rule }[];
+  /** The exceptions that haven't expired, by rule ID. */
+  readonly exceptions: ReadonlyMap<string, readonly RuleException[]>;
+  /** Expired and unused exceptions, and too many rules. */
+  readonly problems: readonly RuleProblem[];
+}
+
+/** @param today the local date as `YYYY-MM-DD` */
+export function createRuleSet(
+  candidates: readonly Rule[],
+  allExceptions: readonly RuleException[],
+  today: string,
+): RuleSet {
+  const problems: RuleProblem[] = [];
+  const local = new Map(candidates.filter((rule) => rule.source === undefined).map((rule) => [rule.name, rule]));
+  const rules = [...local.values()];
+  const shadowed: { rule: Rule; by: Rule }[] = [];
+  for (const rule of candidates.filter(({ source }) => source !== undefined)) {
+    const by = local.get(rule.name);
+    if (by === undefined) rules.push(rule);
+    else shadowed.push({ rule, by });
+  }
+  const [excess] = rules.splice(MAX_RULES);
+  if (excess !== undefined) {
+    const message = `Too many rules: the limit is ${MAX_RULES}. This rule and all later ones are not applied.`;
+    problems.push({ file: excess.file, line: excess.line, severity: 'error', message });
+  }
+
+  const exceptions = new Map<string, RuleException[]>();
+  for (const exception of allExceptions) {
+    const warn = (message: string): void =>
+      void problems.push({ file: RULES_CONFIG_FILE, line: exception.line, severity: 'warning', message });
+    const targets = candidates.filter((rule) => refersToRule(exception.rule, rule));
+    if (targets.length === 0) warn(`Unused exception: there is no rule "${exception.rule}".`);
+    else if (exception.until !== undefined && exception.until < today) {
+      warn(`The exception for "${exception.rule}" expired on ${exception.until}. Remove or extend it.`);
+    } else for (const { id } of targets) exceptions.set(id, [...(exceptions.get(id) ?? []), exception]);
+  }
+  return { rules, shadowed, exceptions, problems };
+}
+
+/** Finds the exception that turns a rule off for a path. Without a path, finds one that covers the whole project. */
+export function findRuleException(set: RuleSet, rule: Rule, path?: string): RuleException | undefined {
+  const covers = ({ paths, matchesPath }: RuleException): boolean =>
+    path === undefined ? paths.length === 0 : matchesPath(path.normalize('NFC'));
+  return set.exceptions.get(rule.id)?.find(covers);
+}
+
+/** @param path relative to the project, with forward slashes; the file doesn't need to exist */
+export function getRulesForPath(set: RuleSet, path: string): Rule[] {
+  // macOS may report accented names in decomposed form.
+  const normalized = path.normalize('NFC');
+  return set.rules.filter((rule) => rule.matchesPath(normalized) && findRuleException(set, rule, path) === undefined);
+}
