@@ -1,0 +1,37 @@
+/** Declares `ctx add rule`. The implementation loads on demand, so that adding an entry doesn't load the rule engine. */
+import { type Command, Option } from 'commander';
+import { addCommand } from '../../common/output';
+import type { CommandContext } from '../command-context';
+import type { AddRuleOptions } from './add-rule';
+
+const HELP = `
+Writes .context/rules/<name>.md. Without --globs, the rule applies to every
+change. Patterns use RE2 syntax; start one with (?i) to ignore case. The options
+--globs, --forbid, --require, --pass and --fail can be repeated.
+
+Examples:
+  $ ctx add rule changelog "Describe every change in CHANGELOG.md"
+  $ ctx add rule timestamptz "Use TIMESTAMPTZ, never TIMESTAMP" \\
+      --globs '**/*.sql' --forbid '(?i)\\bTIMESTAMP\\b' --severity error`;
+
+const collect = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];
+
+export function addTo(program: Command, context: CommandContext): void {
+  const add = program.commands.find((command) => command.name() === 'add') ?? program.command('add');
+  addCommand(add, 'rule', 'Add a rule for people, agents and "ctx check"', HELP)
+    .argument('<name>', 'A short name, such as no-console')
+    .argument('<title>', 'The rule in one sentence')
+    .option('--body <text>', 'The reason for the rule, and any details')
+    .option('--globs <globs>', 'The files it applies to; ! excludes', collect)
+    .option('--forbid <pattern>', 'A pattern that no line may match', collect)
+    .option('--require <pattern>', 'A pattern that each file must contain', collect)
+    .addOption(new Option('--severity <level>', 'Defaults to warning').choices(['warning', 'error']))
+    .option('--pass <text>', 'An example that follows the rule', collect)
+    .option('--fail <text>', 'An example that breaks the rule', collect)
+    .option('--force', 'Replace an existing rule with this name')
+    .option('--json', 'Print the result as JSON')
+    .action(async (name: string, title: string, options: AddRuleOptions) => {
+      const { addRule } = await import('./add-rule');
+      await addRule(name, title, options, context);
+    });
+}

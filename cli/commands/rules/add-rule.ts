@@ -1,0 +1,206 @@
+/** `ctx add rule` writes a rule file, and shows what its patterns match today so that a bad pattern is obvious. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../../core/base/errors';
+import type { ProgramIo } from '../../../core/base/program-io';
+import { pluralize } from '../../../core/base/units';
+import { checkProject, type ProjectCheck } from '../../../core/client/rules/check-project';
+import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
+import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { writeFileAtomic } from '../../../core/machine/files/atomic-file';
+import { withFileErrors } from '../../../core/machine/files/file-errors';
+import { showProgress } from '../../../core/machine/terminal/process-io';
+import { checkRuleExamples } from '../../../core/rules/check';
+import { formatRuleFile } from '../../../core/rules/format-rule';
+import { splitGlobList } from '../../../core/rules/globs';
+import { MAX_RULE_NAME_LENGTH, MAX_RULE_TITLE_LENGTH } from '../../../core/rules/limits';
+import {
+  hasPatterns,
+  isRuleName,
+  type Rule,
+  RULES_DIR,
+  type RuleSeverity,
+  toRuleName,
+} from '../../../core/rules/model';
+import { parseRuleFolders } from '../../../core/rules/rule-folder';
+import { createRuleSet } from '../../../core/rules/rule-set';
+import { createNoticePrinter, type JsonFlag, printResult, sanitizeLine } from '../../common/output';
+import { type CommandContext, requireCurrentProject } from '../command-context';
+import { defuseLogCommands } from './check-report';
+import { createPathRebaser } from './project-paths';
+
+export interface AddRuleOptions extends JsonFlag {
+  readonly body?: string;
+  readonly globs?: readonly string[];
+  readonly forbid?: readonly string[];
+  readonly require?: readonly string[];
+  readonly severity?: RuleSeverity;
+  readonly pass?: readonly string[];
+  readonly fail?: readonly string[];
+  readonly force?: boolean;
+}
+
+const MAX_SHOWN_MATCHES = 3;
+
+function validateArguments(name: string, title: string, options: AddRuleOptions): void {
+  if (!isRuleName(name)) {
+    const suggestion = toRuleName(name.slice(0, MAX_RULE_NAME_LENGTH)) || 'no-console';
+    throw new HubError(
+      'usage',
+      `"${toSingleLine(name)}" is not a valid rule name. Use a name such as "${suggestion}".`,
+    );
+  }
+  if (title.trim() === '' || /[\n\r]/.test(title) || title.length > MAX_RULE_TITLE_LENGTH) {
+    throw new HubError(
+      'usage',
+      `The title must be one line of up to ${MAX_RULE_TITLE_LENGTH} characters. Use --body for details.`,
+    );
+  }
+  if (options.globs?.some((glob) => glob.trim() === '') === true)
+    throw new HubError('usage', "--globs can't be empty.");
+  if (
+    (options.pass ?? options.fail ?? options.severity) !== undefined &&
+    (options.forbid ?? options.require) === undefined
+  ) {
+    throw new HubError('usage', '--severity, --pass and --fail need a pattern. Add --forbid or --require.');
+  }
+}
+
+/** Builds the file's text and parses it again, so that only a valid rule is ever written. */
+function buildRule(
+  name: string,
+  title: string,
+  options: AddRuleOptions,
+): { readonly rule: Rule; readonly text: string } {
+  const { body = '', forbid = [], require = [], severity = 'warning', pass = [], fail = [] } = options;
+  const globs = (options.globs ?? []).flatMap(splitGlobList);
+  const scope = globs.length === 0 ? 'always' : 'globs';
+  const examples = { pass, fail };
+  const text = formatRuleFile({
+    title: title.trim(),
+    body: body.trim(),
+    scope,
+    globs,
+    forbid,
+    require,
+    severity,
+    examples,
+  });
+  const file = { file: `${RULES_DIR}/${name}.md`, pathInFolder: `${name}.md`, read: () => Buffer.from(text) };
+  const {
+    rules: [rule],
+    problems,
+  } = parseRuleFolders([file]);
+  const [problem] = rule === undefined ? problems : checkRuleExamples(rule);
+  if (problem !== undefined) throw new HubError('bad_data', problem.message);
+  if (rule?.name !== name) throw new HubError('usage', `"${name}" is reserved. Choose another rule name.`);
+  return { rule, text };
+}
+
+/** @returns false if the file already has this text */
+async function writeRule(
+  root: string,
+  rule: Rule,
+  text: string,
+  existing: ProjectRules,
+  force = false,
+): Promise<boolean> {
+  const file = path.join(root, rule.file);
+  const namesake = existing.localRules.find(({ name, file: other }) => name === rule.name && other !== rule.file);
+  if (namesake !== undefined) {
+    throw new HubError(
+      'cannot_create',
+      `${namesake.file} already defines "${rule.name}". Edit it, or choose another name.`,
+    );
+  }
+  const stats = withFileErrors('write', rule.file, () => {
+    for (const folder of [path.dirname(path.dirname(file)), path.dirname(file)]) {
+      if (fs.lstatSync(folder, { throwIfNoEntry: false })?.isSymbolicLink() !== true) continue;
+      throw new HubError('cannot_create', `${folder} is a symbolic link. Replace it with a real folder.`);
+    }
+    fs.mkdirSync(path.dirname(file), { recursive: true });
+    return fs.lstatSync(file, { throwIfNoEntry: false });
+  });
+  if (stats?.isFile() === true && withFileErrors('read', rule.file, () => fs.readFileSync(file, 'utf8')) === text)
+    return false;
+  if (stats !== undefined && !force) {
+    throw new HubError('cannot_create', `${rule.file} already exists. Edit it, or use --force to replace it.`);
+  }
+  await writeFileAtomic(file, text, { expected: { stats } });
+  return true;
+}
+
+/** The rule is already saved, so a failed search is only a warning. */
+async function findViolations(
+  root: string,
+  rule: Rule,
+  existing: ProjectRules,
+  io: ProgramIo,
+): Promise<ProjectCheck | undefined> {
+  const set = createRuleSet([rule], [], '');
+  const isRuleFile = (file: string): boolean => file === rule.file || existing.isRuleFile(file);
+  const progress = showProgress(io, 'Searching for violations');
+  try {
+    return await checkProject(root, { set, isRuleFile }, { all: true, onProgress: progress.update }).finally(
+      progress.end,
+    );
+  } catch (error) {
+    if (!(error instanceof HubError)) throw error;
+    createNoticePrinter(io)(`Couldn't count violations. ${error.message}`);
+    return undefined;
+  }
+}
+
+function formatMatches({ violations, checkedFiles }: ProjectCheck, rebase: (file: string) => string): string[] {
+  if (checkedFiles === 0) return ['No files match its globs yet.'];
+  if (violations.length === 0) return [`No violations today in ${pluralize(checkedFiles, 'file')}.`];
+  const files = new Set(violations.map(({ file }) => file)).size;
+  const shown = violations
+    .slice(0, MAX_SHOWN_MATCHES)
+    .map(({ file, line, kind, lineText }) =>
+      kind === 'forbid'
+        ? `  ${rebase(file)}:${line}  ${toSingleLine(lineText, 60)}`
+        : `  ${rebase(file)}  (required text is missing)`,
+    );
+  return [
+    `${pluralize(violations.length, 'violation')} today, in ${files} of ${pluralize(checkedFiles, 'file')}:`,
+    ...shown,
+    '"ctx check" reports only new violations. To see these, add --all.',
+  ];
+}
+
+export async function addRule(
+  name: string,
+  title: string,
+  options: AddRuleOptions,
+  context: CommandContext,
+): Promise<void> {
+  const { io } = context;
+  const { root } = requireCurrentProject(context);
+  validateArguments(name, title, options);
+  const { rule, text } = buildRule(name, title, options);
+  const existing = loadProjectRules(root);
+  const added = await writeRule(root, rule, text, existing, options.force);
+
+  const found = hasPatterns(rule) ? await findViolations(root, rule, existing, io) : undefined;
+  const rebase = createPathRebaser(root, io.cwd);
+  const lines = [
+    added ? `Added rule ${name} to ${rebase(rule.file)}` : `Rule ${name} is already in ${rebase(rule.file)}`,
+    ...(found === undefined ? [] : formatMatches(found, rebase)),
+  ];
+  const json = {
+    name,
+    title: rule.title,
+    file: rule.file,
+    added,
+    violations: found?.violations.length ?? null,
+    checkedFiles: found?.checkedFiles ?? null,
+  };
+  printResult(
+    options,
+    io,
+    'rule_added',
+    json,
+    lines.map((line) => `${defuseLogCommands(sanitizeLine(line))}\n`).join(''),
+  );
+}

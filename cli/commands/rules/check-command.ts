@@ -1,0 +1,38 @@
+/** Declares `ctx check`. The implementation loads on demand, so that help and completion stay fast. */
+import { type Command, Option } from 'commander';
+import { addCommand } from '../../common/output';
+import type { CommandContext } from '../command-context';
+import type { RunCheckOptions } from './run-check';
+
+const HELP = `
+By default, checks uncommitted changes, including untracked files, and reports
+only the violations that they add. Outside Git, checks whole files.
+
+To allow one violation, add a comment on its line or the line above:
+  ctx-ignore <rule>: <reason>
+
+Exit codes:
+  0   No errors
+  1   Errors, including invalid rules; with --strict, also warnings
+  64+ The check couldn't run
+
+Examples:
+  $ ctx check
+  $ ctx check --staged
+  $ ctx check --base origin/main --format github
+  $ ctx check --all db/`;
+
+export function addTo(program: Command, context: CommandContext): void {
+  addCommand(program, 'check', "Check your changes against the project's rules", HELP)
+    .argument('[path...]', 'Limit the check to these files and folders')
+    .option('--base <ref>', 'Check everything since HEAD branched off <ref>')
+    .option('--staged', 'Check staged changes, as in a pre-commit hook')
+    .addOption(new Option('--all', 'Check whole files, including old violations').conflicts(['base', 'staged']))
+    .option('--strict', 'Also exit with 1 on warnings')
+    .addOption(new Option('--format <format>', 'Output format').choices(['text', 'json', 'github']).conflicts('json'))
+    .option('--json', 'Print the result as JSON')
+    .action(async (args: string[], options: RunCheckOptions) => {
+      const { runCheck } = await import('./run-check');
+      await runCheck(args, options, context);
+    });
+}

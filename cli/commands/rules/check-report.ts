@@ -1,0 +1,191 @@
+/** Formats the result of `ctx check` as text, JSON or GitHub Actions annotations. All of its input is untrusted. */
+import { pluralize } from '../../../core/base/units';
+import type { ProjectCheck } from '../../../core/client/rules/check-project';
+import { escapeInvisible, escapeLine, toSingleLine } from '../../../core/entry/untrusted-text';
+import type { RuleViolation } from '../../../core/rules/check';
+import type { RuleProblem, RuleSeverity } from '../../../core/rules/model';
+
+/** The result of a check, with every kind of problem included. */
+export interface CheckReport extends ProjectCheck {
+  readonly ruleCount: number;
+}
+
+export interface CheckReportStyle {
+  /** Converts a path relative to the project into the path to print. */
+  readonly rebase: (file: string) => string;
+  readonly color: boolean;
+}
+
+type Level = RuleSeverity | 'notice';
+
+/** One item of the text and GitHub formats. */
+interface Diagnostic {
+  readonly file: string;
+  readonly line: number;
+  readonly level: Level;
+  readonly message: string;
+  readonly violation?: RuleViolation;
+}
+
+const MAX_EXCERPT_LENGTH = 120;
+const MAX_ANNOTATION_BODY_LENGTH = 1000;
+const COLORS = { error: 31, warning: 33, notice: 36, dim: 2 };
+const WIDE_CHARACTER = /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFF00-\uFF60\p{Emoji_Presentation}]/gu;
+
+function listDiagnostics({ problems, violations, ignores }: CheckReport): Diagnostic[] {
+  const fromViolations = violations.map((violation): Diagnostic => {
+    const { file, line, rule } = violation;
+    return { file, line, level: rule.severity, message: rule.title, violation };
+  });
+  const fromIgnores = ignores.map(({ file, line, state, reference, reason }): Diagnostic => {
+    const name = toSingleLine(reference);
+    if (state === 'used') return { file, line, level: 'notice', message: `Ignores ${name}: ${toSingleLine(reason)}` };
+    const message =
+      state === 'unused'
+        ? `Unused ctx-ignore: nothing here breaks "${name}". Remove the comment.`
+        : `This ctx-ignore has no effect without a reason. Write "ctx-ignore ${name}: <reason>".`;
+    return { file, line, level: 'warning', message };
+  });
+  const inFiles = [...fromViolations, ...fromIgnores];
+  inFiles.sort((a, b) => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1));
+  return [...problems.map(({ severity, ...problem }) => ({ ...problem, level: severity })), ...inFiles];
+}
+
+export function countCheckFindings({ problems, violations, ignores }: CheckReport): {
+  errors: number;
+  warnings: number;
+} {
+  const severities = [...problems.map(({ severity }) => severity), ...violations.map(({ rule }) => rule.severity)];
+  const errors = severities.filter((severity) => severity === 'error').length;
+  return { errors, warnings: severities.length - errors + ignores.filter(({ state }) => state !== 'used').length };
+}
+
+/** CI runners execute `::name::` at the start of a log line, and `##[name]` or `##vso[name]` anywhere in it. */
+export const defuseLogCommands = (line: string): string =>
+  line.replace(/^(\s*):(?=:)/, '$1\\u{3a}').replaceAll(/#(?=#(?:vso|teamcity)?\[)/gi, '\\u{23}');
+
+/** The number of terminal columns that escaped text takes. */
+const measureWidth = (text: string): number => text.replaceAll(/\p{M}/gu, '').replaceAll(WIDE_CHARACTER, '  ').length;
+
+/** Returns the line around the match, and a row of carets below the match. */
+function formatExcerpt({ lineText, column, endColumn }: RuleViolation): [text: string, carets: string] {
+  const escape = (text: string): string => escapeInvisible(text.toWellFormed()).replaceAll('\t', '  ');
+  const before = lineText.slice(0, column - 1).trimStart();
+  const lead =
+    before.length > MAX_EXCERPT_LENGTH / 2 && lineText.length > MAX_EXCERPT_LENGTH
+      ? `…${before.slice(-MAX_EXCERPT_LENGTH / 3)}`
+      : before;
+  const room = MAX_EXCERPT_LENGTH - lead.length;
+  const rest = lineText.slice(column - 1, column - 1 + room);
+  const ellipsis = column - 1 + room < lineText.length ? '…' : '';
+  const text = defuseLogCommands(escape(lead + rest)) + ellipsis;
+  // Measured from the end, because defusing can lengthen the start.
+  const start = Math.max(0, measureWidth(text) - measureWidth(defuseLogCommands(`.${escape(rest)}`) + ellipsis) + 1);
+  return [text, ' '.repeat(start) + '^'.repeat(Math.max(1, measureWidth(escape(rest.slice(0, endColumn - column)))))];
+}
+
+const quotePath = (file: string): string =>
+  /^[\p{L}\p{N}./@_-]+$/u.test(file) ? file : `'${file.replaceAll("'", "'\\''")}'`;
+
+function formatSummary(report: CheckReport, rebase: CheckReportStyle['rebase']): string {
+  const { errors, warnings } = countCheckFindings(report);
+  const { ruleCount, checkedFiles, isWholeFiles, uncheckedRules } = report;
+  const counts = [
+    ...(errors > 0 ? [pluralize(errors, 'error')] : []),
+    ...(warnings > 0 ? [pluralize(warnings, 'warning')] : []),
+  ];
+  let result: string;
+  if (counts.length > 0) result = `${counts.join(', ')}.`;
+  else if (ruleCount === 0) result = 'This project has no rules. Add one with "ctx add rule".';
+  else if (isWholeFiles) result = `No violations in ${pluralize(checkedFiles, 'file')}.`;
+  else if (checkedFiles > 0) result = `No new violations in ${pluralize(checkedFiles, 'changed file')}.`;
+  else result = 'No changes to check. Use --base to check commits, or --all to check whole files.';
+  if (uncheckedRules.size === 0) return result;
+  const files = [...new Set(uncheckedRules.values())];
+  const command = ['ctx rules', ...(files.length > 3 ? [] : files.map((file) => quotePath(rebase(file))))].join(' ');
+  const rules = pluralize(uncheckedRules.size, 'more rule applies', 'more rules apply');
+  const verb = uncheckedRules.size === 1 ? 'has' : 'have';
+  return defuseLogCommands(escapeLine(`${result} ${rules} to these files but ${verb} no check: see "${command}".`));
+}
+
+function formatDiagnostic(
+  { file, line, level, message, violation }: Diagnostic,
+  { rebase, color }: CheckReportStyle,
+): string {
+  const paint = (name: keyof typeof COLORS, text: string): string =>
+    color ? `\u001B[${COLORS[name]}m${text}\u001B[0m` : text;
+  const safe = (text: string): string => defuseLogCommands(escapeLine(text));
+  const location = `${rebase(file)}:${line}${violation?.kind === 'forbid' ? `:${violation.column}` : ''}`;
+  const heading = `${safe(location)}  ${paint(level, level)}  ${safe(message)}`;
+  if (violation === undefined) return `${heading}\n`;
+  const lines = [`${heading}  ${paint('dim', violation.rule.id)}`];
+  if (violation.kind === 'require') lines.push(`    ${safe(`Nothing in this file matches: ${violation.pattern}`)}`);
+  else {
+    const [text, carets] = formatExcerpt(violation);
+    lines.push(`    ${text}`, `    ${paint(level, carets)}`);
+  }
+  return `${lines.join('\n')}\n`;
+}
+
+/** Formats a mistake in a rule file as `ctx check` does. */
+export const formatRuleProblem = ({ severity, ...problem }: RuleProblem, rebase: CheckReportStyle['rebase']): string =>
+  formatDiagnostic({ ...problem, level: severity }, { rebase, color: false });
+
+export function formatCheckText(report: CheckReport, style: CheckReportStyle): string {
+  const diagnostics = listDiagnostics(report).map((diagnostic) => formatDiagnostic(diagnostic, style));
+  return `${diagnostics.join('')}${formatSummary(report, style.rebase)}\n`;
+}
+
+/** See "Workflow commands for GitHub Actions" in GitHub's documentation. */
+export function formatCheckAnnotations(report: CheckReport, rebase: CheckReportStyle['rebase']): string {
+  const escapeData = (text: string): string =>
+    escapeInvisible(text)
+      .replaceAll(/[%\n]/g, encodeURIComponent)
+      .replaceAll(/#(?=#(?:vso|teamcity)?\[)/gi, '\\u{23}');
+  const escapeProperty = (text: string): string => escapeData(text).replaceAll(/[:,]/g, encodeURIComponent);
+  const annotations = listDiagnostics(report).map(({ file, line, level, message, violation }) => {
+    const properties = {
+      file: rebase(file),
+      line,
+      ...(violation?.kind === 'forbid' && { col: violation.column, endColumn: violation.endColumn }),
+      title: violation?.rule.id ?? 'ctx check',
+    };
+    const details = [
+      message,
+      violation?.kind === 'require' ? `Nothing in this file matches: ${violation.pattern}` : '',
+      toSingleLine(violation?.rule.body ?? '', MAX_ANNOTATION_BODY_LENGTH),
+    ];
+    const list = Object.entries(properties).map(([name, value]) => `${name}=${escapeProperty(String(value))}`);
+    return `::${level} ${list.join(',')}::${escapeData(details.filter((text) => text !== '').join('\n\n'))}\n`;
+  });
+  return `${annotations.join('')}${formatSummary(report, rebase)}\n`;
+}
+
+/** The fields of the `check` JSON output. Paths are relative to the project. */
+export function toCheckJson(report: CheckReport): object {
+  return {
+    ...countCheckFindings(report),
+    checkedFiles: report.checkedFiles,
+    violations: report.violations.map(({ file, line, column, endColumn, rule, kind, pattern, lineText }) => ({
+      file,
+      line,
+      column,
+      endColumn,
+      rule: rule.id,
+      title: rule.title,
+      severity: rule.severity,
+      check: kind,
+      pattern,
+      match: lineText.slice(column - 1, Math.min(endColumn - 1, column - 1 + MAX_EXCERPT_LENGTH)),
+    })),
+    ignores: report.ignores.map(({ file, line, reference, reason, state }) => ({
+      file,
+      line,
+      rule: reference,
+      reason,
+      state,
+    })),
+    problems: report.problems,
+    uncheckedRules: [...report.uncheckedRules.keys()].map(({ id }) => id),
+  };
+}

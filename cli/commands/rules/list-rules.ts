@@ -1,0 +1,147 @@
+/** `ctx rules` lists a project's rules, or prints the rules that apply to some paths. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { groupBy } from '../../../core/base/group-by';
+import { pluralize } from '../../../core/base/units';
+import { listProjectFiles } from '../../../core/client/rules/check-project';
+import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
+import { toSingleLine } from '../../../core/entry/untrusted-text';
+import type { RuleException } from '../../../core/rules/config';
+import { toRuleDefinition } from '../../../core/rules/format-rule';
+import { hasPatterns, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
+import { findRuleException, type RuleSet } from '../../../core/rules/rule-set';
+import { formatJsonOutput, type JsonFlag, sanitizeBlock, sanitizeLine } from '../../common/output';
+import { type CommandContext, requireCurrentProject } from '../command-context';
+import { defuseLogCommands, formatRuleProblem } from './check-report';
+import { createPathRebaser, toProjectPath } from './project-paths';
+
+interface ListedRule {
+  readonly rule: Rule;
+  /** Set if the rule is off for all requested paths, or for the whole project. */
+  readonly off: RuleException | undefined;
+}
+
+const AGENT_RULE_FOLDERS = ['.cursor/rules', '.github/instructions', '.claude/rules'];
+const MAX_ID_COLUMN_WIDTH = 32;
+
+/** A folder stands for the files in it, and for a new file in it. A trailing slash marks a folder that doesn't exist yet. */
+async function expandFolders(root: string, paths: readonly string[], args: readonly string[]): Promise<string[]> {
+  const isFolder = (file: string, index: number): boolean =>
+    args[index]?.endsWith('/') === true || fs.existsSync(path.join(root, file, path.sep));
+  const folders = paths.filter(isFolder);
+  const existing = folders.length === 0 ? [] : await listProjectFiles(root, folders);
+  return [...paths.map((file) => (folders.includes(file) ? path.posix.join(file, '*') : file)), ...existing];
+}
+
+function selectRules(set: RuleSet, files: readonly string[] | undefined): ListedRule[] {
+  if (files === undefined) return set.rules.map((rule) => ({ rule, off: findRuleException(set, rule) }));
+  return set.rules.flatMap((rule) => {
+    const matching = files.filter((file) => rule.matchesPath(file.normalize('NFC')));
+    const exceptions = matching.map((file) => findRuleException(set, rule, file));
+    return matching.length === 0 ? [] : [{ rule, off: exceptions.includes(undefined) ? undefined : exceptions[0] }];
+  });
+}
+
+function describeException({ paths, until, reason }: RuleException): string {
+  const where = paths.length === 0 ? '' : ` for ${paths.join(', ')}`;
+  return `Off${where}${until === undefined ? '' : ` until ${until}`}: ${toSingleLine(reason)}`;
+}
+
+const describeCheck = (rule: Rule): string => (hasPatterns(rule) ? rule.severity : 'no check');
+
+function describeScope({ scope, globs }: Rule): string {
+  if (scope === 'globs') return globs.join(', ');
+  return scope === 'always' ? 'Every change' : 'On demand (no globs)';
+}
+
+/** One line per rule, grouped by scope. */
+function formatOverview(listed: readonly ListedRule[], { set, skipped }: ProjectRules): string[][] {
+  const width = Math.min(MAX_ID_COLUMN_WIDTH, Math.max(...listed.map(({ rule }) => rule.id.length)));
+  const order = ['always', 'globs', 'on-demand'];
+  const sorted = listed.toSorted((a, b) => order.indexOf(a.rule.scope) - order.indexOf(b.rule.scope));
+  const groups = [...groupBy(sorted, ({ rule }) => describeScope(rule))].map(([scope, group]) => [
+    scope,
+    ...group.flatMap(({ rule, off }) => [
+      `  ${rule.id.padEnd(width)}  ${(off === undefined ? describeCheck(rule) : 'off').padEnd(8)}  ${toSingleLine(rule.title, 80)}`,
+      ...(set.exceptions.get(rule.id) ?? []).map((exception) => `    ${describeException(exception)}`),
+    ]),
+  ]);
+  const unused = [
+    ...set.shadowed.map(({ rule, by }) => `  ${rule.id}: replaced by ${by.file}`),
+    ...skipped.map(({ file, reason }) => `  ${file}: ${reason}`),
+  ];
+  return unused.length === 0 ? groups : [...groups, ['Skipped', ...unused]];
+}
+
+/** The whole text of a rule, so that a person or an agent can follow it without opening another file. */
+function formatDetails({ rule, off }: ListedRule): string[] {
+  if (off !== undefined) return [`${rule.id}: ${rule.title}`, `  ${describeException(off)}`];
+  const body = rule.body === '' ? [] : ['', ...sanitizeBlock(rule.body).replaceAll('\t', '    ').split('\n')];
+  const details = [
+    `${describeScope(rule)} · ${describeCheck(rule)} · ${rule.file}`,
+    ...rule.forbid.map(({ source }) => `Forbids: ${source}`),
+    ...rule.require.map(({ source }) => `Requires: ${source}`),
+    ...body,
+  ];
+  return [`${rule.id}: ${rule.title}`, ...details.map((line) => `  ${line}`.trimEnd())];
+}
+
+/** Suggests the rule folders of other tools that the project has but doesn't use. */
+function suggestFolders(root: string, { config }: ProjectRules): string[][] {
+  const unused = AGENT_RULE_FOLDERS.filter(
+    (folder) =>
+      fs.existsSync(path.join(root, folder)) && !config.folders.some((listed) => listed.path.startsWith(folder)),
+  );
+  if (unused.length === 0) return [];
+  const folders = [...config.folders.map((listed) => listed.path), ...unused];
+  return [
+    [
+      `To use the rules in ${unused.join(' and ')}, set this in ${RULES_CONFIG_FILE}:`,
+      `  folders: [${folders.join(', ')}]`,
+    ],
+  ];
+}
+
+function toRuleJson({ rule, off }: ListedRule, set: RuleSet): object {
+  const { id, name, source = null, file, line } = rule;
+  const exceptions = (set.exceptions.get(id) ?? []).map(({ reason, paths, until = null }) => ({
+    reason,
+    paths,
+    until,
+  }));
+  return { id, name, source, ...toRuleDefinition(rule), file, line, off: off !== undefined, exceptions };
+}
+
+export async function listRules(args: readonly string[], options: JsonFlag, context: CommandContext): Promise<void> {
+  const { io } = context;
+  const { root } = requireCurrentProject(context);
+  const paths = args.map((argument) => toProjectPath(root, io.cwd, argument));
+  const rules = loadProjectRules(root);
+  const { set, problems, skipped } = rules;
+  const listed = selectRules(set, paths.length === 0 ? undefined : await expandFolders(root, paths, args));
+  // The list is incomplete if a rule couldn't be read.
+  if (problems.some(({ severity }) => severity === 'error')) context.exit.code = 1;
+  if (options.json === true) {
+    const shadowed = set.shadowed.map(({ rule, by }) => ({ id: rule.id, by: by.id }));
+    io.stdout(
+      formatJsonOutput('rules', {
+        paths,
+        rules: listed.map((item) => toRuleJson(item, set)),
+        shadowed,
+        skipped,
+        problems,
+      }),
+    );
+    return;
+  }
+  for (const problem of problems) io.stderr(formatRuleProblem(problem, createPathRebaser(root, io.cwd)));
+  const sections = paths.length === 0 ? formatOverview(listed, rules) : listed.map(formatDetails);
+  if (set.rules.length === 0) sections.push(['This project has no rules. Add one with "ctx add rule".']);
+  else if (listed.length === 0) sections.push([`No rules apply to ${args.join(', ')}.`]);
+  else if (paths.length === 0)
+    sections.push([`${pluralize(listed.length, 'rule')}. To read the rules for a file, run "ctx rules <path>".`]);
+  if (paths.length === 0) sections.push(...suggestFolders(root, rules));
+  io.stdout(
+    sections.map((lines) => lines.map((line) => `${defuseLogCommands(sanitizeLine(line))}\n`).join('')).join('\n'),
+  );
+}

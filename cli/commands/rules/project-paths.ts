@@ -1,0 +1,29 @@
+/** Converts between paths as the user sees them, and paths relative to the project, which rules use. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../../core/base/errors';
+
+const toSlashes = (file: string): string => file.replaceAll(path.sep, '/');
+
+function resolveExistingPart(file: string): string {
+  if (fs.existsSync(file)) return fs.realpathSync.native(file);
+  const parent = path.dirname(file);
+  return parent === file ? file : path.join(resolveExistingPart(parent), path.basename(file));
+}
+
+/** The path doesn't need to exist. The project root itself gives ''. @throws HubError `usage` outside the project */
+export function toProjectPath(root: string, cwd: string, argument: string): string {
+  const absolute = path.resolve(cwd, argument);
+  const isInside = (relative: string): boolean => relative.split(path.sep)[0] !== '..' && !path.isAbsolute(relative);
+  const direct = path.relative(root, absolute);
+  // An absolute path may reach the project through a symbolic link, such as /tmp on macOS.
+  const relative = isInside(direct) ? direct : path.relative(resolveExistingPart(root), resolveExistingPart(absolute));
+  if (isInside(relative)) return toSlashes(relative);
+  throw new HubError('usage', `${argument} is outside the project in ${root}.`);
+}
+
+/** Returns a function that makes a project path relative to a folder. */
+export const createPathRebaser =
+  (root: string, folder: string) =>
+  (file: string): string =>
+    root === folder ? file : toSlashes(path.relative(folder, path.join(root, file)));

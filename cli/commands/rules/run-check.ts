@@ -1,0 +1,72 @@
+/** `ctx check` reports the rule violations that a change introduces. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../../core/base/errors';
+import type { ProgramIo } from '../../../core/base/program-io';
+import { findRepositoryRoot } from '../../../core/client/project/project-directory';
+import { checkProject } from '../../../core/client/rules/check-project';
+import { isKnownToGit } from '../../../core/client/rules/git-changes';
+import { loadProjectRules } from '../../../core/client/rules/load-rules';
+import { showProgress } from '../../../core/machine/terminal/process-io';
+import { checkRuleExamples } from '../../../core/rules/check';
+import { formatJsonOutput } from '../../common/output';
+import { type CommandContext, requireCurrentProject } from '../command-context';
+import {
+  type CheckReport,
+  countCheckFindings,
+  formatCheckAnnotations,
+  formatCheckText,
+  toCheckJson,
+} from './check-report';
+import { createPathRebaser, toProjectPath } from './project-paths';
+
+export interface RunCheckOptions {
+  readonly base?: string;
+  readonly staged?: boolean;
+  readonly all?: boolean;
+  readonly strict?: boolean;
+  readonly json?: boolean;
+  readonly format?: 'text' | 'json' | 'github';
+}
+
+/** A misspelled path would select no files, and the check would pass. */
+async function resolvePaths(root: string, cwd: string, args: readonly string[], base = 'HEAD'): Promise<string[]> {
+  const paths: string[] = [];
+  for (const argument of args) {
+    const file = toProjectPath(root, cwd, argument);
+    if (!fs.existsSync(path.join(root, file)) && !(await isKnownToGit(root, file, base))) {
+      throw new HubError('usage', `No such file or folder: ${argument}`);
+    }
+    paths.push(file);
+  }
+  return paths;
+}
+
+function formatReport(report: CheckReport, root: string, { json, format }: RunCheckOptions, io: ProgramIo): string {
+  if (json === true || format === 'json') return formatJsonOutput('check', toCheckJson(report));
+  // GitHub resolves the paths of annotations from the repository root.
+  if (format === 'github')
+    return formatCheckAnnotations(report, createPathRebaser(root, findRepositoryRoot(root) ?? root));
+  const color = io.stdoutIsTty && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';
+  return formatCheckText(report, { rebase: createPathRebaser(root, io.cwd), color });
+}
+
+export async function runCheck(
+  args: readonly string[],
+  options: RunCheckOptions,
+  context: CommandContext,
+): Promise<void> {
+  const { io } = context;
+  const { root } = requireCurrentProject(context);
+  const paths = await resolvePaths(root, io.cwd, args, options.base);
+  const rules = loadProjectRules(root);
+  const progress = showProgress(io, 'Checking files');
+  const result = await checkProject(root, rules, { ...options, paths, onProgress: progress.update }).finally(
+    progress.end,
+  );
+  const problems = [...rules.problems, ...rules.localRules.flatMap(checkRuleExamples), ...result.problems];
+  const report = { ...result, problems, ruleCount: rules.set.rules.length };
+  const { errors, warnings } = countCheckFindings(report);
+  context.exit.code = errors > 0 || (options.strict === true && warnings > 0) ? 1 : 0;
+  io.stdout(formatReport(report, root, options, io));
+}

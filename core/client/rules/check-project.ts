@@ -1,0 +1,163 @@
+/** Checks the files of a project against its rules. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
+import { decodeTextFile, isBinaryContent } from '../../rules/decode';
+import { MAX_CHECKED_FILE_BYTES } from '../../rules/limits';
+import { hasPatterns, type Rule, type RuleProblem } from '../../rules/model';
+import { getRulesForPath } from '../../rules/rule-set';
+import { findRepositoryRoot } from '../project/project-directory';
+import {
+  type ChangedFile,
+  type ChangeSelection,
+  type FileContent,
+  isFolderIgnored,
+  listChangedFiles,
+  listRepositoryFiles,
+  readGitBlobs,
+} from './git-changes';
+import type { ProjectRules } from './load-rules';
+import { listFilesWithoutGit, readWorkingTreeFile } from './working-tree';
+
+export interface ProjectCheckOptions extends ChangeSelection {
+  /** Check whole files instead of changes. */
+  readonly all?: boolean | undefined;
+  /** Limits the check to these files and folders, relative to the project. */
+  readonly paths?: readonly string[] | undefined;
+  readonly onProgress?: ((done: number, total: number) => void) | undefined;
+}
+
+export interface ProjectCheck {
+  /** True for `all`, and outside Git. */
+  readonly isWholeFiles: boolean;
+  /** The text files that at least one pattern was run on. */
+  readonly checkedFiles: number;
+  /** New violations and new ignore comments, ordered by file and line. Paths are relative to the project. */
+  readonly violations: readonly (RuleViolation & { readonly file: string })[];
+  readonly ignores: readonly (RuleIgnore & { readonly file: string })[];
+  /** Files that couldn't be checked. */
+  readonly problems: readonly RuleProblem[];
+  /** Rules without patterns that apply to the selected files, each with the first such file. */
+  readonly uncheckedRules: ReadonlyMap<Rule, string>;
+}
+
+/** Files that ctx writes: the local cache, and the skill for agents. */
+const GENERATED_FILE = /(?:^|\/)(?:\.context\/(?:hub|followed)\/|skills\/team-knowledge\/SKILL\.md$)/;
+const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
+
+/** Returns files with paths relative to the project. `repository` is undefined outside Git. */
+async function selectFiles(root: string, options: ProjectCheckOptions) {
+  const repository = findRepositoryRoot(root);
+  const folder = path.relative(repository ?? root, root).replaceAll(path.sep, '/');
+  const toWholeFile = (file: string): ChangedFile => ({ path: file, previousBlobs: [] });
+  if (repository === undefined || (await isFolderIgnored(repository, folder))) {
+    if (options.base === undefined && options.staged !== true)
+      return { files: listFilesWithoutGit(root).map(toWholeFile) };
+    throw new HubError('config', "Git doesn't track this project, so --base and --staged have nothing to compare.");
+  }
+  const files =
+    options.all === true
+      ? (await listRepositoryFiles(repository, folder, 'all')).map(toWholeFile)
+      : await listChangedFiles(repository, folder, options);
+  const prefix = folder === '' ? '' : `${folder.normalize('NFC')}/`;
+  const inProject = files.filter((file) => file.path.normalize('NFC').startsWith(prefix));
+  const depth = prefix.split('/').length - 1;
+  return {
+    repository,
+    files: inProject.map((file) => ({ ...file, path: file.path.split('/').slice(depth).join('/') })),
+  };
+}
+
+/** Returns a test for whether a file is one of the paths, or inside one of them. */
+function createPathFilter(paths: readonly string[]): (file: string) => boolean {
+  const selected = new Set(paths.map((file) => file.normalize('NFC')));
+  if (selected.size === 0 || selected.has('')) return () => true;
+  const isSelected = (file: string): boolean =>
+    file !== '.' && (selected.has(file) || isSelected(path.posix.dirname(file)));
+  return (file) => isSelected(file.normalize('NFC'));
+}
+
+/** Lists the files in some folders of the project, except those that Git ignores. */
+export async function listProjectFiles(root: string, folders: readonly string[]): Promise<string[]> {
+  const { files } = await selectFiles(fs.realpathSync.native(root), { all: true });
+  return files.map((file) => file.path).filter(createPathFilter(folders));
+}
+
+/** Returns undefined for binary content. @throws HubError `too_large` */
+function decodeContent(content: FileContent | undefined): string | undefined {
+  if (content === undefined || isBinaryContent(content.bytes)) return undefined;
+  if (content.size <= MAX_CHECKED_FILE_BYTES) return decodeTextFile(content.bytes);
+  const limit = `${MAX_CHECKED_FILE_BYTES / 1024 / 1024} MiB`;
+  throw new HubError('too_large', `The file is larger than ${limit}. Exclude it from the rules that apply to it.`);
+}
+
+/** A slice keeps its whole source string alive, which here would be every file with a finding. */
+const detach = (text: string): string => Buffer.from(text).toString();
+
+/** @throws HubError if Git can't tell what changed. A file that can't be read is returned as a problem. */
+export async function checkProject(
+  projectRoot: string,
+  { set, isRuleFile }: Pick<ProjectRules, 'set' | 'isRuleFile'>,
+  options: ProjectCheckOptions = {},
+): Promise<ProjectCheck> {
+  const root = fs.realpathSync.native(projectRoot);
+  const { repository, files } = await selectFiles(root, options);
+  const isSelected = createPathFilter(options.paths ?? []);
+  const uncheckedRules = new Map<Rule, string>();
+  const targets = files
+    .filter((file) => isSelected(file.path) && !isRuleFile(file.path) && !GENERATED_FILE.test(file.path))
+    .sort((a, b) => (a.path < b.path ? -1 : 1))
+    .flatMap((file, index, all) => {
+      options.onProgress?.(index, 4 * all.length);
+      const rules = getRulesForPath(set, file.path);
+      for (const rule of rules)
+        if (!hasPatterns(rule) && !uncheckedRules.has(rule)) uncheckedRules.set(rule, file.path);
+      return rules.some(hasPatterns) ? [{ ...file, rules }] : [];
+    });
+
+  const blobIds = targets.flatMap(({ blob, previousBlobs }) => [
+    ...(blob === undefined ? [] : [blob]),
+    ...previousBlobs,
+  ]);
+  // Git starts only when the first blob is needed.
+  const blobs = readGitBlobs(repository ?? root, blobIds, MAX_CHECKED_FILE_BYTES);
+  const readNextBlob = async (): Promise<FileContent> => {
+    const next = await blobs.next();
+    if (next.done === true) throw new HubError('io_failed', 'Git stopped before it had sent all files.');
+    return next.value;
+  };
+  const violations: ProjectCheck['violations'][number][] = [];
+  const ignores: ProjectCheck['ignores'][number][] = [];
+  const problems: RuleProblem[] = [];
+  let checkedFiles = 0;
+  try {
+    for (const [index, { path: file, blob, previousBlobs, rules }] of targets.entries()) {
+      // Matching the globs counted as the first quarter.
+      options.onProgress?.(targets.length + 3 * index, 4 * targets.length);
+      const staged = blob === undefined ? undefined : await readNextBlob();
+      const previousContents: FileContent[] = [];
+      while (previousContents.length < previousBlobs.length) previousContents.push(await readNextBlob());
+      try {
+        const text = decodeContent(staged ?? readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES));
+        if (text === undefined) continue;
+        const previous = previousContents.flatMap((content) => decodeContent(content) ?? []);
+        // Git doesn't have the previous content of an LFS file, so every line would look new.
+        if ([text, ...previous].some((version) => version.startsWith(LFS_POINTER))) continue;
+        const found = checkText(set, { path: file, text, previous }, rules);
+        checkedFiles++;
+        for (const violation of found.violations) {
+          if (violation.isNew) violations.push({ ...violation, file, lineText: detach(violation.lineText) });
+        }
+        for (const ignore of found.ignores) if (ignore.isNew) ignores.push({ ...ignore, file });
+      } catch (error) {
+        if (!(error instanceof HubError)) throw error;
+        problems.push({ file, line: 1, severity: 'error', message: `Not checked. ${error.message}` });
+      }
+    }
+  } finally {
+    await blobs.return();
+  }
+  const isWholeFiles = options.all === true || repository === undefined;
+  return { isWholeFiles, checkedFiles, violations, ignores, problems, uncheckedRules };
+}

@@ -1,0 +1,250 @@
+/**
+ * Lists the files to check, and the blobs to compare them with. It uses only Git's raw output, which settings such as
+ * `diff.noprefix`, `diff.external` and `color.ui` don't affect.
+ */
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { HubError, onHubError } from '../../base/errors';
+import { disableGitFilters, streamGit } from '../project/git-stream';
+import { findRepositoryRoot } from '../project/project-directory';
+
+export interface ChangedFile {
+  /** Relative to the repository, with forward slashes. */
+  readonly path: string;
+  /** The staged content. If undefined, the content is in the working tree. */
+  readonly blob?: string | undefined;
+  /** The content before the change: none for a new file, two during a merge. */
+  readonly previousBlobs: readonly string[];
+}
+
+export interface ChangeSelection {
+  /** Compare with the commit where HEAD branched off this ref. The default is HEAD. */
+  readonly base?: string | undefined;
+  readonly staged?: boolean | undefined;
+}
+
+interface DiffRecord {
+  readonly status: string;
+  readonly path: string;
+  readonly oldBlob: string | undefined;
+  readonly newBlob: string | undefined;
+  readonly isRegularFile: boolean;
+}
+
+/** Above this number of added and deleted files, Git only detects moves without edits. */
+const RENAME_LIMIT = 5000;
+const RAW_DIFF = ['diff', '--raw', '-z', '--no-abbrev', '--no-ext-diff', '--no-textconv', '--no-color'];
+const DIFF_OPTIONS = ['--find-renames', `-l${RENAME_LIMIT}`, '--ignore-submodules'];
+
+async function readGit(...args: Parameters<typeof streamGit>): Promise<string> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of streamGit(...args)) chunks.push(chunk);
+  return Buffer.concat(chunks).toString();
+}
+
+const splitNul = (output: string): string[] => output.split('\0').slice(0, -1);
+
+/** For commands that answer "no" by failing. A broken repository is still noticed, because the next command fails too. */
+const tryGit = (repository: string, args: readonly string[]): Promise<string | undefined> =>
+  readGit(repository, args).then(
+    (output) => output.trim(),
+    onHubError(() => undefined),
+  );
+
+function parseRawDiff(output: string): DiffRecord[] {
+  const fields = splitNul(output);
+  const records: DiffRecord[] = [];
+  for (let index = 0; index < fields.length; index++) {
+    const [oldMode = '', newMode = '', oldBlob, newBlob, status = ''] = (fields[index] ?? '').slice(1).split(' ');
+    index += /^[RC]/.test(status) ? 2 : 1;
+    records.push({
+      status: status.charAt(0),
+      path: fields[index] ?? '',
+      oldBlob: oldMode.startsWith('100') ? oldBlob : undefined,
+      newBlob,
+      isRegularFile: newMode.startsWith('100'),
+    });
+  }
+  return records;
+}
+
+const toPathspec = (folder: string): string[] => (folder === '' ? [] : ['--', `:(literal)${folder}`]);
+
+/** Lists the files in a folder of the repository, except ignored ones. */
+export async function listRepositoryFiles(repository: string, folder: string, which: 'all' | 'untracked') {
+  const flags = ['--others', '--exclude-standard', ...(which === 'all' ? ['--cached'] : [])];
+  const paths = splitNul(await readGit(repository, ['ls-files', '-z', ...flags, ...toPathspec(folder)]));
+  // A conflicted file is listed once per stage, and a nested repository with a trailing slash.
+  return [...new Set(paths)].filter((file) => !file.endsWith('/'));
+}
+
+/** Whether Git ignores the folder and tracks nothing in it, as when a home folder is a repository. */
+export async function isFolderIgnored(repository: string, folder: string): Promise<boolean> {
+  return folder !== '' && (await tryGit(repository, ['check-ignore', '--quiet', '--', `./${folder}`])) !== undefined;
+}
+
+/** Whether a path that is missing from the working tree is staged, or was deleted since `base`. */
+export async function isKnownToGit(projectRoot: string, file: string, base: string): Promise<boolean> {
+  const repository = findRepositoryRoot(projectRoot);
+  if (repository === undefined) return false;
+  const folder = path.relative(repository, path.join(projectRoot, file)).replaceAll(path.sep, '/');
+  const args = ['ls-files', '--error-unmatch', ...toPathspec(folder)];
+  const found =
+    (await tryGit(repository, args)) ?? (await tryGit(repository, args.toSpliced(1, 0, `--with-tree=${base}`)));
+  return found !== undefined;
+}
+
+/** Returns the commits to compare with: none before the first commit, and both parents during a merge. */
+async function resolveBaselines(repository: string, base: string | undefined): Promise<string[]> {
+  const resolve = (ref: string) => tryGit(repository, ['rev-parse', '--quiet', '--verify', `${ref}^{commit}`]);
+  if (base === '' || base?.startsWith('-') === true)
+    throw new HubError('usage', `"${base}" is not a commit or branch.`);
+  const [head, mergeHead, target] = await Promise.all([resolve('HEAD'), resolve('MERGE_HEAD'), base && resolve(base)]);
+  const heads = [head, mergeHead].filter((commit) => commit !== undefined);
+  if (base === undefined) return heads;
+  if (head === undefined) throw new HubError('config', 'This branch has no commits yet. Run the check without --base.');
+  const mergeBase = target && (await tryGit(repository, ['merge-base', target, ...heads]));
+  if (mergeBase !== undefined) return [mergeBase];
+  const isShallow = (await readGit(repository, ['rev-parse', '--is-shallow-repository'])).trim() === 'true';
+  const problem =
+    target === undefined
+      ? `Can't find the commit or branch "${base}".`
+      : `"${base}" and HEAD have no commit in common.`;
+  const advice = isShallow
+    ? 'This is a shallow clone: run "git fetch --unshallow", or set "fetch-depth: 0" in GitHub Actions.'
+    : 'Check the name, or run "git fetch".';
+  throw new HubError('config', problem, { advice });
+}
+
+/**
+ * Git doesn't notice that a file was moved until the new path is in the index. So this adds the untracked paths to a
+ * temporary copy of the index, and diffs again.
+ * @param placeholder any blob ID; Git reads the working tree instead, because the entries have no timestamps
+ */
+async function findUnstagedMoves(
+  repository: string,
+  diff: readonly string[],
+  untracked: readonly string[],
+  placeholder: string,
+) {
+  const index = path.resolve(repository, (await readGit(repository, ['rev-parse', '--git-path', 'index'])).trim());
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-check-'));
+  try {
+    const env = { GIT_INDEX_FILE: path.join(folder, 'index') };
+    if (fs.existsSync(index)) fs.copyFileSync(index, env.GIT_INDEX_FILE);
+    const input = untracked.map((file) => `100644 ${placeholder}\t${file}\0`).join('');
+    // A split index would be written to the repository.
+    const settings = ['-c', 'core.splitIndex=false', ...diff.slice(0, diff.indexOf('diff'))];
+    await readGit(repository, [...settings, 'update-index', '-z', '--index-info'], { env, input });
+    const records = parseRawDiff(await readGit(repository, ['-c', 'core.splitIndex=false', ...diff], { env }));
+    return new Map(records.filter(({ status }) => status === 'R').map((record) => [record.path, record.oldBlob]));
+  } finally {
+    fs.rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** Diffs the whole repository, so that a file moved into the project from another folder isn't new. */
+async function diffAgainst(
+  repository: string,
+  commit: string,
+  settings: readonly string[],
+  untracked: readonly string[] | undefined,
+) {
+  const isStaged = untracked === undefined;
+  const diff = [...settings, ...RAW_DIFF, ...DIFF_OPTIONS, ...(isStaged ? ['--cached'] : []), commit, '--'];
+  const records = parseRawDiff(await readGit(repository, diff));
+  const unmerged = records.find(({ status }) => status === 'U');
+  if (isStaged && unmerged !== undefined) {
+    throw new HubError('config', `${unmerged.path} has a merge conflict. Resolve and stage it, then check again.`);
+  }
+  const deleted = new Map(
+    records.flatMap(({ status, path: file, oldBlob }) =>
+      status === 'D' && oldBlob !== undefined ? [[file, oldBlob]] : [],
+    ),
+  );
+  const [placeholder] = deleted.values();
+  const moves =
+    isStaged || untracked.length === 0 || placeholder === undefined
+      ? undefined
+      : await findUnstagedMoves(repository, diff, untracked, placeholder);
+  const toChange = (file: string, previous: string | undefined, blob?: string): [string, ChangedFile] => [
+    file,
+    { path: file, blob, previousBlobs: previous === undefined ? [] : [previous] },
+  ];
+  return new Map([
+    ...records
+      .filter(({ isRegularFile }) => isRegularFile)
+      .map((record) => toChange(record.path, record.oldBlob, isStaged ? record.newBlob : undefined)),
+    // After `git rm --cached`, a path is both deleted and untracked.
+    ...(untracked ?? []).map((file) => toChange(file, deleted.get(file) ?? moves?.get(file))),
+  ]);
+}
+
+/** Lists new and changed files. The result may include files outside `folder`. @throws HubError if Git fails */
+export async function listChangedFiles(
+  repository: string,
+  folder: string,
+  { base, staged }: ChangeSelection,
+): Promise<ChangedFile[]> {
+  const [baselines, settings, untracked] = await Promise.all([
+    resolveBaselines(repository, base),
+    disableGitFilters(repository),
+    staged === true ? undefined : listRepositoryFiles(repository, folder, 'untracked'),
+  ]);
+  if (baselines.length === 0) {
+    const emptyTree = await readGit(repository, ['hash-object', '-t', 'tree', '--stdin']);
+    baselines.push(emptyTree.trim());
+  }
+  const [first, ...others] = await Promise.all(
+    baselines.map((commit) => diffAgainst(repository, commit, settings, untracked)),
+  );
+  return [...(first?.values() ?? [])]
+    .filter((file) => others.every((other) => other.has(file.path)))
+    .map((file) => ({
+      ...file,
+      previousBlobs: [file, ...others.map((other) => other.get(file.path))].flatMap(
+        (version) => version?.previousBlobs ?? [],
+      ),
+    }));
+}
+
+export interface FileContent {
+  /** Only the start of the file, if it is larger than the limit. */
+  readonly bytes: Buffer;
+  readonly size: number;
+}
+
+/** Reads blobs in order through one Git process, and holds only one of them in memory. */
+export async function* readGitBlobs(
+  repository: string,
+  blobs: readonly string[],
+  maxBytes: number,
+): AsyncGenerator<FileContent, void> {
+  let header = '';
+  let blob: { readonly size: number; readonly parts: Buffer[]; received: number } | undefined;
+  const input = blobs.map((id) => `${id}\n`).join('');
+  for await (let chunk of streamGit(repository, ['cat-file', '--batch', '--buffer'], { input })) {
+    while (chunk.length > 0) {
+      if (blob === undefined) {
+        const end = chunk.indexOf('\n');
+        header += chunk.toString('latin1', 0, end === -1 ? undefined : end);
+        if (end === -1) break;
+        const [id, type, size] = header.split(' ');
+        if (type !== 'blob')
+          throw new HubError('config', `Git doesn't have the object ${id ?? ''}. Use a complete clone.`);
+        blob = { size: Number(size), parts: [], received: 0 };
+        header = '';
+        chunk = chunk.subarray(end + 1);
+      }
+      // A line feed follows the content.
+      const part = chunk.subarray(0, blob.size + 1 - blob.received);
+      if (blob.received < maxBytes) blob.parts.push(part);
+      blob.received += part.length;
+      chunk = chunk.subarray(part.length);
+      if (blob.received <= blob.size) continue;
+      yield { bytes: Buffer.concat(blob.parts).subarray(0, blob.size), size: blob.size };
+      blob = undefined;
+    }
+  }
+}

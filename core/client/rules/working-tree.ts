@@ -1,0 +1,42 @@
+/** Lists and reads the files of a working tree for a check. Never follows symbolic links. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
+import { NO_FOLLOW, NO_WAIT } from '../../machine/files/platform';
+import { BINARY_PROBE_BYTES, isBinaryContent } from '../../rules/decode';
+import type { FileContent } from './git-changes';
+
+const SKIPPED_FOLDERS = ['.git', '.hg', '.jj', '.svn', 'node_modules'];
+/** A link, a socket, or a file that was deleted or that a sparse checkout leaves out. */
+const NO_FILE_ERRORS = ['ENOENT', 'ENOTDIR', 'ELOOP', 'EMLINK', 'ENXIO', 'EISDIR'];
+
+/** For projects outside Git. Returns paths relative to `root`, with forward slashes. */
+export function listFilesWithoutGit(root: string, folder = ''): string[] {
+  const absolute = path.join(root, folder);
+  return withFileErrors('read', absolute, () => fs.readdirSync(absolute, { withFileTypes: true })).flatMap((entry) => {
+    const file = path.posix.join(folder, entry.name);
+    if (entry.isDirectory()) return SKIPPED_FOLDERS.includes(entry.name) ? [] : listFilesWithoutGit(root, file);
+    return entry.isFile() ? [file] : [];
+  });
+}
+
+/** Reads only the start of a large binary or oversized file. Returns undefined if there is no regular file. */
+export function readWorkingTreeFile(root: string, file: string, maxBytes: number): FileContent | undefined {
+  let fd: number | undefined;
+  try {
+    fd = fs.openSync(path.join(root, file), fs.constants.O_RDONLY | NO_FOLLOW | NO_WAIT);
+    const stats = fs.fstatSync(fd);
+    if (!stats.isFile()) return undefined;
+    const buffer = Buffer.allocUnsafe(Math.min(stats.size, BINARY_PROBE_BYTES));
+    const start = buffer.subarray(0, fs.readSync(fd, buffer, 0, buffer.length, 0));
+    const needsRest = stats.size > start.length && stats.size <= maxBytes && !isBinaryContent(start);
+    return { bytes: needsRest ? fs.readFileSync(fd) : start, size: stats.size };
+  } catch (error) {
+    if (!NO_FILE_ERRORS.includes(getErrno(error) ?? '')) throw toFileError(error, 'read', file);
+    if (file.includes('\uFFFD')) throw new HubError('bad_data', "The file name isn't valid UTF-8. Rename the file.");
+    return undefined;
+  } finally {
+    if (fd !== undefined) fs.closeSync(fd);
+  }
+}
