@@ -70,7 +70,7 @@ describe('T16 a newer version that waits', function () {
     await leak('alone');
     const { code, stderr } = await shop.ctx(['retract', 'alone']);
     assert.equal(code, 69);
-    assert.match(stderr, /waited here will not be sent\. Older ones may be on the hub: .* Run this again/);
+    assert.match(stderr, /will not be sent, but older versions may still be on the hub: .* Try again/);
     assert.doesNotMatch(shop.read('hub/outbox.jsonl'), /opens to alone/);
     await restart();
     succeeded(await shop.ctx(['retract', 'alone']));
@@ -86,8 +86,8 @@ describe('T16 a newer version that waits', function () {
     for (const { client_id: id } of clients) succeeded(await hubCommand(hub.dataDir, 'client', 'revoke', id));
     const { code, stderr } = await shop.ctx(['retract', 'revoked']);
     assert.equal(code, 77);
-    assert.match(stderr, /waited here will not be sent\. Older ones may be on the hub: .*ctx connection register/);
-    assert.doesNotMatch(stderr, /when it answers/);
+    assert.match(stderr, /will not be sent, but older versions may still be on the hub: .*ctx connection register/);
+    assert.doesNotMatch(stderr, /when the hub is reachable/);
   });
 
   it('neither of several versions is sent after an operator took the first one back', async () => {
@@ -107,7 +107,7 @@ describe('T16 a newer version that waits', function () {
     const publish = ['connection', 'publish', '--id', 'again'];
     succeeded(await shop.ctx(add));
     succeeded(await shop.ctx(['retract', 'again']));
-    assert.match((await shop.ctx(add)).stderr, /not shared: This text was taken back/);
+    assert.match((await shop.ctx(add)).stderr, /not shared: This text was retracted/);
     for (const [from, to] of [
       ['Two services', 'Three services'],
       ['Three services', 'Four services'],
@@ -115,7 +115,7 @@ describe('T16 a newer version that waits', function () {
       const before = versions();
       const { code, stderr } = await shop.ctx(publish);
       assert.equal(code, 65);
-      assert.match(stderr, /This text was taken back\. Change it to share it again/);
+      assert.match(stderr, /This text was retracted\. Edit the entry/);
       edit(from, to);
       succeeded(await shop.ctx(publish));
       assert.equal(versions(), before + 1);

@@ -141,7 +141,7 @@ describe('T17: the working tree is not believed', function () {
     git('rm', '-rq', '--cached', '.context/hub');
     const said = await useEverything();
     assert.doesNotMatch(said, PLANTED);
-    assert.match(said, /outbox\.jsonl contained \d+ lines that ctx did not write here for this user/);
+    assert.match(said, /outbox\.jsonl contained \d+ lines without a valid signature/);
     for (const name of ['decisions', 'learnings', 'tasks']) {
       const left = ['md', 'jsonl'].filter((ending) => fs.existsSync(project.file(`hub/${name}.${ending}`)));
       assert.deepEqual(left, [], 'agents do not read what was planted');

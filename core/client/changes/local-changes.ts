@@ -1,4 +1,4 @@
-/** Compares a project's files with what others have of them: an entry follows its file, but only if a person says so. */
+/** Compares a project's files with their shared versions. Edits are only detected here, never shared automatically. */
 import { isDerivedId } from '../../markdown/model';
 import { withStatus } from '../../markdown/metadata-fields';
 import type { EntryType, PublishedEntry } from '../../entry/entry';
@@ -20,11 +20,11 @@ import {
 export interface NamedEntry {
   readonly type: EntryType;
   readonly title: string;
-  /** In the local file. */
+  /** The entry's ID in the local file. */
   readonly id: string;
-  /** What others get if the files of this branch decide; absent if they need nothing. */
+  /** The version to share if this branch is treated as authoritative. Absent if there is nothing to share. */
   readonly merged?: PublishedEntry | undefined;
-  /** The newest shared version, if a new title has given the entry a new id. */
+  /** The ID of the newest shared version, if a title change gave the entry a new ID. */
   readonly supersedes?: string;
 }
 
@@ -35,25 +35,25 @@ interface ChangedEntry extends NamedEntry {
 }
 
 export interface LocalChanges {
-  /** The file has a newer text than the hub. */
+  /** Entries whose local text is newer than the hub's. */
   readonly changed: readonly ChangedEntry[];
-  /** The file has changed, but is not based on the newest version, which came from another branch or machine. */
+  /** Edited entries that aren't based on the newest version, which came from another branch or machine. */
   readonly contested: readonly NamedEntry[];
-  /** Deleted here, and still read by others. */
+  /** Entries that were deleted locally but are still shared. */
   readonly removed: readonly NamedEntry[];
-  /** Entries with the text of an older version, as on another branch or in a clone that is not up to date. */
+  /** Entries whose text matches an older version, such as on another branch or in a stale clone. */
   readonly behind: readonly NamedEntry[];
   readonly unshared: readonly NamedEntry[];
-  /** Nobody may read what was shared, and the file has another text, or one that this machine cannot compare. */
+  /** Entries whose shared version is withheld, and whose local text is different or can't be compared with it. */
   readonly takenBack: readonly NamedEntry[];
-  /** Files of which nothing can be shared, and why. */
+  /** One message for each file that can't be shared. */
   readonly conflicts: readonly string[];
 }
 
 const pastOf = (chain: readonly EntryVersion[], branch: BranchHistory | undefined): TextHistory | undefined =>
   chain.map(({ id }) => branch?.texts.get(id)).find((texts) => texts !== undefined);
 
-/** @returns nothing if others have the entry as it is, or know none of its versions */
+/** Compares an entry with its newest version. Returns nothing if it is unchanged, retracted or was never shared. */
 function differenceOf(each: LocalEntry, versions: VersionIndex, now: Date) {
   const chain = versions.get(each.id) ?? [];
   const newest = chain.at(-1);
@@ -64,10 +64,13 @@ function differenceOf(each: LocalEntry, versions: VersionIndex, now: Date) {
   return [{ each, entry, chain, newest, isOld }];
 }
 
-/** The status of an entry that is in the files no longer, for its readers. */
+/** The status that readers see on an entry that was deleted from its file. */
 const REMOVED = 'Retired, because its project has removed it';
 
-/** An entry without an id comment gets another id with each new title. Then its old one seems to be gone. */
+/**
+ * The minimum title similarity that counts as a rename. An entry without an ID comment gets a new ID when its title
+ * changes, which would otherwise look like a deletion.
+ */
 const SAME_ENTRY = 0.5;
 
 export async function findLocalChanges(folder: HubFolder, project: string, now: Date): Promise<LocalChanges> {
@@ -75,7 +78,7 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
   const found = await readLocalEntries(folder.project, project);
   const local = found.filter(({ blocker }) => blocker === undefined);
   const present = new Set(found.map(({ id }) => versions.get(id)));
-  // In a file with a merge conflict, nobody can tell what is gone.
+  // Deletions can't be detected in a file with a merge conflict.
   const unclear = new Set(found.filter(({ blocker }) => blocker !== undefined).map(({ entry }) => entry.type));
   const gone = [...new Set(versions.values())].filter(
     (chain) => !present.has(chain) && chain.at(-1)?.redacted !== true && !chain.some(({ type }) => unclear.has(type)),
@@ -99,12 +102,12 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
     const { type, title, state } = each.entry;
     const named = { type, title, id: each.id };
     const branch = await history.texts(type);
-    // After a text was taken back, only its id shares another one.
+    // After a retraction, new text is shared only if the user passes the entry's ID.
     const next = newest.redacted === true ? undefined : toVersionedEntry(entry, versions, true);
-    // Deleted, and restored since.
+    // The entry was deleted and later restored.
     const isRestored =
       newest.sha256 === sha256Hex(withStatus(entry.content, REMOVED)) && isCommittedAfter(newest, branch?.at);
-    // The hub may know this very version, and withhold it.
+    // The hub may already have this exact version and be withholding it.
     if (next === undefined || versions.has(next.id)) takenBack.push(named);
     else if ((await history.baseOf(entry, chain)) !== 'older') changed.push({ ...named, state, next });
     else if (isOld) behind.push({ ...named, merged: isRestored ? next : undefined });
@@ -119,10 +122,10 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
     const { id, type, entry } = newest;
     const branch = await history.texts(type);
     const before = pastOf(chain, branch);
-    // Without a history, only what this machine shared itself was certainly here.
+    // Without Git history, an entry is known to have been in this file only if this machine shared it.
     if (before === undefined && (branch !== undefined || entry === undefined)) continue;
     const content = before && withStatus(before.content, REMOVED);
-    // Its readers know.
+    // The deletion has already been shared.
     if (content !== undefined && newest.sha256 === sha256Hex(content)) continue;
     const title = before?.title ?? entry?.content.split('\n', 1)[0] ?? id;
     const successor = isDerivedId(chain[0]?.id ?? id)

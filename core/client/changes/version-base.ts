@@ -28,7 +28,7 @@ import {
   wasRetracted,
 } from '../publish/entry-versions';
 
-/** What a text is based on. `unknown`: there is no Git history, and the texts don't tell either. */
+/** The version that a text is based on: `unknown` if there is no Git history and comparing texts is inconclusive. */
 export type VersionBase = 'newest' | 'older' | 'unknown';
 
 type LocalText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
@@ -40,20 +40,20 @@ const SECOND_MS = 1_000;
 export const isCommittedAfter = ({ received_at: shared }: EntryVersion, committed: string | undefined): boolean =>
   committed !== undefined && (shared === undefined || Date.parse(shared) < Date.parse(committed) + SECOND_MS);
 
-/** A CI job adds this note without committing it, so no branch has it. */
+/** Strips the "not confirmed" field. A CI job adds it without committing it, so no branch has it. */
 const withoutDoubt = (text: string): string => withoutMetadataField(text, 'not confirmed');
 
-/** @param commits newest first */
+/** Whether the commits contain the newest version. @param commits newest first */
 function hasNewest(commits: readonly CommittedText[], chain: readonly EntryVersion[]): boolean {
   const hashes = commits.map(({ sha256 }) => sha256);
   const [newest = '', previous = '', ...older] = chain.map(({ sha256 }) => sha256).toReversed();
   if (!hashes.includes(newest)) return false;
-  // After a revert, a branch from before it has had the same text, but not after the version that was reverted.
+  // If the newest version is a revert, an old branch has the same text too, so check the order of the commits.
   const isRevert = older.includes(newest) && hashes.includes(previous);
   return !isRevert || hashes.indexOf(newest) < hashes.lastIndexOf(previous);
 }
 
-/** Reads the Git history once for any number of entries, so use one instance for one command. */
+/** Caches Git history across any number of entries. Use one instance per command. */
 export class VersionHistory {
   private readonly logs = new Map<string, Promise<BranchHistory | undefined>>();
   private otherRefs: Promise<readonly string[]> | undefined;
@@ -64,7 +64,7 @@ export class VersionHistory {
     private readonly project: string,
   ) {}
 
-  /** @param refs as `git log` takes them; by default the checked-out branch */
+  /** Returns the committed texts of one entry type. @param refs in `git log` syntax. Defaults to the current branch. */
   texts(type: EntryType, refs: readonly string[] = []): Promise<BranchHistory | undefined> {
     const key = [type, ...refs].join(' ');
     const log = this.logs.get(key) ?? readBranchHistory(this.folder.project, this.project, [type], refs);
@@ -72,7 +72,7 @@ export class VersionHistory {
     return log;
   }
 
-  /** @param before the text before the edit, if ctx made the edit itself */
+  /** Determines which version a text is based on. @param before the text before the edit, if ctx made the edit */
   async baseOf(local: LocalText, chain: readonly EntryVersion[], before?: string): Promise<VersionBase> {
     const newest = chain.at(-1);
     if (newest === undefined || (before !== undefined && sha256Hex(before) === newest.sha256)) return 'newest';
@@ -96,7 +96,8 @@ export class VersionHistory {
 
     const branch = await this.texts(local.type);
     if (newest.entry !== undefined) {
-      // It was shared from this folder, so the file had it, and was edited since unless Git has put that text away.
+      // The newest version was shared from this folder, so the local text is an edit of it, unless a branch switch or a
+      // stash replaced the file.
       if (branch === undefined) return 'newest';
       const isNewer = (text: CommittedText): boolean =>
         text.sha256 === newest.sha256 ||
@@ -131,14 +132,14 @@ export class VersionHistory {
     if (base !== 'older') return toVersionedEntry(entry, versions, base === 'newest');
     const what =
       newest.entry === undefined
-        ? `Another machine of this project has shared entry ${entry.id} with different text, and your text isn't based on it.`
+        ? `Another machine has shared entry ${entry.id} with different text, and your text isn't based on it.`
         : `A newer version of entry ${entry.id} was shared from another branch or is in a stash, and your text isn't based on it.`;
     throw new HubError('id_conflict', `${what} Your text is saved locally but wasn't shared.`, {
       advice: formatOverwriteAdvice(entry.id),
     });
   }
 
-  /** Whether another branch or a stash has the newest version, and this branch has not taken it over in another form. */
+  /** Whether the newest version is on another branch or in a stash, and wasn't rebased or squashed into this branch. */
   private async isLeftBehind(
     local: LocalText,
     chain: readonly EntryVersion[],
@@ -154,20 +155,20 @@ export class VersionHistory {
     const tips = await (this.rewrittenRefs ??= listPreviousTips(root));
     const rewritten = tips.length === 0 ? [] : await this.commits(local, chain, [...tips, '^HEAD']);
     if (rewritten.some(({ commit }) => commit === first.commit)) return false;
-    // A squash merge brings only the last text of a branch.
+    // A squash merge contains only the branch's final text.
     const later = await this.commits(local, chain, ['--all', '--ancestry-path', `^${first.commit}`]);
     const here = new Set([sha256Hex(local.content), ...(await this.commits(local, chain)).map(({ sha256 }) => sha256)]);
     return !later.some(({ sha256 }) => here.has(sha256) && !chain.some((version) => version.sha256 === sha256));
   }
 
-  /** The committed texts of an entry, newest first. An entry without an id comment gets a new id with each title. */
+  /** Returns an entry's committed texts, newest first. Checks all its IDs, since derived IDs change with the title. */
   private async commits({ id, type }: LocalText, chain: readonly EntryVersion[], refs?: readonly string[]) {
     const log = await this.texts(type, refs);
     const ids = new Set([id, ...chain.flatMap((version) => [version.id, version.supersedes ?? version.id])]);
     return [...ids].flatMap((name) => log?.texts.get(name)?.commits ?? []).sort((a, b) => a.position - b.position);
   }
 
-  /** The texts that this machine has of the versions, by hash. */
+  /** Returns the locally available text of each version, by hash. */
   private async versionTexts(chain: readonly EntryVersion[], commits: readonly CommittedText[]) {
     const { project, env } = this.folder;
     const sequences = chain.flatMap(({ entry, sequence }) => (entry === undefined ? (sequence ?? []) : []));
@@ -191,7 +192,7 @@ export interface VersionOptions {
   readonly before?: string | undefined;
 }
 
-/** {@link VersionHistory.nextVersion} for one entry. @throws HubError also if no hub would accept it */
+/** Runs {@link VersionHistory.nextVersion} for one entry. @throws HubError also if the entry is invalid */
 export async function resolveCurrentVersion(
   folder: HubFolder,
   entry: PublishedEntry,

@@ -1,4 +1,4 @@
-/** The client name of this person and machine: `<user>@<host>`, with only the allowed characters. */
+/** Builds the default client name, `<user>@<host>`, using only the allowed characters. */
 import os from 'node:os';
 import { isClientName, isProjectName, sanitizeName } from '../../entry/entry';
 
@@ -10,13 +10,13 @@ function userName(env: Readonly<Record<string, string | undefined>>): string {
   try {
     return os.userInfo().username;
   } catch {
-    return FALLBACK; // In a container, the user id may have no name.
+    return FALLBACK; // In a container, the user ID may have no name.
   }
 }
 
 const plain = (text: string): string => sanitizeName(text, 60);
 
-/** The name that distinguishes this machine from the person's other machines. */
+/** Returns the name that distinguishes this machine from the user's other machines. */
 export function machineName(host = os.hostname()): string {
   const name = plain(host.split('.')[0] ?? '');
   return isProjectName(name) ? name : 'machine';

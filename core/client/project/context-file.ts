@@ -1,4 +1,4 @@
-/** Reads and changes the `.context` files: under a lock, from what the file says then, and atomically. */
+/** Reads and updates `.context` files. An update takes a lock, rereads the file and writes it atomically. */
 import fsp from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import { addDrafts, type AddedEntry, type AddOutcome, parseText, type ParsedText } from '../../markdown/add-drafts';
@@ -33,7 +33,7 @@ function textOf(file: string, bytes: Buffer): string {
 
 const parsed = createParseCache<ContextFile>();
 
-/** Reads one of a project's files; `undefined` if it does not exist. @throws HubError `bad_data` if it is not UTF-8 */
+/** Reads a `.context` file, or returns `undefined` if it's missing. @throws HubError `bad_data` if it isn't UTF-8 */
 export async function readContextFile(paths: ProjectPaths, type: EntryType): Promise<ContextFile | undefined> {
   const file = paths.files[type];
   const read = await readRegularFile(file);
@@ -43,11 +43,14 @@ export async function readContextFile(paths: ProjectPaths, type: EntryType): Pro
 export interface UpdateFileOptions {
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
-  /** Writes nothing, and only reports what would change. */
+  /** Report the changes without writing them. */
   readonly dryRun?: boolean;
 }
 
-/** Durable when it resolves, untouched when it rejects. @param change is called again if an editor saves meanwhile */
+/**
+ * Updates a file atomically. The change is durable on success, and the file is untouched on failure.
+ * @param change called again if an editor saves the file in the meantime
+ */
 export async function updateContextFile<T>(
   paths: ProjectPaths,
   type: EntryType,
@@ -59,7 +62,7 @@ export async function updateContextFile<T>(
     const read = await readRegularFile(file);
     const before = read && textOf(file, read.bytes);
     const { text, result } = change(before);
-    // Changing a long file blocks the process for a moment. Signals that were sent in the meantime arrive only now.
+    // Updating a large file blocks the event loop. Yield so that pending signals are handled before the write.
     await setImmediate();
     options.signal?.throwIfAborted();
     if (text !== undefined && text !== before && options.dryRun !== true) {
@@ -81,13 +84,16 @@ export async function updateContextFile<T>(
 }
 
 export interface AddEntriesOptions extends UpdateFileOptions {
-  /** An entry with another id also counts as already there if it has the same content. */
+  /** Treat an entry with the same content as a duplicate, even if its ID differs. */
   readonly matchContent?: boolean;
-  /** Whether a draft may replace an entry with its id and another content. */
+  /** Whether a draft may replace an entry that has the same ID but different content. */
   readonly mayReplace?: (id: string, content: string) => boolean;
 }
 
-/** Adds checked entries of one type in one write. @returns the result for each; one that does not fit stops no other */
+/**
+ * Adds validated entries of one type in a single write.
+ * @returns a result for each entry. One entry's failure doesn't affect the rest.
+ */
 export async function addEntries(
   paths: ProjectPaths,
   type: EntryType,
@@ -100,7 +106,7 @@ export async function addEntries(
     const { text: next, outcomes } = addDrafts(parseText(type, text ?? getFileTemplate(type)), drafts, target);
     return { text: next, result: outcomes };
   });
-  // A colleague's clone has no program for merges yet, and an older project does not ask for one.
+  // A fresh clone has no merge driver configured yet, and an older project has no `.gitattributes` for it.
   const isChanged = added.some((outcome) => !(outcome instanceof HubError) && outcome.added);
   if (isChanged && options.dryRun !== true) installMergeDriver(paths);
   return added;
@@ -112,7 +118,7 @@ export async function addEntry(
   options: AddEntriesOptions = {},
 ): Promise<AddedEntry> {
   const [outcome] = await addEntries(paths, draft.type, [draft], options);
-  if (outcome === undefined) throw new Error('one draft has one outcome');
+  if (outcome === undefined) throw new Error('expected one outcome per draft');
   if (outcome instanceof HubError) throw outcome;
   return outcome;
 }

@@ -1,4 +1,4 @@
-/** What git knows of a project's past: its files, when they came and went, and which repository it is. */
+/** Reads a project's Git history: its files, when they were added or removed, and the repository's identity. */
 import path from 'node:path';
 import { toProjectName } from '../../entry/entry';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -9,28 +9,28 @@ import { defaultProjectName, findMainWorktreeRoot } from './project-directory';
 const partsOf = (text: string, separator: string): readonly string[] =>
   text.split(separator).filter((each) => each !== '');
 
-/** @returns whether the clone lacks its history, and the path of the folder in the repository */
+/** Returns whether the clone is shallow, and the folder's path within the repository. */
 async function placeInGit(root: string): Promise<{ readonly isShallow: boolean; readonly prefix: string }> {
   const answer = await queryGit(root, ['rev-parse', '--is-shallow-repository', '--show-prefix']);
   const [isShallow, prefix = ''] = answer.split('\n');
   return { isShallow: isShallow !== 'false', prefix };
 }
 
-/** @returns paths from `root`, without ignored files; `undefined` without git or a repository */
+/** Lists non-ignored files relative to `root`. Returns `undefined` without Git or a repository. */
 export async function listGitFiles(root: string): Promise<readonly string[] | undefined> {
   const question = ['ls-files', '--cached', '--others', '--exclude-standard', '-z'];
   const files = await queryGit(root, question).catch(() => undefined);
   return files === undefined ? undefined : [...new Set(partsOf(files, '\0'))];
 }
 
-/** Finds the file again after its folder got another name. */
+/** Returns a pathspec that matches the file in any folder, in case its folder was renamed. */
 const anywhere = (file: string): string =>
   `:(top,glob)**/${path.posix.basename(file).replaceAll(/[*?[\]\\]/g, String.raw`\$&`)}`;
 
-/** Git finds more paths faster without a list of them. */
+/** Above this many paths, Git is faster without a pathspec. */
 const MAX_PATHS = 200;
 
-/** The day of the first commit of each file, also under earlier names. @param files paths from `root`, with `/` */
+/** Returns each file's first commit date, following renames. @param files `/`-separated paths relative to `root` */
 export async function readFirstCommitDates(
   root: string,
   files: readonly string[],
@@ -48,12 +48,12 @@ export async function readFirstCommitDates(
       const [, from, to] = line.split('\t');
       const file = names.get(to ?? from ?? '');
       if (file === undefined || from === undefined) continue;
-      // The log goes backwards, so the last word is that of the first commit.
+      // The log is newest first, so the last value written comes from the first commit.
       days.set(file, day);
       names.set(from, file);
     }
   } catch {
-    // Without git, nobody knows.
+    // The dates are unknown without Git.
   }
   return days;
 }
@@ -61,18 +61,22 @@ export async function readFirstCommitDates(
 /** Limits the work in a repository with a long history. */
 const MAX_COMMITS = 20_000;
 
-/** The files that a project has or had. @param commits as git takes them @throws HubError `config` without git or a commit */
+/**
+ * Returns a project's current and removed files.
+ * @param commits revisions in `git log` syntax
+ * @throws HubError `config` if Git isn't installed or there is no commit
+ */
 export const readFileHistory = (cwd: string, commits: readonly string[]): Promise<FileHistory> =>
   findRemovedFiles(cwd, [...PLAIN_LOG, `--max-count=${MAX_COMMITS}`, '--format=%x01%cs %ct', ...commits]);
 
-/** @param words ask git for a log or, as `buildDiffArgs`, for a difference */
+/** Finds deleted and renamed files. @param words arguments for `git log`, or for `git diff` from `buildDiffArgs` */
 export async function findRemovedFiles(cwd: string, words: readonly string[]): Promise<FileHistory> {
   const logOf = (renames: string) => queryGit(cwd, [...words, '--diff-filter=DR', renames, '--name-status', '--']);
-  // Only exact renames can be found without the old contents, which a partial clone lacks.
+  // A partial clone lacks old blobs, so fall back to detecting only exact renames.
   const log = await logOf('-M').catch(() => logOf('-M100%'));
   const gone: MissingFile[] = [];
   let [day, at] = ['', Date.now()];
-  // A commit begins with its day and time; then come kind, path and, for a renamed file, the new path.
+  // Each commit starts with its date and time, followed by a status, a path and, for a rename, the new path.
   for (const [, date, seconds, kind = '', file = '', to] of log.matchAll(
     /^(?:\u0001(\S+) (\d+)|([DR])\d*\t([^\t\n]+)(?:\t(.+))?)$/gm,
   )) {
@@ -83,7 +87,7 @@ export async function findRemovedFiles(cwd: string, words: readonly string[]): P
   const list = ['ls-files', '-z', '--full-name', '--exclude-standard'];
   const deleted = new Set((await queryGit(cwd, [...list, '--deleted', ':/'])).split('\0'));
   const known = (await queryGit(cwd, [...list, '--cached', '--others', ':/'])).split('\0');
-  // A file that is ignored now has only left git. The answer is an error when there is none.
+  // A file that is now ignored was untracked, not deleted. `git check-ignore` fails if no file is ignored.
   const asked = gone.map((file) => `:/${file.path}\0`).join('');
   const ignored = await queryGit(cwd, ['check-ignore', '--no-index', '--stdin', '-z'], asked).catch(() => '');
   const now = known.filter((file) => !deleted.has(file));
@@ -92,7 +96,7 @@ export async function findRemovedFiles(cwd: string, words: readonly string[]): P
 
 export interface CommittedLine {
   readonly text: string;
-  /** When it was last changed; ms. For a line that is not committed, now. */
+  /** When the line was last changed, in epoch milliseconds. The current time if the line is uncommitted. */
   readonly at: number;
 }
 
@@ -103,7 +107,7 @@ export async function readCommittedLines(file: string): Promise<readonly Committ
   return Array.from(lines, ([, seconds, text = '']) => ({ text, at: Number(seconds) * 1_000 }));
 }
 
-/** The same for all clones, so that two repositories with one name on a hub are noticed. */
+/** Returns an ID that all clones share, so that the hub can detect two repositories using one project name. */
 export async function readRepositoryId(root: string): Promise<string | undefined> {
   try {
     const { isShallow, prefix } = await placeInGit(root);
@@ -115,11 +119,11 @@ export async function readRepositoryId(root: string): Promise<string | undefined
   }
 }
 
-/** With the owner of the repository before it, such as `acme-api`. */
+/** Suggests a project name prefixed with the repository's owner, such as `acme-api`. */
 export async function suggestProjectName(root: string, taken: string): Promise<string> {
   const { prefix } = await placeInGit(root).catch(() => ({ prefix: '' }));
   const main = findMainWorktreeRoot(root);
-  // One of several projects in a repository has the repository's name before its own.
+  // In a monorepo, use the repository's name as the prefix.
   if (prefix !== '') return toProjectName(`${defaultProjectName(path.join(main, path.relative(prefix, '')))}-${taken}`);
   const remote = (await queryGit(root, ['config', '--get', 'remote.origin.url']).catch(() => '')).trim();
   const owner = remote.match(/[^/:\\]+/g)?.at(-2);

@@ -1,6 +1,6 @@
 /**
- * Lets git merge `.context` files entry by entry. An attribute in the project names the way; this machine's program for
- * it stands in the repository's own configuration. Where ctx is missing, git merges these files as any others.
+ * A Git merge driver that merges `.context` files entry by entry. `.gitattributes` selects the driver, and the
+ * repository's local config holds the command for this machine. Without ctx, Git uses its normal text merge.
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -19,21 +19,21 @@ const ATTRIBUTES = `# git merges these files entry by entry if ctx is installed.
 /imported.jsonl merge=union
 `;
 
-/** Exit code for a conflict that a person has to settle. Node uses 1 where the program is missing. */
+/** The exit code for a conflict that needs manual resolution. Not 1, which Node uses when the script is missing. */
 const CONFLICT_LEFT = 3;
 
 const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
-/** If ctx is gone by then, git's own merge takes over, so that no side's text is dropped. */
+/** Builds the driver command. It falls back to `git merge-file` if ctx was uninstalled, so that no text is lost. */
 function driverOf(script: string): string {
   const ctx = `ELECTRON_RUN_AS_NODE=1 ${quoted(process.execPath)} ${quoted(script)} merge-file %A %O %B %P`;
   return `${ctx}; case $? in 0) exit 0;; ${CONFLICT_LEFT}) exit 1;; esac; git merge-file %A %O %B`;
 }
 
-/** Never fails: without this, git only asks more often. */
+/** Installs the merge driver. Never throws, because the only cost of a missing driver is more merge conflicts. */
 export function installMergeDriver({ root, contextDir }: ProjectPaths): void {
   try {
-    // Also before the folder belongs to a repository, so that its first commit has it.
+    // Write this even outside a repository, so that the first commit includes it.
     fs.writeFileSync(path.join(contextDir, '.gitattributes'), ATTRIBUTES, { flag: 'wx' });
   } catch (error) {
     if (getErrno(error) !== 'EEXIST') return;
@@ -50,32 +50,32 @@ export function installMergeDriver({ root, contextDir }: ProjectPaths): void {
     for (const [name, value] of Object.entries(settings))
       execFileSync(git, ['config', '--local', `merge.ctx.${name}`, value], { cwd: repository, stdio: 'pipe' });
   } catch {
-    // For example a repository that this user cannot change.
+    // For example, the repository may be read-only for this user.
   }
 }
 
-/** Like `git merge-file`: writes the result into the first file. @returns whether it needs no person */
+/** Merges line by line with `git merge-file`. @returns the merged text, and whether it is free of conflicts */
 function mergeByLines(git: string, ours: string, base: string, theirs: string): { text: string; clean: boolean } {
   const names = ['-L', 'ours', '-L', 'base', '-L', 'theirs'];
   try {
     return { text: execFileSync(git, ['merge-file', '-p', ...names, ours, base, theirs]).toString(), clean: true };
   } catch (error) {
     const { status, stdout } = error as { readonly status?: number | null; readonly stdout?: Buffer };
-    // The exit code is the number of conflicts; larger ones are errors.
+    // The exit code is the number of conflicts, up to 127. Higher codes are errors.
     const isConflict = typeof status === 'number' && status < 128;
     if (isConflict && stdout !== undefined) return { text: stdout.toString(), clean: false };
     throw error;
   }
 }
 
-/** What git runs for `merge=ctx`. Whatever it can merge by itself stays as it was. @returns the exit code */
+/** Runs the `merge=ctx` driver. If Git's line merge is clean, its result is used unchanged. @returns the exit code */
 export function runMergeDriver(words: readonly string[], cwd: string): number {
   const [ours, base, theirs, name] = words.map((word) => path.resolve(cwd, word));
   if (ours === undefined || base === undefined || theirs === undefined || name === undefined) {
     throw new HubError('usage', 'Git runs this command to merge .context files: ctx merge-file %A %O %B %P');
   }
   const git = findGit();
-  if (git === undefined) throw new HubError('config', 'ctx needs git to merge files. Install git.');
+  if (git === undefined) throw new HubError('config', 'ctx needs Git to merge files. Install Git and try again.');
   const byLines = mergeByLines(git, ours, base, theirs);
   const type = ENTRY_TYPES.find((each) => getTypeInfo(each).file === path.basename(name));
   let result = byLines;

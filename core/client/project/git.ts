@@ -1,4 +1,4 @@
-/** Asks git about a project's files. Never runs anything that a repository configures. */
+/** Runs Git queries on a project, without executing any program that the repository configures. */
 import { execFile, type ExecFileException } from 'node:child_process';
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -14,7 +14,7 @@ import { CONTEXT_DIR, type ProjectPaths, findRepositoryRoot } from './project-di
 const TIMEOUT_MS = 10_000;
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 
-/** Finds git on the PATH only, because Windows would first search the current folder, which the repository controls. */
+/** Finds Git on the PATH only. Windows would search the current folder first, which the repository controls. */
 export function findGit(): string | undefined {
   const folders = (process.env['PATH'] ?? '').split(path.delimiter).filter((dir) => path.isAbsolute(dir));
   const files = folders.map((dir) => path.join(dir, isWindows ? 'git.exe' : 'git'));
@@ -22,14 +22,14 @@ export function findGit(): string | undefined {
 }
 
 /**
- * Programs that git would run because a repository configures them: a monitor, hooks, and whatever fetches missing
- * objects. Those that belong to a single question are switched off there.
+ * Options that stop Git from running programs configured by the repository, such as a file system monitor or hooks.
+ * Programs that only one Git command runs are disabled where that command is built.
  */
 const RUNS_NOTHING = ['-c', 'core.fsmonitor=false', '-c', `core.hooksPath=${os.devNull}`];
 const FETCHES_NOTHING = { GIT_ALLOW_PROTOCOL: 'none', GIT_OPTIONAL_LOCKS: '0', GIT_TERMINAL_PROMPT: '0' };
 const DIFFS_NOTHING = ['--no-ext-diff', '--no-textconv', '--no-color'];
 
-/** `git log` as every user would see it. */
+/** `git log` arguments that give the same output regardless of the user's configuration. */
 export const PLAIN_LOG: readonly string[] = ['log', '--no-show-signature', ...DIFFS_NOTHING];
 
 interface Answer {
@@ -38,7 +38,7 @@ interface Answer {
   readonly stderr: string;
 }
 
-/** The only place that asks git about a repository. @returns undefined when git is not installed */
+/** Runs Git. All repository queries go through this function. @returns `undefined` if Git isn't installed */
 async function runGit(
   cwd: string,
   words: readonly string[],
@@ -52,30 +52,28 @@ async function runGit(
     const child = execFile(git, [...RUNS_NOTHING, ...words], options, (error, stdout, stderr) =>
       resolve({ error, stdout, stderr }),
     );
-    // git may end before it has read everything.
+    // Git may exit before it has read all of its input.
     child.stdin?.on('error', () => undefined).end(more.input);
   });
 }
 
-/** @throws HubError `config` with git's own message */
+/** Runs a Git query and returns its output. @throws HubError `config` with Git's error message */
 export async function queryGit(cwd: string, words: readonly string[], input?: string): Promise<string> {
   const answer = await runGit(cwd, ['-c', 'core.quotePath=false', ...words], { input });
   if (answer === undefined) {
-    throw new HubError('config', 'ctx needs git to find out what has changed. Install git.');
+    throw new HubError('config', 'ctx needs Git to detect changes. Install Git and try again.');
   }
   const { error, stdout, stderr } = answer;
-  // If the output is too long, its beginning is enough to show what a change is about.
+  // Truncated output is still enough to show what a change is about.
   if (error === null || error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER') return stdout;
   const [reason = ''] = stderr.trim().split('\n');
   const isLate = error.killed === true;
-  const silent = isLate
-    ? `it took longer than ${TIMEOUT_MS / 1000} s`
-    : 'there is no commit in common. Fetch the whole history';
+  const silent = isLate ? `timed out after ${TIMEOUT_MS / 1000} s` : 'no common ancestor. Fetch the full history';
   const why = reason === '' ? silent : reason;
-  throw new HubError('config', `git could not find out what has changed: ${why}`);
+  throw new HubError('config', `Could not read changes from Git: ${why}`);
 }
 
-/** Switches off all filters, which git would run on changed files. A repository can configure them itself. */
+/** Returns options that disable all filters. Git runs filters on changed files, and a repository can define them. */
 async function withoutFilters(cwd: string): Promise<readonly string[]> {
   const pattern = String.raw`^filter\..*\.(clean|smudge|process|required)$`;
   const found = await runGit(cwd, ['config', '--null', '--name-only', '--get-regexp', pattern]);
@@ -83,8 +81,8 @@ async function withoutFilters(cwd: string): Promise<readonly string[]> {
   const names = new Set(keys.map((key) => key.slice('filter.'.length, key.lastIndexOf('.'))));
   const settingsOf = (name: string): readonly string[] => {
     if (/[=\n]/.test(name)) {
-      const what = 'This repository configures a filter with a strange name';
-      throw new HubError('config', `${what}, so ctx does not ask git about its changes.`);
+      const problem = 'This repository configures a Git filter with an unsupported name';
+      throw new HubError('config', `${problem}, so ctx can't safely read its changes.`);
     }
     const off = ['clean=', 'smudge=', 'process=', 'required=false'];
     return off.flatMap((setting) => ['-c', `filter.${name}.${setting}`]);
@@ -92,15 +90,19 @@ async function withoutFilters(cwd: string): Promise<readonly string[]> {
   return [...names].flatMap(settingsOf);
 }
 
-/** Asks how the working tree differs from the commit where it branched off `ref`. */
+/** Builds `git diff` arguments that compare the working tree with its merge base with `ref`. */
 export async function buildDiffArgs(cwd: string, ref: string): Promise<readonly string[]> {
   if (ref.startsWith('-')) throw new HubError('usage', `"${ref}" is not a commit or branch.`);
   const base = (await queryGit(cwd, ['merge-base', ref, 'HEAD'])).trim();
-  // A changed submodule would be asked with its own configuration.
+  // Checking a submodule for changes would run Git with the submodule's own configuration.
   return [...(await withoutFilters(cwd)), 'diff', ...DIFFS_NOTHING, '--ignore-submodules=dirty', base];
 }
 
-/** Paths, and lines added or removed. @param diff see {@link buildDiffArgs} @param without patterns of tracked files */
+/**
+ * Returns the changed paths and the added or removed lines.
+ * @param diff see {@link buildDiffArgs}
+ * @param without patterns of tracked files to exclude
+ */
 export async function readDiff(cwd: string, diff: readonly string[], without: readonly string[] = []) {
   const paths = [':/', ...without.map((pattern) => `:/!${pattern}`)];
   const changed = await queryGit(cwd, [...diff, '--name-only', '-z', '--', ...paths]);
@@ -113,21 +115,23 @@ export async function readDiff(cwd: string, diff: readonly string[], without: re
 }
 
 /**
- * Keeps `.context/hub` out of git, but lets search tools find the copies of received entries. Each folder ignores
- * itself, so no other ignore file matters, and we change none. Git still commits files that it already tracks, so we ask
- * it about those.
+ * Keeps `.context/hub` out of Git. Each folder has its own `.gitignore`, so we neither depend on nor edit the user's
+ * ignore files. Git still commits files that it already tracks, so {@link assertNotTracked} checks for those.
  */
 const IGNORE_ALL = '*\n';
-/** For ripgrep and similar tools: overrides .gitignore, but not for our internal files. */
+/** Lets ripgrep and similar tools search the Markdown export despite `.gitignore`, but not our internal files. */
 const SEARCH_COPIES = '!*\n*.jsonl\nset-aside/\n';
 
-/** @throws HubError `cannot_create` for a symbolic link: a repository could plant one to make us write elsewhere */
+/** @throws HubError `cannot_create` for a symbolic link, which a repository could use to redirect our writes */
 function refuseLinkedFolder(dir: string): void {
   if (fs.lstatSync(dir, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return;
-  throw new HubError('cannot_create', `${dir} is a symbolic link. Put a real folder in its place.`);
+  throw new HubError('cannot_create', `${dir} is a symbolic link. Replace it with a regular folder.`);
 }
 
-/** All users of this working tree share it. @throws HubError `cannot_create` when a link or a file is in its place */
+/**
+ * Creates `.context/hub`, which all users of the working tree share.
+ * @throws HubError `cannot_create` if the path is a link or a file
+ */
 export async function createHubDir({ contextDir, hubDir }: ProjectPaths): Promise<void> {
   try {
     refuseLinkedFolder(contextDir);
@@ -147,19 +151,22 @@ async function isIgnored(dir: string): Promise<boolean> {
   return ignore?.bytes.toString('latin1') === IGNORE_ALL;
 }
 
-/** For this user only, with its own ignore file: a checkout may replace the one above. @throws HubError `config` */
+/**
+ * Creates a private folder with its own ignore file, since a checkout may replace the parent's.
+ * @throws HubError `config`
+ */
 export async function createIgnoredDir(paths: ProjectPaths, dir: string): Promise<void> {
   await createHubDir(paths);
   refuseLinkedFolder(dir);
   if ((await isIgnored(paths.hubDir)) && (await isIgnored(dir))) return;
   await assertNotTracked(paths);
   await fsp.mkdir(dir, { recursive: true, mode: PRIVATE_DIR_MODE }).catch(rethrowFileError('create', dir));
-  // The existing ignore file above keeps its mode, because other users of this working tree read it too.
+  // Don't change the mode of the parent's ignore file, because other users of this working tree read it too.
   const mode = PRIVATE_FILE_MODE;
   for (const each of [dir, paths.hubDir]) await writeFileAtomic(path.join(each, '.gitignore'), IGNORE_ALL, { mode });
 }
 
-/** A path in the repository; `undefined` also if git is missing or fails, because then nobody can commit. */
+/** Returns a tracked file in `.context/hub`, if any. A missing or failing Git counts as none, as it can't commit. */
 export async function findTrackedFile({ contextDir, hubDir }: ProjectPaths): Promise<string | undefined> {
   const context = fs.realpathSync(contextDir);
   const repository = findRepositoryRoot(context);
@@ -172,11 +179,11 @@ export async function findTrackedFile({ contextDir, hubDir }: ProjectPaths): Pro
   return first === '' ? undefined : first;
 }
 
-/** Must be called before text of other projects is written. @throws HubError `config` if git would commit that text */
+/** Call this before writing other projects' entries to disk. @throws HubError `config` if Git would commit them */
 export async function assertNotTracked(paths: ProjectPaths): Promise<void> {
   const tracked = await findTrackedFile(paths);
   if (tracked === undefined) return;
-  const what = `Git tracks ${tracked}, and would commit entries of other projects`;
-  const next = `Run "git rm -r --cached ${CONTEXT_DIR}/hub" in ${paths.root}, and commit that.`;
-  throw new HubError('config', `${what}, so ctx writes nothing there. ${next}`);
+  const problem = `Git tracks ${tracked} and would commit entries from other projects`;
+  const advice = `Run "git rm -r --cached ${CONTEXT_DIR}/hub" in ${paths.root} and commit the change.`;
+  throw new HubError('config', `${problem}, so ctx won't write there. ${advice}`);
 }

@@ -1,4 +1,4 @@
-/** Entries of the local `.context` files, in the form in which they are published. */
+/** Reads and updates local entries in `.context` files, and converts them for sharing. */
 import { lineNumberAt } from '../../markdown/blocks';
 import { findConflicts } from '../../markdown/conflict-markers';
 import { HubError } from '../../base/errors';
@@ -13,20 +13,20 @@ import type { ProjectPaths } from './project-directory';
 
 export interface LocalEntry {
   readonly entry: ContextEntry;
-  /** Written in the file, or derived from project, type and heading. */
+  /** The ID in the file, or one derived from the project, type and heading. */
   readonly id: string;
-  /** Why nothing in its file can be shared now. */
+  /** The error that currently prevents sharing any entry in this file. */
   readonly blocker?: HubError | undefined;
 }
 
-/** @returns why nothing in this file can be shared: git waits for a person to settle a conflict in it */
+/** Returns an error if the file has an unresolved merge conflict, which blocks sharing. */
 export function describeConflict(file: string, text: string, conflicts = findConflicts(text)): HubError | undefined {
   const [first] = conflicts;
   if (first === undefined) return undefined;
-  const what = `Git left a merge conflict in ${file}, line ${lineNumberAt(text, first.start)}, so nothing in this file is shared.`;
+  const what = `${file} has a merge conflict at line ${lineNumberAt(text, first.start)}, so its entries can't be shared.`;
   return new HubError(
     'bad_data',
-    `${what} Keep what holds, delete the lines with <<<<<<<, ======= and >>>>>>>, and try again.`,
+    `${what} Resolve the conflict, remove the <<<<<<<, ======= and >>>>>>> lines, and try again.`,
   );
 }
 
@@ -44,14 +44,14 @@ export async function readLocalEntries(paths: ProjectPaths, project: string): Pr
   return found;
 }
 
-/** `YYYY-MM-DD[-HHMMSS]` is local time. Any other date is replaced by the current time. */
+/** Parses `YYYY-MM-DD[-HHMMSS]` as local time. Falls back to the current time for any other format. */
 function timestampOf(date: string | undefined, now: Date): string {
   const [, day, ...time] = /^(\d{4}-\d\d-\d\d)(?:-(\d\d)(\d\d)(\d\d))?$/.exec(date ?? '') ?? [];
   const written = new Date(`${day ?? ''}T${time.every((part) => part) ? time.join(':') : '00:00:00'}`);
   return Number.isNaN(written.getTime()) ? now.toISOString() : written.toISOString();
 }
 
-/** @throws HubError `bad_data` while its file has a merge conflict */
+/** @throws HubError `bad_data` if the entry's file has a merge conflict */
 export function toPublishedEntry({ entry, id, blocker }: LocalEntry, now: Date): PublishedEntry {
   if (blocker !== undefined) throw blocker;
   return { id, type: entry.type, content: getSharedContent(entry), timestamp: timestampOf(entry.date, now) };
@@ -62,7 +62,7 @@ export interface ChangedEntry {
   readonly title: string;
   readonly file: string;
   readonly line: number;
-  /** False when the file said so already; then nothing was written. */
+  /** False if the file already had this value, in which case nothing was written. */
   readonly changed: boolean;
 }
 
@@ -73,7 +73,7 @@ export function requireLocalEntry<E extends { readonly id: string }>(
   file: string,
 ): E {
   const found = entries.find((each) => each.id === id);
-  if (found === undefined) throw new HubError('bad_data', `${file} has no entry with the id ${id}.`);
+  if (found === undefined) throw new HubError('bad_data', `${file} has no entry with ID ${id}.`);
   return found;
 }
 
@@ -92,7 +92,11 @@ export function updateLocalEntry(
   });
 }
 
-/** @param wanted its id or title, or a part of them @throws HubError `bad_data` or `usage` when not one matches */
+/**
+ * Sets a task's state.
+ * @param wanted all or part of the task's ID or title
+ * @throws HubError `bad_data` or `usage` unless exactly one task matches
+ */
 export const setLocalTaskState = (
   paths: ProjectPaths,
   wanted: string,
@@ -105,7 +109,7 @@ export const setLocalTaskState = (
     return { ...found, next: isChanged ? applySplice(text, setTaskState(text, found.entry, state)) : text };
   });
 
-/** Such as its status. @throws HubError `bad_data` when the file has no such entry */
+/** Sets a metadata field, such as the status. @throws HubError `bad_data` if the file has no such entry */
 export const setLocalMetadata = (
   paths: ProjectPaths,
   { id, type }: { readonly id: string; readonly type: EntryType },

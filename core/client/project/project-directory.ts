@@ -1,4 +1,4 @@
-/** Finds a project and knows the paths of its files. Does not read or write them. */
+/** Finds a project and computes the paths of its files, without reading or writing them. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { mapEntryTypes, getTypeInfo } from '../../entry/entry-types';
@@ -8,14 +8,14 @@ import { withFileErrors } from '../../machine/files/file-errors';
 
 export const CONTEXT_DIR = '.context';
 
-/** The paths in a project that are the same for everyone who works in it. */
+/** The project paths that are the same for all users. */
 export interface ProjectPaths {
   readonly root: string;
   readonly contextDir: string;
   readonly files: Readonly<Record<EntryType, string>>;
-  /** Ignored by git. Contains a folder for each user who works here; see `hub-folder.ts`. */
+  /** Ignored by Git. Contains one folder per user. See `hub-folder.ts`. */
   readonly hubDir: string;
-  /** Held while a local file is read, changed and written. */
+  /** The lock held during a read-modify-write of a `.context` file. */
   readonly filesLock: string;
 }
 
@@ -27,7 +27,7 @@ export function projectPaths(root: string): ProjectPaths {
 }
 
 function isDirectory(file: string): boolean {
-  // It fails for example for a link to itself, or another user's folder.
+  // This can fail on a symlink loop or another user's folder, for example.
   return withFileErrors('read', file, () => fs.statSync(file, { throwIfNoEntry: false })?.isDirectory() === true);
 }
 
@@ -39,7 +39,7 @@ function* withParents(dir: string): Generator<string> {
 
 const holdsGit = (dir: string): boolean => fs.existsSync(path.join(dir, '.git'));
 
-/** The nearest folder with a `.context`, but not beyond the repository or the home folder: that one is unrelated. */
+/** Finds the nearest folder that contains `.context`. The search stops at the repository root or home folder. */
 export function findProject(cwd: string, home: string): ProjectPaths | undefined {
   for (const dir of withParents(path.resolve(cwd))) {
     if (isDirectory(path.join(dir, CONTEXT_DIR))) return projectPaths(dir);
@@ -51,7 +51,10 @@ export function findProject(cwd: string, home: string): ProjectPaths | undefined
 export function requireProject(cwd: string, home: string): ProjectPaths {
   const project = findProject(cwd, home);
   if (project !== undefined) return project;
-  throw new HubError('config', `No ${CONTEXT_DIR} folder in ${cwd} or above it. Run "ctx init" in the project first.`);
+  throw new HubError(
+    'config',
+    `No ${CONTEXT_DIR} folder in ${cwd} or its parents. Run "ctx init" in the project first.`,
+  );
 }
 
 /** The root of the repository that contains `dir`. */
@@ -61,7 +64,7 @@ export const findRepositoryRoot = (dir: string): string | undefined =>
 /** Where `ctx init` creates a project: the root of the repository that contains `cwd`, or `cwd` itself. */
 export const chooseProjectRoot = (cwd: string): string => findRepositoryRoot(cwd) ?? path.resolve(cwd);
 
-/** The folder with the configuration that all worktrees of a repository share. */
+/** Returns the Git directory that all worktrees of a repository share. */
 export function findGitCommonDir(repository: string): string {
   const entry = path.join(repository, '.git');
   if (isDirectory(entry)) return entry;
@@ -71,13 +74,13 @@ export function findGitCommonDir(repository: string): string {
   return fs.existsSync(common) ? path.resolve(own, fs.readFileSync(common, 'utf8').trim()) : own;
 }
 
-/** A linked worktree is the same project as the folder that its repository was cloned into. @returns that folder */
+/** Returns the project's root in the main worktree. A linked worktree counts as the same project. */
 export function findMainWorktreeRoot(root: string): string {
   const repository = findRepositoryRoot(root);
   if (repository === undefined || isDirectory(path.join(repository, '.git'))) return root;
   try {
     const common = findGitCommonDir(repository);
-    // A submodule has a repository of its own, inside that of the others.
+    // A submodule is a separate repository, stored inside its superproject's Git directory.
     if (path.basename(common) !== '.git') return root;
     return path.join(path.dirname(common), path.relative(repository, root));
   } catch {
@@ -85,14 +88,14 @@ export function findMainWorktreeRoot(root: string): string {
   }
 }
 
-/** Writes names of other scripts with Latin letters, so that two of them stay different and can be read. */
+/** Transliterates a non-Latin name, so that different names stay distinct and readable. */
 function latin(name: string): string {
   if (!/[^\p{Script=Latin}\p{Script=Common}\p{Script=Inherited}]/u.test(name)) return name;
-  // It has a large table, which few projects need.
+  // Loaded lazily, because the table is large and few projects need it.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return (require('any-ascii') as { readonly default: (text: string) => string }).default(name);
 }
 
-/** The name that other projects see as origin, unless the user chooses another one. */
+/** Returns the default project name, which other projects see as an entry's origin. */
 export const defaultProjectName = (root: string): string =>
   toProjectName(latin(path.basename(findMainWorktreeRoot(path.resolve(root)))));

@@ -1,6 +1,6 @@
 /**
- * A marker file that exists while the outbox holds entries that were shared before, such as after a restore. The hub may
- * have newer versions of any of them, so the sender checks even those that supersede nothing.
+ * A marker file that exists while the outbox holds previously shared entries, such as after a hub restore. The hub may
+ * have a newer version of any of them, so the sender also checks entries that supersede nothing.
  */
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** What the checked-out branch has had in its files: it tells which of two texts is the newer one here, and what was deleted. */
+/** Reads entries from the current branch's Git history, to determine which text is newer and what was deleted. */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { parseContext, getSharedContent } from '../../markdown/parse';
@@ -10,13 +10,13 @@ import { queryGit, PLAIN_LOG } from '../project/git';
 import { getLocalId } from '../project/local-entries';
 import { type ProjectPaths, findRepositoryRoot } from '../project/project-directory';
 
-/** Only the newest commits of a file are read, so that this takes no longer as a project grows old. */
+/** The maximum number of commits read per file, so that the cost doesn't grow with the project's age. */
 const MAX_COMMITS = 100;
 
-/** An entry as it was shared from a commit, or could have been. */
+/** An entry's text at one commit, in the form in which it would be shared. */
 export interface CommittedText {
   readonly commit: string;
-  /** Of the commit in the log; 0 is the newest. */
+  /** The commit's index in the log, where 0 is the newest. */
   readonly position: number;
   readonly content: string;
   readonly sha256: string;
@@ -25,21 +25,21 @@ export interface CommittedText {
 export interface TextHistory {
   /** Newest first. */
   readonly commits: readonly CommittedText[];
-  /** Of the newest one. */
+  /** The title in the newest commit. */
   readonly title: string;
   readonly content: string;
 }
 
 export interface BranchHistory {
-  /** By id. */
+  /** Each entry's history, by entry ID. */
   readonly texts: ReadonlyMap<string, TextHistory>;
-  /** When the branch got the texts that it has. */
+  /** The time of the last commit that changed these files on this branch. */
   readonly at: string;
-  /** The same, but only in a clone without its history. */
+  /** Same as `at`, but set only when the history is unavailable, as in a shallow clone. */
   readonly only?: string | undefined;
 }
 
-/** @param isWhole false reads only the texts of the last commit */
+/** @param isWhole whether to read the full history instead of only the last commit */
 async function readTexts(
   { root, files }: ProjectPaths,
   project: string,
@@ -57,7 +57,7 @@ async function readTexts(
     const log = isWhole ? await queryGit(root, commits) : `HEAD:./${name} HEAD`;
     const boundary = `${randomUUID()}:`;
     const found = await queryGit(root, ['cat-file', `--batch=${boundary}%(rest)`], log);
-    // For a commit that deletes the file, git writes one line and no boundary.
+    // For a commit that deletes the file, Git prints one line and no boundary.
     const versions = found.replaceAll(/^\w+:\.\/.* missing\n/gm, '').split(boundary);
     for (const [position, version] of versions.entries()) {
       const [commit = ''] = version.split('\n', 1);
@@ -66,7 +66,7 @@ async function readTexts(
         const content = getSharedContent(entry);
         const past = texts.get(id) ?? { commits: [], title: entry.title, content };
         const previous = past.commits.at(-1);
-        // Most commits leave an entry as it is, so they share one copy of its text.
+        // Most commits don't change a given entry, so reuse one copy of its text.
         const text = previous?.content === content ? previous : { content, sha256: sha256Hex(content) };
         past.commits.push({ ...text, commit, position });
         texts.set(id, past);
@@ -76,7 +76,11 @@ async function readTexts(
   return { texts, at, only: isWhole && !isShallow ? undefined : at };
 }
 
-/** @param refs other branches, as `git log` names them @returns `undefined` without git, a repository or a commit */
+/**
+ * Reads the committed texts of a project's entries.
+ * @param refs other branches, in `git log` syntax
+ * @returns `undefined` if Git isn't installed, or there is no repository or commit
+ */
 export async function readBranchHistory(
   paths: ProjectPaths,
   project: string,
@@ -86,11 +90,11 @@ export async function readBranchHistory(
   if (findRepositoryRoot(paths.root) === undefined) return undefined;
   const read = (isWhole: boolean): Promise<BranchHistory | undefined> =>
     readTexts(paths, project, types, refs, isWhole).catch(onHubError(() => undefined));
-  // A partial clone lacks earlier texts, and git may need too long to find them.
+  // A partial clone lacks old blobs, so reading the full history may fail or time out.
   return (await read(true)) ?? read(false);
 }
 
-/** @returns the non-empty lines that git prints; none if it fails */
+/** Returns the non-empty lines of Git's output, or no lines if Git fails. */
 const linesFrom = (root: string, words: readonly string[]): Promise<readonly string[]> =>
   queryGit(root, words).then(
     (output) => output.split('\n').filter((line) => line !== ''),
@@ -100,10 +104,10 @@ const linesFrom = (root: string, words: readonly string[]): Promise<readonly str
 const reflogOf = (root: string, ref: string): Promise<readonly string[]> =>
   linesFrom(root, [...PLAIN_LOG, '--walk-reflogs', `--max-count=${MAX_COMMITS}`, '--format=%H', ref, '--']);
 
-/** `git log --all` includes only the latest stash. */
+/** Lists all stash commits, because `git log --all` includes only the latest one. */
 export const listStashCommits = (root: string): Promise<readonly string[]> => reflogOf(root, 'refs/stash');
 
-/** The commits that the checked-out branch has pointed to, including those that an amend or a rebase replaced. */
+/** Lists the previous tips of the current branch, including commits replaced by an amend or a rebase. */
 export async function listPreviousTips(root: string): Promise<readonly string[]> {
   const [branch] = await linesFrom(root, ['symbolic-ref', '--quiet', 'HEAD']);
   return branch === undefined ? [] : reflogOf(root, branch);
@@ -111,7 +115,7 @@ export async function listPreviousTips(root: string): Promise<readonly string[]>
 
 const DEFAULT_BRANCHES = ['main', 'master', 'trunk', 'develop'];
 
-/** Whether the checkout lacks commits of the default branch or, in a single-branch clone, is another branch. */
+/** Whether the checkout is behind the default branch, or is a single-branch clone of a different branch. */
 export async function isBehindDefaultBranch(root: string): Promise<boolean> {
   const remote = ['HEAD', ...DEFAULT_BRANCHES].map((name) => `refs/remotes/origin/${name}`);
   const candidates = [...remote, ...DEFAULT_BRANCHES.map((name) => `refs/heads/${name}`)];
@@ -121,14 +125,14 @@ export async function isBehindDefaultBranch(root: string): Promise<boolean> {
   return (await linesFrom(root, ['rev-list', '--max-count=1', `HEAD..${ref}`, '--'])).length > 0;
 }
 
-/** Ids of all entries that the branch has or had; `undefined` if git cannot tell, as in a clone without its history. */
+/** Returns the IDs of all entries ever committed to the branch, or `undefined` if the history is unavailable. */
 export async function readBranchIds(
   { project: { root, files }, branch }: HubFolder,
   names: readonly string[],
 ): Promise<ReadonlySet<string> | undefined> {
   const ids = new Set<string>();
   if (findRepositoryRoot(root) === undefined) return ids;
-  // There may be no commit yet, or no git.
+  // This fails if there is no commit yet or Git isn't installed.
   const info = await queryGit(root, ['rev-parse', '--is-shallow-repository', 'HEAD']).catch(
     onHubError(() => undefined),
   );
@@ -147,7 +151,7 @@ export async function readBranchIds(
       for (const entry of entries) for (const name of names) ids.add(getLocalId(entry, name));
     }
   }
-  // A failure is remembered, too, because git may have taken long.
+  // Cache failures too, because Git may have been slow to fail.
   await branch.replace([{ key, ids: logs && [...ids] }], false).catch(() => undefined);
   return logs && ids;
 }

@@ -1,4 +1,4 @@
-/** Which versions of an own entry the hub has or will get, and how to send the entry as it is now. */
+/** Tracks the shared and queued versions of local entries, and builds the next version to send. */
 import { isDerivedId, deriveRevisionId } from '../../markdown/model';
 import type { PublishedEntry } from '../../entry/entry';
 import { HubError } from '../../base/errors';
@@ -8,10 +8,10 @@ import { sha256Hex, sha256 } from '../../machine/files/sha256';
 import { buildVersionChains } from '../../entry/version-chains';
 import { readLedger, type SharedRecord } from './share-ledger';
 
-/** The sequence is absent while it waits. */
+/** A shared or queued version. A queued version has no sequence number yet. */
 export type EntryVersion = Omit<SharedRecord, 'sequence'> & Partial<Pick<SharedRecord, 'sequence'>>;
 
-/** All versions of each entry, by the id of any of them; the newest is the last. */
+/** Each entry's versions, oldest first, indexed by the ID of every version. */
 export type VersionIndex = ReadonlyMap<string, readonly EntryVersion[]>;
 
 export async function readVersions(folder: HubFolder): Promise<VersionIndex> {
@@ -24,21 +24,27 @@ export async function readVersions(folder: HubFolder): Promise<VersionIndex> {
   return buildVersionChains(versions.values());
 }
 
-/** What was taken back is never sent again, whatever is newer. */
+/** Whether this text was retracted. Retracted text is never sent again, even if newer versions exist. */
 export const wasRetracted = (chain: readonly EntryVersion[], sha256: string): boolean =>
   chain.some((version) => version.redacted === true && version.sha256 === sha256);
 
-/** Equal derived ids only show that the headings are equal, and a colleague's version may be newer than our file. */
+/**
+ * Whether sending this entry might overwrite a teammate's newer version. Equal derived IDs only prove that the headings
+ * match.
+ */
 function isUnsure(newest: EntryVersion, entry: PublishedEntry): boolean {
   const isSeenOnly = newest.entry === undefined && newest.redacted !== true;
   return isSeenOnly && (isDerivedId(newest.id) || newest.id !== entry.id);
 }
 
-/** What to do about a text that is not based on the newest version. */
+/** Returns advice for a user whose text isn't based on the newest version. */
 export const formatOverwriteAdvice = (id: string): string =>
-  `Merge or rebase to get the newer version, then run "ctx publish --changed". To overwrite it for all readers: ctx publish --id ${id} --replace`;
+  `Merge or rebase to get the newer version, then run "ctx share --changed". To overwrite it for all readers: ctx share --id ${id} --replace`;
 
-/** As it was sent or, if it has changed, as a newer version. @param replace even a text of another machine */
+/**
+ * Returns the entry as it was last sent or, if it has changed, as a new version.
+ * @param replace whether to overwrite a version shared by another machine
+ */
 export function toVersionedEntry(entry: PublishedEntry, versions: VersionIndex, replace: boolean): PublishedEntry {
   const chain = versions.get(entry.id) ?? [];
   const newest = chain.at(-1);
@@ -46,24 +52,24 @@ export function toVersionedEntry(entry: PublishedEntry, versions: VersionIndex, 
   const { id, supersedes } = newest;
   const hash = sha256Hex(entry.content);
   if (wasRetracted(chain, hash))
-    throw new HubError('invalid', 'This text was taken back.', { advice: 'Change it to share it again.' });
+    throw new HubError('invalid', 'This text was retracted.', { advice: 'Edit the entry before sharing it again.' });
   if (!replace && newest.sha256 === '') {
-    const next = `If yours is another one: "ctx connection publish --id ${entry.id} --replace".`;
-    throw new HubError('id_conflict', `A text of entry ${entry.id} was taken back, so yours was not sent. ${next}`);
+    const advice = `If your text is different, run "ctx share --id ${entry.id} --replace".`;
+    throw new HubError('id_conflict', `A version of entry ${entry.id} was retracted, so yours was not sent. ${advice}`);
   }
   if (newest.sha256 === hash && newest.type === entry.type) {
-    // Exactly as it was sent, so that the hub recognizes it.
+    // Resend it unchanged, so that the hub detects the duplicate.
     return newest.entry ?? { ...entry, id, ...(supersedes === undefined ? {} : { supersedes }) };
   }
   if (!replace && isUnsure(newest, entry)) {
-    // Two people have different texts of one entry, and this machine sent neither. Only a person can choose.
-    const what = `Another machine of this project has shared entry ${entry.id} with different text, so yours was not sent.`;
-    throw new HubError('id_conflict', what, { advice: formatOverwriteAdvice(entry.id) });
+    // The texts differ, and this machine didn't send the shared one. Only the user can choose between them.
+    const problem = `Another machine has shared entry ${entry.id} with different text, so yours was not sent.`;
+    throw new HubError('id_conflict', problem, { advice: formatOverwriteAdvice(entry.id) });
   }
   const { type, content } = entry;
-  // A new clone never hears of versions that were taken back, but it has the id that is in the file.
+  // A fresh clone never receives retracted versions, so refer to the ID in the file, which every clone has.
   const before = newest.redacted === true ? entry.id : id;
   const revision = deriveRevisionId({ supersedes: before, type, content }, sha256);
-  // The hub refuses a text from before the retraction of an earlier one, of which this machine may not know yet.
+  // Use the current time: the hub rejects text that predates a retraction, and we may not have received one yet.
   return { ...entry, id: revision, supersedes: before, timestamp: new Date().toISOString() };
 }

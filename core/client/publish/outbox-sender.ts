@@ -14,10 +14,13 @@ import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
 
 const LOCK_DEADLINE_MS = 6_000;
-/** The longest time of a timer. */
+/** The longest delay that `setTimeout` supports. */
 export const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** Sends until the outbox is empty or the hub accepts no more for now. @returns why entries still wait */
+/**
+ * Sends batches until the outbox is empty or the hub stops accepting entries.
+ * @returns the error that left entries queued, if any
+ */
 export async function drainOutbox(
   session: HubSession,
   outbox: Outbox,
@@ -26,7 +29,7 @@ export async function drainOutbox(
 ): Promise<HubError | undefined> {
   const { limits } = session.hello;
   const wait = { deadlineMs: LOCK_DEADLINE_MS, signal, what: 'sending the outbox' };
-  /** So many entries are sent one by one. */
+  /** The number of entries still to be sent individually. */
   let single = 0;
   const outdated = new OutdatedVersions(session, outbox);
   for (;;) {
@@ -59,27 +62,27 @@ export async function drainOutbox(
 interface SenderOptions {
   readonly outbox: Outbox;
   readonly random: Random;
-  /** Gets messages for the user: which entries were refused, and why the others wait. */
+  /** Receives messages for the user about rejected entries and delivery problems. */
   readonly log: (message: string) => void;
   readonly onShared: (outcome: BatchOutcome) => void;
-  /** The number of waiting entries has changed, or the reason why they wait. */
+  /** Called when the number of queued entries or the last error changes. */
   readonly onChange: () => void;
 }
 
-/** Sends while there is a session: again if entries were added meanwhile, and later if the hub accepts no more for now. */
+/** Drains the outbox while a session is open. Sends again when entries are added, and retries with backoff. */
 export class OutboxSender {
-  /** When last counted. */
+  /** The number of queued entries at the last count. */
   waiting = 0;
-  /** Why they still wait, according to the last attempt to send them. */
+  /** The error that left entries queued in the last attempt. */
   lastError: HubError | undefined;
   /** Aborted when there is something to send. */
   private wakeController = new AbortController();
-  /** When this resolves, the ledger has all answers that an ended session received. */
+  /** Resolves after the session has closed and all of its responses are recorded in the ledger. */
   settled: Promise<void> = Promise.resolve();
 
   constructor(private readonly options: SenderOptions) {}
 
-  /** @throws HubError when the outbox cannot be read */
+  /** Recounts the queued entries. @throws HubError if the outbox can't be read */
   async count(): Promise<void> {
     const before = this.waiting;
     this.waiting = await this.options.outbox.count();
@@ -90,14 +93,14 @@ export class OutboxSender {
     this.wakeController.abort();
   }
 
-  /** Ends with the session, or after the current batch when `closing` is aborted. */
+  /** Starts sending. Stops when the session closes, or after the current batch when `closing` is aborted. */
   begin(session: HubSession, closing: AbortSignal): void {
     this.settled = this.send(session, closing);
   }
 
   private async send(session: HubSession, closing: AbortSignal): Promise<void> {
     const { outbox, random } = this.options;
-    // Once the session has ended, there is no need to wait for another process's lock.
+    // Stop waiting for another process's lock once the session has closed.
     const gone = new AbortController();
     void session.closed.then(({ error }) => gone.abort(error));
     const signal = AbortSignal.any([closing, gone.signal]);
@@ -110,14 +113,14 @@ export class OutboxSender {
     const onBatch = (outcome: BatchOutcome): void => {
       if (outcome.shared.length > 0) failures = 0;
       for (const { entry, error } of outcome.rejected)
-        this.options.log(`Entry ${entry.id} was refused and will not be sent again: ${error.message}`);
+        this.options.log(`Entry ${entry.id} was rejected and will not be retried: ${error.message}`);
       this.options.onShared(outcome);
     };
     while (!signal.aborted) {
       this.wakeController = new AbortController();
       const { signal: woken } = this.wakeController;
-      // While a batch is on its way, no other process sends. A hub that hangs must not keep those waiting that reach
-      // another of its nodes.
+      // Sending a batch locks out other processes. Check that the node responds first, so that a hung node doesn't
+      // block processes connected to a healthy one.
       const lastError = await raceAbort(signal, session.answers())
         .then(() => drainOutbox(session, outbox, signal, onBatch))
         .catch(asHubError);
@@ -128,7 +131,7 @@ export class OutboxSender {
         continue;
       }
       if (!closing.aborted) this.note(lastError);
-      // Somebody who wants to send does not wait, unless the hub has asked for a pause.
+      // A new send request cuts the backoff short, unless the hub asked for the delay.
       const { retryAfterMs = 0 } = lastError;
       const ends = retryAfterMs > 0 ? [] : [woken];
       await pause(Math.max(1, retryAfterMs, backoffMs(failures++, random)), ...ends);
@@ -139,8 +142,8 @@ export class OutboxSender {
     const isKnown = this.lastError?.code === error.code;
     this.lastError = error;
     if (isKnown) return;
-    const what = pluralize(this.waiting, 'entry waits', 'entries wait');
-    this.options.log(`${what} to be shared (${error.code}): ${error.message}`);
+    const subject = pluralize(this.waiting, 'entry is', 'entries are');
+    this.options.log(`${subject} still queued (${error.code}): ${error.message}`);
     this.options.onChange();
   }
 }

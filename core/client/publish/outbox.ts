@@ -1,7 +1,7 @@
 /**
- * Entries on their way to the hub. They are fsynced to `outbox.jsonl` before the first attempt. They leave it only when
- * the hub has them (they are then in the ledger), or will never accept them (they are then in the rejected list, with
- * the reason). Every change takes one short lock, so that any number of processes can share and send at the same time.
+ * The outbox: a durable queue of entries to send to the hub. Entries are fsynced to `outbox.jsonl` before the first
+ * attempt. They move to the ledger once the hub accepts them, or to the rejected list, with the reason, if it never
+ * will. Every change holds one short-lived lock, so any number of processes can share and send concurrently.
  */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -28,7 +28,7 @@ import {
   createWithheldRecord,
 } from './share-ledger';
 
-/** A line is either an entry, or says that an earlier entry has left the outbox. */
+/** A line in the outbox file: either an entry or a tombstone for an earlier entry. */
 type OutboxLine = PublishedEntry | { readonly settled: string };
 
 interface Refusal {
@@ -55,7 +55,7 @@ function fold({ values, foreign }: SignedLines): Contents {
 
 const same = (a: PublishedEntry | undefined, b: PublishedEntry): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-/** Ids of these entries and of their newer versions, if written by then. @param entries older versions first */
+/** Returns `ids` plus the IDs of their newer versions written up to `untilMs`. @param entries oldest first */
 function versionsOf(ids: readonly string[], entries: readonly PublishedEntry[], untilMs = Infinity): Set<string> {
   const versions = new Set(ids);
   for (const { id, supersedes = '', timestamp } of entries) {
@@ -99,7 +99,7 @@ export class Outbox {
     private readonly options: OutboxOptions = {},
   ) {}
 
-  /** Durable when it resolves. An entry replaces one that already waits under the same id. */
+  /** Queues entries, replacing any with the same ID. The entries are durable when the promise resolves. */
   add(entries: readonly PublishedEntry[]): Promise<void> {
     const { maxEntries = MAX_OUTBOX_ENTRIES, maxBytes = MAX_OUTBOX_BYTES } = this.options;
     const { outbox } = this.folder;
@@ -108,14 +108,14 @@ export class Outbox {
       const size = fs.statSync(outbox.file, { throwIfNoEntry: false })?.size ?? 0;
       const bytes = fresh.reduce((sum, entry) => sum + Buffer.byteLength(JSON.stringify(entry)), size);
       if (fresh.length > 0 && (waiting.size + fresh.length > maxEntries || bytes > maxBytes)) {
-        const what = `The outbox ${outbox.file} is full: ${waiting.size} entries wait already`;
-        throw new HubError('cannot_create', `${what}. Send them first: ctx connection publish.`);
+        const problem = `The outbox ${outbox.file} is full (${waiting.size} queued)`;
+        throw new HubError('cannot_create', `${problem}. Run "ctx share" to send the queued entries first.`);
       }
       await outbox.append(fresh);
     });
   }
 
-  /** Adds everything of another folder of this user: see `migrateMovedProject`. */
+  /** Merges in the ledger, rejected list and outbox of another of this user's folders. See `migrateMovedProject`. */
   takeIn(other: HubFolder): Promise<void> {
     return this.locked(async () => {
       for (const name of ['ledger', 'rejected', 'outbox'] as const)
@@ -123,7 +123,7 @@ export class Outbox {
     });
   }
 
-  /** Called when a client starts. Sets foreign lines aside, and rewrites a ledger if most of its lines are outdated. */
+  /** Quarantines unverified lines, and compacts the ledger if most of its lines are obsolete. Runs at startup. */
   compact(): Promise<Ledger> {
     return this.locked(async () => {
       let ledger: Ledger = new Map();
@@ -147,14 +147,14 @@ export class Outbox {
     return (await this.read()).waiting.size;
   }
 
-  /** Lines of the file that this user's ctx did not write here. */
+  /** Returns the outbox lines that lack a valid signature for this user and location. */
   async unverified(): Promise<readonly string[]> {
     return (await this.read()).foreign;
   }
 
   /**
-   * Removes entries for which the hub has answered. The ledger and the rejected list are durable first: after a kill in
-   * between, an entry is sent once more, and the hub recognizes it.
+   * Removes the entries that the hub has accepted or rejected. The ledger and rejected list are written first, so a
+   * crash in between only causes a resend, which the hub deduplicates.
    */
   async settle(answered: {
     readonly shared: readonly SharedResult[];
@@ -168,25 +168,25 @@ export class Outbox {
         shared.map(({ entry, sequence }) => ({ ...createSeenRecord({ ...entry, sequence }), entry })),
       );
       const at = new Date().toISOString();
-      // Entries that were taken back in the meantime must not be written again.
+      // Don't write entries back to disk if they were retracted in the meantime.
       const refused = rejected.filter(({ entry }) => waiting.has(entry.id));
       const refusals = refused.map(({ entry, error: { code, message } }): Refusal => ({ entry, code, message, at }));
       await this.folder.rejected.append(refusals);
-      // If an entry was replaced while its old version was being sent, the new one still waits.
+      // If an entry was replaced while its old version was in flight, the new version stays queued.
       const left = [...shared, ...rejected].filter(({ entry }) => same(waiting.get(entry.id), entry));
       const rest = new Map(waiting);
       for (const { entry } of left) rest.delete(entry.id);
-      // Short marks while most lines are still needed, otherwise a new file: the work stays proportional to what is sent.
+      // Append tombstones while most lines are live, and rewrite the file otherwise. This keeps the total work linear.
       const isShort = rest.size * 2 < lines + left.length;
       if (isShort) await outbox.replace([...rest.values()]);
       else await outbox.append(left.map(({ entry }) => ({ settled: entry.id })));
-      // Otherwise the whole file would be read again after each batch.
+      // Update the cache, to avoid rereading the whole file after each batch.
       const contents = { waiting: rest, lines: isShort ? rest.size : lines + left.length, foreign: [] };
       this.cache = { stamp: getFileStamp(outbox.file), contents };
       await this.dropRefusals(new Set(shared.map(({ entry }) => entry.id)));
       const again = shared.filter(({ duplicate }) => duplicate);
       if (again.length === 0) return;
-      // The hub has the entry, but perhaps no longer its text.
+      // The hub already had these entries, but their text may have been redacted.
       const known = await readLedger(this.folder);
       await this.forgetIds(
         new Set(again.flatMap(({ entry: { id } }) => (known.get(id)?.redacted === true ? [id] : []))),
@@ -199,7 +199,7 @@ export class Outbox {
     if (entries.length > 0) await this.locked(() => this.folder.ledger.append(records));
   }
 
-  /** @param marks of own entries that the hub withholds, perhaps since before this machine could see them */
+  /** Records this project's entries that the hub withholds. This machine may never have received them. */
   async recordWithheld(marks: readonly Pick<Mark, 'ids'>[]): Promise<void> {
     if (marks.length === 0) return;
     await this.locked(async () => {
@@ -209,7 +209,7 @@ export class Outbox {
     });
   }
 
-  /** Removes texts that were taken back, also from newer versions that were written before that and not shared yet. */
+  /** Erases retracted text, including from unshared newer versions that were written before the retraction. */
   forget(ids: readonly string[], untilMs?: number): Promise<void> {
     return this.locked(async ({ waiting }) => {
       const refused = (await this.refusals()).map(({ entry }) => entry);
@@ -217,7 +217,7 @@ export class Outbox {
     });
   }
 
-  /** Keeps back what waits of an entry, in any version. @returns whether anything did */
+  /** Removes all queued versions of an entry. @returns whether any version was queued */
   async withhold(id: string): Promise<boolean> {
     const waiting = await this.pending();
     const versions = versionsOf([id], waiting);
@@ -238,12 +238,12 @@ export class Outbox {
     await this.dropRefusals(gone);
     await this.change<OutboxLine>(this.folder.outbox, (lines) => {
       const kept = lines.filter((line) => 'settled' in line || !gone.has(line.id));
-      // An older ctx may hold the entry, and must not write it again.
+      // An older ctx process may still have the entry in memory. Tombstones stop it from writing the entry back.
       return kept.length === lines.length ? undefined : [...kept, ...[...gone].map((id) => ({ settled: id }))];
     });
   }
 
-  /** Everything that this machine ever sent waits again. The hub recognizes what it still has. @returns how many */
+  /** Requeues every entry that this machine has sent. The hub skips duplicates. @returns the number requeued */
   refillFromLedger(): Promise<number> {
     return this.locked(async ({ waiting }) => {
       const sent = [...(await readLedger(this.folder)).values()];
@@ -255,12 +255,12 @@ export class Outbox {
     });
   }
 
-  /** The latest refusal of each entry that is not waiting again. */
+  /** Returns the latest rejection of each entry that hasn't been requeued. */
   async rejected() {
     const { waiting } = await this.read();
     const latest = new Map((await this.refusals()).map((refusal) => [refusal.entry.id, refusal]));
     return [...latest.values()].flatMap(({ entry, code, message, at }) => {
-      // A newer version may have written a code that this one does not know.
+      // A newer ctx version may have written an error code that this version doesn't know.
       const known = Object.hasOwn(ERROR_CODE_INFO, code) ? (code as ErrorCode) : 'internal';
       return waiting.has(entry.id) ? [] : [{ entry, error: new HubError(known, message), at }];
     });
@@ -277,7 +277,7 @@ export class Outbox {
     });
   }
 
-  /** Replaces the lines of a file, unless nothing changes. Those that ctx did not write here go aside first. */
+  /** Rewrites a file if `change` returns new lines. Unverified lines are quarantined first. */
   private async change<T extends object>(
     sealed: SignedFile,
     change: (lines: readonly T[]) => readonly T[] | undefined,
@@ -291,9 +291,9 @@ export class Outbox {
       await fsp.mkdir(asideDir, { recursive: true });
       const aside = path.join(asideDir, path.basename(sealed.file));
       await appendLines(aside, foreign);
-      const what = `${sealed.file} contained ${pluralize(foreign.length, 'line')} that ctx did not write here for this user`;
-      const next = `To see them, run: ctx connection publish --dry-run --from ${aside}`;
-      this.options.onNotice?.(`${what}. ctx does not use them. ${next}`);
+      const problem = `${sealed.file} contained ${pluralize(foreign.length, 'line')} without a valid signature for this user`;
+      const advice = `To inspect the ignored content, run: ctx share --dry-run --from ${aside}`;
+      this.options.onNotice?.(`${problem}. ${advice}`);
     }
     if (next !== undefined || foreign.length > 0) await sealed.replace(next ?? values);
   }
@@ -305,7 +305,7 @@ export class Outbox {
     return this.cache.contents;
   }
 
-  /** Runs `work` under the lock, after setting foreign lines of the outbox aside. */
+  /** Runs `work` under the outbox lock, after quarantining any unverified lines. */
   private async locked<T>(work: (now: Contents) => Promise<T>): Promise<T> {
     const { folder } = this;
     await createHubFolder(folder);

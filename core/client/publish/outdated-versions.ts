@@ -1,6 +1,6 @@
 /**
- * Checks the outbox against the hub just before it is sent. This machine may not have synced since another one shared a
- * newer version, and a queued version may have waited for days.
+ * Checks queued entries against the hub just before they are sent. An entry may have been queued for days, and another
+ * machine may have shared a newer version since the last sync.
  */
 import { deriveRevisionId } from '../../markdown/model';
 import { isEntryType, type PublishedEntry } from '../../entry/entry';
@@ -19,24 +19,24 @@ import { type Ledger, readLedger } from './share-ledger';
 import { formatOverwriteAdvice } from './entry-versions';
 
 function rejection(entry: PublishedEntry, newer: HubVersion, id: string): RejectedResult {
-  const what = `Another machine of this project has shared a newer version of entry ${id} (#${newer.sequence}), and your text isn't based on it.`;
-  const error = new HubError('id_conflict', `${what} Your text is saved locally but wasn't shared.`, {
+  const problem = `Another machine has shared a newer version of entry ${id} (#${newer.sequence}), and your text isn't based on it.`;
+  const error = new HubError('id_conflict', `${problem} Your text is saved locally but wasn't shared.`, {
     advice: formatOverwriteAdvice(id),
   });
   return { entry, error };
 }
 
-/** A time before the hub received these versions; `undefined` if one is unknown. */
+/** Returns a time before the hub received any of these versions, or `undefined` if a version's time is unknown. */
 function startOf(ids: readonly string[], ledger: Ledger): string | undefined {
   const times = ids.map((id) => Date.parse(ledger.get(id)?.received_at ?? ledger.get(id)?.entry?.timestamp ?? ''));
   const start = times.reduce((earliest, time) => Math.min(earliest, time), Infinity) - DAY_MS;
   return start > 0 && Number.isFinite(start) ? new Date(start).toISOString() : undefined;
 }
 
-/** Lasts for one run through the outbox, so that each batch reads only what is new on the hub. */
+/** Detects outdated versions. Use one instance per outbox drain, so that each batch fetches only new hub entries. */
 export class OutdatedVersions {
   private readonly onHub = new Map<string, HubVersion>();
-  /** The hub has these ids, but doesn't send their text. */
+  /** The IDs of entries that the hub has but withholds, because they are redacted or hidden. */
   private readonly withheld = new Set<string>();
   private cursor: Cursor | undefined;
   private hasWholeLog = false;
@@ -47,8 +47,10 @@ export class OutdatedVersions {
   ) {}
 
   /**
-   * Also queues the newest version again if older ones are about to be restored below it.
-   * @returns the entries that must not be sent @throws HubError if the hub can't be read right now
+   * Finds queued entries that are outdated. If a backfill is about to resend older versions, also requeues the newest
+   * version so that it stays the newest.
+   * @returns the entries that must not be sent
+   * @throws HubError if the hub can't be read right now
    */
   async check(waiting: readonly PublishedEntry[]): Promise<readonly RejectedResult[]> {
     const { folder } = this.outbox;
@@ -58,7 +60,7 @@ export class OutdatedVersions {
     const queued = new Set(waiting.map(({ id }) => id));
     const bases = waiting.flatMap(({ supersedes: id }) => (id === undefined || queued.has(id) ? [] : id));
     if (!isBackFill && bases.length === 0) return [];
-    // A client that awaits approval may publish, but not read.
+    // A client that is awaiting approval can publish but can't read.
     await this.catchUp(bases, isBackFill ? undefined : startOf(bases, ledger)).catch(
       onHubError(() => undefined, 'forbidden'),
     );
@@ -68,7 +70,7 @@ export class OutdatedVersions {
     for (const { entries, newer } of gaps) {
       const { id: supersedes, type, content, timestamp } = newer;
       const id = deriveRevisionId({ supersedes, type, content }, sha256);
-      // Only its author may allow a secret.
+      // Only the author may allow a secret, so don't resend another machine's text that contains one.
       if (findSecret(content) !== undefined)
         rejected.push(...entries.map((entry) => rejection(entry, newer, entry.id)));
       else await this.outbox.add([{ id, type, content, timestamp, supersedes }]);
@@ -83,7 +85,7 @@ export class OutdatedVersions {
   async isLostAndOutdated(entry: PublishedEntry, ledger: Ledger, cursor: Cursor | undefined): Promise<boolean> {
     this.cursor = cursor;
     await this.read(startOf([entry.id], ledger));
-    // The sequences in the ledger may be those of a log that no longer exists.
+    // Ignore the ledger: its sequence numbers may refer to a log that no longer exists.
     const { outdated, gaps } = this.compare([entry], new Map());
     return outdated.length + gaps.length > 0;
   }
@@ -93,7 +95,7 @@ export class OutdatedVersions {
     return findVersionConflicts(sendable, [...this.onHub.values()], [...ledger.values()]);
   }
 
-  /** Reads the project's entries, at least from each of the base versions on. */
+  /** Fetches the project's entries, starting no later than the oldest base version. */
   private async catchUp(bases: readonly string[], since: string | undefined): Promise<void> {
     if (this.hasWholeLog || since !== undefined) await this.read(since);
     if (this.hasWholeLog || (since !== undefined && bases.every((id) => this.onHub.has(id)))) return;
@@ -109,7 +111,7 @@ export class OutdatedVersions {
       const { cursor } = this;
       const page = await this.session.syncPage({ origins: [origin], ...(cursor ? { cursor } : { since }) });
       if (page.more && page.cursor.sequence <= (cursor?.sequence ?? 0))
-        throw new HubError('internal', 'The hub keeps sending the same page.');
+        throw new HubError('internal', 'The hub keeps returning the same page of entries.');
       for (const entry of page.entries) {
         const { type, mark } = entry;
         if (mark?.origin === origin && (mark.kind === 'redacted' || mark.kind === 'hidden'))

@@ -1,6 +1,6 @@
 /**
- * What this machine knows about its project's entries on the hub (`shared.jsonl`). Entries that this machine sent are
- * kept whole: if the hub loses them (a backup was restored), they are sent again exactly as they were.
+ * The ledger (`shared.jsonl`): this machine's record of the project's entries on the hub. Entries sent from this
+ * machine are stored in full, so they can be resent unchanged if the hub loses them, such as after a restore.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -13,20 +13,20 @@ export interface SharedRecord {
   readonly id: string;
   readonly type: EntryType;
   readonly sequence: number;
-  /** Hash of the content, in hex. It shows whether the local entry has changed since. */
+  /** The hex-encoded content hash, used to detect later edits to the local entry. */
   readonly sha256: string;
   readonly supersedes?: string | undefined;
-  /** When the hub received it, if another machine sent it; RFC 3339. Older versions did not note it. */
+  /** When the hub received the entry (RFC 3339), if another machine sent it. Older ctx versions didn't record it. */
   readonly received_at?: string | undefined;
-  /** As this machine sent it; absent when another machine did. */
+  /** The entry as this machine sent it. Absent if another machine sent it. */
   readonly entry?: PublishedEntry | undefined;
-  /** The hub gives its text to nobody. False when it does so again. */
+  /** Whether the hub withholds the text from all readers. Reset to false when the text is available again. */
   readonly redacted?: boolean | undefined;
 }
 
 export type Ledger = ReadonlyMap<string, SharedRecord>;
 
-/** The record of an entry of our project that the hub has. */
+/** Creates a ledger record for one of this project's entries on the hub. */
 export function createSeenRecord(
   entry: PublishedEntry & { readonly sequence: number; readonly received_at?: string },
 ): SharedRecord {
@@ -34,7 +34,7 @@ export function createSeenRecord(
   return { id, type, sequence, sha256: sha256Hex(content), supersedes, received_at };
 }
 
-/** The hub has withheld it since before this machine could see it. Only its id matters, because it stays taken. */
+/** Creates a placeholder for a withheld entry that this machine never received. It only marks the ID as taken. */
 export const createWithheldRecord = (id: string): SharedRecord => ({
   id,
   type: 'task',
@@ -43,7 +43,7 @@ export const createWithheldRecord = (id: string): SharedRecord => ({
   redacted: true,
 });
 
-/** The last line for an id counts, but an entry that this machine sent is kept when the hub sends it later. */
+/** Builds the ledger. The last line for an ID wins, but the stored copy of a sent entry survives later lines. */
 export function buildLedger(lines: readonly object[]): Ledger {
   const ledger = new Map<string, SharedRecord>();
   for (const record of lines as readonly SharedRecord[]) {
@@ -58,11 +58,11 @@ export const readLedger = async ({ ledger }: HubFolder): Promise<Ledger> => buil
 
 type EarlierName = Readonly<Record<'hub_id' | 'project', string>>;
 
-/** Name of the ledger of an earlier connection, in the same folder. */
+/** Returns the file name of a previous connection's ledger, which is archived in the same folder. */
 export const archivedLedgerName = ({ hub_id, project }: EarlierName): string =>
   `shared-${hub_id.replaceAll(/[^a-zA-Z0-9-]/g, '').slice(0, 36)}-${project}.jsonl`;
 
-/** For another hub or name, this ledger says nothing. It is kept, so that the user can publish from it. */
+/** Archives the ledger when the hub or project name changes. The user can still share entries from the archive. */
 export function archiveLedger(folder: HubFolder, before: EarlierName): void {
   const { dir, ledger } = folder;
   if (!fs.existsSync(ledger.file)) return;

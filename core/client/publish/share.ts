@@ -19,20 +19,23 @@ import { readLedger } from './share-ledger';
 
 export type ShareOutcome =
   | { readonly kind: 'shared'; readonly id: string; readonly sequence: number; readonly duplicate: boolean }
-  /** In the outbox; `listen`, the editor or `publish` sends it later. */
+  /** Queued in the outbox. `ctx listen`, the editor or `ctx share` sends it later. */
   | { readonly kind: 'pending'; readonly id: string; readonly reason: HubError }
-  /** It contains a secret and was not sent, or the hub will never accept it and it is in the rejected list. */
+  /** Not sent because it contains a secret, or permanently rejected by the hub and moved to the rejected list. */
   | { readonly kind: 'refused'; readonly id: string; readonly error: HubError };
 
 export interface ShareOptions {
   readonly env: Env;
-  /** For everything: waiting for other processes, connecting, and the answer. Default 5 s. */
+  /** The total timeout for locking, connecting and the hub's response. Defaults to 5 seconds. */
   readonly deadlineMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onNotice?: ((message: string) => void) | undefined;
 }
 
-/** Every entry enters the outbox here. @returns those with a secret: they would stay on disk and be sent later */
+/**
+ * Queues entries after checking them for secrets. All new entries must go through this function.
+ * @returns the entries that contain a secret. These aren't queued, since they would stay on disk and be sent later.
+ */
 export async function addToOutbox(outbox: Outbox, entries: readonly PublishedEntry[]) {
   const clean: PublishedEntry[] = [];
   const rejected: RejectedResult[] = [];
@@ -48,10 +51,10 @@ export async function addToOutbox(outbox: Outbox, entries: readonly PublishedEnt
   return rejected;
 }
 
-/** Several nodes may stop, one after the other, while entries are being shared. */
+/** The maximum number of connection attempts. Several nodes may go down in a row while entries are being sent. */
 const MAX_TRIES = 3;
 
-/** If a node stops in the middle of this, another one gets the rest. @returns why entries may still wait */
+/** Drains the outbox, failing over if a node goes down. @returns the error that left entries queued, if any */
 async function sendAll(
   project: { readonly paths: ProjectPaths; readonly env: Env },
   outbox: Outbox,
@@ -72,7 +75,7 @@ async function sendAll(
   }
 }
 
-/** Shares these and whatever waits. In the outbox they are safe, so later errors are outcomes, not exceptions. */
+/** Shares these entries and any already queued. Errors after queueing are returned as outcomes instead of thrown. */
 export async function shareEntries(
   projectDir: string,
   entries: readonly PublishedEntry[],
@@ -91,9 +94,9 @@ export async function shareEntries(
   if (entries.length > 0 && outcomes.size === entries.length) return [...outcomes.values()];
 
   const late = (): HubError =>
-    new HubError('timeout', `Sharing was not done within ${formatSeconds(deadlineMs)}.`, { outcome: 'unknown' });
-  const reason = await withTimeout(deadlineMs, late, signal, (wanted) =>
-    raceAbort(wanted, sendAll({ paths, env }, outbox, deadlineMs, wanted, note)),
+    new HubError('timeout', `Sharing timed out after ${formatSeconds(deadlineMs)}.`, { outcome: 'unknown' });
+  const reason = await withTimeout(deadlineMs, late, signal, (timeout) =>
+    raceAbort(timeout, sendAll({ paths, env }, outbox, deadlineMs, timeout, note)),
   ).catch(asHubError);
 
   if (entries.some(({ id }) => !outcomes.has(id))) {
@@ -104,12 +107,12 @@ export async function shareEntries(
       outcomes.set(id, { kind: 'shared', id, sequence, duplicate: false });
     note({ shared: [], rejected: (await outbox.rejected()).filter(({ entry }) => isLeft(entry)) });
   }
-  const unknown = new HubError('unreachable', 'The hub has not answered for it yet.', { outcome: 'unknown' });
+  const unknown = new HubError('unreachable', "The hub hasn't acknowledged the entry yet.", { outcome: 'unknown' });
   return entries.map(({ id }) => outcomes.get(id) ?? { kind: 'pending', id, reason: reason ?? unknown });
 }
 
 export async function shareEntry(projectDir: string, entry: PublishedEntry, options: ShareOptions) {
   const [outcome] = await shareEntries(projectDir, [entry], options);
-  if (outcome === undefined) throw new Error('one entry has one outcome');
+  if (outcome === undefined) throw new Error('expected one outcome per entry');
   return outcome;
 }

@@ -14,7 +14,7 @@ import { readVersions } from '../publish/entry-versions';
 export interface QuotingEntry {
   readonly origin: string;
   readonly id: string;
-  /** Of a version on the hub. */
+  /** The sequence number, for a version on the hub. */
   readonly sequence?: number;
   /** `file:line` of a local entry, relative to the project. */
   readonly place?: string;
@@ -23,8 +23,9 @@ export interface QuotingEntry {
 }
 
 /**
- * @param id of any version of the retracted entry
- * @param onHub the copies that the hub reported. An older hub reports none, so those that this machine sent are added.
+ * Finds local, queued and shared entries that quote a retracted entry.
+ * @param id the ID of any version of the retracted entry
+ * @param onHub the copies that the hub reported. Older hubs report none, so copies sent from this machine are added.
  */
 export async function findQuotingEntries(
   projectDir: string,
@@ -55,7 +56,7 @@ export async function findQuotingEntries(
   ];
 }
 
-/** Lists the copies and the steps that remove them; empty if there are none. */
+/** Lists the copies and the steps to remove them. Returns an empty string if there are none. */
 export function describeQuotingEntries(copies: readonly QuotingEntry[]): string {
   if (copies.length === 0) return '';
   const lines = copies.map(({ origin, id, sequence, place }) => {
@@ -63,7 +64,7 @@ export function describeQuotingEntries(copies: readonly QuotingEntry[]): string 
     return `  ${escapeLine(`${origin}/${id}: ${where}`)}\n`;
   });
   const steps =
-    'To clean one, go to its project, remove the copied text from the file, then run "ctx retract ID" and "ctx publish --id ID".\n' +
+    'To clean an entry, go to its project, remove the copied text from the file, then run "ctx retract ID" and "ctx share --id ID".\n' +
     'An operator can remove it with "ctx hub redact PROJECT/ID".\n';
   return `These entries still contain a copy of its title or text:\n${lines.join('')}${steps}`;
 }

@@ -1,4 +1,4 @@
-/** Lets a project take back its own entries on the hub, and flag those of others. */
+/** Retracts a project's own entries from the hub, and flags entries as outdated or wrong. */
 import type { EntryName, FlagChange } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
@@ -28,7 +28,7 @@ async function ask(projectDir: string, order: MarkRequest, options: MarkOptions)
   );
 }
 
-/** Flags an entry for everybody who may read it. @param reason one line, for people; may be empty */
+/** Sets or clears a flag that all readers of the entry see. @param reason a one-line explanation, which may be empty */
 export async function flagEntry(
   projectDir: string,
   { origin, type, id }: EntryName,
@@ -39,14 +39,14 @@ export async function flagEntry(
   checkReason(reason);
   const paths = projectPaths(projectDir);
   const { project } = await requireConnection(paths, options.env);
-  // Others read the newest version, and the file may still have the id of the first.
+  // Readers see the newest version, but the file may still have the first version's ID.
   const versions = origin === project ? (await readVersions(ensureHubFolder(paths, options.env))).get(id) : undefined;
   const newest = versions?.findLast(({ sequence }) => sequence !== undefined);
   await ask(projectDir, { mark: flag, reason, of: { origin, type, id: newest?.id ?? id } }, options).catch(
     onHubError((cause) => {
-      // An earlier hub lists the marks that it knows.
+      // An older hub rejects unknown marks with this validation message.
       if (!cause.message.includes('mark: Invalid option')) throw cause;
-      throw new HubError('invalid', 'This hub is too old to take a flag back. Its operator can upgrade it.', { cause });
+      throw new HubError('invalid', 'This hub is too old to clear flags. Ask its operator to upgrade it.', { cause });
     }),
   );
 }
@@ -54,8 +54,9 @@ export async function flagEntry(
 const SENDING_MS = 10_000;
 
 /**
- * Takes back the text in all versions that the same person shared; the local file stays. The same call again is safe.
- * @returns also whether it `waited`, in the outbox or refused by the hub, and will not be sent, the `copies` in other entries, and the `files` that still hold the text
+ * Retracts all versions of an entry that this user shared. Idempotent, and doesn't change the local file.
+ * @returns the hub's report, plus `waited` (whether a queued or rejected version was dropped), `copies` (entries that
+ * quote it) and `files` (paths that still contain the text)
  */
 export async function retractEntry(projectDir: string, id: string, options: MarkOptions) {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), options.env));
@@ -69,7 +70,7 @@ export async function retractEntry(projectDir: string, id: string, options: Mark
     return { ...report, waited, files, copies: await findQuotingEntries(projectDir, id, options.env, report.copies) };
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
-    // The hub never had it.
+    // The entry never reached the hub.
     if (error.code === 'invalid' && (waited || (await outbox.rejected()).some(({ entry }) => entry.id === id))) {
       await outbox.forget([id]);
       const { project: origin } = await requireConnection(outbox.folder.project, options.env);
@@ -83,13 +84,13 @@ export async function retractEntry(projectDir: string, id: string, options: Mark
         copies: await findQuotingEntries(projectDir, id, options.env),
       };
     }
-    // The title of an entry that was never shared can still be in one that was.
+    // Even if this entry was never shared, a shared entry may quote its title.
     const copies = error.code === 'invalid' ? await findQuotingEntries(projectDir, id, options.env) : [];
     if (copies.length > 0)
       throw new HubError(error.code, `${error.message}\n${describeQuotingEntries(copies).trimEnd()}`, { cause: error });
     if (!waited) throw error;
-    const done = 'The version that waited here will not be sent. Older ones may be on the hub';
-    const why = error.codeInfo.retry ? `${error.fact} Run this again when it answers.` : error.message;
+    const done = 'The queued version will not be sent, but older versions may still be on the hub';
+    const why = error.codeInfo.retry ? `${error.fact} Try again when the hub is reachable.` : error.message;
     throw new HubError(error.code, `${done}: ${why}`, { cause: error });
   }
 }
@@ -102,12 +103,12 @@ async function eraseLocally(folder: HubFolder, env: MarkOptions['env'], ids: rea
   return [...new Set([...failures.map(({ path }) => path), ...(await findRemainingCopies(folder, env, retraction))])];
 }
 
-/** The copies that remain after a text was taken back. Every command that takes back a text prints this. */
-export const REMAINING_COPIES_NOTICE = `Change the secret first, if it was one: somebody may have read it.
-Not reached:
-  .context files and their git history, journals, notes of AI agents, readers that never connect again
-  backups of the hub: ctx hub redact PROJECT/ID --in DIR
-  folders "before-…" in a hub's data directory, which a restore or recovery left: delete them
-  PostgreSQL: old versions of rows until "vacuum full", its write-ahead log and backups, files from before "ctx hub move"
-More: docs/secret-shared.md
+/** Lists the copies that a retraction or redaction doesn't erase. Printed by every command that does either. */
+export const REMAINING_COPIES_NOTICE = `If the text contained a secret, rotate it first: it may already have been read.
+Copies may remain in:
+  .context files and their Git history, journals, AI agent notes, and clients that never reconnect
+  Hub backups: run ctx hub redact PROJECT/ID --in DIR
+  "before-…" folders left in the hub's data directory by a restore or recovery: delete them
+  PostgreSQL: dead rows (until "vacuum full"), the write-ahead log, backups, and files from before "ctx hub move"
+For details, see docs/secret-shared.md
 `;

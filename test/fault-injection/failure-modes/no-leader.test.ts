@@ -54,7 +54,7 @@ describe('FM-14 no leader, seen from a client', function () {
       const synced = await project.ctx(['connection', 'sync']);
       assert.equal(synced.code, 75, synced.stderr);
       assert.match(synced.stdout, /^Up to date at #1: 1 received, 0 sent$/m);
-      assert.match(synced.stderr, /^1 entry waits to be shared /m);
+      assert.match(synced.stderr, /^1 entry is still queued /m);
       assert.match(synced.stderr, says);
       const again = await project.ctx(['connection', 'sync', '--json']);
       assert.equal(again.code, 75, again.stderr);

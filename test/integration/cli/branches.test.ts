@@ -138,7 +138,7 @@ describe('branches', function () {
     for (const { id } of entries) {
       const refused = await shop.ctx(['connection', 'publish', '--id', id]);
       assert.equal(refused.code, 65);
-      assert.match(refused.stderr, /merge conflict in .*TASKS\.md, line \d+/);
+      assert.match(refused.stderr, /TASKS\.md has a merge conflict at line \d+/);
     }
     succeeded(await shop.ctx(['add', 'task', 'Added meanwhile', '--share']));
     assert.equal(marked.exec(shop.read('TASKS.md'))?.[0], conflict);

@@ -250,7 +250,7 @@ describe('entries that follow their file', function () {
     commit(shop);
     assert.throws(() => git(shop, 'merge', 'late'));
     const said = await status(shop);
-    assert.match(said, /^Git left a merge conflict in .*CONVENTIONS\.md, line/m);
+    assert.match(said, /CONVENTIONS\.md has a merge conflict at line/);
     assert.doesNotMatch(said, /Removed here|up to date/);
   });
 

@@ -143,7 +143,7 @@ describe('ctx publish --merged', function () {
     fs.appendFileSync(project.file('TASKS.md'), '- [ ] In another file\n');
     const failed = await project.ctx(['publish', '--merged']);
     assert.deepEqual([failed.code, failed.stdout], [65, 'Shared 1 entry\n']);
-    assert.match(failed.stderr, /merge conflict in .*CONVENTIONS\.md/);
+    assert.match(failed.stderr, /CONVENTIONS\.md has a merge conflict/);
   });
 
   it('the operator can name the address, and hears of flags and addresses that cannot work', async () => {

@@ -63,7 +63,7 @@ describe('a hub that asks to slow down, or refuses', function () {
     assert.ok(pauses >= 1 && pauses <= 4, `${pauses} requests were too fast`);
     listener.process.kill('SIGTERM');
     assert.equal((await listener.finished).code, CODE_AFTER_SIGTERM);
-    assert.equal([...listener.stderr().matchAll(/to be shared \(rate_limited\)/g)].length, 1, listener.stderr());
+    assert.equal([...listener.stderr().matchAll(/still queued \(rate_limited\)/g)].length, 1, listener.stderr());
   });
 
   it('publish waits a little as it is told, and comes back with the reason when it would be long', async () => {
@@ -112,7 +112,7 @@ describe('a hub that asks to slow down, or refuses', function () {
     await wait(['good-1', 'taken', 'good-2']);
     await again();
     const listener = project.start(['connection', 'listen']);
-    await listener.says(/Entry taken was refused and will not be sent again: /, 40_000);
+    await listener.says(/Entry taken was rejected and will not be retried: /, 40_000);
     await until('the others are shared', () => shared().includes('good-2'), 30_000);
     const { stdout } = succeeded(await project.ctx(['connection', 'status', '--json']));
     const { outbox, rejected } = JSON.parse(stdout) as { outbox: number; rejected: { id: string; code: string }[] };

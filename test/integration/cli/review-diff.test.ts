@@ -197,7 +197,7 @@ describe('ctx review --diff', function () {
     git('checkout', '-q', '--orphan', 'alone');
     git('commit', '-qm', 'Another start');
     const unrelated = await shop.ctx(['review', '--diff', 'main', '--markdown']);
-    assert.match(unrelated.stderr, /no commit in common/);
+    assert.match(unrelated.stderr, /no common ancestor/);
     assert.equal((await shop.ctx(['review', '--markdown'])).code, 64);
   });
 });

@@ -85,7 +85,7 @@ describe('an entry that another machine of its project has shared', function () 
     succeeded(await ada.ctx(['connection', 'sync']));
     const mixed = await ada.ctx(['review', 'confirm', units, tabs]);
     assert.equal(mixed.code, 65);
-    assert.match(mixed.stderr, /Another machine of this project has shared entry .* with different text/);
+    assert.match(mixed.stderr, /Another machine has shared entry .* with different text/);
     assert.match(mixed.stdout, /^Confirmed: Units .*\nConfirmed: Tabs .* Readers in other projects get this\.$/m);
     assert.match((await read('Tabs are two spaces')).content, /\*\*Confirmed\*\*/);
 

@@ -303,7 +303,7 @@ describe('sync client', () => {
     await settled(hub);
     const [, asked = 0, again = 0, ...more] = hub.published;
     assert.ok(again - asked >= 1_000 && more.length === 0, `came back after ${Math.round(again - asked)} ms`);
-    assert.equal(said.filter((message) => message.includes('1 entry waits to be shared (rate_limited)')).length, 1);
+    assert.equal(said.filter((message) => message.includes('1 entry is still queued (rate_limited)')).length, 1);
   });
 
   it('a hub that refuses and names no time to wait is asked ever more rarely', async () => {
