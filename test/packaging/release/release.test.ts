@@ -21,6 +21,7 @@ const ALLOWED = [
   'LICENSE',
   'PROTOCOL.md',
   'README.md',
+  'SECURITY.md',
   ...Object.keys(agentPlugins()).filter((name) => name.startsWith('agent-plugin/')),
   'agent-plugin/skills/team-knowledge/SKILL.md',
   'dist/ThirdPartyNotices.txt',
