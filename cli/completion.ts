@@ -1,27 +1,25 @@
-/** `ctx completion <shell>`: prints a completion script for a shell, made from the commands. The script runs no ctx. */
+/** `ctx completion <shell>`: generates a static completion script from the command tree. The script never runs ctx. */
 import type { Command } from 'commander';
 import { ENTRY_TYPES } from '../core/entry/entry';
 import { HubError } from '../core/base/errors';
 import type { CommandContext } from './commands/command-context';
-import { createConnectionProgram } from './commands/connection/program';
 import { loadHubBundle } from './common/bundles';
 import { addCommand } from './common/output';
-import { expandAlias } from './common/command-aliases';
 
 interface Word {
   readonly word: string;
   readonly description: string;
 }
 
-/** What can follow somewhere on the command line. */
+/** The words and options that can follow a command. */
 interface Place {
-  /** The commands before it, such as `connection publish`; empty at the start. */
+  /** The command, such as `connection register`. Empty for `ctx` itself. */
   readonly path: string;
   readonly words: readonly Word[];
   readonly options: readonly Word[];
 }
 
-/** Text on one line, without characters that a shell would interpret. */
+/** Strips line breaks and characters that a shell would interpret. */
 const plain = (text: string): string => text.replaceAll(/[`'"$\\[\]:\n]/g, '').trim();
 
 function valuesOf(argument: string): readonly string[] {
@@ -29,28 +27,30 @@ function valuesOf(argument: string): readonly string[] {
   return argument === 'shell' ? Object.keys(SCRIPTS) : [];
 }
 
-/** The command's own place comes first, then those of its commands. @param others stand in for commands of one line */
-function placesOf(command: Command, path = '', others: ReadonlyMap<string, Command> = new Map()): Place[] {
-  const below = command.commands.map((each) => ({ each, whole: others.get(each.name()) ?? each }));
-  const words = below.map(({ each, whole }) => {
-    const described = expandAlias(each.name()) === undefined ? each : whole;
-    return { word: each.name(), description: plain(described.description()) };
-  });
+/** Returns the completions for `command`, followed by those for its subcommands. A hidden command is never suggested, but its options complete once it has been typed. @param external commands from other bundles, which replace the placeholders of the same name */
+function placesOf(command: Command, path = '', external: ReadonlyMap<string, Command> = new Map()): Place[] {
+  const words = command
+    .createHelp()
+    .visibleCommands(command)
+    .map((child) => ({ word: child.name(), description: plain(child.description()) }));
   const values = command.registeredArguments.slice(0, 1).flatMap((argument) => valuesOf(argument.name()));
   const options = command.options.flatMap(({ long, hidden, description }) =>
     hidden || !long ? [] : [{ word: long, description: plain(description) }],
   );
-  const own = {
+  const place = {
     path,
     words: words.length > 0 ? words : values.map((word) => ({ word, description: '' })),
-    options: [...options, { word: '--help', description: 'show help and examples' }],
+    options: [...options, { word: '--help', description: 'Show help' }],
   };
-  return [own, ...below.flatMap(({ each, whole }) => placesOf(whole, `${path} ${each.name()}`.trim()))];
+  const children = command.commands.flatMap((child) =>
+    placesOf(external.get(child.name()) ?? child, `${path} ${child.name()}`.trim()),
+  );
+  return [place, ...children];
 }
 
 const knownIn = (places: readonly Place[]): string[] => places.slice(1).map(({ path }) => `'${path}'`);
 
-/** Shell code that finds the current place: the known commands before the cursor, without options and their values. */
+/** Shell code that finds the current command from the words before the cursor, skipping options and their values. */
 const findPlace = (places: readonly Place[], words: string, start: string, end: string): string[] => [
   `  local place='' next i`,
   `  for ((i = ${start}; i < ${end}; i++)); do`,
@@ -61,7 +61,7 @@ const findPlace = (places: readonly Place[], words: string, start: string, end: 
   `  done`,
 ];
 
-/** A case of shell code for each place that has any of these words. */
+/** Builds a shell `case` branch for each command that has completions of this kind. */
 const cases = (places: readonly Place[], kind: 'words' | 'options', form: (words: readonly Word[]) => string) =>
   places.flatMap(({ path, [kind]: words }) => (words.length === 0 ? [] : [`'${path}') ${form(words)} ;;`]));
 
@@ -140,25 +140,20 @@ const SCRIPTS: Readonly<Record<string, (places: readonly Place[]) => string[]>> 
 
 const HELP = `
 Examples:
-  $ source <(ctx completion bash)         in ~/.bashrc; zsh the same
-  $ ctx completion fish | source          in ~/.config/fish/config.fish`;
+  $ source <(ctx completion bash)    # in ~/.bashrc
+  $ source <(ctx completion zsh)     # in ~/.zshrc
+  $ ctx completion fish | source     # in ~/.config/fish/config.fish`;
 
 export function addTo(program: Command, context: CommandContext): void {
-  addCommand(program, 'completion', 'print a script that completes ctx commands in your shell', HELP)
+  addCommand(program, 'completion', 'Print a shell completion script', HELP)
     .argument('<shell>', 'bash, zsh or fish')
     .action((shell: string) => {
       const script = Object.hasOwn(SCRIPTS, shell) ? SCRIPTS[shell] : undefined;
       if (script === undefined) {
         const known = Object.keys(SCRIPTS).join(', ');
-        throw new HubError('usage', `"${shell}" is not a supported shell. Supported are: ${known}.`);
+        throw new HubError('usage', `"${shell}" is not a supported shell. Use one of: ${known}.`);
       }
-      const connection = createConnectionProgram(context);
-      const short = connection.commands.filter((each) => expandAlias(each.name()) !== undefined);
-      const others = [
-        ['connection', connection],
-        ['hub', loadHubBundle().commands(context.io)],
-      ] as const;
-      const whole = new Map([...others, ...short.map((each) => [each.name(), each] as const)]);
-      context.io.stdout(`${script(placesOf(program, '', whole)).join('\n')}\n`);
+      const external = new Map([['hub', loadHubBundle().commands(context.io)]]);
+      context.io.stdout(`${script(placesOf(program, '', external)).join('\n')}\n`);
     });
 }

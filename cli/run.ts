@@ -1,23 +1,33 @@
-/** The command line: maps arguments to commands, and errors to exit codes. Each command initializes only its own modules. */
+/**
+ * Dispatches the command line and maps errors to exit codes. For fast startup, only the requested command's modules are
+ * initialized.
+ */
 import type { Command } from 'commander';
-import { printError, createProgram } from '../core/command-line/program';
+import { type CommandGroups, printError, createProgram, groupCommands } from '../core/command-line/program';
 import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { ProgramIo } from '../core/base/program-io';
 import type { CommandContext } from './commands/command-context';
 import { loadHubBundle } from './common/bundles';
-import { addAliasHelp, expandAlias } from './common/command-aliases';
+import { HELP_TOPICS } from './help-topics';
 
 declare const CTX_VERSION: string;
 
-const EXAMPLES = `
+/** The commands listed in `ctx --help`. The rest are alternative spellings, or servers that other programs start. */
+const GROUPS: CommandGroups = {
+  'Get started': ['init', 'join', 'import', 'agent'],
+  'Work with entries': ['add', 'search', 'list', 'show', 'task', 'review', 'rules', 'check'],
+  Share: ['status', 'share', 'sync', 'flag', 'retract', 'open'],
+  Administer: ['connection', 'hub', 'doctor', 'completion'],
+};
+
+const FOOTER = `
 Examples:
-  $ ctx init
-  $ ctx add decision "Store timestamps in UTC" --context "…" --rationale "…" --consequence "…" --share
-  $ ctx list decision
-  $ ctx connection register hub.example.org --token-file admin.token
-  $ ctx connection listen
-  $ ctx hub start --daemon
-More about a command: ctx <command> --help`;
+  $ ctx init --share
+  $ ctx add convention "Store timestamps in UTC" --share
+  $ ctx search time zones
+
+Command help: ctx <command> --help
+Help topics:  ctx help ${[...HELP_TOPICS.keys()].join(' | ')}`;
 
 const NOUNS = ['decision', 'learning', 'convention', 'task'];
 
@@ -25,7 +35,7 @@ interface CommandModule {
   readonly addTo: (program: Command, context: CommandContext) => void;
 }
 
-/** The first words after `ctx`, and where their commands are, in the order of --help. */
+/** Each module, with the top-level commands that need it. */
 const MODULES: readonly (readonly [words: readonly string[], load: () => Promise<CommandModule>])[] = [
   [['init'], () => import('./commands/init')],
   [['add', ...NOUNS], () => import('./commands/add')],
@@ -38,26 +48,35 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   [['open'], () => import('./commands/open')],
   [['agent'], () => import('./commands/agent')],
   [['join'], () => import('./commands/join')],
+  [
+    ['connection', 'status', 'share', 'publish', 'sync', 'listen', 'register'],
+    () => import('./commands/connection/program'),
+  ],
   [['doctor'], () => import('./doctor/doctor')],
   [['mcp', 'lsp'], () => import('./commands/mcp-and-lsp')],
-  // Its script has the commands of all others.
+  // Completion needs every command. Listing no words here makes it load all modules.
   [[], () => import('./completion')],
 ];
 
-async function programFor(first: string, context: CommandContext): Promise<Command> {
-  const program = createProgram('ctx', 'Share what a project learns with other projects, through a hub.', context.io)
-    .version(CTX_VERSION)
-    .addHelpText('after', EXAMPLES);
-  const wanted = MODULES.filter(([words]) => words.includes(first));
-  for (const [, load] of wanted.length === 0 ? MODULES : wanted) (await load()).addTo(program, context);
-  // Only for the list of commands in --help. Other programs run these commands.
-  addAliasHelp(program);
-  program.command('connection').description('connect this project to a hub, share and receive entries');
-  program.command('hub').description('run and manage a hub');
+async function buildProgram(first: string, context: CommandContext): Promise<Command> {
+  const program = createProgram('ctx', 'Share decisions and lessons across your projects and AI agents', context.io)
+    .version(CTX_VERSION, '-V, --version', 'Show the version')
+    .addHelpText('after', FOOTER);
+  const needed = MODULES.filter(([words]) => words.includes(first));
+  for (const [, load] of needed.length === 0 ? MODULES : needed) (await load()).addTo(program, context);
+  // A placeholder for the command list. The hub bundle implements this command.
+  program.command('hub').description('Run and manage a hub');
+  groupCommands(program, GROUPS);
+  return program;
   return program;
 }
 
 export async function run(argv: readonly string[], io: ProgramIo = createProcessIo()): Promise<number> {
+  const topic = argv[0] === 'help' ? HELP_TOPICS.get(argv[1] ?? '') : undefined;
+  if (topic !== undefined) {
+    io.stdout(topic);
+    return 0;
+  }
   const words = argv[0] === 'help' ? [...argv.slice(1), '--help'] : [...argv];
   const [first = '', ...rest] = words;
   const context: CommandContext = { io, version: CTX_VERSION, exit: { code: 0 }, run };
@@ -65,12 +84,7 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     if (first === 'hub') return await loadHubBundle().program(rest, io);
     if (first === 'merge-file')
       return (await import('../core/client/project/git-merge-driver')).runMergeDriver(rest, io.cwd);
-    const short = first === 'connection' ? [] : expandAlias(first);
-    if (short === undefined) await (await programFor(first, context)).parseAsync(words, { from: 'user' });
-    else {
-      const { createConnectionProgram } = await import('./commands/connection/program');
-      await createConnectionProgram(context).parseAsync([...short, ...rest], { from: 'user' });
-    }
+    await (await buildProgram(first, context)).parseAsync(words, { from: 'user' });
     return context.exit.code;
   } catch (error) {
     return printError(error, io);

@@ -1,6 +1,6 @@
-/** Every `ctx hub …` command: arguments in, exit code out. This is the entry point of the `hub.js` bundle. */
+/** The entry point of the `hub.js` bundle, which implements every `ctx hub` command. */
 import type { Command } from 'commander';
-import { printError, createProgram } from '../core/command-line/program';
+import { type CommandGroups, printError, createProgram, groupCommands } from '../core/command-line/program';
 import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { ProgramIo } from '../core/base/program-io';
 import type { HubCommandContext } from './commands/command-helpers';
@@ -29,7 +29,14 @@ function readEnvironment(command: Command, { env }: ProgramIo): void {
   }
 }
 
-/** In the order of the help. */
+/** The commands listed in `ctx hub --help`. */
+const GROUPS: CommandGroups = {
+  Run: ['start', 'stop', 'status', 'open'],
+  Users: ['invite', 'people', 'role', 'remove', 'client', 'token', 'audit'],
+  Moderation: ['hide', 'unhide', 'redact'],
+  Data: ['backup', 'restore', 'verify', 'repair', 'import', 'move'],
+  Cluster: ['peer', 'stepdown', 'recover', 'rejected'],
+};
 const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] = [
   addStartCommand,
   addStopCommand,
@@ -51,10 +58,11 @@ const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] 
 function buildProgram(context: HubCommandContext): Command {
   const hub = createProgram(
     'ctx hub',
-    'Run and manage a hub: the server through which projects share entries.',
+    'Run and manage a hub, the server that projects share entries through',
     context.io,
   );
   for (const add of COMMANDS) add(hub, context);
+  groupCommands(hub, GROUPS);
   return hub.hook('preAction', (_, command) => readEnvironment(command, context.io));
 }
 
@@ -68,6 +76,6 @@ export async function program(argv: readonly string[], io: ProgramIo = createPro
   }
 }
 
-/** The commands of `ctx hub`, for completion. */
+/** Returns the command tree of `ctx hub`, for shell completion. */
 export const commands = (io: ProgramIo): Command =>
   buildProgram({ io, version: CTX_VERSION, argv: [], exit: { code: 0 } });

@@ -1,5 +1,5 @@
-/** The options of `ctx agent`. Agents wait for its hooks, so only the wanted part is loaded. */
-import { Option, type Command } from 'commander';
+/** Defines `ctx agent` and its subcommands. Agents block on hooks, so each implementation is loaded on demand. */
+import { Argument, Option, type Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { AGENT_NAMES, type AgentName, CLIENT_NAMES } from '../agent-setup/agent-configs';
 import type { HookFormat, HookOptions } from './agent-hook';
@@ -12,65 +12,108 @@ const HOOK_FORMATS: readonly HookFormat[] = ['claude', 'copilot', 'cursor', 'ant
 
 type AgentOptions = PacketOptions & SetupOptions & HookOptions & { readonly print?: AgentName };
 
-/** Options that print something to read. */
-const ANSWERS = ['for', 'diff', 'hook', 'includeHub'];
+/** The options that print context, which conflict with the setup options. */
+const OUTPUT_OPTIONS = ['for', 'diff', 'hook', 'includeHub'];
 
 const HELP = `
-This project's entries come first, then those of other projects (--include-hub), each in a fence below its origin. Projects take
-turns, the newest entries first. With --for or --diff, the most helpful entries come first: up to 5 shared entries in full, and the
-titles of 40 more. The output never exceeds the budget; a token counts as 4 bytes of UTF-8.
+Without a subcommand, prints this project's entries as Markdown. --include-hub
+adds entries from other projects, newest first and alternating between projects.
+Each one is fenced and labeled with its origin.
+
+With --for or --diff, the most relevant entries come first: up to 5 shared
+entries in full, then the titles of 40 more. The output never exceeds the
+budget. One token counts as 4 bytes of UTF-8.
 
 Examples:
+  $ ctx agent install
   $ ctx agent --include-hub --budget 4000
-  $ ctx agent --for "add a date column to the orders table" --budget 4000
-  $ ctx agent --diff origin/main
-  $ ctx agent --install --dry-run      show what would change
-  $ ctx agent --install
-  $ ctx agent --uninstall              restore the files
-  $ ctx agent --print kiro             what to write by hand for another agent`;
+  $ ctx agent --for "add a date column to the orders table"
+  $ ctx agent --diff origin/main`;
+
+const INSTALL_HELP = `
+Detects your AI agents and configures them to search shared entries.
+
+Examples:
+  $ ctx agent install --dry-run
+  $ ctx agent install
+  $ ctx agent install --client cursor`;
+
+const UNINSTALL_HELP = '\nExample:\n  $ ctx agent uninstall';
+const CONFIG_HELP = '\nExample:\n  $ ctx agent config kiro';
+
+function assertKnownAgents(names: readonly string[], known: readonly string[]): void {
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new HubError('usage', `"${unknown}" is not a supported agent. Use one of: ${known.join(', ')}.`);
+}
 
 async function run(options: AgentOptions, context: CommandContext): Promise<void> {
+  assertKnownAgents(options.client ?? [], CLIENT_NAMES);
   if (options.install === true || options.uninstall === true)
     return (await import('./agent-setup')).runAgentSetup(options, context);
   if (options.print !== undefined) {
+    assertKnownAgents([options.print], AGENT_NAMES);
     (await import('./agent-setup')).printAgentConfig(options.print, context);
     return;
   }
   if (options.client !== undefined || options.dryRun === true)
-    throw new HubError('usage', '--client and --dry-run go with --install or --uninstall.');
+    throw new HubError('usage', '--client and --dry-run require the install or uninstall subcommand.');
   if (options.hook === true) return (await import('./agent-hook')).runHook(options, context.io);
   if (options.format !== undefined || options.prompt === true)
-    throw new HubError('usage', '--format and --prompt go with --hook.');
+    throw new HubError('usage', '--format and --prompt require --hook.');
   return (await import('./agent-packet')).printAgentPacket(options, context);
 }
 
+/** Returns the options for a subcommand. Commander gives the parent every option that it knows, wherever the option appears, so those that the subcommand lacks are rejected here. */
+function getSubcommandOptions(agent: Command, subcommand: Command): AgentOptions {
+  const unsupported = agent.options.find(
+    (option) =>
+      agent.getOptionValueSource(option.attributeName()) === 'cli' &&
+      !subcommand.options.some(({ long }) => long === option.long),
+  );
+  if (unsupported !== undefined) subcommand.error(`error: unknown option '${unsupported.long}'`);
+  return agent.opts<AgentOptions>();
+}
+
 export function addTo(program: Command, context: CommandContext): void {
-  const option = (flags: string, what: string, conflicts: readonly string[] = []): Option =>
-    new Option(flags, what).conflicts([...conflicts]);
-  addCommand(program, 'agent', 'print what an AI agent should know about this project, as Markdown', HELP)
-    .option('--include-hub', 'include entries of other projects, fenced as data')
-    .option('--for <task>', 'print entries that help with this task, in your own words')
+  const agent = addCommand(program, 'agent', 'Set up AI agents and print context for them', HELP)
+    .option('--include-hub', 'Include entries from other projects')
+    .option('--for <task>', 'Print entries relevant to this task')
     .addOption(
-      option('--diff [ref]', 'print entries that help with the changes since a commit or branch (default: HEAD)', [
-        'for',
-      ]),
+      new Option(
+        '--diff [ref]',
+        'Print entries relevant to the changes since a commit or branch (default: HEAD)',
+      ).conflicts('for'),
     )
-    .option('--budget <tokens>', 'print at most this many tokens', '8000')
-    .option('--json', 'print one line of JSON')
-    .addOption(
-      option('--install', 'set up the AI agents found here to search shared entries', ['uninstall', ...ANSWERS]),
-    )
-    .addOption(option('--uninstall', 'undo --install', ANSWERS))
-    .addOption(option('--client <names...>', 'only these agents, found or not').choices(CLIENT_NAMES))
-    .option('--dry-run', 'with --install or --uninstall: only show what would change')
-    .addOption(
-      option('--print <agent>', 'print what to write where for this agent, found or not', [
-        ...['install', 'uninstall', 'client', 'dryRun', 'json'],
-        ...ANSWERS,
-      ]).choices(AGENT_NAMES),
-    )
-    .option('--hook', 'for agents that start a session: print what is new and when to search')
-    .option('--prompt', 'with --hook: name entries that clearly fit what the user asks for')
-    .addOption(option('--format <agent>', 'with --hook: the form of the answer').choices(HOOK_FORMATS))
+    .option('--budget <tokens>', 'Maximum number of tokens to print', '8000')
+    .option('--json', 'Print the result as JSON')
+    .option('--hook', "Run as an agent's session hook: print new entries and advice on when to search")
+    .option('--prompt', "With --hook, list entries that closely match the user's prompt")
+    .addOption(new Option('--format <agent>', 'With --hook, the output format').choices(HOOK_FORMATS))
     .action((options: AgentOptions) => run(options, context));
+
+  // The original spellings of the subcommands, which still work.
+  for (const option of [
+    new Option('--install').conflicts(['uninstall', ...OUTPUT_OPTIONS]),
+    new Option('--uninstall').conflicts(OUTPUT_OPTIONS),
+    new Option('--client <names...>'),
+    new Option('--dry-run'),
+    new Option('--print <agent>').conflicts(['install', 'uninstall', 'client', 'dryRun', 'json', ...OUTPUT_OPTIONS]),
+  ])
+    agent.addOption(option.hideHelp());
+
+  for (const [name, description, help] of [
+    ['install', 'Connect your AI agents to ctx', INSTALL_HELP],
+    ['uninstall', "Remove ctx from your agents' configuration", UNINSTALL_HELP],
+  ] as const) {
+    const command = addCommand(agent, name, description, help)
+      .addOption(new Option('--client <names...>', 'Use only these agents, even if not detected').choices(CLIENT_NAMES))
+      .option('--dry-run', 'Only show what would change')
+      .option('--json', 'Print the result as JSON');
+    command.action(() => run({ ...getSubcommandOptions(agent, command), [name]: true }, context));
+  }
+  const config = addCommand(agent, 'config', "Print an agent's configuration for manual setup", CONFIG_HELP);
+  config
+    .addArgument(new Argument('<agent>', 'The agent to configure').choices(AGENT_NAMES))
+    .action((print: AgentName) => run({ ...getSubcommandOptions(agent, config), print }, context));
 }

@@ -1,10 +1,25 @@
-/** Creates the parser of every command line. Its messages make invisible characters in user input visible. */
-import { Command } from 'commander';
+/** Argument parsing, help layout and output helpers shared by `ctx` and `ctx hub`. */
+import { Command, Help } from 'commander';
 import { HubError } from '../base/errors';
 import { escapeInvisible } from '../entry/untrusted-text';
 import type { ProgramIo } from '../base/program-io';
 
-/** After a mistake, each command refers to its own help, unless it has a hint of its own. */
+const HELP_WIDTH = 80;
+
+/** Wraps help at 80 columns, and lists subcommands by name only. */
+class CompactHelp extends Help {
+  override minWidthToWrap = 20;
+
+  override prepareContext(options: Parameters<Help['prepareContext']>[0]): void {
+    super.prepareContext({ ...options, helpWidth: Math.min(options.helpWidth ?? HELP_WIDTH, HELP_WIDTH) });
+  }
+
+  override subcommandTerm(command: Command): string {
+    return command.name();
+  }
+}
+
+/** A command whose usage errors point to its own `--help`, unless it has a custom hint. */
 class HelpfulCommand extends Command {
   private hasHint = false;
 
@@ -12,6 +27,9 @@ class HelpfulCommand extends Command {
     return new HelpfulCommand(name);
   }
 
+  override createHelp(): Help {
+    return Object.assign(new CompactHelp(), this.configureHelp());
+  }
   override showHelpAfterError(hint?: boolean | string): this {
     this.hasHint = true;
     return super.showHelpAfterError(hint);
@@ -20,12 +38,15 @@ class HelpfulCommand extends Command {
   override error(...[message, options]: Parameters<Command['error']>): never {
     const names = [this.name()];
     for (let above = this.parent; above !== null; above = above.parent) names.unshift(above.name());
-    if (!this.hasHint) super.showHelpAfterError(`For the options, run ${names.join(' ')} --help.`);
+    if (!this.hasHint) super.showHelpAfterError(`For usage, run ${names.join(' ')} --help.`);
     return super.error(message, options);
   }
 }
 
-/** @param name as shown in its help, `ctx` or `ctx hub` */
+/**
+ * Creates a root command. Its error messages escape invisible characters in user input.
+ * @param name `ctx` or `ctx hub`, as shown in the usage line
+ */
 export function createProgram(name: string, description: string, io: Pick<ProgramIo, 'stdout' | 'stderr'>): Command {
   return new HelpfulCommand(name)
     .description(description)
@@ -35,51 +56,67 @@ export function createProgram(name: string, description: string, io: Pick<Progra
       writeErr: io.stderr,
       outputError: (text, write) => write(escapeInvisible(text.replace(/^error: /, 'ctx: '))),
     })
+    .helpOption('-h, --help', 'Show help')
     .helpCommand(false);
 }
 
-/** @param help below the options: details and examples */
-export const addCommand = (program: Command, name: string, description: string, help: string): Command =>
-  program.command(name).description(description).addHelpText('after', help);
+/** Command names by help heading, in display order. */
+export type CommandGroups = Readonly<Record<string, readonly string[]>>;
 
-/** The flag of every command that has an answer. */
+/** Lists the subcommands of `parent` under headings. A command that is in no group still works, but is hidden from help and completion. Call this after adding the subcommands. */
+export function groupCommands(parent: Command, groups: CommandGroups): void {
+  const visible = Object.entries(groups).flatMap(([heading, names]) =>
+    names.flatMap((name) => parent.commands.find((command) => command.name() === name)?.helpGroup(`${heading}:`) ?? []),
+  );
+  parent.configureHelp({
+    visibleCommands: () => visible,
+    // By default, Commander orders the groups by when their first command was added.
+    groupItems: (_all, items, getGroup) => new Help().groupItems(items, items, getGroup),
+  });
+}
+
+/** Adds a subcommand. @param help details and examples to show below the options, wrapped at 80 columns */
+export const addCommand = (program: Command, name: string, description: string, help: string): Command =>
+  program.command(name).description(description).addHelpText('after', help.trimEnd());
+
+/** The `--json` option, which every command that prints a result accepts. */
 export interface JsonFlag {
   readonly json?: boolean;
 }
 
-/** Every `--json` answer has this form, on one line of ASCII: terminals and readers of lines may misread the rest. */
-export function formatJsonOutput(kind: string, members: object): string {
+/** Formats `--json` output as one line of ASCII, because terminals and line readers may misinterpret other characters. */
+export function formatJsonOutput(kind: string, fields: object): string {
   const code = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  return `${JSON.stringify({ schemaVersion: 1, kind, ...members }).replaceAll(/[\u007f-\uffff]/g, code)}\n`;
+  return `${JSON.stringify({ schemaVersion: 1, kind, ...fields }).replaceAll(/[\u007f-\uffff]/g, code)}\n`;
 }
 
-/** Prints a result: as text, or with `--json` as one line of JSON. */
+/** Prints a result as text, or as one line of JSON with `--json`. */
 export function printResult(
   { json }: JsonFlag,
   io: Pick<ProgramIo, 'stdout'>,
   kind: string,
-  members: object,
+  fields: object,
   text: string,
 ) {
-  io.stdout(json === true ? formatJsonOutput(kind, members) : text);
+  io.stdout(json === true ? formatJsonOutput(kind, fields) : text);
 }
 
 const EXIT_USAGE = 64;
 const EXIT_INTERNAL = 70;
-/** The exit code that shells report for a program ended by SIGINT. */
+/** The exit code that shells report for a program killed by SIGINT. */
 const EXIT_INTERRUPTED = 130;
 
-/** Prints what went wrong to standard error. @returns the exit code */
+/** Prints an error to standard error. @returns the exit code */
 export function printError(error: unknown, io: ProgramIo): number {
   if (error instanceof HubError) {
     io.stderr(`ctx: ${escapeInvisible(error.message)}\n`);
     return error.codeInfo.exit;
   }
   const { code, exitCode } = (error ?? {}) as { readonly code?: unknown; readonly exitCode?: unknown };
-  // The parser has already printed its message about wrong arguments, or the help.
+  // Commander has already printed the usage error or the help.
   if (typeof code === 'string' && code.startsWith('commander.')) return exitCode === 0 ? 0 : EXIT_USAGE;
   if (io.signal.aborted) return EXIT_INTERRUPTED;
-  const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  io.stderr(`ctx: this is a bug, please report it: ${what}\n`);
+  const details = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  io.stderr(`ctx: this is a bug, please report it: ${details}\n`);
   return EXIT_INTERNAL;
 }

@@ -1,4 +1,4 @@
-/** `ctx hub redact|hide|show`: takes back the text of entries, or hides them from all readers. For operators. */
+/** `ctx hub redact`, `hide` and `unhide`: moderation commands for operators. */
 import type { Command } from 'commander';
 import { isTimestamp } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
@@ -14,7 +14,7 @@ import { addHubCommand, type HubCommandContext, CommandRun } from './command-hel
 
 type MarkFlags = HubFlags<'in' | 'reason' | 'project' | 'person' | 'since'>;
 
-/** Parses `7d`, a day, or a time. @throws HubError `usage` */
+/** Parses a number of days (`7d`), a date or a timestamp. @throws HubError `usage` */
 function timeFrom(text: string): string {
   const days = /^(\d{1,4})d$/.exec(text)?.[1];
   if (days !== undefined) return new Date(Date.now() - Number(days) * DAY_MS).toISOString();
@@ -28,7 +28,7 @@ function choiceFrom(entry: string | undefined, { project, person, since }: MarkF
   if (entry === undefined) {
     const of = { origin: project, person, since: since === undefined ? undefined : timeFrom(since) };
     if (project !== undefined || person !== undefined) return of;
-    throw new HubError('usage', 'Say which entries: PROJECT/ID, --project <name> or --person <name>.');
+    throw new HubError('usage', 'Specify the entries with PROJECT/ID, --project <name> or --person <name>.');
   }
   const [origin = '', id = '', ...more] = entry.split('/');
   if (origin !== '' && id !== '' && more.length === 0 && (project ?? person ?? since) === undefined) {
@@ -36,22 +36,22 @@ function choiceFrom(entry: string | undefined, { project, person, since }: MarkF
   }
   throw new HubError(
     'usage',
-    'Name one entry as PROJECT/ID, such as shop/0198a2c4, without --project, --person and --since.',
+    'Specify one entry as PROJECT/ID, such as shop/0198a2c4, without --project, --person or --since.',
   );
 }
 
-/** Waits long, because the hub may have to read the whole log. */
+/** Sends a mark request. The timeout is long because the hub may have to scan the whole log. */
 export const requestMark = (run: CommandRun<HubFlags>, order: MarkRequest): Promise<MarkReport> =>
   requestHub(run, { kind: 'mark', ...order }, 'marked', 60_000);
 
-const DONE = { redacted: 'Took back the text of', hidden: 'Hid', shown: 'Shows again' } as const;
+const DONE = { redacted: 'Redacted', hidden: 'Hid', shown: 'Unhid' } as const;
 
 const marker =
   (mark: keyof typeof DONE) =>
   async (run: CommandRun<MarkFlags>, entry: string | undefined): Promise<void> => {
     const { flags } = run;
     const order = { mark, reason: flags.reason ?? '', of: choiceFrom(entry, flags) };
-    const instead = 'Start it, and run the command without --in.';
+    const instead = 'Start the node and run the command without --in.';
     const { count, entries, copies } =
       flags.in === undefined
         ? await requestMark(run, order)
@@ -67,36 +67,40 @@ const marker =
   };
 
 const HIDE_HELP = `
-An entry is hidden with all its versions. Clients remove it from their files, and nobody gets it any more until you show it again.
+Hides every version of the matching entries. Clients delete their copies, and
+the hub stops serving the entries until you unhide them.
 
 Examples:
   $ ctx hub hide shop/0198a2c4
   $ ctx hub hide --project shop --since 7d
-  $ ctx hub hide --person mallory
-`;
+  $ ctx hub hide --person mallory`;
+
+const UNHIDE_HELP = '\nExample:\n  $ ctx hub unhide shop/0198a2c4';
 
 const REDACT_HELP = `
-Takes back the text of an entry in all its versions, no matter who wrote them. It cannot be undone. Clients remove the entry from their
-files, at once or when they connect again.
+Erases the text of every version of an entry, regardless of its author. This
+can't be undone. Clients delete their copies immediately, or when they next
+connect.
 
 Examples:
   $ ctx hub redact shop/0198a2c4
-  $ ctx hub redact shop/0198a2c4 --in /backups/monday
-`;
+  $ ctx hub redact shop/0198a2c4 --in /backups/monday`;
 
 export function addMarkCommands(hub: Command, context: HubCommandContext): void {
-  const redacting = 'take back the text of an entry for good';
-  addRemoteFlags(addHubCommand(hub, context, 'redact <entry>', redacting, REDACT_HELP, marker('redacted')))
-    .option('--in <dir>', 'in a backup, or in the data directory of a stopped hub')
-    .option('--reason <text>', 'why, for people');
-  for (const [name, mark, what, help] of [
-    ['hide', 'hidden', 'hide entries from all readers', HIDE_HELP],
-    ['show', 'shown', 'show hidden entries again', '\nExample:\n  $ ctx hub show shop/0198a2c4\n'],
+  const description = "Permanently erase an entry's text";
+  addRemoteFlags(addHubCommand(hub, context, 'redact <entry>', description, REDACT_HELP, marker('redacted')))
+    .option('--in <dir>', "Redact in a backup or a stopped hub's data directory")
+    .option('--reason <text>', 'Reason to record');
+  for (const [name, mark, summary, help] of [
+    ['hide', 'hidden', 'Hide entries from all readers', HIDE_HELP],
+    ['unhide', 'shown', 'Make hidden entries visible again', UNHIDE_HELP],
+    // The original name of `unhide`, which still works.
+    ['show', 'shown', 'Make hidden entries visible again', UNHIDE_HELP],
   ] as const) {
-    addRemoteFlags(addHubCommand(hub, context, `${name} [entry]`, what, help, marker(mark)))
-      .option('--project <name>', 'entries of this project')
-      .option('--person <name>', 'entries that this person or client wrote')
-      .option('--since <time>', 'only what the hub received since then: 2026-01-31 or 7d')
-      .option('--reason <text>', 'why, for people');
+    addRemoteFlags(addHubCommand(hub, context, `${name} [entry]`, summary, help, marker(mark)))
+      .option('--project <name>', 'Select entries from this project')
+      .option('--person <name>', 'Select entries written by this user or client')
+      .option('--since <time>', 'Only entries received since this time, such as 2026-01-31 or 7d')
+      .option('--reason <text>', 'Reason to record');
   }
 }

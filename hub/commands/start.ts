@@ -1,4 +1,4 @@
-/** `ctx hub start`: runs a hub in the foreground until a signal or `ctx hub stop`, or with `--daemon` in its own process. */
+/** `ctx hub start` and `ctx hub stop`. A hub runs in the foreground, or as a background process with `--daemon`. */
 import { type Command, Option } from 'commander';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -18,69 +18,77 @@ type Flags = StartFlags & ServeFlags;
 
 const EXAMPLES = `
 Examples:
-  $ ctx hub start                              on this machine only, port ${DEFAULT_PORT}
-  $ ctx hub start --daemon --data-dir /srv/hub in the background
-  $ ctx hub start --host 0.0.0.0               for other machines too
-  $ ctx hub start --approve-registrations      new clients cannot read until you approve them
-  $ ctx hub start --port 0 --json              on a free port, for scripts
-  $ ctx hub start --host 10.0.0.1 --advertise 10.0.0.1:9900 --peers 10.0.0.1:9900,10.0.0.2:9900,10.0.0.3:9900 \\
+  # Run in the background, for this machine only
+  $ ctx hub start --daemon
+
+  # Accept connections from other machines
+  $ ctx hub start --host 0.0.0.0 --data-dir /srv/hub
+
+  # Pick a free port, for scripts
+  $ ctx hub start --port 0 --json
+
+  # Start one node of a cluster
+  $ ctx hub start --host 10.0.0.1 --advertise 10.0.0.1:9900 \\
+      --peers 10.0.0.1:9900,10.0.0.2:9900,10.0.0.3:9900 \\
       --cluster-secret-file /etc/ctx/cluster.secret
-                                               a node of a cluster
-  $ ctx hub start --engine postgres --engine-url-file /etc/ctx/database.url --secrets /etc/ctx/secrets
-                                               one of any number of hubs over a database
-`;
+
+  # Start one of several hubs that share a database
+  $ ctx hub start --engine postgres --engine-url-file /etc/ctx/database.url \\
+      --secrets /etc/ctx/secrets`;
 
 const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
 export function addStartCommand(hub: Command, context: HubCommandContext): void {
-  addCommonFlags(hub.command('start').description('start a hub'))
-    .option('--port <n>', `port to listen on; 0 = a free one (default: ${DEFAULT_PORT})`)
-    .option('--host <host>', 'address to listen on (default: 127.0.0.1)')
-    .option('--tls-cert <file>', 'certificate for browsers, with its chain, in PEM; clients need none')
-    .option('--tls-key <file>', 'PEM file with its private key')
-    .option(
-      '--secrets <dir>',
-      'folder of hub.key and admin.token, for hubs that share a database (default: --data-dir)',
-    )
-    .option('--daemon', 'run in the background; returns when the hub is ready')
-    .option('--behind-proxy <range>', 'address or range of proxies that end TLS for this hub (repeatable)', collect)
-    .option('--allow-origin <origin>', 'web page that may connect (repeatable)', collect)
-    .option('--max-sessions <n>', 'maximum number of open sessions')
-    .option('--max-sessions-per-token <n>', 'maximum number of open sessions per token')
-    .option('--publish-burst <n>', 'entries that a person can publish at once')
-    .option('--publish-rate <n>', 'entries per second that a person can publish in the long run')
-    .option('--publish-per-day <MiB>', 'MiB that a person can publish in a day (default: 1024)')
-    .option('--no-rate-limit', 'let everybody publish as fast as they can')
-    .option('--audit <where>', 'stdout: write the audit log to standard output, for containers')
-    .option('--metrics-token-file <file>', 'file with a token that reads /metrics and nothing else')
-    .option('--new-key', 'go on with a new key when hub.key is lost; every project has to connect again')
-    .option('--approve-registrations', 'new clients cannot read until you run: ctx hub client approve <id>')
-    .option('--peers <addresses>', 'start a cluster: addresses of all nodes, including this one, separated by commas')
-    .option('--advertise <address>', 'address that clients remember for this hub, and other nodes use')
-    .option('--cluster-secret-file <file>', 'file with the secret that all nodes of the cluster share')
-    .option('--raft-keep-entries <n>', 'entries kept for nodes that lag (default: 1000)')
-    .option('--max-auth-age <time>', 'refuse clients after this time without a leader (default: 10m)')
-    .option('--engine <name>', 'postgres: keep the entries in a database that any number of hubs share')
+  addCommonFlags(hub.command('start').description('Start a hub'))
+    .option('--daemon', 'Run in the background, and return when the hub is ready')
+    .option('--approve-registrations', 'Block new clients from reading until an operator approves them')
+    .option('--audit <where>', 'Set to "stdout" to write the audit log to standard output')
+    .option('--metrics-token-file <file>', 'File with a token that can only read /metrics')
+    .option('--new-key', 'Replace a lost hub.key. Every project must then reconnect')
+    .optionsGroup('Network:')
+    .option('--host <host>', 'Address to listen on (default: 127.0.0.1)')
+    .option('--port <n>', `Port to listen on, or 0 for any free port (default: ${DEFAULT_PORT})`)
+    .option('--advertise <address>', 'Address that clients and other nodes use to reach this hub')
+    .option('--allow-origin <origin>', 'Web origin that is allowed to connect (repeatable)', collect)
+    .optionsGroup('TLS:')
+    .option('--tls-cert <file>', "PEM certificate chain for browsers (ctx clients don't need one)")
+    .option('--tls-key <file>', 'PEM private key for the certificate')
+    .option('--behind-proxy <range>', 'Address or range of a proxy that terminates TLS (repeatable)', collect)
+    .optionsGroup('Limits:')
+    .option('--max-sessions <n>', 'Maximum number of open sessions')
+    .option('--max-sessions-per-token <n>', 'Maximum number of open sessions per token')
+    .option('--publish-burst <n>', 'Entries a user can share in one burst')
+    .option('--publish-rate <n>', 'Sustained entries per second per user')
+    .option('--publish-per-day <MiB>', 'Daily quota per user (default: 1024)')
+    .option('--no-rate-limit', 'Disable rate limits on sharing')
+    .optionsGroup('Cluster:')
+    .option('--peers <addresses>', 'Comma-separated addresses of all nodes, including this one')
+    .option('--cluster-secret-file <file>', 'File with the secret shared by all nodes')
+    .option('--raft-keep-entries <n>', 'Raft log entries to retain for lagging nodes (default: 1000)')
+    .option('--max-auth-age <time>', 'Reject clients after this long without a leader (default: 10m)')
+    .optionsGroup('PostgreSQL:')
+    .option('--engine <name>', 'Set to "postgres" to store entries in a database that several hubs can share')
     .option(...ENGINE_URL_FLAG)
+    .option('--secrets <dir>', 'Directory with the shared hub.key and admin.token (default: --data-dir)')
     .addOption(new Option('--daemon-child').hideHelp())
     .addHelpText('after', EXAMPLES)
     .action(async (flags: Flags) => {
       const config = parseHubConfig(flags, context.io);
-      await refuseSecond(config.dataDir);
+      await assertNotRunning(config.dataDir);
       warn(config, flags, context.io);
-      // The child of a daemon has the same environment, which may contain `--daemon` too.
+      // The daemon's child process inherits the environment, which may also set `--daemon`.
       const run = flags.daemon === true && flags.daemonChild !== true ? startDaemon : serveHub;
       context.exit.code = await run(config, flags, context);
     });
 }
 
-/** Says where the hub runs. The lock keeps out a second one in any case. */
-async function refuseSecond(dataDir: string): Promise<void> {
+/** Fails early with the address of a hub that is already running. The lock is what actually prevents a second hub. */
+async function assertNotRunning(dataDir: string): Promise<void> {
   const hub = await findLocalHub(dataDir);
   if (hub.kind !== 'running') return;
   const { address, pid } = hub.file;
   const advice = `To stop it: ctx hub stop --data-dir ${dataDir}`;
-  throw new HubError('locked', `The hub of ${dataDir} is running already, on ${address} (process ${pid}).`, { advice });
+  throw new HubError('locked', `A hub is already running for ${dataDir}, on ${address} (process ${pid}).`, { advice });
 }
 
 function warn({ host, cluster }: HubConfig, { clusterSecretFile }: Flags, io: ProgramIo): void {
@@ -89,16 +97,17 @@ function warn({ host, cluster }: HubConfig, { clusterSecretFile }: Flags, io: Pr
   const file = clusterSecretFile === undefined ? undefined : path.resolve(io.cwd, clusterSecretFile);
   if (file === undefined || !isOpenToOthers(fs.statSync(file).mode)) return;
   io.stderr(
-    `ctx: warning: other users of this machine can read ${file}, the secret of the cluster. Run: chmod 600 ${file}\n`,
+    `ctx: warning: other users of this machine can read the cluster secret in ${file}. Run: chmod 600 ${file}\n`,
   );
 }
 
-// `ctx hub stop`: asks the running hub to stop by local control, and waits until it has ended. It sends no signals.
-
-const GONE_DEADLINE_MS = 60_000;
+const EXIT_TIMEOUT_MS = 60_000;
 const POLL_MS = 20;
 
-/** The hub releases its lock last, after it has closed all files. @returns undefined when there is no lock */
+/**
+ * Reads the lock file, which the hub releases only after closing all other files.
+ * @returns undefined if there is no lock
+ */
 function lockOf(dataDir: string): string | undefined {
   try {
     return fs.readFileSync(hubLockPath(dataDir), 'utf8');
@@ -107,9 +116,13 @@ function lockOf(dataDir: string): string | undefined {
   }
 }
 
-/** Another process may have its pid by now, or may always have had it, if the hub runs in another container. */
-async function gone(dataDir: string, { pid, process_start }: HubFile, lock: string | undefined): Promise<boolean> {
-  const deadline = performance.now() + GONE_DEADLINE_MS;
+/** Waits for the hub to exit. The PID alone isn't enough: it may have been reused, or may belong to another container. */
+async function waitForExit(
+  dataDir: string,
+  { pid, process_start }: HubFile,
+  lock: string | undefined,
+): Promise<boolean> {
+  const deadline = performance.now() + EXIT_TIMEOUT_MS;
   while (performance.now() < deadline) {
     const isReleased = lock === undefined || lockOf(dataDir) !== lock;
     if (isReleased && (!isProcessAlive(pid) || processStartTime(pid) !== process_start)) return true;
@@ -118,6 +131,7 @@ async function gone(dataDir: string, { pid, process_start }: HubFile, lock: stri
   return false;
 }
 
+/** Stops the hub through its local control endpoint, never with a signal. */
 async function stop(dataDir: string, io: ProgramIo): Promise<void> {
   const hub = await findLocalHub(dataDir);
   if (hub.kind === 'stopped') {
@@ -126,14 +140,14 @@ async function stop(dataDir: string, io: ProgramIo): Promise<void> {
   }
   const { pid, address } = hub.file;
   if (hub.kind === 'silent') {
-    const what = `Process ${pid}, the hub of ${dataDir}, does not answer on ${address}`;
-    throw new HubError('unreachable', `${what}. If it hangs, end it yourself.`);
+    const problem = `The hub for ${dataDir} (process ${pid}) is not responding on ${address}`;
+    throw new HubError('unreachable', `${problem}. If it is hung, kill the process.`);
   }
   const lock = lockOf(dataDir);
-  const answer = await sendControlRequest(hub.file, 'stop', {});
-  if (answer.status !== 200) throw new HubError('internal', `The hub answered HTTP ${answer.status} to stop.`);
-  if (!(await gone(dataDir, hub.file, lock))) {
-    const late = `is still running after ${GONE_DEADLINE_MS / 1_000} s`;
+  const response = await sendControlRequest(hub.file, 'stop', {});
+  if (response.status !== 200) throw new HubError('internal', `The stop request failed with HTTP ${response.status}.`);
+  if (!(await waitForExit(dataDir, hub.file, lock))) {
+    const late = `is still running after ${EXIT_TIMEOUT_MS / 1_000} s`;
     throw new HubError('timeout', `The hub on ${dataDir} (process ${pid}) ${late}.`);
   }
   io.stdout(`The hub on ${dataDir} has stopped.\n`);
@@ -142,8 +156,8 @@ async function stop(dataDir: string, io: ProgramIo): Promise<void> {
 export function addStopCommand(hub: Command, { io }: HubCommandContext): void {
   hub
     .command('stop')
-    .description('stop the hub of a data directory, and wait until it has ended')
+    .description('Stop the hub and wait for it to exit')
     .option(...DATA_DIR_FLAG)
-    .addHelpText('after', '\nExample:\n  $ ctx hub stop\n')
+    .addHelpText('after', '\nExample:\n  $ ctx hub stop')
     .action((flags: { dataDir?: string }) => stop(resolveDataDir(flags.dataDir, io), io));
 }

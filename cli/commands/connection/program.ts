@@ -1,4 +1,4 @@
-/** `ctx connection …`: all commands about the connection of a project. */
+/** `ctx connection` and its subcommands, along with their top-level forms such as `ctx share` and `ctx sync`. */
 import path from 'node:path';
 import type { Command } from 'commander';
 import { disconnect } from '../../../core/client/cache/cache-lifecycle';
@@ -12,7 +12,7 @@ import { migrateMovedProject } from '../../../core/client/setup/moved-project';
 import { Journal } from '../../../core/client/cache/journal';
 import { recordJournal } from '../../../core/client/cache/journal-list';
 import { SyncClient } from '../../../core/client/cache/sync-client';
-import { createProgram } from '../../../core/command-line/program';
+import { groupCommands } from '../../../core/command-line/program';
 import { type StoredEntry, getTitle } from '../../../core/entry/entry';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
@@ -28,45 +28,45 @@ import {
 } from '../../common/output';
 import { syncOnce } from '../../common/hub-operations';
 import { type CommandContext, requireCurrentProject } from '../command-context';
-import { addPublishCommand } from './publish';
+import { addShareCommand } from './publish';
 import { addRegisterCommand } from './register';
-import { addConnectionStatusCommand } from './status';
+import { addConnectionStatusCommand, addStatusCommand } from './status';
 import { addSubscribeCommands } from './subscription';
 
-/** Receives new entries and sends waiting ones, once. */
+/** Sends pending entries and receives new ones, once. */
 async function sync(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const paths = requireCurrentProject(context);
   await requireConnection(paths, io.env);
   const { received, shared, snapshot } = await syncOnce(paths.root, io, io.signal);
-  // The reason was already printed, and waiting entries were sent.
+  // The reason has already been printed, and pending entries were sent.
   if (snapshot.waitsForApproval === true) {
-    const what = `Nothing was read: ${shared} sent, and the operator has not approved this client yet.`;
-    throw new HubError('forbidden', what);
+    const message = `Nothing received, ${shared} sent. An operator has not approved this client yet.`;
+    throw new HubError('forbidden', message);
   }
   const { cursor, outbox: waiting } = snapshot;
   const sequence = cursor?.sequence ?? 0;
-  // The entries that are still waiting were reported with the reason when the hub refused them.
+  // The reason why entries are still pending was printed when the hub rejected them.
   if (waiting > 0) context.exit.code = ERROR_CODE_INFO.not_shared.exit;
   const text = `Up to date at #${sequence}: ${received} received, ${shared} sent\n`;
   printResult(flags, io, 'synced', { received, shared, sequence, waiting }, text);
 }
 
-/** Keeps the connection of a project whose folder was moved or copied. */
+/** Migrates the connection of a project whose directory was moved or copied. */
 async function move(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const paths = requireCurrentProject(context);
   const isConnected = (await readConnection(paths, io.env)) !== undefined;
-  const earlier = isConnected ? undefined : await findPreviousFolder(paths, io.env);
-  if (!isConnected && earlier === undefined) throw await createNotConnectedError(paths, io.env);
-  const taken = earlier && (await migrateMovedProject(earlier, io.env));
-  const text = taken
-    ? `Project ${taken.project} is now connected to ${sanitizeLine(taken.hub_addr)} from here\n`
-    : 'The project is already connected here\n';
-  printResult(flags, io, 'connection_moved', { moved: taken !== undefined, from: earlier?.place ?? null }, text);
+  const previous = isConnected ? undefined : await findPreviousFolder(paths, io.env);
+  if (!isConnected && previous === undefined) throw await createNotConnectedError(paths, io.env);
+  const migrated = previous && (await migrateMovedProject(previous, io.env));
+  const text = migrated
+    ? `Project ${migrated.project} is now connected to ${sanitizeLine(migrated.hub_addr)} from this directory\n`
+    : 'The project is already connected\n';
+  printResult(flags, io, 'connection_moved', { moved: migrated !== undefined, from: previous?.place ?? null }, text);
 }
 
-/** Deletes this machine's token and the project's copies of received entries. Waiting and shared entries stay. */
+/** Deletes the project's token and its copies of received entries. Pending and shared entries are not affected. */
 async function unregister(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const paths = requireCurrentProject(context);
@@ -76,14 +76,14 @@ async function unregister(flags: JsonFlag, context: CommandContext): Promise<voi
   const text = removed ? 'The project is no longer connected\n' : 'The project was not connected\n';
   printResult(flags, io, 'unregistered', { removed, client_id: clientId ?? null }, text);
   if (clientId === undefined) return;
-  io.stderr(`Its token is still valid on the hub. The operator can revoke it: ctx hub client revoke ${clientId}\n`);
+  io.stderr(`The token is still valid on the hub. An operator can revoke it: ctx hub client revoke ${clientId}\n`);
 }
 
 interface ListenFlags extends JsonFlag {
   readonly journal?: string;
 }
 
-/** Says that it is connected only once, until something else happens. Every failed attempt is reported. */
+/** Reports each failed attempt, and each successful connection once. */
 function phaseReport(say: (message: string) => void): (snapshot: SyncSnapshot) => void {
   let isLive = false;
   return ({ phase, address, cursor, retryInMs, lastError, waitsForApproval }) => {
@@ -97,7 +97,7 @@ function phaseReport(say: (message: string) => void): (snapshot: SyncSnapshot) =
   };
 }
 
-/** How much later the entry was written than the hub received it, if one of their clocks is wrong. */
+/** Returns how far the entry's timestamp is ahead of the hub's clock, or 0 if the difference is within tolerance. */
 function skewOf({ timestamp, received_at }: StoredEntry): number {
   const skewMs = Date.parse(timestamp) - Date.parse(received_at);
   return isClockSkewed(skewMs) ? skewMs : 0;
@@ -116,7 +116,7 @@ function entryJson(entry: StoredEntry): string {
   return formatJsonOutput('received', { ...entry, ...(skewMs === 0 ? {} : { clock_skew_ms: skewMs }) });
 }
 
-/** Stays connected, mirrors new entries and sends waiting ones, until a signal ends it or the hub refuses it. */
+/** Syncs continuously until the process is interrupted or the hub rejects the client. */
 async function listen({ json, journal: file }: ListenFlags, context: CommandContext): Promise<void> {
   const { io } = context;
   const { root: projectDir } = requireCurrentProject(context);
@@ -155,35 +155,50 @@ const LISTEN_HELP = `
 Examples:
   $ ctx connection listen
   $ ctx connection listen --json | jq 'select(.type == "decision")'
-  $ ctx connection listen --journal /srv/ctx/journal.jsonl      keep a copy, for "ctx hub import"
-`;
+
+  # Keep a journal that "ctx hub import" can read
+  $ ctx connection listen --journal /srv/ctx/journal.jsonl`;
 
 const SYNC_HELP = `
-Exit code 75: ctx received all entries, but could not send yours, because the hub accepts none at the moment.
+Exits with code 75 if entries were received, but yours are still pending because
+the hub isn't accepting writes.
 
 Example:
-  $ ctx connection sync
-`;
+  $ ctx sync`;
 
-export function createConnectionProgram(context: CommandContext): Command {
-  const about = 'Connect this project to a hub, share entries and receive those of other projects.';
-  const connection = createProgram('ctx connection', about, context.io);
-  const addSimple = (name: string, what: string, help: string, run: typeof sync): void => {
-    const command = addCommand(connection, name, what, help).option('--json', 'print one line of JSON');
-    command.action((flags: JsonFlag) => run(flags, context));
+const MOVE_HELP = '\nExample:\n  $ mv shop store && cd store && ctx connection move';
+
+const UNREGISTER_HELP = `
+Deletes the project's token and its copies of received entries from this
+machine. Entries that you already shared stay on the hub.
+
+Example:
+  $ ctx connection unregister`;
+
+export function addTo(program: Command, context: CommandContext): void {
+  const addSimple = (parent: Command, name: string, description: string, help: string, run: typeof sync): void => {
+    addCommand(parent, name, description, help)
+      .option('--json', 'Print the result as JSON')
+      .action((flags: JsonFlag) => run(flags, context));
   };
-  addRegisterCommand(connection, context);
-  addSubscribeCommands(connection, context);
-  addPublishCommand(connection, context);
-  addSimple('sync', 'receive new entries and send yours, once', SYNC_HELP, sync);
-  addCommand(connection, 'listen', 'receive and send entries until you stop it', LISTEN_HELP)
-    .option('--json', 'print one line of JSON per entry')
-    .option('--journal <file>', 'also append every entry, of any type and project, to this file')
-    .action((flags: ListenFlags) => listen(flags, context));
+  const connection = program.command('connection').description("Manage this project's hub connection");
+  // These commands work with or without `connection`. Help lists each of them only once.
+  for (const parent of [program, connection]) {
+    addRegisterCommand(parent, context);
+    addShareCommand(parent, 'publish', context);
+    addSimple(parent, 'sync', 'Send and receive entries once', SYNC_HELP, sync);
+    addCommand(parent, 'listen', 'Send and receive entries until interrupted', LISTEN_HELP)
+      .option('--json', 'Print one line of JSON per entry')
+      .option('--journal <file>', 'Also append every entry to this file, regardless of subscriptions')
+      .action((flags: ListenFlags) => listen(flags, context));
+  }
+  addShareCommand(program, 'share', context);
+  addStatusCommand(program, context);
   addConnectionStatusCommand(connection, context);
-  const moving = '\nExample:\n  $ mv shop store && cd store && ctx connection move\n';
-  addSimple('move', "keep the connection after you moved or copied the project's folder", moving, move);
-  const leaving = '\nExample:\n  $ ctx connection unregister\n';
-  addSimple('unregister', 'disconnect this project, and delete its token from this machine', leaving, unregister);
-  return connection;
+  addSubscribeCommands(connection, context);
+  addSimple(connection, 'move', 'Reconnect after moving or copying the project', MOVE_HELP, move);
+  addSimple(connection, 'unregister', 'Disconnect this project from its hub', UNREGISTER_HELP, unregister);
+  groupCommands(connection, {
+    Commands: ['register', 'status', 'subscribe', 'unsubscribe', 'listen', 'move', 'unregister'],
+  });
 }

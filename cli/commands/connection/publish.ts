@@ -1,4 +1,4 @@
-/** `ctx connection publish` is safe to repeat, because the hub recognizes an entry by its id. */
+/** `ctx share`: sends entries to the hub. It is idempotent, because the hub deduplicates entries by ID. */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -66,10 +66,10 @@ interface Place extends LocalEntryLocation {
   readonly io: ProgramIo;
 }
 
-/** The minimum pause, even if the hub asks for a shorter one. */
+/** The minimum delay before a retry, even if the hub allows a shorter one. */
 const MIN_PAUSE_MS = 250;
 
-/** Continues after a short pause if the hub asks to slow down. Any other error ends it. */
+/** Sends the whole outbox, pausing when rate limited. Stops at any other error. */
 async function drainAll(outbox: Outbox, { paths, io }: Omit<Place, 'project'>) {
   const { env, signal } = io;
   const refused: RejectedResult[] = [];
@@ -89,49 +89,52 @@ async function drainAll(outbox: Outbox, { paths, io }: Omit<Place, 'project'>) {
       const lastError = await drainOutbox(session, outbox, signal, onBatch);
       if (lastError === undefined || !isShortPause(lastError)) return lastError;
       progress.end();
-      io.stderr(`The hub asks to slow down; ${shared} shared so far.\n`);
+      io.stderr(`The hub asked to slow down. ${shared} shared so far.\n`);
       await delay(Math.max(lastError.retryAfterMs ?? 0, MIN_PAUSE_MS), undefined, { signal });
     }
   });
-  const fault = await sending.finally(progress.end).catch(onHubError((error) => error));
-  return { shared, refused, fault };
+  const failure = await sending.finally(progress.end).catch(onHubError((error) => error));
+  return { shared, refused, failure };
 }
 
-/** @param entries that are not in the outbox yet @returns the exit code */
+/** Queues `entries`, then sends everything in the outbox. @returns the exit code */
 async function publishPending(entries: readonly PublishedEntry[], flags: Flags, { paths, io }: Omit<Place, 'project'>) {
   const outbox = new Outbox(ensureHubFolder(paths, io.env), { onNotice: createNoticePrinter(io) });
   const unsafe = await addToOutbox(outbox, entries);
   const isEmpty = (await outbox.count()) === 0;
   if (isEmpty) await requireConnection(paths, io.env);
-  const { fault, shared, ...sent } = isEmpty ? { shared: 0, refused: [] } : await drainAll(outbox, { paths, io });
+  const { failure, shared, ...sent } = isEmpty ? { shared: 0, refused: [] } : await drainAll(outbox, { paths, io });
   const waiting = await outbox.count();
-  if (fault !== undefined) {
-    const what = `${pluralize(waiting, 'entry waits', 'entries wait')} in the outbox`;
-    io.stderr(`ctx: ${what} (${fault.code}): ${fault.message}\n`);
-    return fault.codeInfo.exit;
+  if (failure !== undefined) {
+    const pending = `${pluralize(waiting, 'entry is', 'entries are')} still pending`;
+    io.stderr(`ctx: ${pending} (${failure.code}): ${failure.message}\n`);
+    return failure.codeInfo.exit;
   }
   const refused = [...unsafe, ...sent.refused];
   const named = refused.map(({ entry, error }) => ({ id: entry.id, code: error.code, reason: error.message }));
   const isIdle = isEmpty && refused.length === 0;
   const text = isIdle ? 'The outbox is empty\n' : `Shared ${pluralize(shared, 'entry', 'entries')}\n`;
   printResult(flags, io, 'published', { shared, refused: named, waiting }, text);
-  for (const { id, code, reason } of named) io.stderr(`ctx: entry ${id} was refused (${code}): ${reason}\n`);
+  for (const { id, code, reason } of named) io.stderr(`ctx: entry ${id} was rejected (${code}): ${reason}\n`);
   return refused[0]?.error.codeInfo.exit ?? 0;
 }
 
 const allowed = (entries: readonly PublishedEntry[], { allowSecret }: Flags): readonly PublishedEntry[] =>
   allowSecret === true ? entries.map((entry) => ({ ...entry, allow_secret: true })) : entries;
 
-/** @param members more of the JSON answer @returns the exit code */
-async function share(entries: readonly PublishedEntry[], flags: Flags, { paths, io }: Place, members = {}) {
+/** Shares entries and prints the outcome. @param fields extra fields for the JSON output @returns the exit code */
+async function share(entries: readonly PublishedEntry[], flags: Flags, { paths, io }: Place, fields = {}) {
   const options = { env: io.env, signal: io.signal, onNotice: createNoticePrinter(io) };
   const outcomes = await shareEntries(paths.root, allowed(entries, flags), options);
   if (flags.json !== true) return reportShares(outcomes, io);
-  io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...members }));
+  io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...fields }));
   return getShareExitCode(outcomes);
 }
 
-/** Also says in its file that the code of a shared entry is gone, so that readers in other projects learn it. */
+/**
+ * Finds local changes. First adds a warning to each shared entry that mentions deleted code, so that other projects see
+ * it.
+ */
 async function findChangesWithWarnings({ dryRun }: Flags, { paths, project, io }: Place): Promise<LocalChanges> {
   const folder = ensureHubFolder(paths, io.env);
   const changes = await findLocalChanges(folder, project, new Date());
@@ -139,7 +142,7 @@ async function findChangesWithWarnings({ dryRun }: Flags, { paths, project, io }
   let isOld = false;
   for (const { entry, doubt } of found) {
     if (doubt === undefined || getStaleNote(entry.content) !== undefined || entry.shared_as === undefined) continue;
-    if (dryRun === true) io.stderr(`Would tell readers of "${sanitizeLine(entry.title)}": ${sanitizeLine(doubt)}\n`);
+    if (dryRun === true) io.stderr(`Would add a warning to "${sanitizeLine(entry.title)}": ${sanitizeLine(doubt)}\n`);
     else {
       await setLocalMetadata(paths, entry, { 'not confirmed': doubt }, { project, signal: io.signal });
       isOld = true;
@@ -153,7 +156,10 @@ function reportLeft(left: Partial<LocalChanges>, io: ProgramIo): void {
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 
-/** Other machines may have shared newer versions, so the hub is asked first. Without it, new versions wait. */
+/**
+ * Shares edited entries. Syncs first, because another machine may have shared a newer version. If the hub is
+ * unreachable, the edits are queued.
+ */
 async function publishChanged(flags: Flags, place: Place): Promise<number> {
   const { io } = place;
   await trySync(place.paths.root, io);
@@ -162,8 +168,7 @@ async function publishChanged(flags: Flags, place: Place): Promise<number> {
   const isDone = flags.dryRun === true || changes.changed.length === 0;
   const members = { changes: changesToJson(changes) };
   if (isDone) {
-    const text =
-      changes.changed.length === 0 ? 'Nothing has changed since it was shared\n' : `Would be shared:\n${lines}`;
+    const text = changes.changed.length === 0 ? 'No shared entries have changed\n' : `Would share:\n${lines}`;
     printResult(flags, io, 'shared', { entries: [], ...members }, text);
   }
   reportLeft({ ...changes, changed: [], behind: [], unshared: [] }, io);
@@ -176,10 +181,13 @@ async function publishChanged(flags: Flags, place: Place): Promise<number> {
 const lineOf = ({ id, type, content }: PublishedEntry): string =>
   `${sanitizeLine(id)}  ${type.padEnd(10)}  ${sanitizeLine(getTitle(content))}`;
 
-/** A job begins with nothing, and receives what the project has shared before. */
+/** The sync timeout for CI jobs, which start with an empty cache and must download the project's history. */
 const RECEIVE_MS = 60_000;
 
-/** For CI jobs: others get what the files of this branch hold, and learn what is gone. @returns the exit code */
+/**
+ * Makes the hub match this branch's files, including new and deleted entries. Meant for CI jobs.
+ * @returns the exit code
+ */
 async function publishMerged(flags: Flags, place: Place): Promise<number> {
   const { why } = await trySync(place.paths.root, place.io, RECEIVE_MS);
   if (why !== undefined) throw new HubError('unreachable', why);
@@ -191,7 +199,7 @@ async function publishMerged(flags: Flags, place: Place): Promise<number> {
     removed: removed.filter(isHeld),
   };
   reportLeft({ ...left, ...held }, place.io);
-  // Nobody reads the log of a job that has passed.
+  // Fail the job on conflicts, because the log of a passing job goes unread.
   const code = left.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
   const others = [...contested, ...removed, ...unshared, ...left.behind].flatMap(({ merged }) => merged ?? []);
   const entries = [...changed.map(({ next }) => next), ...others];
@@ -202,17 +210,17 @@ async function publishMerged(flags: Flags, place: Place): Promise<number> {
   return code;
 }
 
-/** @throws HubError `usage` when the flags do not go together */
+/** @throws HubError `usage` if the options conflict */
 function checkFlags(
   type: string | undefined,
   { id, from, changed, merged, pending, dryRun, allowSecret }: Flags,
 ): void {
   if ([type, id, from, changed, merged, pending].filter((each) => each !== undefined).length > 1)
-    throw new HubError('usage', 'Give either <type> <content>, --id, --from, --changed, --merged or --pending.');
+    throw new HubError('usage', 'Use only one of <type> <content>, --id, --from, --changed, --merged or --pending.');
   if (dryRun === true && (from ?? changed ?? merged) === undefined)
-    throw new HubError('usage', '--dry-run needs --from, --changed or --merged.');
+    throw new HubError('usage', '--dry-run requires --from, --changed or --merged.');
   if (allowSecret === true && (type ?? id ?? from ?? changed) === undefined)
-    throw new HubError('usage', '--allow-secret needs an entry: give <type> <content>, --id or --from.');
+    throw new HubError('usage', '--allow-secret requires <type> <content>, --id, --from or --changed.');
 }
 
 async function publish(type: string | undefined, content: string | undefined, flags: Flags, context: CommandContext) {
@@ -226,7 +234,7 @@ async function publish(type: string | undefined, content: string | undefined, fl
   if (changed === true) return publishChanged(flags, place);
   if (merged === true) return publishMerged(flags, place);
   if (from === undefined) {
-    // An overwrite must supersede the version that is the newest now.
+    // Sync first, so that the overwrite supersedes the latest version.
     if (replace) await trySync(paths.root, io, REQUEST_TIMEOUT_MS, true);
     const entry = id === undefined ? await entryOf(type ?? '', content, io) : await entryById(id, replace, place);
     return share([entry], flags, place);
@@ -244,9 +252,9 @@ async function publish(type: string | undefined, content: string | undefined, fl
   return 0;
 }
 
-/** An entry from `publish <type> <content>`. If the content is `-`, it is read from standard input. */
+/** Builds an entry from the `<type> <content>` arguments. A content of `-` reads standard input. */
 async function entryOf(type: string, content: string | undefined, io: ProgramIo): Promise<PublishedEntry> {
-  if (content === undefined) throw new HubError('usage', 'The content is missing: publish <type> <content>.');
+  if (content === undefined) throw new HubError('usage', 'The content is missing. Use: ctx share <type> <content>');
   const text = content === '-' ? await io.readStdin() : content;
   const entry = {
     id: uuid(),
@@ -259,24 +267,24 @@ async function entryOf(type: string, content: string | undefined, io: ProgramIo)
   return entry;
 }
 
-/**
- * The local files are the source of truth: if an entry there has changed since it was shared, it is sent as a new
- * version. If it is in no local file, it may still be waiting, or may have been refused or shared.
- */
-async function entryById(wanted: string, replace: boolean, { paths, project, io }: Place): Promise<PublishedEntry> {
-  const named = stripProjectPrefix(wanted, project);
+/** Finds the entry to send for `--id`. Local files are the source of truth, so an entry that was edited since it was shared becomes a new version. An entry that is in no file may still be pending, rejected or already shared. */
+async function entryById(input: string, replace: boolean, { paths, project, io }: Place): Promise<PublishedEntry> {
+  const named = stripProjectPrefix(input, project);
   if (!isEntryId(named.replace(/^#/, '')))
-    throw new HubError('usage', `"${named}" is not a valid entry id. Use up to 128 characters of A-Z a-z 0-9 . _ : -`);
+    throw new HubError(
+      'usage',
+      `"${named}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
+    );
   const folder = ensureHubFolder(paths, io.env);
   const all = await readLocalEntries(paths, project);
   const ids = all.map((each) => each.id);
   const id = await resolveLocalId(named, ids, project, io);
-  // The file has the id of the first version, and a person may name any.
+  // The file stores the first version's ID, but the user may pass the ID of any version.
   const versions = (await readVersions(folder)).get(id) ?? [];
   const local = all.find((each) => each.id === id || versions.some((version) => version.id === each.id));
   const now = new Date();
   if (local !== undefined) {
-    // Without an id comment, a new title gives the entry a new id.
+    // Without an ID comment, changing the title also changes the ID.
     const renamed = versions.length === 0 && isDerivedId(id) ? await findLocalChanges(folder, project, now) : undefined;
     const { supersedes } = renamed?.contested.find((entry) => entry.id === id) ?? {};
     return resolveCurrentVersion(
@@ -288,41 +296,44 @@ async function entryById(wanted: string, replace: boolean, { paths, project, io 
   const known = versions.find((version) => version.id === id)?.entry;
   const found = known ?? (await new Outbox(folder).rejected()).find(({ entry }) => entry.id === id)?.entry;
   if (found !== undefined) return found;
-  throw new HubError('bad_data', `No entry of this project has the id ${id}. "ctx list" shows all ids.`);
+  throw new HubError('bad_data', `This project has no entry with the ID ${id}. Run "ctx list" to see all IDs.`);
 }
 
-/** @returns this project's entry on each line of the file, or why there is none */
+/** Parses a JSON Lines file, skipping entries from other projects. @returns an entry or an error for each line */
 async function linesOfFile(file: string, { project, io }: Place): Promise<readonly (PublishedEntry | HubError)[]> {
   const full = path.resolve(io.cwd, file);
   const text = await fsp.readFile(full, 'utf8').catch(rethrowFileError('read', full));
   const lines = parseEntryLines(text, full, project);
   const found = lines.filter((line) => line !== 'foreign');
   const foreign = lines.length - found.length;
-  if (foreign > 0) io.stderr(`${pluralize(foreign, 'entry is', 'entries are')} of other projects and not sent.\n`);
+  if (foreign > 0) io.stderr(`Skipped ${pluralize(foreign, 'entry', 'entries')} from other projects.\n`);
   return found;
 }
 
-const EXAMPLES = `
-Examples:
-  $ ctx connection publish                                the entries in the outbox
-  $ ctx connection publish learning "Retries need jitter"
-  $ ctx connection publish --changed                      what you have edited or finished since you shared it
-  $ ctx connection publish --id 0199f3a2-…                an entry that was refused, or that has changed since
-`;
+const HELP = `
+Without arguments, sends the pending entries in the outbox. Edits to entries
+that you already shared are sent only with --changed or --id.
 
-export function addPublishCommand(connection: Command, context: CommandContext): void {
-  addCommand(connection, 'publish', 'send the entries in the outbox, or the one that you name', EXAMPLES)
+Examples:
+  $ ctx share
+  $ ctx share --changed
+  $ ctx share --id 0199f3a2
+  $ ctx share learning "Retries need jitter"`;
+
+/** @param name `publish` is the command's original name, which still works */
+export function addShareCommand(parent: Command, name: 'share' | 'publish', context: CommandContext): void {
+  addCommand(parent, name, 'Send pending entries, or edits with --changed', HELP)
     .argument('[type]', 'decision, learning, convention or task')
-    .argument('[content]', 'a title line, or Markdown; - = standard input')
-    .option('--pending', 'the entries in the outbox (default)')
-    .option('--changed', 'the entries that have changed since they were shared, as new versions')
-    .option('--merged', 'for CI jobs: all that the files hold, also what was never shared, and what is gone')
-    .option('--id <id>', 'the entry with this id')
-    .option('--replace', 'with --id: overwrite a newer version from another branch or machine')
-    .option('--from <file>', "this project's entries in a file of JSON lines, such as entries.jsonl.rejected")
-    .option('--dry-run', 'with --from, --changed or --merged: only show what would be sent')
-    .option('--allow-secret', 'share it even if it seems to contain a secret; the hub records this')
-    .option('--json', 'print one line of JSON')
+    .argument('[content]', 'A title or Markdown text (- for standard input)')
+    .option('--pending', 'Send the entries in the outbox (default)')
+    .option('--changed', 'Share edited entries as new versions')
+    .option('--merged', 'Share all new, edited and deleted entries (for CI jobs)')
+    .option('--id <id>', 'Share the entry with this ID')
+    .option('--replace', 'With --id, overwrite a newer version from another branch or machine')
+    .option('--from <file>', "Share this project's entries from a JSON Lines file, such as entries.jsonl.rejected")
+    .option('--dry-run', 'With --from, --changed or --merged, only show what would be sent')
+    .option('--allow-secret', 'Share even if a secret is detected (the hub logs this)')
+    .option('--json', 'Print the result as JSON')
     .action(async (type: string | undefined, content: string | undefined, flags: Flags) => {
       context.exit.code = await publish(type, content, flags, context);
     });

@@ -1,4 +1,7 @@
-/** `ctx connection status`, and `ctx status`, which tells only what somebody may have to do. */
+/**
+ * `ctx status`, which shows the entries that need attention, and `ctx connection status`, which shows connection
+ * details.
+ */
 import { Option, type Command } from 'commander';
 import { formatReadLimits, formatPendingApproval } from '../../../core/protocol/read-access';
 import { getClientId, requireConnection } from '../../../core/client/state/connection-file';
@@ -29,19 +32,19 @@ import { requireCurrentProject, type CommandContext } from '../command-context';
 import { formatSubscription } from './subscription';
 
 const TIMEOUT_MS = 1_000;
-/** The beginning of an id that is enough in every command. */
+/** The length of an ID prefix that every command accepts. */
 const SHORT_ID = 13;
 const MAX_NAMED = 10;
 
 type Shown = NamedEntry & { readonly next?: PublishedEntry };
 
-/** What readers will see beside it, if it does not simply hold. */
+/** Returns a status suffix such as ` (done)`, or an empty string if the entry is current. */
 export function formatEntryState(entry: PublishedEntry): string {
   if (getEntryStatus(entry) === 'past') {
     const [, state = 'retired'] = /^\*\*Status\*\*: (Done|Skipped)$/m.exec(entry.content) ?? [];
     return ` (${state.toLowerCase()})`;
   }
-  return getStaleNote(entry.content) === undefined ? '' : ' (not confirmed: its code is gone)';
+  return getStaleNote(entry.content) === undefined ? '' : ' (not confirmed: mentions deleted code)';
 }
 
 export function formatEntryList(entries: readonly Shown[]): string[] {
@@ -55,26 +58,26 @@ export function formatEntryList(entries: readonly Shown[]): string[] {
 const section = (heading: string, entries: readonly Shown[] = []): string[] =>
   entries.length === 0 ? [] : ['', heading, ...formatEntryList(entries)];
 
-const OVERWRITE = 'overwrite: ctx publish --id <id> --replace';
+const OVERWRITE = 'overwrite: ctx share --id <id> --replace';
 
-const withCure = (title: string, cure: string): string => `${title.padEnd(46)}  ${cure}`;
+const withCommand = (title: string, command: string): string => `${title.padEnd(46)}  ${command}`;
 
-/** One section for each kind of difference, with the command that settles it. */
+/** Formats one section per kind of change, each with the command that resolves it. */
 export function formatChangeLines(changes: Partial<LocalChanges>): string[] {
   const { changed, contested, removed, takenBack, behind = [], unshared = [], conflicts = [] } = changes;
   const older = `${pluralize(behind.length, 'entry has', 'entries have')} a newer version on another branch or machine`;
   const own = `${pluralize(unshared.length, 'entry was', 'entries were')} never shared`;
   return [
     ...conflicts.flatMap((each) => ['', sanitizeLine(each)]),
-    ...section(withCure('Changed since they were shared:', 'ctx publish --changed'), changed),
+    ...section(withCommand('Changed since they were shared:', 'ctx share --changed'), changed),
     ...section(
       `Not shared, because not based on the newest version. Merge or rebase first, or ${OVERWRITE}`,
       contested,
     ),
-    ...section(withCure('Removed here, still read by others:', 'ctx retract <id>'), removed),
-    ...section(withCure('Taken back. To share a corrected text:', 'ctx publish --id <id>'), takenBack),
+    ...section(withCommand('Deleted locally, but still shared:', 'ctx retract <id>'), removed),
+    ...section(withCommand('Retracted. To share a corrected version:', 'ctx share --id <id>'), takenBack),
     ...section(`${older}. Merge or rebase to update, or ${OVERWRITE}`, behind),
-    ...section(`${own}. To share one: ctx publish --id <id>`, unshared),
+    ...section(`${own}. To share one: ctx share --id <id>`, unshared),
   ];
 }
 
@@ -91,7 +94,10 @@ export const changesToJson = ({ changed, contested, removed, behind, unshared, t
   taken_back: named(takenBack),
 });
 
-/** @param isBrief whether it is about the entries, and not about the connection */
+/**
+ * Collects the data for both status commands.
+ * @param isBrief true for `ctx status`, which syncs before it compares entries
+ */
 async function stateOf({ io }: CommandContext, isBrief: boolean) {
   const { env, signal } = io;
   const paths = requireCurrentProject({ io });
@@ -100,11 +106,11 @@ async function stateOf({ io }: CommandContext, isBrief: boolean) {
   const outbox = new Outbox(folder);
   const cursor = await readCursor(paths, env);
   const opening = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
-  const asked = await withSession(opening, (session) => probeHub(session, cursor)).catch(onHubError((fault) => fault));
+  const asked = await withSession(opening, (session) => probeHub(session, cursor)).catch(onHubError((error) => error));
   const isCut = 'history' in asked && asked.history instanceof HubError && asked.history.code !== 'diverged';
   const hub = isCut ? (asked.history as HubError) : asked;
   const changesNow = (): Promise<LocalChanges> => findLocalChanges(folder, connection.project, new Date());
-  // A colleague or a CI job may have shared what has changed here, and a new machine does not know what was shared.
+  // A teammate or CI job may already have shared these changes, and a new machine has no sharing history yet.
   const isUnsure = isBrief || (cursor === undefined && (await changesNow()).unshared.length > 0);
   const isBehind = isUnsure && !(hub instanceof HubError) && !isRestored(hub);
   const late = isBehind ? (await trySync(paths.root, io, TIMEOUT_MS, true)).why : undefined;
@@ -116,7 +122,7 @@ async function stateOf({ io }: CommandContext, isBrief: boolean) {
     waiting: await outbox.pending(),
     rejected: await outbox.rejected(),
     changes: await changesNow(),
-    /** Lines of the outbox that were not written by this user's ctx. */
+    /** The number of outbox lines that this user's ctx did not sign. */
     foreign: (await outbox.unverified()).length,
   };
 }
@@ -126,7 +132,7 @@ type State = Awaited<ReturnType<typeof stateOf>>;
 const isRestored = ({ history }: HubProbe): boolean => history instanceof HubError;
 const lagOf = ({ hello }: HubProbe, cursor: Cursor | undefined): number =>
   Math.max(0, hello.head.sequence - (cursor?.sequence ?? 0));
-/** That the hub itself reports. */
+/** The health problems that the hub reports about itself. */
 const problemsOf = ({ status }: HubProbe): readonly string[] => (status instanceof HubError ? [] : status.problems);
 
 function hubJson(hub: State['hub']): object {
@@ -138,11 +144,11 @@ function hubJson(hub: State['hub']): object {
 
 function asJson({ connection, cursor, waiting, changes, foreign, rejected, hub }: State): object {
   const { project, client, hub_addr, hub_id, types = 'all', origins = 'all', days = 'all', peers = [] } = connection;
-  const isAway = hub instanceof HubError;
+  const isOffline = hub instanceof HubError;
   return {
     project,
     client,
-    address: isAway ? hub_addr : hub.address,
+    address: isOffline ? hub_addr : hub.address,
     peers,
     types,
     from: origins,
@@ -154,7 +160,7 @@ function asJson({ connection, cursor, waiting, changes, foreign, rejected, hub }
     rejected: rejected.map(({ entry, error, at }) => ({ id: entry.id, code: error.code, reason: error.message, at })),
     known_hub: hub_id,
     hub: hubJson(hub),
-    ...(isAway ? {} : { lag: lagOf(hub, cursor) }),
+    ...(isOffline ? {} : { lag: lagOf(hub, cursor) }),
   };
 }
 
@@ -162,12 +168,12 @@ const position = (cursor: Cursor | undefined): string =>
   cursor === undefined ? '#0 (nothing yet)' : `#${cursor.sequence} (${cursor.digest})`;
 
 function hubLines({ connection, cursor, hub }: State): string[] {
-  if (hub instanceof HubError) return [`Hub:      not reached (${hub.step ?? hub.code}): ${hub.message}`];
+  if (hub instanceof HubError) return [`Hub:      unreachable (${hub.step ?? hub.code}): ${hub.message}`];
   const { role, hub: id, head, access = {} } = hub.hello;
   const limits = formatReadLimits(access);
   const limited = limits === '' ? '' : `limited by the operator to ${sanitizeLine(limits)}`;
   const mayRead = access.pending === true ? formatPendingApproval(getClientId(connection)) : limited;
-  const known = `known here: hub ${connection.hub_id}, ${position(cursor)}`;
+  const known = `last synced with hub ${connection.hub_id} at ${position(cursor)}`;
   return [
     `Hub:      ${hub.address}, ${role}, id ${sanitizeLine(id)}`,
     `Hub at:   ${position(head)}`,
@@ -175,30 +181,29 @@ function hubLines({ connection, cursor, hub }: State): string[] {
     ...(mayRead === '' ? [] : [`Access:   ${mayRead}`]),
     ...problemsOf(hub).map((problem) => `Problem:  the hub reports: ${sanitizeLine(problem)}`),
     ...(isRestored(hub)
-      ? [`History:  the hub was restored; ${known}. "ctx connection sync" reads its entries again.`]
+      ? [`History:  the hub was restored (${known}). Run "ctx sync" to download its entries again.`]
       : []),
   ];
 }
 
 function asText(state: State): string[] {
   const { connection, cursor, waiting, changes, foreign, rejected } = state;
-  const strange =
-    foreign === 0 ? '' : `, and ${pluralize(foreign, 'line')} that ctx did not write here for you and does not send`;
+  const unverified = foreign === 0 ? '' : `, plus ${pluralize(foreign, 'unverified line')} that ctx won't send`;
   return [
     `Project:  ${connection.project} as ${connection.client}`,
     `Address:  ${[connection.hub_addr, ...(connection.peers ?? [])].join(', ')}`,
     `Receives: ${formatSubscription(connection)}`,
     ...hubLines(state),
     `Local at: ${position(cursor)}`,
-    `Outbox:   ${waiting.length === 0 ? 'empty' : `${waiting.length} waiting`}${strange}`,
-    ...rejected.map(({ entry, error }) => `Refused:  ${entry.id} (${error.code}): ${error.message}`),
+    `Outbox:   ${waiting.length === 0 ? 'empty' : `${waiting.length} pending`}${unverified}`,
+    ...rejected.map(({ entry, error }) => `Rejected: ${entry.id} (${error.code}): ${error.message}`),
     ...formatChangeLines(changes),
   ];
 }
 
 const MAX_NEWS = 5_000;
 
-/** For example `3 decisions, 1 convention of ledger, warehouse`. */
+/** Summarizes unread entries, for example `3 decisions, 1 convention from ledger, warehouse`. */
 async function newsLines({ io }: CommandContext): Promise<string[]> {
   const paths = requireCurrentProject({ io });
   const received = await readProjectCache(paths, io.env, createNoticePrinter(io), (sql, view) =>
@@ -210,24 +215,30 @@ async function newsLines({ io }: CommandContext): Promise<string[]> {
   const counts = ENTRY_TYPES.map((type) => [news.filter((entry) => entry.type === type).length, type] as const);
   const what = counts.flatMap(([count, type]) => (count === 0 ? [] : [pluralize(count, type)])).join(', ');
   const from = [...new Set(news.map(({ origin }) => origin))].sort().join(', ');
-  return ['', withCure('New from others since yesterday:', '  ctx list --hub'), `  ${what} of ${from}`];
+  return ['', withCommand('New from other projects since yesterday:', 'ctx list --hub'), `  ${what} from ${from}`];
 }
 
-/** Like git's status: as whom, whether the hub answers, and what somebody may have to do. */
+/**
+ * Formats a summary in the style of `git status`: the client, the connection state and the entries that need attention.
+ */
 function asBriefText({ connection, changes, waiting, rejected, hub }: State): string[] {
   const { project, client, hub_addr } = connection;
-  const isAway = hub instanceof HubError;
+  const isOffline = hub instanceof HubError;
   const { changed, contested, removed, behind, conflicts } = changes;
   const open = [waiting, rejected, changed, contested, removed, behind, conflicts].some((each) => each.length > 0);
-  const state = isAway ? 'not connected' : open || isRestored(hub) ? 'connected' : 'up to date';
-  const why = isAway ? [sanitizeLine(hub.message)] : isRestored(hub) ? ['The hub was restored: run "ctx sync".'] : [];
+  const state = isOffline ? 'not connected' : open || isRestored(hub) ? 'connected' : 'up to date';
+  const why = isOffline
+    ? [sanitizeLine(hub.message)]
+    : isRestored(hub)
+      ? ['The hub was restored. Run "ctx sync".']
+      : [];
   const sent = waiting.map(({ type, id, content }) => ({ type, id, title: getTitle(content) }));
   return [
-    `${project} at ${isAway ? hub_addr : hub.address}, as ${client}: ${state}`,
+    `${project} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${state}`,
     ...why,
     ...formatChangeLines(changes),
-    ...section(withCure('Waiting for the hub:', 'ctx sync'), sent),
-    ...rejected.flatMap(({ entry, error }) => ['', `Refused: ${entry.id}: ${error.message}`]),
+    ...section(withCommand('Pending:', 'ctx sync'), sent),
+    ...rejected.flatMap(({ entry, error }) => ['', `Rejected: ${entry.id}: ${error.message}`]),
   ];
 }
 
@@ -240,10 +251,24 @@ async function status({ json, brief }: JsonFlag & { readonly brief?: boolean }, 
   context.exit.code = state.hub instanceof HubError ? state.hub.codeInfo.exit : 0;
 }
 
+const STATUS_HELP = `
+Lists entries that are pending, rejected, edited or never shared, with the
+command to run for each. For connection details, run "ctx connection status".
+
+Example:
+  $ ctx status`;
+
+export function addStatusCommand(program: Command, context: CommandContext): void {
+  addCommand(program, 'status', 'Show pending entries and unshared changes', STATUS_HELP)
+    .option('--json', 'Print the result as JSON')
+    .addOption(new Option('--brief').hideHelp())
+    .action((flags: JsonFlag) => status({ ...flags, brief: true }, context));
+}
+
 export function addConnectionStatusCommand(connection: Command, context: CommandContext): void {
-  const example = '\nExample:\n  $ ctx connection status --json\n';
-  addCommand(connection, 'status', 'show the connection, or the step at which it fails', example)
-    .option('--json', 'print one line of JSON')
+  const example = '\nExample:\n  $ ctx connection status --json';
+  addCommand(connection, 'status', 'Show connection details, or why connecting fails', example)
+    .option('--json', 'Print the result as JSON')
     .addOption(new Option('--brief').hideHelp())
     .action((flags: JsonFlag) => status(flags, context));
 }

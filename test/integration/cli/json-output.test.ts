@@ -120,9 +120,12 @@ const ROWS: Readonly<Record<string, Row>> = {
   show: { kind: 'entry', run: inProject('show', 'of-their-own'), wrong: ['nothing'] },
   search: { kind: 'entries', run: inProject('search', 'words'), wrong: ['words'] },
   flag: { kind: 'flagged', run: inProject('flag', '1', 'outdated'), wrong: ['1', 'outdated'] },
+  review: { kind: 'review', run: inProject('review') },
   'review confirm': { kind: 'reviewed', run: inProject('review', 'confirm', 'of-their-own'), wrong: ['nothing'] },
   'review retire': { kind: 'reviewed', run: inProject('review', 'retire', 'of-their-own'), wrong: ['nothing'] },
   agent: { kind: 'agent_packet', run: inProject('agent', '--include-hub') },
+  'agent install': { kind: 'agent_setup', run: inProject('agent', 'install', '--client', 'cursor') },
+  'agent uninstall': { kind: 'agent_setup', run: inProject('agent', 'uninstall') },
   doctor: { kind: 'doctor', run: inProject('doctor'), reportsFailure: true },
   'connection register': {
     kind: 'registered',
@@ -153,7 +156,8 @@ const ROWS: Readonly<Record<string, Row>> = {
     wrong: ['a-secret'],
   },
   'connection sync': { kind: 'synced', run: inProject('connection', 'sync') },
-  // Short for those of `ctx connection`.
+  share: { kind: 'published', run: inProject('share') },
+  // These share their implementation with the `ctx connection` commands.
   ...Object.fromEntries(['status', 'publish', 'sync', 'listen', 'register'].map((name) => [name, {}])),
   'connection status': { kind: 'connection_status', run: inProject('connection', 'status') },
   'connection listen': {
@@ -176,6 +180,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'hub redact': { kind: 'hub_marked', run: onHub('redact', 'beta/of-others'), wrong: ['beta/of-others'] },
   'hub hide': { kind: 'hub_marked', run: onHub('hide', '--project', 'beta'), wrong: ['--project', 'beta'] },
   'hub show': { kind: 'hub_marked', run: onHub('show', '--project', 'beta'), wrong: ['--project', 'beta'] },
+  'hub unhide': { kind: 'hub_marked', run: onHub('unhide', '--project', 'beta'), wrong: ['--project', 'beta'] },
   'hub invite': { kind: 'hub_invitation', run: onHub('invite', 'ada'), wrong: ['Not a name'] },
   join: {
     kind: 'joined',
@@ -246,13 +251,12 @@ const OTHER_ANSWERS: readonly Required<Pick<Row, 'kind' | 'run'>>[] = [
       return inProject('connection', 'publish', 'convention', 'Named here')(place);
     },
   },
-  { kind: 'review', run: inProject('review') },
   { kind: 'questions', run: inProject('review', '--questions') },
   { kind: 'agent_setup', run: inProject('agent', '--install', '--client', 'cursor') },
 ];
 
 /** These commands answer in another form, or not at all. */
-const WITHOUT_JSON = ['completion', 'hub open', 'hub stop', 'lsp', 'mcp', 'open'];
+const WITHOUT_JSON = ['agent config', 'completion', 'hub open', 'hub stop', 'lsp', 'mcp', 'open'];
 
 describe('--json', function () {
   this.timeout(180_000);
@@ -280,13 +284,13 @@ describe('--json', function () {
     removeTempDirs();
   });
 
-  /** Every command, and whether its help lists --json. */
+  /** Every command, including hidden ones, and whether it accepts --json. */
   async function commands(): Promise<ReadonlyMap<string, boolean>> {
     const { stdout } = succeeded(await place.project.ctx(['completion', 'bash']));
     const options = [...stdout.matchAll(/^ {8}'([^']+)'\) words='([^']*--help[^']*)' ;;$/gm)];
     const known = new Map(options.map(([, name = '', words = '']) => [name, words.split(' ').includes('--json')]));
     const groups = [...known.keys()].filter((name) => [...known.keys()].some((other) => other.startsWith(`${name} `)));
-    for (const group of groups) known.delete(group);
+    for (const group of groups) if (known.get(group) === false) known.delete(group);
     return known;
   }
 

@@ -40,9 +40,9 @@ describe('proposed commands', () => {
   it('after a mistake are those whose help is meant', async () => {
     const home = tempDir();
     const hintAfter = async (...args: string[]): Promise<string | undefined> =>
-      /^For the options, run (.*)\.$/m.exec((await ctx(args, { cwd: home, env: userEnv(home) })).stderr)?.[1];
+      /^For usage, run (.*)\.$/m.exec((await ctx(args, { cwd: home, env: userEnv(home) })).stderr)?.[1];
     assert.equal(await hintAfter('task', 'finish', '1'), 'ctx task --help');
-    assert.equal(await hintAfter('publish', '--id'), 'ctx connection publish --help');
+    assert.equal(await hintAfter('publish', '--id'), 'ctx publish --help');
     assert.equal(await hintAfter('hub', 'start', '--prot', '1'), 'ctx hub start --help');
     assert.equal(await hintAfter('lsit'), 'ctx --help');
   });
