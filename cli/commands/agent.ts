@@ -44,7 +44,7 @@ const CONFIG_HELP = '\nExample:\n  $ ctx agent config kiro';
 function assertKnownAgents(names: readonly string[], known: readonly string[]): void {
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
-    throw new HubError('usage', `"${unknown}" is not a supported agent. Use one of: ${known.join(', ')}.`);
+    throw new HubError('usage', `"${unknown}" is not a supported agent. Allowed choices are ${known.join(', ')}.`);
 }
 
 async function run(options: AgentOptions, context: CommandContext): Promise<void> {

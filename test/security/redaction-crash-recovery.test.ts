@@ -109,7 +109,7 @@ async function isFinished(target: Target, id: string): Promise<void> {
     },
     30_000,
   );
-  assert.match(succeeded(again).stdout, /^Took back the text of 1 /);
+  assert.match(succeeded(again).stdout, /^Redacted 1 /);
   await target.hub.stop();
   assert.match(succeeded(await hubCommand(target.dataDir, 'verify')).stdout, /sound/);
 }

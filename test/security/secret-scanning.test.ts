@@ -188,7 +188,7 @@ describe('T15: secrets stay where they are', () => {
     fs.writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
     const finished = await run(['connection', 'publish', '--from', file]);
     assert.equal(finished.code, SECRET_FOUND);
-    assert.match(finished.stderr, /entry file-secret was refused \(secret_found\)/);
+    assert.match(finished.stderr, /entry file-secret was rejected \(secret_found\)/);
     const ids = logOf(hub).map(({ id }) => id);
     assert.deepEqual([ids.includes('file-clean'), ids.includes('file-secret')], [true, false]);
   });

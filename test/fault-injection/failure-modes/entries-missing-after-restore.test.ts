@@ -38,7 +38,7 @@ describe('FM-63 entries that are missing after a restore', function () {
     const { stdout } = succeeded(await bob.ctx(['connection', 'status']));
     assert.match(stdout, /^Hub at: +#2 \(\S+\)$/m);
     assert.match(stdout, /^Local at: #4 \(\S+\)$/m);
-    assert.match(stdout, /^History: +the hub was restored; .*ctx connection sync/m);
+    assert.match(stdout, /^History: +the hub was restored .*ctx sync/m);
     const json = JSON.parse(succeeded(await bob.ctx(['connection', 'status', '--json'])).stdout) as {
       cursor: { sequence: number };
       hub: { head: { sequence: number }; history: string };

@@ -31,7 +31,10 @@ describe('everyday stories of git', function () {
   let number = 0;
 
   const status = async (project: CliProject): Promise<string> =>
-    succeeded(await project.ctx(['connection', 'status', '--brief'])).stdout.replace(/\n\nNew from others[^]*/, '\n');
+    succeeded(await project.ctx(['connection', 'status', '--brief'])).stdout.replace(
+      /\n\nNew from other projects[^]*/,
+      '\n',
+    );
   const settled = async (project: CliProject): Promise<void> =>
     assert.match(await status(project), /^\S+ at \S+, as \S+: up to date\n$/);
   const publish = async (project: CliProject): Promise<string> => {
@@ -281,7 +284,7 @@ describe('everyday stories of git', function () {
     fs.writeFileSync(shop.file('LEARNINGS.md'), '# Learnings\n');
     commit(shop);
     assert.deepEqual(await learnings(), []);
-    assert.match(await status(shop), /Removed here, still read by others.*\n.*Cookies need SameSite/);
+    assert.match(await status(shop), /Deleted locally, but still shared.*\n.*Cookies need SameSite/);
   });
 
   it('another repository of the same name is a stranger that everybody can read', async () => {

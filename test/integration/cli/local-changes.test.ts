@@ -44,7 +44,7 @@ describe('entries that follow their file', function () {
     succeeded(await shop.ctx(['add', 'task', 'Only here']));
     assert.equal(succeeded(await shop.ctx(['task', 'done', 'Only here'])).stderr, '');
     const said = await status(shop);
-    assert.match(said, /^Changed since they were shared: +ctx publish --changed$/m);
+    assert.match(said, /^Changed since they were shared: +ctx share --changed$/m);
     assert.match(said, /convention .* Ports start at 8000$/m);
     assert.match(said, /task .* Rotate the key \(done\)$/m);
     const dry = succeeded(await shop.ctx(['publish', '--changed', '--dry-run'])).stdout;
@@ -63,7 +63,7 @@ describe('entries that follow their file', function () {
     assert.ok(now.some(({ title }) => title === 'Ports start at 8000'));
     assert.ok(!now.some(({ title }) => title === 'Ports start at 7000'));
     assert.equal(now.find(({ title }) => title === 'Rotate the key')?.standing, 'past');
-    assert.match(await status(reader), /^New from others since yesterday:.*\n {2}.*1 convention of shop-1/m);
+    assert.match(await status(reader), /^New from other projects since yesterday:.*\n {2}.*1 convention from shop-1/m);
   });
 
   it('a task is named by any words of its title, and one that is again as others have it needs no sharing', async () => {
@@ -177,7 +177,7 @@ describe('entries that follow their file', function () {
     assert.doesNotMatch(succeeded(await shop.ctx(['list', '--json'])).stdout, /^$/);
     assert.equal(await news(), before - 1);
     succeeded(await shop.ctx(['list']));
-    assert.doesNotMatch(await status(shop), /New from others/);
+    assert.doesNotMatch(await status(shop), /New from other projects/);
   });
 
   it('a changed text that seems to contain a secret is sent only if a person allows it', async () => {
@@ -251,7 +251,7 @@ describe('entries that follow their file', function () {
     assert.throws(() => git(shop, 'merge', 'late'));
     const said = await status(shop);
     assert.match(said, /CONVENTIONS\.md has a merge conflict at line/);
-    assert.doesNotMatch(said, /Removed here|up to date/);
+    assert.doesNotMatch(said, /Deleted locally|up to date/);
   });
 
   it('what was deleted is offered to be taken back, but not what another branch has', async () => {
@@ -264,7 +264,7 @@ describe('entries that follow their file', function () {
     assert.match(await status(shop), /: up to date$/m);
     edit(shop, 'TASKS.md', /^- \[ \] Keep me.*\n/m.exec(shop.read('TASKS.md'))?.[0] ?? '?', '');
     const said = await status(shop);
-    assert.match(said, /^Removed here, still read by others: +ctx retract <id>\n.* Keep me$/m);
+    assert.match(said, /^Deleted locally, but still shared: +ctx retract <id>\n.* Keep me$/m);
     assert.doesNotMatch(said, /Only on the branch/);
   });
 
@@ -338,7 +338,7 @@ describe('entries that follow their file', function () {
     git(shop, 'clean', '-fdxq');
     hub = await startHub({ dataDir: hub.dataDir });
     await connect(shop, hub, ['--client', `ada@${number}`]);
-    assert.match(await status(shop), /^Waiting for the hub: +ctx sync\n.* Wait for the hub$/m);
+    assert.match(await status(shop), /^Pending: +ctx sync\n.* Wait for the hub$/m);
     succeeded(await shop.ctx(['sync']));
     assert.equal(shared().at(-1), 'Wait for the hub');
   });

@@ -51,7 +51,7 @@ describe('a project that was connected', function () {
     assert.match(succeeded(await moved.ctx(['connection', 'move'])).stdout, /Project shop is now connected to 127/);
     succeeded(await moved.ctx(['connection', 'sync']));
     assert.deepEqual(titles(), ['Waits']);
-    assert.match(succeeded(await moved.ctx(['connection', 'move'])).stdout, /already connected here/);
+    assert.match(succeeded(await moved.ctx(['connection', 'move'])).stdout, /already connected/);
     const folders = fs.readdirSync(path.join(dir, '.context', 'hub')).filter((name) => !/^\.|^received$/.test(name));
     assert.deepEqual(folders, [path.basename(path.dirname(moved.file('hub/connection.jsonl')))]);
     await hub.stop();

@@ -41,7 +41,7 @@ describe('the first hour', function () {
   it('a second start says where the hub runs', async () => {
     const { code, stderr } = await inFolder('.', 'hub', 'start', '--daemon', '--port', '0');
     assert.equal(code, 73);
-    assert.match(stderr, new RegExp(`running already, on 127\\.0\\.0\\.1:${port} `));
+    assert.match(stderr, new RegExp(`already running .*, on 127\\.0\\.0\\.1:${port} `));
   });
 
   it('who runs the hub is one of its people without an invitation', async () => {

@@ -99,7 +99,7 @@ describe('ctx publish --merged', function () {
     const status = async (): Promise<string> => {
       const { stdout, stderr } = succeeded(await ada.ctx(['status']));
       assert.doesNotMatch(stdout + stderr, /repository@/);
-      return stdout.replace(/\n\nNew from others[^]*/, '\n');
+      return stdout.replace(/\n\nNew from other projects[^]*/, '\n');
     };
     succeeded(await ada.ctx(['add', 'task', 'Deleted later', '--share']));
     succeeded(await ada.ctx(['add', 'task', 'Done later']));

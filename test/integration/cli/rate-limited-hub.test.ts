@@ -71,7 +71,7 @@ describe('a hub that asks to slow down, or refuses', function () {
     await wait(ids(150));
     await again('--publish-burst', '5', '--publish-rate', '100');
     const patient = succeeded(await project.ctx(['connection', 'publish']));
-    assert.match(patient.stderr, /asks to slow down; 64 shared so far/);
+    assert.match(patient.stderr, /asked to slow down\. 64 shared so far/);
     assert.match(patient.stdout, /Shared 150 entries/);
     assert.deepEqual(shared(), ids(150));
 
@@ -79,10 +79,10 @@ describe('a hub that asks to slow down, or refuses', function () {
     await wait(more);
     await again('--publish-burst', '1', '--publish-rate', '1');
     const publishing = project.start(['connection', 'publish']);
-    await publishing.says(/6 entries wait/, 30_000);
+    await publishing.says(/6 entries are still pending/, 30_000);
     const impatient = await publishing.finished;
     assert.equal(impatient.code, 69, impatient.stderr);
-    assert.match(impatient.stderr, /6 entries wait in the outbox \(rate_limited\): .*Try again in 6\d{4} ms/);
+    assert.match(impatient.stderr, /6 entries are still pending \(rate_limited\): .*Try again in 6\d{4} ms/);
     assert.equal(shared().length, 214);
   });
 
@@ -117,7 +117,7 @@ describe('a hub that asks to slow down, or refuses', function () {
     const { stdout } = succeeded(await project.ctx(['connection', 'status', '--json']));
     const { outbox, rejected } = JSON.parse(stdout) as { outbox: number; rejected: { id: string; code: string }[] };
     assert.deepEqual([outbox, rejected.map(({ id, code }) => [id, code])], [0, [['taken', 'id_conflict']]]);
-    assert.match(succeeded(await project.ctx(['connection', 'status'])).stdout, /Refused: *taken \(id_conflict\)/);
+    assert.match(succeeded(await project.ctx(['connection', 'status'])).stdout, /Rejected: *taken \(id_conflict\)/);
     // Later entries do not cause it to be sent again.
     const before = listener.stderr().length;
     succeeded(await project.ctx(['add', 'convention', 'Comes afterwards', '--share']));

@@ -60,13 +60,13 @@ describe('an entry that was taken back', function () {
     for (const each of [home, home, undefined]) {
       const { stdout, stderr } = await job(each);
       assert.match(stdout, /^The outbox is empty$/m);
-      assert.match(stderr, /^Taken back[^]* The door code is 1234$[^]* The alarm code is 99$/m);
+      assert.match(stderr, /^Retracted[^]* The door code is 1234$[^]* The alarm code is 99$/m);
     }
 
     edit(shop, 'CONVENTIONS.md', 'is 1234', 'is on paper');
     const { stdout, stderr } = succeeded(await shop.ctx(['publish', '--changed']));
     assert.match(stdout, /^Nothing has changed/);
-    assert.match(stderr, /^Taken back.* ctx publish --id <id>\n.* The door code is on paper$/m);
+    assert.match(stderr, /^Retracted.* ctx share --id <id>\n.* The door code is on paper$/m);
     succeeded(await shop.ctx(['publish', '--id', String(door)]));
     commit(shop);
     assert.doesNotMatch((await job()).stderr, /door/);
@@ -101,7 +101,7 @@ describe('an entry that was taken back', function () {
     await operator('hide', `shop/${idOf(number)}`);
     commit(shop);
     const hidden = await job();
-    assert.match(hidden.stderr, /^Taken back.*\n[^]* Prices are secret$/m);
+    assert.match(hidden.stderr, /^Retracted.*\n[^]* Prices are secret$/m);
     await operator('show', `shop/${idOf(number)}`);
     edit(hidden.clone, 'CONVENTIONS.md', 'are secret', 'are public');
     assert.match(succeeded(await hidden.clone.ctx(['publish', '--merged'])).stdout, /^Shared 1 entry$/m);

@@ -172,7 +172,7 @@ describe('hub: publish and listen', () => {
       await read(),
       all.map(() => []),
     );
-    assert.match((await hubCommand(hub.dataDir, 'show', '--project', 'masked')).stdout, /^Shows again 2 entries/);
+    assert.match((await hubCommand(hub.dataDir, 'show', '--project', 'masked')).stdout, /^Unhid 2 entries/);
     assert.deepEqual(await read(), all);
     succeeded(await hubCommand(hub.dataDir, 'redact', 'masked/m-2'));
     succeeded(await hubCommand(hub.dataDir, 'show', '--project', 'masked'));
