@@ -5,6 +5,7 @@ import { normalizeNewlines } from './decode';
 import { findIgnoreComments, IGNORE_MARKER, type IgnoreComment } from './ignore-comments';
 import { hasPatterns, refersToRule, type Rule, type RuleProblem } from './model';
 import { findAddedFindings } from './new-lines';
+import { createPatternFilter, type Pattern, type PatternFilter } from './patterns';
 import { getRulesForPath, type RuleSet } from './rule-set';
 
 export interface CheckedText {
@@ -57,8 +58,8 @@ function findGeneratedLines(path: string, lines: readonly string[]): readonly [f
 }
 
 /** Reports each line once per rule, at the first pattern that matches. */
-function findForbidden(rule: Rule, text: string, getLines: () => readonly string[]): Finding[] {
-  const patterns = rule.forbid.filter((pattern) => pattern.mayMatchLine(text));
+function findForbidden(rule: Rule, candidates: ReadonlySet<Pattern>, getLines: () => readonly string[]): Finding[] {
+  const patterns = rule.forbid.filter((pattern) => candidates.has(pattern));
   const findings: Finding[] = [];
   if (patterns.length === 0) return findings;
   for (const [index, lineText] of getLines().entries()) {
@@ -119,12 +120,18 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   return [...marked, ...ignores];
 }
 
-function scanText(rules: readonly Rule[], path: string, rawText: string) {
+function scanText(rules: readonly Rule[], path: string, rawText: string, filterPatterns: PatternFilter) {
   const text = normalizeNewlines(rawText);
   let lines: string[] | undefined;
   // Most files have no match, and are never split.
   const getLines = (): string[] => (lines ??= text === '' ? [] : text.replace(/\n$/, '').split('\n'));
-  let findings = rules.flatMap((rule) => [...findMissing(rule, text), ...findForbidden(rule, text, getLines)]);
+  const candidates = new Set(
+    filterPatterns(
+      text,
+      rules.flatMap(({ forbid }) => forbid),
+    ),
+  );
+  let findings = rules.flatMap((rule) => [...findMissing(rule, text), ...findForbidden(rule, candidates, getLines)]);
   if (text.includes(IGNORE_MARKER)) findings = applyIgnores(findings, getLines());
   if (findings.length === 0) return { lines: [], findings };
   const [first, last] = findGeneratedLines(path, getLines());
@@ -137,9 +144,11 @@ function scanText(rules: readonly Rule[], path: string, rawText: string) {
 /** Checks a text against the rules that apply to its path. Takes linear time in the length of the text. */
 export function checkText(set: RuleSet, file: CheckedText, applicable = getRulesForPath(set, file.path)): TextCheck {
   const rules = applicable.filter(hasPatterns);
-  const current = scanText(rules, file.path, file.text);
+  const current = scanText(rules, file.path, file.text, set.filterPatterns);
   const previous = current.findings.length === 0 ? [] : (file.previous ?? []);
-  const added = previous.map((text) => new Set(findAddedFindings(current, scanText(rules, file.path, text))));
+  const added = previous.map(
+    (text) => new Set(findAddedFindings(current, scanText(rules, file.path, text, set.filterPatterns))),
+  );
   const findings = current.findings
     .filter(({ isIgnored }) => isIgnored !== true)
     .map((finding) => ({ ...finding, key: '', isNew: added.every((findings) => findings.has(finding)) }))
@@ -156,7 +165,7 @@ export function checkText(set: RuleSet, file: CheckedText, applicable = getRules
 /** Reports each example that the rule's patterns get wrong. */
 export function checkRuleExamples(rule: Rule): RuleProblem[] {
   const breaksRule = (text: string): boolean =>
-    scanText([rule], '', text).findings.some(({ kind }) => kind !== 'ignore');
+    scanText([rule], '', text, createPatternFilter(rule.forbid)).findings.some(({ kind }) => kind !== 'ignore');
   const { pass, fail, line } = rule.examples;
   return [
     ...pass.filter(breaksRule).map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),

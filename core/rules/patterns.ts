@@ -1,14 +1,17 @@
 /** The patterns of `forbid` and `require`: RE2 syntax, matched in linear time. */
-import { RE2JS, RE2JSException } from 're2js';
+import { RE2JS, RE2JSException, RE2Set } from 're2js';
 import { HubError } from '../base/errors';
+import { lazy } from '../base/lazy';
 import { toSingleLine } from '../entry/untrusted-text';
 import { MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE } from './limits';
 
 export interface Pattern {
   readonly source: string;
   readonly test: (text: string) => boolean;
-  /** Returns false only if no single line of the text matches. One pass is much faster than a call for each line. */
-  readonly mayMatchLine: (text: string) => boolean;
+  /** Whether it uses `\A`, `\z` or `(?-m)`, which mean something else in a whole text than in one line. */
+  readonly hasTextAnchors: boolean;
+  /** Whether it has no counted repetition or wildcard. Those multiply the states of a combined automaton. */
+  readonly isSimple: boolean;
   /** Finds the first match only, because finding all matches takes quadratic time even with RE2. */
   readonly find: (line: string) => { readonly start: number; readonly end: number } | undefined;
 }
@@ -67,16 +70,51 @@ export function compilePattern(source: string, setting: 'forbid' | 'require'): P
     throw error instanceof RE2JSException ? invalid(explainSyntaxError(error, source)) : error;
   }
   if (regex.test('') && regex.test('x') && regex.test('\0')) throw invalid('it matches any text');
-  // These anchors mean something else in a whole text than in one line.
-  const hasTextAnchors = /\\[Az]|-[isU]{0,3}m/.test(source);
   return {
     source,
     test: (text) => regex.test(text),
-    mayMatchLine: (text) => hasTextAnchors || regex.test(text),
+    hasTextAnchors: /\\[Az]|-[isU]{0,3}m/.test(source),
+    isSimple: !tokens.some((token) => /^(?:\.|\{\d|\[\^|\\[DPSW])/.test(token)),
     find: (line) => {
       if (!regex.test(line)) return undefined;
       const matcher = regex.matcher(line);
       return matcher.find() ? { start: matcher.start(), end: matcher.end() } : undefined;
     },
+  };
+}
+
+/** Selects the patterns that may match a line of the text. One pass over a text is much faster than a call per line. */
+export type PatternFilter = (text: string, patterns: readonly Pattern[]) => Pattern[];
+
+/** Combining patterns has a startup cost, which pays off after scanning about this many characters. */
+const COMBINE_AFTER_CHARACTERS = 4_000_000;
+const MIN_COMBINED_PATTERNS = 4;
+
+/** In a long run, the filter tests all simple patterns in one pass, so that more rules add little time. */
+export function createPatternFilter(allPatterns: readonly Pattern[]): PatternFilter {
+  const simple = allPatterns.filter(({ isSimple }) => isSimple);
+  const getCombined = lazy(() => {
+    const combined = new RE2Set(RE2Set.UNANCHORED, RE2JS.MULTILINE);
+    for (const { source } of simple) combined.add(source);
+    return combined;
+  });
+  const combinable = new Set(simple);
+  let scanned = 0;
+  return (text, patterns) => {
+    const count = patterns.filter((pattern) => combinable.has(pattern)).length;
+    scanned += count * text.length;
+    const shouldCombine = count >= MIN_COMBINED_PATTERNS && scanned > COMBINE_AFTER_CHARACTERS;
+    const matching = shouldCombine
+      ? new Set(
+          getCombined()
+            .match(text)
+            .map((index) => simple[index]),
+        )
+      : undefined;
+    return patterns.filter(
+      (pattern) =>
+        pattern.hasTextAnchors ||
+        (matching !== undefined && combinable.has(pattern) ? matching.has(pattern) : pattern.test(text)),
+    );
   };
 }

@@ -2,6 +2,7 @@
 import type { RuleException } from './config';
 import { MAX_RULES } from './limits';
 import { refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './model';
+import { createPatternFilter, type PatternFilter } from './patterns';
 
 export interface RuleSet {
   /** Local rules, then followed rules. Includes rules that an exception turns off, but no shadowed rules. */
@@ -10,6 +11,7 @@ export interface RuleSet {
   readonly shadowed: readonly { readonly rule: Rule; readonly by: Rule }[];
   /** The exceptions that haven't expired, by rule ID. */
   readonly exceptions: ReadonlyMap<string, readonly RuleException[]>;
+  readonly filterPatterns: PatternFilter;
   /** Expired and unused exceptions, and too many rules. */
   readonly problems: readonly RuleProblem[];
 }
@@ -45,7 +47,8 @@ export function createRuleSet(
       warn(`The exception for "${exception.rule}" expired on ${exception.until}. Remove or extend it.`);
     } else for (const { id } of targets) exceptions.set(id, [...(exceptions.get(id) ?? []), exception]);
   }
-  return { rules, shadowed, exceptions, problems };
+  const filterPatterns = createPatternFilter(rules.flatMap(({ forbid }) => forbid));
+  return { rules, shadowed, exceptions, filterPatterns, problems };
 }
 
 /** Finds the exception that turns a rule off for a path. Without a path, finds one that covers the whole project. */

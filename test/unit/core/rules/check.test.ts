@@ -123,6 +123,18 @@ describe('checking a text', () => {
     );
   });
 
+  it('finds the same violations in a long run, which combines the patterns', () => {
+    const patterns = ['(?i)\\bone\\b', '^two', 'three$', 'fo+ur', '\\Afive', 's.x', 'absent'];
+    const set = makeRuleSet(patterns.map((pattern, index) => makeRule(`r${index}`, `forbid: '${pattern}'`)));
+    const listRules = (text: string): string[] =>
+      checkText(set, { path: 'a', text }).violations.map(({ rule }) => rule.name);
+    const text = 'ONE\ntwo\nthree\nfoour\nfive\nsix\nABSENT\n';
+    const expected = ['r0', 'r1', 'r2', 'r3', 'r4', 'r5'];
+    assert.deepEqual(listRules(text), expected);
+    assert.deepEqual(listRules('filler '.repeat(200_000)), []);
+    assert.deepEqual(listRules(text), expected);
+  });
+
   it('takes linear time', () => {
     assertFast(() => assert.deepEqual(findNewLines("forbid: '(a+)+$'", `${'a'.repeat(50_000)}!`), []));
     assertFast(() => assert.deepEqual(findNewLines("forbid: 'a.*b|a'", 'a'.repeat(50_000)), [1]));
