@@ -4,6 +4,7 @@
  */
 import { findPeers, describePeers } from './peers/peers';
 import type { Bench, Group } from './bench';
+import { checkGroup } from './groups/check';
 import { clusterGroup } from './groups/cluster';
 import { commandsGroup } from './groups/commands';
 import { fanOutGroup } from './groups/fanout';
@@ -31,6 +32,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   memory: memoryGroup,
   startup: startupGroup,
   commands: commandsGroup,
+  check: checkGroup,
   search: searchGroup,
   recall: recallGroup,
   prompts: promptsGroup,

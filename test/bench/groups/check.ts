@@ -1,0 +1,173 @@
+/**
+ * The cost of `ctx check` on a Git repository made of copies of our own source files. Compares it with ast-grep if that
+ * is on the PATH (`npm install -g @ast-grep/cli`). CPU time includes child processes and threads. Linux only.
+ */
+import { spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { listSourceFiles } from '../../support/source-files';
+import type { Bench } from '../bench';
+import { CTX } from '../hub';
+import { atMost, figureRow, missingRow, type Row } from '../report';
+import { median } from '../statistics';
+
+/** A name, an RE2 pattern and, where it can express the rule, the ast-grep equivalent. All apply to every file. */
+const RULES: readonly (readonly [name: string, forbid: string, astGrep?: object])[] = [
+  ['no-console', String.raw`\bconsole\.log\(`, { pattern: 'console.log($$$)' }],
+  ['no-eval', String.raw`\beval\(`, { pattern: 'eval($$$)' }],
+  ['no-exit', String.raw`\bprocess\.exit\(`, { pattern: 'process.exit($$$)' }],
+  ['no-random', String.raw`\bMath\.random\(`, { pattern: 'Math.random()' }],
+  ['no-clock', String.raw`\bDate\.now\(`, { pattern: 'Date.now()' }],
+  ['no-any', String.raw`\bas any\b`, { pattern: '$A as any' }],
+  ['no-plain-error', String.raw`\bthrow new Error\(`, { pattern: 'throw new Error($$$)' }],
+  ['no-var', String.raw`^\s*var\s`, { kind: 'variable_declaration' }],
+  ['no-debugger', String.raw`^\s*debugger\b`, { kind: 'debugger_statement' }],
+  ['no-todo', String.raw`(?i)\b(todo|fixme)\b`, { kind: 'comment', regex: String.raw`(?i)\b(todo|fixme)\b` }],
+  ['timestamptz', String.raw`(?i)\bTIMESTAMP\s+(NOT|NULL|DEFAULT)\b`],
+  ['no-select-star', String.raw`(?i)\bSELECT\s+\*`],
+  ['no-latest', String.raw`^FROM \S+:latest`],
+  ['no-trailing-space', String.raw`[ \t]+$`],
+  ['no-access-key', String.raw`\bAKIA[0-9A-Z]{16}\b`],
+];
+
+const MS_PER_CLOCK_TICK = 10;
+/** Prints the peak memory on exit. `maxRSS` would include that of the bench, which the process inherits. */
+const MEMORY_METER = String.raw`process.on('exit', () => {
+  const fs = require('node:fs');
+  fs.writeSync(2, /VmHWM:.*/.exec(fs.readFileSync('/proc/self/status', 'utf8'))[0]);
+});`;
+
+interface Cost {
+  readonly wallMs: number;
+  readonly cpuMs: number;
+  readonly megabytes: number;
+}
+
+/** The CPU time of all child processes that have exited: the fields `cutime` and `cstime`. */
+function readChildCpuMs(): number {
+  const fields = (fs.readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1) ?? '').split(' ');
+  return (Number(fields[13]) + Number(fields[14])) * MS_PER_CLOCK_TICK;
+}
+
+/** Runs a command in the tree, which is also its home folder. @returns its standard error */
+function runIn(tree: string, [command = '', ...args]: readonly string[]): string {
+  const env = { PATH: process.env['PATH'], HOME: path.dirname(tree) };
+  const { status, stderr } = spawnSync(command, args, {
+    cwd: tree,
+    env,
+    stdio: ['ignore', 'ignore', 'pipe'],
+    encoding: 'utf8',
+  });
+  if (status !== 0) throw new Error(`${command} ${args.join(' ')} exited with ${String(status)}: ${stderr}`);
+  return stderr;
+}
+
+function measure(tree: string, command: readonly string[], runs: number): Cost {
+  // The first run fills the code cache and the page cache.
+  runIn(tree, command);
+  const cpuBefore = readChildCpuMs();
+  const samples = Array.from({ length: runs }, () => {
+    const start = performance.now();
+    const kibibytes = Number(/VmHWM:\s*(\d+)/.exec(runIn(tree, command))?.[1] ?? 0);
+    return { wallMs: performance.now() - start, megabytes: (kibibytes * 1024) / 1e6 };
+  });
+  return {
+    wallMs: median(samples.map(({ wallMs }) => wallMs)),
+    cpuMs: (readChildCpuMs() - cpuBefore) / runs,
+    megabytes: Math.max(...samples.map(({ megabytes }) => megabytes)),
+  };
+}
+
+/** Each copy of the rules has different patterns and globs, so that no work can be shared between them. */
+function writeRules(tree: string, copies: number): void {
+  fs.mkdirSync(path.join(tree, '.context/rules'), { recursive: true });
+  for (let copy = 0; copy < copies; copy++) {
+    for (const [name, forbid] of RULES) {
+      const [globs, pattern] = copy === 0 ? ['**/*.ts', forbid] : [`**/*.{ts,x${copy}}`, `${forbid}|unused${copy}`];
+      const text = `---\nglobs: '${globs}'\nforbid: '${pattern}'\n---\n# Follow ${name}\n`;
+      fs.writeFileSync(path.join(tree, `.context/rules/${name}-${copy}.md`), text);
+    }
+  }
+}
+
+function createTree(bench: Bench, fileCount: number): { readonly tree: string; readonly megabytes: number } {
+  const tree = path.join(bench.place.dir('check'), 'tree');
+  const sources = listSourceFiles().map((file) => fs.readFileSync(file));
+  let bytes = 0;
+  for (let index = 0; index < fileCount; index++) {
+    const folder = path.join(tree, 'src', `module-${Math.floor(index / 50)}`);
+    const content = sources[index % sources.length] ?? '';
+    fs.mkdirSync(folder, { recursive: true });
+    fs.writeFileSync(path.join(folder, `file-${index}.ts`), content);
+    bytes += content.length;
+  }
+  runIn(tree, ['git', 'init', '-q']);
+  runIn(tree, [process.execPath, CTX, 'init']);
+  runIn(tree, [process.execPath, CTX, 'add', 'convention', 'Store timestamps in UTC']);
+  writeRules(tree, 1);
+  runIn(tree, ['git', 'add', '-A']);
+  const settings = ['user.name=bench', 'user.email=bench@example.org', 'gc.auto=0'].flatMap((setting) => [
+    '-c',
+    setting,
+  ]);
+  runIn(tree, ['git', ...settings, 'commit', '-qm', 'Add files']);
+  return { tree, megabytes: bytes / 1e6 };
+}
+
+function compareCosts(name: string, ours: Cost, against: string, other: Cost, maxRatio?: number): Row[] {
+  return (['wallMs', 'cpuMs'] as const).map((key) => ({
+    group: 'check',
+    name: `${name}, ${key === 'wallMs' ? 'time' : 'CPU time'}`,
+    against,
+    unit: 'ms',
+    ours: ours[key],
+    other: other[key],
+    ratio: ours[key] / other[key],
+    durability: '',
+    ...(maxRatio !== undefined && { goal: atMost(maxRatio), reached: ours[key] / other[key] <= maxRatio }),
+  }));
+}
+
+function compareWithAstGrep(tree: string, ours: Cost, runs: number): Row[] {
+  const name = '1,000 files, 15 rules';
+  if (spawnSync('ast-grep', ['--version']).status !== 0) {
+    return [missingRow({ group: 'check', name, against: 'ast-grep', note: 'ast-grep is not installed' })];
+  }
+  const rules = RULES.flatMap(([id, , rule]) =>
+    rule === undefined ? [] : [{ id, language: 'ts', severity: 'warning', rule }],
+  );
+  const command = ['ast-grep', 'scan', '--inline-rules', rules.map((rule) => JSON.stringify(rule)).join('\n---\n')];
+  return compareCosts(name, ours, `ast-grep, ${rules.length} rules`, measure(tree, command, runs), 1);
+}
+
+export function checkGroup(bench: Bench): Promise<readonly Row[]> {
+  bench.say('ctx check');
+  const runs = bench.quick ? 3 : 9;
+  const meter = path.join(bench.place.dir('meter'), 'meter.cjs');
+  fs.writeFileSync(meter, MEMORY_METER);
+  const measureCtx = (tree: string, ...args: string[]): Cost =>
+    measure(tree, [process.execPath, '-r', meter, CTX, ...args], runs);
+  const figure = (name: string, ours: number, unit: string, max: number): Row =>
+    figureRow({ group: 'check', name, ours, unit, goal: atMost(max), durability: '' });
+
+  const { tree, megabytes } = createTree(bench, 1000);
+  const all = measureCtx(tree, 'check', '--all');
+  const astGrepRows = compareWithAstGrep(tree, all, runs);
+  for (let index = 0; index < 5; index++) {
+    fs.appendFileSync(path.join(tree, `src/module-0/file-${index}.ts`), "console.log('changed');\n");
+  }
+  const change = measureCtx(tree, 'check');
+  const search = measureCtx(tree, 'search', 'timestamps');
+  writeRules(tree, 10);
+  const moreRules = measureCtx(tree, 'check', '--all');
+  const moreFiles = measureCtx(createTree(bench, 10_000).tree, 'check', '--all');
+  return Promise.resolve([
+    ...compareCosts('5 changed files', change, 'ctx search, 1 entry', search),
+    figure(`1,000 files (${megabytes.toFixed(1)} MB), 15 rules, time`, all.wallMs, 'ms', 1000),
+    ...astGrepRows,
+    ...compareCosts('10,000 files', moreFiles, '1,000 files', all, 10),
+    ...compareCosts('150 rules', moreRules, '15 rules', all, 10),
+    figure('10,000 files, peak memory', moreFiles.megabytes, 'MB', 150),
+    figure('150 rules, peak memory', moreRules.megabytes, 'MB', 150),
+  ]);
+}
