@@ -16,6 +16,9 @@ const EXIT_CODES = `Exit codes
 
 Code 75 doesn't mean that anything was lost, so scripts can treat it as success.
 
+"ctx check" exits with 1 if it finds errors, and "ctx rules" if a rule is
+invalid.
+
 "ctx hub status --exit-code" has its own codes: 0 if the hub is healthy, 1 if it
 is degraded or waiting for its cluster, and 3 if it isn't running.
 `;

@@ -39,12 +39,15 @@ interface CommandModule {
 const MODULES: readonly (readonly [words: readonly string[], load: () => Promise<CommandModule>])[] = [
   [['init'], () => import('./commands/init')],
   [['add', ...NOUNS], () => import('./commands/add')],
+  [['add'], () => import('./commands/rules/add-rule-command')],
   [['import'], () => import('./commands/import')],
   [['list', 'show', ...NOUNS], () => import('./commands/list-and-show')],
   [['search'], () => import('./commands/search')],
   [['task'], () => import('./commands/task-state')],
   [['retract', 'flag'], () => import('./commands/flag-and-retract')],
   [['review'], async () => ({ addTo: (await import('./commands/review')).addReviewCommand })],
+  [['rules'], () => import('./commands/rules/rules-command')],
+  [['check'], () => import('./commands/rules/check-command')],
   [['open'], () => import('./commands/open')],
   [['agent'], () => import('./commands/agent')],
   [['join'], () => import('./commands/join')],
@@ -67,7 +70,6 @@ async function buildProgram(first: string, context: CommandContext): Promise<Com
   // A placeholder for the command list. The hub bundle implements this command.
   program.command('hub').description('Run and manage a hub');
   groupCommands(program, GROUPS);
-  return program;
   return program;
 }
 

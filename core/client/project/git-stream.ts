@@ -1,21 +1,9 @@
 /** Runs Git commands whose output must be read completely, however large it is. */
 import { spawn } from 'node:child_process';
-import os from 'node:os';
 import { getErrorMessage, HubError } from '../../base/errors';
-import { findGit, queryGit } from './git';
+import { FETCHES_NOTHING, findGit, RUNS_NOTHING } from './git';
 
-const SAFE_GIT_ARGS = ['-c', 'core.fsmonitor=false', '-c', `core.hooksPath=${os.devNull}`];
-const OFFLINE_GIT_ENV = { GIT_ALLOW_PROTOCOL: 'none', GIT_OPTIONAL_LOCKS: '0', GIT_TERMINAL_PROMPT: '0' };
 const MAX_STDERR_LENGTH = 4096;
-
-/** Returns the arguments that disable all filters, which Git would run on changed files. */
-export async function disableGitFilters(cwd: string): Promise<readonly string[]> {
-  const keys = (await queryGit(cwd, ['config', '--null', '--name-only', '--list'])).split('\0');
-  const names = new Set(keys.flatMap((key) => /^filter\.(.*)\.[a-z]+$/s.exec(key)?.[1] ?? []));
-  if ([...names].some((name) => /[=\n]/.test(name))) throw new HubError('config', 'A Git filter has an invalid name.');
-  const settings = ['clean=', 'smudge=', 'process=', 'required=false'];
-  return [...names].flatMap((name) => settings.flatMap((setting) => ['-c', `filter.${name}.${setting}`]));
-}
 
 /**
  * Yields Git's standard output. Git is stopped if the caller stops reading.
@@ -37,9 +25,9 @@ export async function* streamGit(
     // Some editors set this, and it would disable the `:(literal)` prefix of our paths.
     GIT_LITERAL_PATHSPECS: undefined,
     ...options.env,
-    ...OFFLINE_GIT_ENV,
+    ...FETCHES_NOTHING,
   };
-  const child = spawn(git, [...SAFE_GIT_ARGS, ...args], { cwd: repository, env, windowsHide: true });
+  const child = spawn(git, [...RUNS_NOTHING, ...args], { cwd: repository, env, windowsHide: true });
   let stderr = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-MAX_STDERR_LENGTH)));
   const failure = new Promise<string | undefined>((resolve) => {

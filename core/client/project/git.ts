@@ -25,8 +25,8 @@ export function findGit(): string | undefined {
  * Options that stop Git from running programs configured by the repository, such as a file system monitor or hooks.
  * Programs that only one Git command runs are disabled where that command is built.
  */
-const RUNS_NOTHING = ['-c', 'core.fsmonitor=false', '-c', `core.hooksPath=${os.devNull}`];
-const FETCHES_NOTHING = { GIT_ALLOW_PROTOCOL: 'none', GIT_OPTIONAL_LOCKS: '0', GIT_TERMINAL_PROMPT: '0' };
+export const RUNS_NOTHING = ['-c', 'core.fsmonitor=false', '-c', `core.hooksPath=${os.devNull}`];
+export const FETCHES_NOTHING = { GIT_ALLOW_PROTOCOL: 'none', GIT_OPTIONAL_LOCKS: '0', GIT_TERMINAL_PROMPT: '0' };
 const DIFFS_NOTHING = ['--no-ext-diff', '--no-textconv', '--no-color'];
 
 /** `git log` arguments that give the same output regardless of the user's configuration. */
@@ -38,7 +38,7 @@ interface Answer {
   readonly stderr: string;
 }
 
-/** Runs Git. All repository queries go through this function. @returns `undefined` if Git isn't installed */
+/** Runs Git, with limits on its time and output. @returns `undefined` if Git isn't installed */
 async function runGit(
   cwd: string,
   words: readonly string[],
@@ -74,7 +74,7 @@ export async function queryGit(cwd: string, words: readonly string[], input?: st
 }
 
 /** Returns options that disable all filters. Git runs filters on changed files, and a repository can define them. */
-async function withoutFilters(cwd: string): Promise<readonly string[]> {
+export async function withoutFilters(cwd: string): Promise<readonly string[]> {
   const pattern = String.raw`^filter\..*\.(clean|smudge|process|required)$`;
   const found = await runGit(cwd, ['config', '--null', '--name-only', '--get-regexp', pattern]);
   const keys = (found?.stdout ?? '').split('\0').filter((key) => key !== '');

@@ -6,7 +6,8 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
-import { disableGitFilters, streamGit } from '../project/git-stream';
+import { withoutFilters } from '../project/git';
+import { streamGit } from '../project/git-stream';
 import { findRepositoryRoot } from '../project/project-directory';
 
 export interface ChangedFile {
@@ -189,7 +190,7 @@ export async function listChangedFiles(
 ): Promise<ChangedFile[]> {
   const [baselines, settings, untracked] = await Promise.all([
     resolveBaselines(repository, base),
-    disableGitFilters(repository),
+    withoutFilters(repository),
     staged === true ? undefined : listRepositoryFiles(repository, folder, 'untracked'),
   ]);
   if (baselines.length === 0) {
