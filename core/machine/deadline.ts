@@ -1,6 +1,6 @@
-/** Work that may take only so long, or that somebody may no longer want. */
+/** Timeout and cancellation helpers for promises. */
 
-/** Rejects when the signal is aborted. The work then goes on for nobody, and `undo` is called, as after any failure. */
+/** Rejects when the signal is aborted, while the work continues in the background. Calls `undo` on any failure. */
 export async function raceAbort<T>(signal: AbortSignal, work: Promise<T>, undo?: () => unknown): Promise<T> {
   let abort = (): void => undefined;
   const aborted = new Promise<never>((_resolve, reject) => {
@@ -18,7 +18,7 @@ export async function raceAbort<T>(signal: AbortSignal, work: Promise<T>, undo?:
   }
 }
 
-/** Aborts the work's signal after this time, with `late()` as the reason, or together with `signal`. */
+/** Runs work with a signal that aborts on timeout, with `late()` as the reason, or when `signal` aborts. */
 export async function withTimeout<T>(
   ms: number,
   late: () => Error,

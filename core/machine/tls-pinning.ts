@@ -1,4 +1,4 @@
-/** How a hub proves its identity to clients and other nodes before they send anything: over TLS, by its key or name. */
+/** Verifies a hub's identity over TLS, by pinned key or host name, before a client or node sends it anything. */
 import { createHash, type KeyObject } from 'node:crypto';
 import net from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -10,12 +10,12 @@ import { raceAbort } from './deadline';
 
 export const MIN_TLS_VERSION = 'TLSv1.2'; // Older versions are insecure (RFC 8996).
 
-/** For connections that trust a key. Otherwise Node reads all authorities that it knows, which takes 50 ms. */
+/** Options for connections with a pinned key. They stop Node from loading its CA certificates, which takes 50 ms. */
 export const EMPTY_CA_OPTIONS: { readonly ca: string[] } = { ca: [] };
 
 /**
- * VS Code replaces `http.request` for its extensions with one that drops a given connection and opens its own, without
- * our certificate settings. It leaves requests to a socket file alone. So ours name this file, which is never opened.
+ * A dummy socket path that is never opened. VS Code patches `http.request` for extensions so that it ignores a supplied
+ * connection and opens its own, without our certificate settings. It leaves requests with a socket path alone.
  */
 export const NEVER_OPENED = 'given-connection';
 
@@ -25,26 +25,26 @@ export function computeKeyPin(publicKey: KeyObject): Trust {
     .digest('base64url');
 }
 
-/** The trust for the key that the other side has proved to own, without checking its certificate. Empty without TLS. */
+/** Returns the pin of the key that the peer proved it owns, without validating its certificate. Empty without TLS. */
 export function getPeerKeyPin(socket: Duplex): Trust {
   const key = socket instanceof tls.TLSSocket ? socket.getPeerX509Certificate()?.publicKey : undefined;
   return key === undefined ? '' : computeKeyPin(key);
 }
 
-/** Newer versions of Node can also use the authorities that this machine trusts, as browsers do. */
+/** Adds the system's trusted certificate authorities, as browsers do, if this version of Node supports it. */
 function authorities(): { readonly ca?: string[] } {
   const { getCACertificates: get } = tls as { getCACertificates?: (type: 'default' | 'system') => string[] };
   return get === undefined ? {} : { ca: [...get('default'), ...get('system')] };
 }
 
-/** Advice for when another server answers instead of the hub that we know by its key, or by its name. */
+/** Advice for when a server fails verification by pinned key or by host name. */
 const BY_KEY =
-  'Another program may use that port. If the hub was replaced, connect this project again: ctx connection register.';
+  'Another program may be using that port. If the hub was replaced, reconnect this project: ctx connection register.';
 const BY_NAME =
-  'If the hub has no certificate of an authority, use all of its admin.token: what follows the dot there proves the hub.';
+  'If the hub has no CA-issued certificate, use its complete admin.token: the part after the dot identifies the hub key.';
 
 function notTheHub({ text }: HubAddress, trust: Trust | undefined, why: string, cause?: unknown): HubError {
-  const fact = `What answers at ${text} did not prove that it is the hub: ${why}. Nothing was sent to it.`;
+  const fact = `Cannot verify that the server at ${text} is the hub: ${why}. Nothing was sent to it.`;
   const advice = trust === CERTIFICATE_AUTHORITY ? BY_NAME : BY_KEY;
   return new HubError('wrong_hub', fact, { cause, step: 'tls', advice });
 }
@@ -52,9 +52,9 @@ function notTheHub({ text }: HubAddress, trust: Trust | undefined, why: string, 
 const SOCKET_ERRORS: ReadonlySet<string | undefined> = new Set(['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'ECONNREFUSED']);
 
 function whyNot(error: NodeJS.ErrnoException): string {
-  // The answer was not TLS, but most likely HTTP.
+  // The response wasn't TLS, and was most likely plain HTTP.
   if (/wrong version number|packet length too long|http request/i.test(error.message)) return 'it does not use TLS';
-  return `its certificate or answer is not valid (${error.code ?? error.message})`;
+  return `its certificate or response is not valid (${error.code ?? error.message})`;
 }
 
 function proofOfHub(socket: tls.TLSSocket, address: HubAddress, trust: Trust | undefined): Promise<void> {
@@ -66,13 +66,14 @@ function proofOfHub(socket: tls.TLSSocket, address: HubAddress, trust: Trust | u
     socket.once('secureConnect', () => {
       const isProven = trust === undefined || trust === CERTIFICATE_AUTHORITY || getPeerKeyPin(socket) === trust;
       if (isProven) resolve();
-      else reject(notTheHub(address, trust, 'it has another key'));
+      else reject(notTheHub(address, trust, 'it has a different key'));
     });
   });
 }
 
 /**
- * Without a trust, any key is accepted: such a connection must not carry secrets. @param socket by default a new one
+ * Opens a verified TLS connection. Without `trust`, any key is accepted, so the connection must not carry secrets.
+ * @param socket the underlying socket. Defaults to a new connection.
  */
 export async function openTls(
   address: HubAddress,
@@ -86,7 +87,7 @@ export async function openTls(
     host,
     port,
     ...(socket === undefined ? {} : { socket }),
-    // A hub uses the certificate for its name only if the client asks for a name. Otherwise it uses its own key.
+    // A hub presents its CA-issued certificate only if the client sends a server name (SNI), and its own key otherwise.
     ...(byName && net.isIP(host) === 0 ? { servername: host } : {}),
     ...(byName ? authorities() : EMPTY_CA_OPTIONS),
     minVersion: MIN_TLS_VERSION,

@@ -114,7 +114,7 @@ onEachLayout('T01: nothing is sent before the hub has proved itself', (layout) =
           const before = asked();
           const { code, stdout, stderr } = await project.ctx(args);
           assert.equal(code, 77, `${args.join(' ')}: ${stdout}${stderr}`);
-          assert.match(stdout + stderr, new RegExp(`127\\.0\\.0\\.1:(?:${ports.join('|')}) did not prove`));
+          assert.match(stdout + stderr, new RegExp(`127\\.0\\.0\\.1:(?:${ports.join('|')}) is the hub:`));
           assert.ok(asked() >= before + ports.length, 'all were asked');
         }
         assert.doesNotMatch(received(), /authorization|bearer|GET /i);

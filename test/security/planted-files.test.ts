@@ -60,7 +60,7 @@ describe('planted files', function () {
 
   it('a pipe is not waited for', async () => {
     plant('LEARNINGS.md', (file) => execFileSync('mkfifo', [file]));
-    refuses(await project.ctx(['list']), /LEARNINGS\.md is not a file/);
+    refuses(await project.ctx(['list']), /LEARNINGS\.md is not a regular file/);
   });
 
   for (const name of ['hub/outbox.jsonl', 'hub/shared.jsonl']) {

@@ -88,7 +88,7 @@ describe('TLS', () => {
     assert.equal((await list(`localhost:${port}`, known)).code, 0);
     const unknown = await list(`localhost:${port}`);
     assert.equal(unknown.code, 77);
-    assert.match(unknown.stderr, new RegExp(`localhost:${port} did not prove.*Nothing was sent.*admin\\.token`));
+    assert.match(unknown.stderr, new RegExp(`Cannot verify .*localhost:${port}.*Nothing was sent.*admin\\.token`));
     await running?.stop();
     const elsewhere = await start(...withPair('elsewhere'));
     assert.equal((await list(`localhost:${elsewhere.port}`, known)).code, 77);

@@ -147,12 +147,12 @@ describe('T17: the working tree is not believed', function () {
       assert.deepEqual(left, [], 'agents do not read what was planted');
     }
     const again = succeeded(await project.ctx(['connection', 'sync']));
-    assert.doesNotMatch(again.stderr, /did not write/, 'it is said once');
+    assert.doesNotMatch(again.stderr, /without a valid signature/, 'it is said once');
     assert.ok(!logOf(hub).some(({ content }) => content.includes('Planted')));
     fs.writeFileSync(project.file('hub/connection.jsonl'), connection);
     const status = await project.ctx(['connection', 'status']);
     assert.equal(status.code, 78);
-    assert.match(status.stderr, /did not create it in this folder/);
+    assert.match(status.stderr, /wasn't created in this folder/);
   });
 
   it('folders of other users are left alone, and not used', async () => {

@@ -26,8 +26,8 @@ import {
 const ignore = (): undefined => undefined;
 
 /**
- * Deletes the databases that no connection refers to, because no retraction would ever reach them.
- * @param current a connection that may not be stored yet
+ * Deletes the databases that no connection uses, because retractions would never reach them.
+ * @param current a connection that may not be saved yet
  */
 export async function pruneCaches(env: Env, current?: Connection): Promise<void> {
   const connections = (await listConnectedProjects(env)).map(({ connection }) => connection).concat(current ?? []);
@@ -69,7 +69,7 @@ export async function replaceConnection(
   if (previous !== undefined) await pruneCaches(env, next).catch(onHubError(ignore));
 }
 
-/** Deletes the connection and the project's copies of received entries. @returns whether it was connected */
+/** Deletes the connection and the project's copies of received entries. @returns whether the project was connected */
 export async function disconnect(paths: ProjectPaths, env: Env): Promise<boolean> {
   const folder = findHubFolder(paths, env);
   if (folder === undefined || !(await deleteConnection(paths, env))) return false;
@@ -80,8 +80,9 @@ export async function disconnect(paths: ProjectPaths, env: Env): Promise<boolean
 }
 
 /**
- * Gives a project that may not read a private snapshot of the shared database, which other projects keep updating.
- * @param upTo the last sequence that the project received with its own token
+ * Gives a project that has lost read access a private snapshot of the shared database, which other projects keep
+ * updating.
+ * @param upTo the last sequence number that the project received with its own token
  */
 export async function freezeCache(env: Env, { connection, entries }: ProjectCache, upTo: number): Promise<void> {
   const file = frozenCachePath(env, connection);

@@ -1,7 +1,7 @@
 /**
- * Applies what the hub sends: adds it to what this machine has received, records own entries in the ledger, writes the
- * journal and the readable copies, and tells the listener. Everything happens in order, one step at a time. Each
- * destination has its own cursor and skips what it already has.
+ * Applies batches from the hub: stores entries in the local cache, records this project's entries in the ledger,
+ * updates the journal and the Markdown export, and notifies the listener. Steps run one at a time, in order. Each
+ * destination has its own cursor and skips entries that it already has.
  */
 import { accessKey } from '../../protocol/read-access';
 import type { Cursor } from '../../protocol/log-line';
@@ -40,18 +40,18 @@ import { eraseFromLegacyMirror, eraseRetracted } from './erase-retracted';
 
 export interface CacheListener {
   readonly env: Env;
-  /** Gets messages for the user: reconnects, a restored hub, refused entries. */
+  /** Receives messages for the user, such as reconnects, hub restores and rejected entries. */
   readonly log: (message: string) => void;
-  /** Gets entries of other projects, each once, after they are stored here. */
+  /** Receives each entry from another project once, after it has been cached. */
   readonly onEntries: (entries: readonly StoredEntry[]) => void;
-  /** Gets the marks on entries after they have been applied here. Some entries must no longer be shown. */
+  /** Receives marks after they have been applied. A mark may mean that an entry must no longer be shown. */
   readonly onMarks?: ((marks: readonly SequencedMark[]) => void) | undefined;
-  /** Everything that was received is outdated, and arrives again as far as the hub still has it. */
+  /** Called when the cache is cleared for a full resync. Entries that the hub still has will arrive again. */
   readonly onStartedOver?: (() => void) | undefined;
-  /** The project now reads another database, so entries on display must be reloaded. */
+  /** Called when the project switches to another database, so displayed entries must be reloaded. */
   readonly onCacheReplaced?: (() => void) | undefined;
   readonly journal?: Journal | undefined;
-  /** For a command that only wants to know what is new. It leaves copies alone for which nothing arrives. */
+  /** Set by short-lived commands that only fetch new entries. The export is left alone unless entries arrive. */
   readonly isBrief?: boolean | undefined;
 }
 
@@ -62,26 +62,26 @@ interface IntakeOptions extends CacheListener {
 }
 
 const COPY_AFTER_MS = 500;
-/** The pause after a copy, as a multiple of what it took. */
+/** The pause after an export, as a multiple of the time that the export took. */
 const COPY_PAUSES = 10;
 
 const sequenceOf = (cursor: Cursor | undefined): number => cursor?.sequence ?? 0;
 
 export class CacheWriter {
   private reading: SyncProgress | undefined;
-  /** The last position that this process has handled. Others may have added more to what was received. */
+  /** The last position that this process handled. Other processes may have advanced the cache further. */
   private seen: Cursor | undefined;
-  /** Everything up to there was told, or was here before. It may arrive again, when hidden entries are shown again. */
+  /** The last sequence number reported or already cached. Unhiding an entry can make earlier entries arrive again. */
   private told = 0;
   private readonly known = new Set<string>();
-  /** Own entries whose text is no longer here, because it was taken back. */
+  /** The IDs of local entries whose text was erased by a retraction. */
   private readonly forgotten = new Set<string>();
   private readonly stale = new Set<EntryType>();
   private readonly copies = new SerialQueue();
   private copied: string | undefined;
   private copyLater: NodeJS.Timeout | undefined;
   private copyAfterMs = COPY_AFTER_MS;
-  /** Whether the hub has let this token read. Until then, what other projects have received isn't exported. */
+  /** Whether the hub has let this token read. Until then, entries that other projects cached aren't exported. */
   private isAuthorized = false;
   private needsSweep = false;
 
@@ -95,14 +95,14 @@ export class CacheWriter {
     if (!isBrief) await assertNotTracked(folder.project);
     const intake = new CacheWriter(options, await openProjectCache(folder, env, connection, log));
     for (const { id, redacted, sha256 } of (await options.outbox.compact()).values()) {
-      // What was never seen may still come.
+      // A placeholder's entry was never received, so it may still arrive.
       if (sha256 !== '') intake.known.add(id);
       if (redacted === true) intake.forgotten.add(id);
     }
     await intake.look();
     intake.told = sequenceOf(intake.seen);
     intake.copied = readExportPosition(folder.project);
-    // An export that was edited, or that comes from another database, is replaced even offline.
+    // Replace an export that was edited or came from another database, even when offline.
     const isUsable = readExportedSequence(folder.project, intake.reading?.epoch) !== undefined;
     if (!isUsable && intake.copied !== intake.place) intake.copySoon(ENTRY_TYPES);
     return intake;
@@ -112,7 +112,7 @@ export class CacheWriter {
     return this.received.connection;
   }
 
-  /** Where to listen from, so that every destination gets what it lacks. */
+  /** The position to listen from, so that no destination misses an entry. */
   get cursor(): Cursor | undefined {
     const { journal } = this.options;
     return journal === undefined || sequenceOf(this.seen) <= sequenceOf(journal.cursor) ? this.seen : journal.cursor;
@@ -124,7 +124,7 @@ export class CacheWriter {
     return { types, origins, since: this.reading?.since };
   }
 
-  /** Called when the hub has been reached, with what it lets this client read. */
+  /** Applies the client's read limits from the hub's `hello`. Called after each successful connection. */
   async readUnder({ access, time, head }: Pick<Hello, 'access' | 'time' | 'head'>): Promise<void> {
     const { journal, env, log } = this.options;
     const { connection } = this.received;
@@ -135,11 +135,11 @@ export class CacheWriter {
     if (journal !== undefined && accessKey(journal.access) !== accessKey(access)) await journal.reset(access);
     if (accessKey(connection.access) !== accessKey(access)) {
       const hadRead = this.reading?.cursor !== undefined;
-      // It may have entries that this client must no longer read. Other projects get theirs again.
+      // The cache may hold entries that this client can no longer read. Other projects will resync theirs.
       await this.received.entries.remove();
       this.received = createProjectCache(env, { ...connection, access }, log);
       await this.startedOver(hadRead);
-      if (hadRead) log('The operator changed what this client may read; reading all entries again.');
+      if (hadRead) log("An operator changed this client's read limits. Resyncing all entries.");
     }
     const { days } = connection;
     const since = days === undefined ? undefined : new Date(Date.parse(time) - days * DAY_MS).toISOString();
@@ -150,7 +150,9 @@ export class CacheWriter {
     this.copySoon(readExportPosition(this.options.folder.project) === this.place ? [] : ENTRY_TYPES);
   }
 
-  /** Called when the hub denies reading. The project keeps what it has, and gets nothing that other projects receive. */
+  /**
+   * Called when the hub denies read access. The project keeps its entries, but stops seeing the shared cache's updates.
+   */
   async freeze(): Promise<void> {
     const { env, folder } = this.options;
     const upTo = this.isAuthorized ? sequenceOf(this.seen) : readExportedSequence(folder.project, this.reading?.epoch);
@@ -173,7 +175,7 @@ export class CacheWriter {
     onCacheReplaced?.();
   }
 
-  /** Fetches entries of projects that were missing in what an older version had stored for one of them. */
+  /** Fetches the entries that a migrated legacy mirror lacked: those of the project that the mirror belonged to. */
   async backfill(session: Pick<HubSession, 'syncPage'>): Promise<void> {
     const { project } = this.options.connection;
     const to = this.reading?.cursor;
@@ -182,7 +184,7 @@ export class CacheWriter {
       for (let cursor: Cursor | undefined, more = true; more;) {
         const page = await session.syncPage({ ...this.filter, origins: [origin], to, cursor });
         if (page.more && page.cursor.sequence <= sequenceOf(cursor)) {
-          throw new HubError('internal', 'The hub sends the same page again and again.');
+          throw new HubError('internal', 'The hub keeps returning the same page of entries.');
         }
         const { others } = classifyIncoming(page.entries, { ...this.rules, origins: [origin] });
         ({ cursor, more } = page);
@@ -193,7 +195,7 @@ export class CacheWriter {
     }
   }
 
-  /** The hub has another history now: own entries return to the outbox, and everything else is read again. */
+  /** Handles a diverged hub log: requeues the entries that this machine sent, and resyncs everything else. */
   async rewind(): Promise<void> {
     const { outbox, journal, log } = this.options;
     const back = await outbox.refillFromLedger();
@@ -201,8 +203,8 @@ export class CacheWriter {
     await this.received.entries.reset(this.reading?.epoch);
     this.known.clear();
     await this.startedOver(true);
-    const own = back === 0 ? '' : ` ${pluralize(back, 'own entry is', 'own entries are')} sent to it again.`;
-    log(`The hub was restored; reading its entries again.${own}`);
+    const own = back === 0 ? '' : ` Resending ${pluralize(back, 'local entry', 'local entries')}.`;
+    log(`The hub was restored. Resyncing all entries.${own}`);
   }
 
   private async startedOver(isTold: boolean): Promise<void> {
@@ -212,7 +214,11 @@ export class CacheWriter {
     if (isTold) this.options.onStartedOver?.();
   }
 
-  /** @returns `rebased` = listen again from the intake's cursor @throws HubError; then no cursor has moved */
+  /**
+   * Applies one batch from the hub.
+   * @returns `rebased` if the caller must listen again from {@link cursor}
+   * @throws HubError, in which case no cursor has moved
+   */
   async apply({ entries, cursor }: EntriesPush): Promise<'applied' | 'rebased'> {
     const { outbox, journal, connection, log, onEntries, onMarks } = this.options;
     const after = sequenceOf(this.seen);
@@ -236,10 +242,10 @@ export class CacheWriter {
       // Keep newer versions, because their author wants to share them instead.
       if (kind === 'redacted') await outbox.forget(ids, Date.parse(at));
     }
-    // A colleague's branch, or another repository with the same name.
+    // These come from a teammate's branch, or from another repository with the same project name.
     const elsewhere = await this.notInFiles(own);
     if (after < cursor.sequence) this.seen = cursor;
-    if (skipped > 0 && cursor.sequence > after) log(`${skipped} entries that this version cannot show were skipped.`);
+    if (skipped > 0 && cursor.sequence > after) log(`Skipped ${skipped} entries that this version of ctx can't read.`);
     const arrived = [...others, ...elsewhere];
     // Local entries count too: an export that was already running mistakes them for another project's.
     this.copySoon([...others, ...own, ...marks].map(({ type }) => type));
@@ -257,7 +263,7 @@ export class CacheWriter {
     await this.copies.settled();
   }
 
-  /** Continues from what this machine has received, through any process. */
+  /** Reloads the sync position from the cache, which any process may have advanced. */
   private async look(): Promise<void> {
     const { entries, connection } = this.received;
     const found = await entries.read((sql) => ({
@@ -327,7 +333,7 @@ export class CacheWriter {
     }));
     if (found?.reading === undefined) return;
     const { reading, retractions } = found;
-    // A project that only version 0.1 had used was unknown to earlier sweeps.
+    // Earlier sweeps couldn't find a project that only version 0.1 had used.
     await eraseFromLegacyMirror(folder, retractions);
     if (reading.swept === retractions.length) return;
     const failures = await eraseRetracted(env, connection, retractions);
@@ -348,7 +354,7 @@ export class CacheWriter {
       for (const type of types) this.stale.add(type);
       throw error;
     });
-    // Whoever receives a large hub for the first time would otherwise do little else.
+    // Throttle exports, which would otherwise dominate the first sync with a large hub.
     this.copyAfterMs = Math.max(COPY_AFTER_MS, COPY_PAUSES * (performance.now() - began));
   }
 }

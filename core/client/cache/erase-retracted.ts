@@ -34,7 +34,7 @@ interface StoredText {
   readonly content?: unknown;
 }
 
-/** Builds a test for JSON lines that hold the text of a retracted entry, either directly or in their `entry` field. */
+/** Builds a predicate for JSON lines that contain a retracted entry, either directly or in their `entry` field. */
 function matchRetracted(retractions: readonly RetractedIds[]): LineTest {
   const ids = new Set(retractions.flatMap((retraction) => retraction.ids));
   return (line) => {
@@ -147,8 +147,8 @@ async function journalContains(file: string, isRetracted: LineTest): Promise<boo
 }
 
 /**
- * Lists the files that still hold a retracted entry and that only the user may delete: journals, files that ctx set
- * aside, and the ledgers of other users or previous connections.
+ * Lists the files that still contain a retracted entry and that only the user may delete: journals, quarantined files,
+ * and the ledgers of other users or previous connections.
  */
 export async function findRemainingCopies(folder: HubFolder, env: Env, retraction: RetractedIds): Promise<string[]> {
   const isRetracted = matchRetracted([retraction]);
@@ -158,7 +158,7 @@ export async function findRemainingCopies(folder: HubFolder, env: Env, retractio
   const dirs = [folder.dir, ...others].flatMap((dir) => [dir, path.join(dir, 'set-aside'), path.join(dir, 'archive')]);
   const disconnected = listBackupDirs(env).filter((dir) => !connected.has(dir));
   const found: string[] = [];
-  // A file that can't be read may hold the text, so it is listed.
+  // List unreadable files too, because they may contain the text.
   for (const file of [...dirs, ...disconnected].flatMap(jsonLineFiles)) {
     found.push(...(await filterFiles([file], isRetracted).catch(() => [file])));
   }

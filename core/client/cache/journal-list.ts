@@ -1,4 +1,4 @@
-/** The paths of the journals that this user has written, so that `ctx retract` can list those that hold a text. */
+/** Tracks the paths of this user's journals, so that `ctx retract` can list any that still contain retracted text. */
 import fs from 'node:fs';
 import { appendValues, readValues } from '../../machine/files/append-file';
 import { withLock } from '../../machine/files/file-lock';
@@ -16,7 +16,7 @@ export const listJournals = async (env: Env): Promise<readonly string[]> =>
   (await readPaths(env)).filter((file) => fs.existsSync(file));
 
 export function recordJournal(env: Env, path: string): Promise<void> {
-  return withLock(`${listFile(env)}.lock`, { what: 'the list of journals' }, async () => {
+  return withLock(`${listFile(env)}.lock`, { what: 'the journal list' }, async () => {
     if (!(await readPaths(env)).includes(path)) await appendValues(listFile(env), [{ path }]);
   });
 }

@@ -1,6 +1,6 @@
 /**
- * A journal stores every entry of a hub as a whole line of JSON, appended and fsynced on arrival. `ctx hub import`
- * reads it. After any interruption, a journal continues where it ended. Only one process at a time writes it.
+ * A journal stores each of a hub's entries as one JSON line, appended and fsynced on arrival, for `ctx hub import` to
+ * read. It resumes where it left off after an interruption, and has only one writer at a time.
  */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -21,8 +21,9 @@ import { PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { tryParseJson } from '../../base/try-parse-json';
 
 /**
- * Stored beside the journal when its last line does not show how far it has read. Either some types were held back, or
- * entries arrive again that the file already has (`byId`), because the hub was restored or now grants other access.
+ * A checkpoint stored next to the journal when the last line doesn't reflect the sync position. This happens when some
+ * types were filtered out, or when a hub restore or an access change resends entries that the file already has
+ * (`byId`).
  */
 const placeSchema = z.object({
   bytes: z.int().min(0),
@@ -32,12 +33,12 @@ const placeSchema = z.object({
 });
 type Place = z.infer<typeof placeSchema>;
 
-/** The last complete line, and the length up to its end. The next append removes what follows. */
+/** Returns the last complete line and the offset of its end. The next append truncates anything after it. */
 async function lastLine(file: string): Promise<{ readonly line: string; readonly bytes: number } | undefined> {
   if (!fs.existsSync(file)) return undefined;
   const { handle, stats } = await openRegularFile(file, fs.constants.O_RDONLY);
   try {
-    // No line is longer than a message of the hub.
+    // A line is never longer than a hub message.
     const length = Math.min(stats.size, 2 * MAX_FRAME_BYTES);
     const { buffer } = await handle.read(Buffer.alloc(length), 0, length, stats.size - length);
     const end = buffer.lastIndexOf(LF);
@@ -52,18 +53,18 @@ async function lastLine(file: string): Promise<{ readonly line: string; readonly
 function cursorIn(line: string, file: string): Cursor {
   const entry = cursorSchema.extend({ id: z.string() }).safeParse(tryParseJson(line)).data;
   if (entry !== undefined) return { sequence: entry.sequence, digest: entry.digest };
-  throw new HubError('bad_data', `${file} is not a journal: its last line is not an entry. Name another file.`);
+  throw new HubError('bad_data', `${file} is not a journal: its last line is not an entry. Choose a different file.`);
 }
 
-/** If there is none, or it is damaged, the last line counts, and entries that arrive again are recognized. */
+/** Reads the checkpoint. If it's missing or corrupt, the journal resumes from its last line and skips duplicates. */
 async function readPlace(file: string): Promise<Place | undefined> {
   return placeSchema.safeParse(tryParseJson(await fsp.readFile(file, 'utf8').catch(() => ''))).data;
 }
 
 export class Journal {
-  /** Set after a restart from the beginning: the entries in the file. Otherwise the sequences are enough. */
+  /** The entries in the file, loaded only after a full resync. Otherwise, sequence numbers identify duplicates. */
   private known: Set<string> | undefined;
-  /** What the hub let this client read when the journal was written; absent = everything. */
+  /** The client's read limits when the journal was written. Absent if there were none. */
   access: ClientAccess | undefined;
   cursor: Cursor | undefined;
 
@@ -72,7 +73,7 @@ export class Journal {
     private readonly lock: FileLock,
   ) {}
 
-  /** @throws HubError `locked` while another process writes the journal, `bad_data` when the file is not a journal */
+  /** @throws HubError `locked` if another process is writing the journal, `bad_data` if the file is not a journal */
   static async open(file: string): Promise<Journal> {
     let journal: Journal | undefined;
     try {
@@ -80,7 +81,7 @@ export class Journal {
       const last = await lastLine(file);
       const place = await readPlace(journal.placeFile);
       const byLine = last && cursorIn(last.line, file);
-      // After a kill between the two writes, the last line is ahead of the stored place.
+      // After a crash between the two writes, the last line is ahead of the checkpoint.
       journal.cursor = place?.bytes === (last?.bytes ?? 0) ? place.cursor : byLine;
       journal.access = place?.access;
       if (place?.byId === true) journal.known = await journal.keys();
@@ -95,7 +96,7 @@ export class Journal {
     return `${this.file}.place`;
   }
 
-  /** Durable when it resolves. */
+  /** Appends entries. They are durable when the promise resolves. */
   async append(entries: readonly StoredEntry[], cursor: Cursor): Promise<void> {
     const after = this.cursor?.sequence ?? 0;
     const fresh = entries.filter((each) => each.sequence > after && this.known?.has(entryKey(each)) !== true);
@@ -111,7 +112,7 @@ export class Journal {
     await writeFileAtomic(this.placeFile, JSON.stringify(place), { mode: PRIVATE_FILE_MODE, lockHeld: true });
   }
 
-  /** For a hub with a new history, or with wider access. Entries that arrive again are recognized. */
+  /** Starts a full resync after the hub's log diverged or the read limits changed. Duplicates are skipped. */
   async reset(access: ClientAccess | undefined): Promise<void> {
     this.access = access;
     this.known = await this.keys();
@@ -126,9 +127,9 @@ export class Journal {
     const keys = new Set<string>();
     if (!fs.existsSync(this.file)) return keys;
     let id: string | undefined;
-    // Node also ends a line at U+2028, which a text may have. So the project can be in a later part than the id.
+    // Node also splits lines at U+2028, which an entry may contain, so the origin can be in a later part than the ID.
     for await (const part of readline.createInterface({ input: fs.createReadStream(this.file), crlfDelay: Infinity })) {
-      // Every line that ctx writes begins with the id, so there is no need to parse the content.
+      // Every line that ctx writes starts with the ID, so there is no need to parse the content.
       id = /^\{"id":"([A-Za-z0-9._:-]{1,128})"/.exec(part)?.[1] ?? id;
       const origin = /"origin":"([^"\\]+)"/.exec(part)?.[1];
       if (id === undefined || origin === undefined) continue;

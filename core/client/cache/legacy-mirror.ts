@@ -1,6 +1,6 @@
 /**
- * Versions up to 0.1 kept the received entries of each project in its own folder: files of JSON lines, and a sealed
- * record of their lengths and hashes. What is there is taken over once, without asking the hub again.
+ * Migrates the legacy mirror. Versions up to 0.1 stored received entries in each project's folder, as JSON Lines files
+ * with a signed record of their lengths and hashes. They are imported once, without downloading them again.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -34,7 +34,7 @@ interface MirrorState {
   readonly shown?: number;
   readonly flags?: EntryFlags;
   readonly files: Records;
-  /** After a kill, a file may already be as it was to become. */
+  /** The records of an update in progress. After a crash, a file may already match these. */
   readonly next?: Records;
   readonly archive: Readonly<Record<string, FileRecord>>;
 }
@@ -69,7 +69,7 @@ function isFor(state: MirrorState, { hub_id: hub, project, types = ENTRY_TYPES, 
   return isSame && state.hub_id === hub && state.project === project && state.days === days;
 }
 
-/** @returns `undefined` when there is nothing that can be used; the hub then sends everything */
+/** Reads the legacy mirror. Returns `undefined` if it's missing or unusable, which causes a full sync. */
 export async function readLegacyMirror({ dir, mirrorState }: HubFolder, connection: Connection) {
   const [state] = (await mirrorState.read()).values as readonly MirrorState[];
   if (state === undefined || state.cursor === null || !isFor(state, connection)) return undefined;
@@ -78,13 +78,13 @@ export async function readLegacyMirror({ dir, mirrorState }: HubFolder, connecti
   return entries && { entries, flags, access, reading: { cursor, since, shown } };
 }
 
-/** Lists the JSON files that can hold entries. Each Markdown file repeats one of them. */
+/** Lists the JSON files that can contain entries. Each Markdown file is a rendering of one of them. */
 export const listLegacyMirrorFiles = ({ dir }: HubFolder): readonly string[] => [
   ...ENTRY_TYPES.map((type) => path.join(dir, `${type}s.jsonl`)),
   ...listDirectory(path.join(dir, 'archive')).map((name) => path.join(dir, 'archive', name)),
 ];
 
-/** Does nothing while an older version of ctx uses the files. */
+/** Deletes the legacy mirror, unless an older version of ctx is using it. */
 export async function removeLegacyMirror({ dir, mirrorLock, mirrorState }: HubFolder): Promise<void> {
   const lock = await acquireLock(mirrorLock, { deadlineMs: 0 }).catch(() => undefined);
   if (lock === undefined) return;

@@ -1,6 +1,7 @@
 /**
- * Most commands find nothing new at the hub, and a session is a quarter of their work. If neither this project's files
- * nor the hub's greeting have changed since a session, another one would do nothing: one request tells.
+ * Skips a sync when nothing has changed. Most commands find nothing new on the hub, yet opening a session is a quarter
+ * of their work. If the project's files are unchanged since the last session, one conditional request for the hub's
+ * `hello` shows whether a new session is needed.
  */
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -18,10 +19,10 @@ import type { HubFolder } from '../state/hub-folder';
 import { readExportPosition, formatExportPosition } from './markdown-export';
 import { createProjectCache } from './project-cache';
 
-/** A hub that needs longer for a session, or is behind a proxy, would not answer the question in time. */
+/** The slowest session that still enables the check. A slower hub, or one behind a proxy, wouldn't respond in time. */
 const NEAR_MS = 250;
 
-/** Node's client for HTTP takes longer to load than all of this. */
+/** Sends the conditional request over a raw socket, because loading Node's HTTP client takes longer than the check. */
 async function isUnchanged({ hub_addr, trust, token }: Connection, etag: string, signal: AbortSignal) {
   const address = parseHubAddress(hub_addr);
   const socket = await openTls(address, trust, signal);
@@ -35,7 +36,9 @@ async function isUnchanged({ hub_addr, trust, token }: Connection, etag: string,
   }
 }
 
-/** Call this before the session: whatever changes during it is then noticed the next time. */
+/**
+ * Loads the record of the last sync. Call it before the session, so that the next check sees changes made during it.
+ */
 export async function loadLastSync(folder: HubFolder, env: Env, connection: Connection, note: (text: string) => void) {
   const { entries } = createProjectCache(env, connection, note);
   const reading = await entries.progress();
@@ -44,7 +47,7 @@ export async function loadLastSync(folder: HubFolder, env: Env, connection: Conn
   const here = sha256Hex(JSON.stringify([{ ...reading, at: '' }, copied, files.map(({ file }) => getFileStamp(file))]));
   const file = path.join(folder.keptDir, 'last-session');
   return {
-    /** Rejects if no session was recorded, or if the hub does not answer. */
+    /** Whether the last sync is still current. Rejects if none was recorded or the hub doesn't respond. */
     async isEnough(withinMs: number): Promise<boolean> {
       const [then, etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
       const signal = AbortSignal.timeout(Math.min(withinMs, NEAR_MS));
@@ -52,7 +55,7 @@ export async function loadLastSync(folder: HubFolder, env: Env, connection: Conn
       if (!isSyncTimeFresh(reading)) await entries.begin(undefined, true);
       return true;
     },
-    /** @param end of a session that has read everything; without one, the next command does not ask first */
+    /** Records a sync. @param end the final state of a complete sync. If omitted, the next command skips the check. */
     async keep(end: SyncSnapshot | undefined, tookMs: number): Promise<void> {
       const isDone =
         end?.outbox === 0 &&

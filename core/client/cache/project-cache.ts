@@ -1,4 +1,4 @@
-/** Where this machine has the entries that a project receives. Projects that may read the same ones share a file. */
+/** Locates and opens a project's local cache. Projects with the same access and subscription share one database. */
 import fs from 'node:fs';
 import { accessKey } from '../../protocol/read-access';
 import type { Cursor } from '../../protocol/log-line';
@@ -21,7 +21,7 @@ import type { ProjectPaths } from '../project/project-directory';
 import { archivedLedgerName } from '../publish/share-ledger';
 import { readVersions } from '../publish/entry-versions';
 
-/** Anybody can create a hub with the id of another one, so its key or address counts too. */
+/** Identifies a hub. Anyone can create a hub with a copied ID, so the key or address is included too. */
 const hubKey = ({ hub_id, trust, hub_addr }: Connection): readonly string[] => [
   hub_id,
   trust === CERTIFICATE_AUTHORITY ? hub_addr : trust,
@@ -32,7 +32,7 @@ export const isSameHub = (a: Connection, b: Connection): boolean => hubKey(a).jo
 const shortHash = (key: unknown): string => sha256Hex(JSON.stringify(key)).slice(0, 16);
 const databaseFile = (env: Env, key: readonly unknown[]): string => ctxHome(env, 'received', `${shortHash(key)}.db`);
 
-/** The private database of a project whose token may not read. It exists only until the hub accepts the token. */
+/** The private database of a project without read access. It's deleted when the hub accepts the token again. */
 export const frozenCachePath = (env: Env, connection: Connection): string =>
   databaseFile(env, [...hubKey(connection), connection.token]);
 
@@ -40,7 +40,7 @@ export function cacheFilePath(env: Env, connection: Connection): string {
   const frozen = frozenCachePath(env, connection);
   if (fs.existsSync(frozen)) return frozen;
   const { project, access, types, origins, days } = connection;
-  // A hub always sends a project its own entries, even if it gets only those of some others.
+  // A hub always sends a project its own entries, so a cache that is filtered by origin is specific to the project.
   const isLimited = origins !== undefined || access?.origins !== undefined;
   const wanted = accessKey({ types, origins });
   return databaseFile(env, [...hubKey(connection), accessKey(access), wanted, days, isLimited && project]);
@@ -55,7 +55,7 @@ export const liveMarkerPath = (env: Env, connection: Connection): string =>
 export const LIVE_MARKER_INTERVAL_MS = 2_000;
 
 export interface ProjectCache {
-  /** With the access with which the entries were read. */
+  /** The connection, including the read limits under which the entries were received. */
   readonly connection: Connection;
   readonly entries: EntryCache;
 }
@@ -69,7 +69,7 @@ export const createProjectCache = (
   entries: new EntryCache(cacheFilePath(env, connection), note),
 });
 
-/** The same, after taking over what an older version has stored in the project. */
+/** Opens the project's cache, migrating its legacy mirror if there is one. */
 export async function openProjectCache(
   folder: HubFolder,
   env: Env,
@@ -89,14 +89,14 @@ export async function openProjectCache(
   return here;
 }
 
-/** @returns `undefined` when this user has not connected the project @throws HubError `config` */
+/** Opens the project's cache, or returns `undefined` if this user hasn't connected it. @throws HubError `config` */
 export async function findProjectCache(paths: ProjectPaths, env: Env, note: (message: string) => void) {
   const folder = findHubFolder(paths, env);
   const connection = folder && (await readConnection(paths, env));
   return connection && openProjectCache(folder, env, connection, note);
 }
 
-/** The names under which this folder has been connected to the hub, the present one first. */
+/** Returns the project names that this folder has used on the hub, starting with the current one. */
 function namesOf({ dir }: HubFolder, { hub_id, project }: Connection): readonly string[] {
   const files = fs.existsSync(dir) ? fs.readdirSync(dir) : [];
   const [start, end] = archivedLedgerName({ hub_id, project: '\n' }).split('\n') as [string, string];
@@ -105,15 +105,15 @@ function namesOf({ dir }: HubFolder, { hub_id, project }: Connection): readonly 
 }
 
 /**
- * Whose entry is it? The name of its project does not tell, because another repository may have the same one, and a
- * repository may have had several. A project's own entries are in its files, were there before, or were sent from its
- * folder. Everything else is shown as that of others, such as an entry from a colleague's branch.
- * @param after only entries after this sequence are judged, which is enough for those that have just come
+ * Determines which cached entries are the project's own. The origin isn't enough, because two repositories may use the
+ * same project name, and a repository may have been renamed. An entry is local if it is or was in the project's files,
+ * or was sent from its folder. All other entries, such as those from a teammate's branch, are shown as received.
+ * @param after only classify entries after this sequence number, such as a batch that just arrived
  */
 export async function buildCacheView(folder: HubFolder, connection: Connection, received: EntryCache, after = 0) {
   const { project, types = ENTRY_TYPES, origins } = connection;
   const names = namesOf(folder, connection);
-  // Reading its entries reports a file that cannot be read.
+  // Unreadable files are reported when the entries are loaded.
   const local = await readLocalEntries(folder.project, project).catch(() => []);
   const texts = new Map(
     local.flatMap(({ entry }) => names.map((name) => [getLocalId(entry, name), getSharedContent(entry)] as const)),
@@ -124,7 +124,7 @@ export async function buildCacheView(folder: HubFolder, connection: Connection, 
   const isOurs = (id: string): boolean =>
     texts.has(id) || versions.get(id)?.some((version) => version.entry !== undefined || texts.has(version.id)) === true;
   const chains = names.flatMap((name) => [...buildVersionChains(found.named.filter(({ origin }) => origin === name))]);
-  /** Entries of which no version is known. */
+  /** Returns the entries that have no known version. */
   const strange = (isKnown: (id: string) => boolean): typeof found.named => {
     const known = new Set(chains.flatMap(([id, chain]) => (isKnown(id) ? chain : [])));
     return found.named.filter((entry) => !known.has(entry));
@@ -132,7 +132,7 @@ export async function buildCacheView(folder: HubFolder, connection: Connection, 
   const isWanted = origins?.includes(project) !== false && strange(isOurs).length > 0;
   const before = isWanted ? await readBranchIds(folder, names) : undefined;
   const others = new Set(before === undefined ? [] : strange((id) => isOurs(id) || before.has(id)));
-  // Ids are unique only within a project, so in others the text counts, too.
+  // IDs are unique only within a project, so compare the text too for entries from other projects.
   const copies = found.others.filter(({ id, content }) => texts.get(id) === content);
   return {
     own: [...found.named.filter((entry) => !others.has(entry)), ...copies].map(({ sequence }) => sequence),
@@ -140,7 +140,10 @@ export async function buildCacheView(folder: HubFolder, connection: Connection, 
   };
 }
 
-/** Reads what a project has received. @returns `undefined` when there is nothing; `note` gets the reason */
+/**
+ * Reads from a project's cache.
+ * @returns `undefined` if the cache is missing or unusable. Errors are passed to `note`.
+ */
 export async function readProjectCache<T>(
   paths: ProjectPaths,
   env: Env,
@@ -161,7 +164,7 @@ export async function readProjectCache<T>(
   );
 }
 
-/** How far the hub's log has been read for this project, and when. @throws HubError when a file cannot be used */
+/** Returns the position and time of the project's last sync. @throws HubError if a file is unusable */
 export const readSyncProgress = async (paths: ProjectPaths, env: Env): Promise<SyncProgress | undefined> =>
   (await findProjectCache(paths, env, () => undefined))?.entries.progress();
 

@@ -1,11 +1,11 @@
 /**
- * Keeps a project in sync with its hub: connects, reads what is new, sends what waits, and connects again whenever that
- * ends. Both the CLI and the editor use it. It runs until it is closed, and notices when another process changes the
+ * Keeps a project in sync with its hub: connects, receives new entries, sends queued ones, and reconnects when the
+ * session ends. Used by both the CLI and the editor. It runs until closed, and detects when another process changes the
  * outbox or the connection.
  *
- *     connecting ─▶ replaying ─▶ live   reads what it has missed, and then every entry as it comes
- *     waiting       no address answers, or the session was lost: until the time is over, or somebody wants to send
- *     stopped       all addresses refuse this client for good, or its own files cannot be used
+ * - `connecting`, `replaying`, `live`: opens a session, catches up on missed entries, then streams new ones.
+ * - `waiting`: the hub is unreachable or the session was lost. Retries after a backoff, or when there is a send request.
+ * - `stopped`: every address has permanently rejected this client, or its local files are unusable.
  */
 import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -49,18 +49,20 @@ import { type Ledger, readLedger } from '../publish/share-ledger';
 export interface SyncClientOptions extends CacheListener {
   readonly projectDir: string;
   readonly onChange: (snapshot: SyncSnapshot) => void;
-  /** Gets a message when somebody else begins to share as this project; `log` by default. */
+  /** Receives a message when another user starts sharing under this project's name. Defaults to `log`. */
   readonly onSharing?: ((message: string) => void) | undefined;
   readonly onShared?: ((outcome: BatchOutcome) => void) | undefined;
-  /** Sends nothing. */
+  /** Only receive entries, and never send the outbox. */
   readonly isReader?: boolean | undefined;
   readonly random?: Random | undefined;
 }
 
-/** Registering again makes the hub refuse the old token a moment before the new one is stored here. */
+/**
+ * How long to wait for a new token. On re-registration, the hub revokes the old one just before the new one is saved.
+ */
 const REPLACED_TOKEN_GRACE_MS = 2_000;
 
-/** Refusals that another attempt at the same address cannot change. */
+/** Errors that retrying the same address can't fix. */
 const HOPELESS: ReadonlySet<ErrorCode> = new Set([
   'unauthenticated',
   'forbidden',
@@ -71,14 +73,14 @@ const HOPELESS: ReadonlySet<ErrorCode> = new Set([
 
 const isHopeless = ({ code }: HubError): boolean => HOPELESS.has(code);
 
-/** How an attempt ended: at once again, with files that cannot be used, for now, or for good. */
+/** How an attempt ended: reconnect immediately, unusable local files, a lost session, or a permanent rejection. */
 type End = 'again' | { readonly kind: 'files' | 'lost' | 'refused'; readonly error: HubError };
 
-/** What makes it another connection. Everything else may change while it is used. */
+/** Returns the fields that identify a connection. Any other field can change without a reconnect. */
 export const connectionKey = ({ hub_addr, hub_id, token, trust, project, types, origins, days }: Connection): string =>
   JSON.stringify([hub_addr, hub_id, token, trust, project, types, origins, days]);
 
-/** Positions in one history only increase, so a lower one is late and outdated. */
+/** Returns the later cursor. Positions within one log only increase, so the lower one is stale. */
 const later = (one: Cursor | undefined, other: Cursor | undefined): Cursor | undefined =>
   (other?.sequence ?? -1) > (one?.sequence ?? -1) ? other : one;
 
@@ -94,9 +96,9 @@ export class SyncClient {
   private intake: CacheWriter | undefined;
   private session: HubSession | undefined;
   private preferred: readonly string[] = [];
-  /** Aborted when the client is closed or gets another connection. */
+  /** Aborted when the client is closed or its connection is replaced. */
   private attempt = new AbortController();
-  /** Aborted when somebody wants to send, which ends a pause. */
+  /** Aborted on a send request, to cut the backoff short. */
   private pause = new AbortController();
   private taking: Promise<void> = Promise.resolve();
   private readonly fileChanges = new SerialQueue();
@@ -119,12 +121,12 @@ export class SyncClient {
     });
   }
 
-  /** Starts the client. Never throws: the snapshot shows what went wrong. */
+  /** Starts the client. Never throws, and reports errors in the snapshot instead. */
   start(): void {
     const { env, isBrief = false, log } = this.options;
     const { outbox, connection } = this.folder;
     if (!isBrief && this.unwatch === undefined) {
-      // The last one contains the new address of a hub that has moved.
+      // The joined hubs file has the new address if the hub has moved.
       this.unwatch = watchFiles([outbox.file, connection.file, joinedHubsPath(env)], () => {
         this.fileChanges.run(() => this.noteChange()).catch((error: unknown) => log(asHubError(error).message));
       });
@@ -140,7 +142,7 @@ export class SyncClient {
       if (this.shown.phase === 'live') fs.writeFileSync(file, `${process.pid}`, { mode: PRIVATE_FILE_MODE });
       else fs.rmSync(file, { force: true });
     } catch {
-      // Without it, others ask the hub themselves.
+      // Without the heartbeat file, other processes just query the hub themselves.
     }
   }
 
@@ -154,7 +156,10 @@ export class SyncClient {
     return { ...this.shown, outbox: this.sender.waiting, outboxError: this.sender.lastError };
   }
 
-  /** Finishes what is being stored. @param graceMs how long to wait for a hub that does not answer */
+  /**
+   * Stops the client after finishing any writes in progress.
+   * @param graceMs how long to wait for an unresponsive hub
+   */
   close(graceMs?: number): Promise<void> {
     return (this.closed ??= this.end(graceMs));
   }
@@ -163,7 +168,7 @@ export class SyncClient {
     this.unwatch?.();
     clearInterval(this.life);
     const left = this.session?.close(graceMs);
-    this.attempt.abort(new HubError('going_away', 'No longer needed.'));
+    this.attempt.abort(new HubError('going_away', 'The client was closed.'));
     await Promise.all([left, this.sender.settled, this.running]);
     await this.fileChanges.settled();
     await this.intake?.close();
@@ -178,7 +183,7 @@ export class SyncClient {
     return requireConnection(this.folder.project, this.options.env);
   }
 
-  /** Entries were added, or the connection, its subscription or the hub's address has changed. */
+  /** Handles a change to the outbox, the connection, its subscription or the hub's address. */
   private async noteChange(): Promise<void> {
     const known = this.connection;
     const now = await this.stored().catch(onHubError(() => undefined, 'config'));
@@ -203,20 +208,19 @@ export class SyncClient {
       this.pause = new AbortController();
       if (kind === 'lost') this.show({ phase: 'waiting', lastError: error, retryInMs: waitMs });
       else this.show({ phase: 'stopped', lastError: error, ...(kind === 'files' && { address: undefined }) });
-      // The disk may have space again, or another process may release its lock. But only another connection helps
-      // against a refusal.
+      // File errors are retried, since disk space may be freed or a lock released. A rejection needs a new connection.
       const [ms, ends] = kind === 'refused' ? [MAX_TIMER_MS, [signal]] : [waitMs, [signal, this.pause.signal]];
       await delay(ms, undefined, { signal: AbortSignal.any(ends) }).catch(() => undefined);
       this.shown = { ...this.shown, retryInMs: undefined };
     }
   }
 
-  /** Opens a session, and uses it until it ends. @throws HubError when files of this project cannot be used */
+  /** Opens a session and uses it until it ends. @throws HubError if the project's files are unusable */
   private async connect(signal: AbortSignal): Promise<End> {
     const { intake, connection } = await this.openIntake();
     await this.sender.count();
     await this.sender.settled;
-    // Read before the session opens, so that the hub has acknowledged everything in the ledger by its hello.
+    // Read the ledger before opening the session, so that every entry in it was acknowledged before the `hello`.
     const ledger = await readLedger(this.folder);
     const addresses = [...new Set([...this.preferred, ...listAddresses(connection)])];
     this.show({ phase: 'connecting', address: addresses[0], cursor: intake.cursor });
@@ -227,12 +231,12 @@ export class SyncClient {
     const session = await opening.catch(asHubError);
     const end = session instanceof HubError ? session : await this.use(session, intake, ledger, signal);
     if (end === 'again') return end;
-    // Another node may not refuse it.
+    // Another node may still accept this client.
     const isFinal =
       session instanceof HubError ? failures.every(isHopeless) : isHopeless(end) && addresses.length === 1;
     const isRejected = end.code === 'unauthenticated';
     if (isFinal && isRejected && this.options.isBrief !== true) {
-      // Uses the new connection if it was replaced in the meantime.
+      // Wait briefly, in case the connection is being replaced.
       await delay(REPLACED_TOKEN_GRACE_MS, undefined, { signal }).catch(() => undefined);
       await this.noteChange();
     }
@@ -240,10 +244,10 @@ export class SyncClient {
     return { kind: isFinal ? 'refused' : 'lost', error: end };
   }
 
-  /** Continues where the last session ended, unless there is another connection. */
+  /** Returns the cache writer. The last session's writer is reused unless the connection has changed. */
   private async openIntake(): Promise<{ readonly intake: CacheWriter; readonly connection: Connection }> {
     const connection = await this.stored().catch((error: unknown) => {
-      // Whatever is in the way of the file now, the project is still connected.
+      // The file may be temporarily unreadable, but the project is still connected.
       if (this.connection !== undefined && asHubError(error).code !== 'config') return this.connection;
       this.connection = undefined;
       throw error;
@@ -255,7 +259,7 @@ export class SyncClient {
       const [folder, outbox] = [this.folder, this.outbox];
       this.intake = intake = await CacheWriter.open({ ...this.options, folder, connection, outbox });
     }
-    // Its entries were read with this access.
+    // Use the read limits under which the cached entries were received.
     this.connection = { ...connection, access: intake.connection.access };
     return { intake, connection: this.connection };
   }
@@ -274,7 +278,7 @@ export class SyncClient {
     const take = async (push: EntriesPush): Promise<void> => {
       if (this.session !== session || place.isMoved) return;
       place.isMoved = (await intake.apply(push)) === 'rebased';
-      // Another process has lost what was received, so listen again from the place where it is now.
+      // Another process reset the cache, so listen again from its current position.
       if (place.isMoved) leave();
       else this.moveTo(push.cursor, push.cursor);
     };
@@ -282,11 +286,11 @@ export class SyncClient {
     let failure: HubError | undefined;
     try {
       this.show({ address: session.address, head: session.hello.head, etag: session.hello.etag });
-      // The outbox does not wait for the replay.
+      // Start sending without waiting for the replay.
       if (this.options.isReader !== true) this.sender.begin(session, signal);
       const rewind = async (): Promise<Cursor> => {
         await intake.rewind();
-        // What waits again must be known before somebody asks whether all is sent.
+        // Count the requeued entries before a caller checks whether everything was sent.
         await this.sender.count();
         this.sender.wake();
         this.shown = { ...this.shown, head: undefined };
@@ -319,7 +323,7 @@ export class SyncClient {
     if (isLive) this.showLife();
   }
 
-  /** @returns the end of the hub's log when it began to send @throws HubError `diverged` */
+  /** Starts listening for entries. @returns the head of the hub's log at that time @throws HubError `diverged` */
   private async listen(
     session: HubSession,
     intake: CacheWriter,
@@ -338,28 +342,28 @@ export class SyncClient {
     if (isPending) await intake.freeze();
     else {
       await intake.readUnder(session.hello);
-      // Without the hub, it tells which entries this project may show.
+      // Save the read limits, which determine the entries that this project may show while offline.
       if (accessKey(this.connection?.access) !== accessKey(access)) await this.remember({ access });
       await intake.backfill(session);
     }
     const { cursor, filter } = intake;
-    // With no subscriptions, or before the approval, the session only serves the outbox.
+    // Without subscriptions, or while approval is pending, the session is used only for sending.
     const isIdle = isPending || filter.types?.length === 0;
     this.show({ cursor: isIdle ? head : cursor });
     return isIdle ? head : session.listen(cursor, filter, take);
   }
 
-  /** Anybody can connect another folder under this project's name, so its people hear of everybody who does. */
+  /** Tells the user when someone else starts sharing under this project's name, since any user can connect with it. */
   private async noteSharing({ hello: { sharing } }: HubSession): Promise<void> {
     if (sharing === undefined || this.connection === undefined) return;
     const { project, sharing: known } = this.connection;
     const fresh = filterOtherUsers(sharing, this.connection).filter((name) => known?.includes(name) !== true);
     if (known !== undefined && fresh.length === 0) return;
     await this.remember({ sharing });
-    // The first time, nobody is new.
+    // On the first connection, there is no earlier list to compare with.
     if (known === undefined) return;
-    const what = `${fresh.join(' and ')} now ${fresh.length === 1 ? 'shares' : 'share'} as ${project} too.`;
-    const next = 'If that is another project, ask for another name there: ctx connection register --project <name>';
+    const what = `${fresh.join(' and ')} now also ${fresh.length === 1 ? 'shares' : 'share'} as ${project}.`;
+    const next = 'If that is another project, ask them to rename it: ctx connection register --project <name>';
     (this.options.onSharing ?? this.options.log)(`${what} ${next}`);
   }
 
@@ -369,22 +373,26 @@ export class SyncClient {
       this.connection = await updateConnection(project, this.options.env, this.connection, change);
   }
 
-  /** Whether this is the hub that we know: what it has lost may come after the cursor. @throws HubError `diverged` */
+  /**
+   * Verifies that the hub still has the entries it acknowledged. The cursor alone can't show this, because a lost entry
+   * may come after it.
+   * @throws HubError `diverged`
+   */
   private async checkAcknowledged(session: HubSession, intake: CacheWriter, ledger: Ledger): Promise<void> {
     const { head, cluster } = session.hello;
     const lost = (at: number): HubError =>
       new HubError('diverged', `The hub has lost entry #${at}, which it had acknowledged.`);
     const records = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
     const { sequence = 0 } = records.at(-1) ?? {};
-    // A node of a cluster may only be behind.
+    // A cluster node may just be lagging.
     if (sequence > head.sequence && cluster.length === 0) throw lost(sequence);
     const { entry, sequence: sent = 0 } = records.findLast((record) => record.entry !== undefined) ?? {};
     if (entry === undefined || sent <= (intake.cursor?.sequence ?? 0)) return;
-    // Sending it again would put it after the newer version.
+    // Resending the entry would place it after a newer version.
     const outdated = new OutdatedVersions(session, this.outbox).isLostAndOutdated(entry, ledger, intake.cursor);
     if (await outdated.catch(onHubError((error) => error.code === 'diverged'))) throw lost(sent);
-    // The log may have lost entries and grown again since. It is safe to send an entry again, and the answer says where
-    // it is. Without an answer we know nothing: a hub that accepts no writes now can still be read.
+    // The log may have lost entries and grown again. Resending is idempotent, and the response gives the entry's
+    // position. A failure proves nothing, because a hub that rejects writes may still be readable.
     const [result] = await session.publish([entry]).catch(onHubError(() => []));
     if (result !== undefined && 'sequence' in result && result.sequence !== sent) throw lost(sent);
   }

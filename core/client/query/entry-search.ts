@@ -1,4 +1,4 @@
-/** Searches all entries that a project has on this machine: its own files, and what it has received. */
+/** Searches a project's local entries and its cache of entries from other projects. */
 import { computeSimilarity } from '../../search/query';
 import {
   type SearchFilter,
@@ -26,7 +26,7 @@ async function requireUsableCache(reader: ProjectPaths, env: EntryScope['env']):
   );
 }
 
-/** @throws HubError instead of returning no hits when the cache is unusable: it may well hold matches */
+/** @throws HubError if the cache is unusable, since an empty result would wrongly suggest that nothing matches */
 export async function searchEntries(
   paths: ProjectPaths,
   question: Query,
@@ -47,13 +47,13 @@ export async function searchEntries(
   return hits;
 }
 
-/** Of titles and texts together, which have 2 if they are equal. Others are only about similar things. */
+/** The minimum sum of title and text similarity (at most 2) for a near-duplicate. Lower scores only share a topic. */
 const ALIKE = 0.9;
-/** Titles such as "Testing" say nothing alone. */
+/** The minimum text similarity, because a generic title such as "Testing" means little on its own. */
 const MIN_OF_TEXT = 0.1;
 const CANDIDATES = 10;
 
-/** Entries that say the same as a new one, or the opposite about the same thing: at most 3, the most similar first. */
+/** Finds up to 3 entries that may duplicate or contradict a new one, most similar first. */
 export async function findSimilarEntries(
   paths: ProjectPaths,
   { id, title, content }: Pick<ProjectEntry, 'id' | 'title' | 'content'>,
@@ -62,7 +62,7 @@ export async function findSimilarEntries(
   const place = { types: ENTRY_TYPES, project, env, archived: false, note: () => undefined };
   const scope = { ...place, own: true, received: true };
   const question = extractTopic([title], content);
-  // The new entry is written, whatever happens here.
+  // A failed search must not prevent the new entry from being added.
   const hits = await searchEntries(paths, question, scope, { limit: CANDIDATES }).catch(onHubError(() => []));
   const others = hits.map(({ entry }) => entry).filter((entry) => entry.id !== id);
   const isAlike = (other: ProjectEntry): boolean => {

@@ -1,4 +1,4 @@
-/** Everything that a project knows, for a process that answers many questions, such as an editor or an agent's server. */
+/** Query access to a project's entries for long-running processes, such as an editor or the MCP server. */
 import { ENTRY_TYPES } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
 import { findUntitledReferences } from '../../review/references';
@@ -13,18 +13,18 @@ import { resolveTitles } from './reference-titles';
 import { readSyncProgress } from '../cache/project-cache';
 
 interface KnowledgeOptions {
-  /** In the project, unless a request names another folder. */
+  /** A folder in the project. A request can override it. */
   readonly cwd: string;
   readonly env: Env;
-  /** Gets each message about the files once. */
+  /** Receives warnings about the files. Each message is reported once. */
   readonly note: (message: string) => void;
-  /** Called before each answer. @returns whether everything that the hub has is here */
+  /** Syncs with the hub before each query. @returns whether the cache is up to date */
   readonly fetch?: ((reader: ProjectPaths) => Promise<boolean>) | undefined;
 }
 
 export class KnowledgeBase {
   private readonly noted = new Set<string>();
-  /** By folder, if the hub was there. */
+  /** When each folder was last known to be up to date, if the hub was reachable. */
   private readonly currentAt = new Map<string, string | undefined>();
 
   constructor(private readonly options: KnowledgeOptions) {}
@@ -33,7 +33,7 @@ export class KnowledgeBase {
     return findProject(this.options.cwd, userHome(this.options.env)) !== undefined;
   }
 
-  /** Where to write. @param from the project's folder, if this process was not started in one */
+  /** Returns the project to write to. @param from the project's folder, if this process wasn't started in one */
   async place(from = this.options.cwd) {
     const paths = requireProject(from, userHome(this.options.env));
     return { paths, project: await readProjectName(paths, this.options.env, () => undefined) };
@@ -64,7 +64,7 @@ export class KnowledgeBase {
     return resolveTitles(entries, paths, wanted);
   }
 
-  /** Until when everything was here for the last answer, RFC 3339; `undefined` if the hub never answered. */
+  /** Returns when the cache was last known to be up to date (RFC 3339), or `undefined` if it has never synced. */
   async receivedAt(from = this.options.cwd): Promise<string | undefined> {
     const current = this.currentAt.get(from);
     if (current !== undefined) return current;

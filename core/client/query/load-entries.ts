@@ -1,4 +1,4 @@
-/** Every entry that a project has on this machine: its own from the local files, and those that it has received. */
+/** Loads a project's entries: local entries from its files, and received entries from the cache. */
 import { createLineCounter, lineNumberAt } from '../../markdown/blocks';
 import type { TaskState } from '../../markdown/model';
 import { entryKey, type EntryType, type Flag, type StoredEntry, getTitle } from '../../entry/entry';
@@ -32,39 +32,39 @@ import { readVersions, type VersionIndex } from '../publish/entry-versions';
 
 export interface ProjectEntry {
   readonly source: 'local' | 'hub';
-  /** Written in the file, or derived from project, type and heading. Another project's entry may have the same one. */
+  /** The ID in the file, or one derived from the project, type and heading. Unique only within a project. */
   readonly id: string;
-  /** `project/id`, if another entry has the same id. */
+  /** The qualified name `project/id`, set if another entry has the same ID. */
   readonly name?: string;
   readonly type: EntryType;
   readonly title: string;
   readonly date: string | undefined;
-  /** For received entries, the copy that people and agents can read. */
+  /** The file that contains the entry. For a received entry, this is the exported copy. */
   readonly file: string;
-  /** From 1; 0 = too old for that copy. */
+  /** The 1-based line number, or 0 if the entry is too old to be in the export. */
   readonly line: number;
   readonly content: string;
   readonly tags: readonly string[];
 
-  // Only of local entries.
+  // Local entries only.
   readonly section?: string | undefined;
   readonly state?: TaskState | undefined;
-  /** Numbers of its versions on the hub, the newest last. */
+  /** The sequence numbers of the entry's shared versions, oldest first. */
   readonly shared_as?: readonly number[];
 
-  // Only of entries from a hub.
+  // Received entries only.
   readonly origin?: string | undefined;
   readonly client?: string | undefined;
   readonly sequence?: number | undefined;
   readonly received_at?: string | undefined;
   readonly supersedes?: string | undefined;
-  /** Id of its newest version. */
+  /** The ID of the entry's newest version. */
   readonly superseded_by?: string | undefined;
-  /** By its own words; see `getEntryStatus`. */
+  /** The status declared in the entry's text. See `getEntryStatus`. */
   readonly standing?: EntryStatus | undefined;
-  /** Somebody says that it is outdated or wrong. */
+  /** Set if a user has flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
-  /** Other projects that have replaced it for themselves. It holds all the same where it comes from. */
+  /** Other projects that use a replacement for this entry. It still applies in its own project. */
   readonly replaced_for?: readonly { readonly project: string; readonly date: string }[];
 }
 
@@ -74,16 +74,16 @@ export async function loadLocalEntries(
   project: string,
   note: (message: string) => void,
 ): Promise<ProjectEntry[]> {
-  // The other files can still answer.
+  // Skip this file and still use the rest.
   const notText = (): void =>
-    note(`${paths.files[type]} is not UTF-8 text, so ctx leaves it out. Save it as UTF-8 in your editor.`);
+    note(`${paths.files[type]} is not UTF-8 text and was skipped. Save it as UTF-8 in your editor.`);
   const read = await readContextFile(paths, type).catch(onHubError(notText, 'bad_data'));
   if (read === undefined) return [];
   const { file, text, outline, document } = read;
   const lineOf = createLineCounter(text);
-  // What was meant as an entry, but is none.
+  // Warn about text that looks like an entry but doesn't parse as one.
   const [first, ...more] = findHiddenTextProblems(document, text, outline);
-  const rest = more.length === 0 ? '' : ` (and ${more.length} more: "ctx doctor", or the editor)`;
+  const rest = more.length === 0 ? '' : ` (and ${more.length} more: run "ctx doctor" or check your editor)`;
   if (first !== undefined) note(`${file}:${lineNumberAt(text, first.span.start)}: ${first.message}${rest}`);
   return document.entries.map((entry) => {
     const { title, date, content, section, state, tags } = entry;
@@ -111,7 +111,7 @@ function knownFrom(
   };
 }
 
-/** Adds what the hub says of own entries: their numbers, and the flag of the newest version, which is what others read. */
+/** Adds hub metadata to local entries: their sequence numbers, and any flag on the newest version. */
 function withHubMetadata(
   own: readonly ProjectEntry[],
   flags: EntryFlags,
@@ -132,15 +132,15 @@ export interface EntryScope {
   readonly project: string;
   /** Whether to include received entries that are not among the newest of their type. */
   readonly archived: boolean;
-  /** The project whose received entries to read, if it is another one; see `resolveReaderProject`. */
+  /** The project whose cache to read, if it isn't this one. See `resolveReaderProject`. */
   readonly reader?: ProjectPaths | undefined;
-  /** False when nobody asks for the lines of received entries, which take a while to find. */
+  /** Set to false to skip the slow line number lookup for received entries. */
   readonly places?: boolean | undefined;
   readonly env: Env;
   readonly note: (message: string) => void;
 }
 
-/** A fork has the entries of its origin under a name of its own. Ids are unique only within a project, so texts count too. */
+/** Drops a fork's copies of entries. Compares both ID and text, because IDs are unique only within a project. */
 function withoutCopies(entries: readonly ProjectEntry[]): readonly ProjectEntry[] {
   const current = entries.filter(({ superseded_by }) => superseded_by === undefined);
   const byId = groupBy(current, ({ id }) => id);
@@ -168,7 +168,7 @@ export async function queryEntries(
   const named = (entry: ProjectEntry): ProjectEntry =>
     found?.common.has(entry.id) === true ? { ...entry, name: `${entry.origin ?? project}/${entry.id}` } : entry;
   const folder = findHubFolder(paths, env);
-  // Sharing reports files that cannot be read.
+  // Unreadable files are reported when the user shares.
   const versions = folder && (await readVersions(folder).catch(() => undefined));
   return {
     own: isAsked ? withHubMetadata(own, found?.flags ?? {}, project, versions).map(named) : [],
@@ -177,7 +177,7 @@ export async function queryEntries(
   };
 }
 
-/** Local entries first, in the order of the files; and what replaces each. @param ids only these are needed */
+/** Loads entries, local ones first in file order, along with their replacements. @param ids load only these entries */
 export async function loadEntriesWithReplacements(
   paths: ProjectPaths,
   wanted: EntryScope,
@@ -204,11 +204,11 @@ export const loadEntries = async (paths: ProjectPaths, wanted: EntryScope): Prom
   (await loadEntriesWithReplacements(paths, wanted)).entries;
 
 /**
- * Finds what a person or an agent means. Numbers come first, so that nobody can take one by using it as an id.
- * @param id a number, an id, or the beginning of one
- * @param versions of own entries; the file has the id of the first one, and others name the one that they read
- * @param isWhole for agents, which never shorten an id, but make mistakes
- * @throws HubError `usage` when several entries match
+ * Resolves a reference to an entry. Numbers take precedence, so that an entry can't hijack one by using it as its ID.
+ * @param id a number, an ID or an ID prefix
+ * @param versions the versions of local entries. The file has the first version's ID, but readers may cite a later one.
+ * @param isWhole disables prefix matching. Agents never shorten an ID, but they do mistype them.
+ * @throws HubError `usage` if several entries match
  */
 export function matchEntry(
   entries: readonly ProjectEntry[],
@@ -226,10 +226,10 @@ export function matchEntry(
   const names = [...new Set(matching.map((entry) => entry.name ?? entry.id))];
   if (names.length < 2) return matching[0];
   const some = [...names.slice(0, 5), ...(names.length > 5 ? ['…'] : [])].join(', ');
-  throw new HubError('usage', `${names.length} entries match the id "${escapeLine(id)}". Give one of these: ${some}`);
+  throw new HubError('usage', `${names.length} entries match the ID "${escapeLine(id)}". Use one of these: ${some}`);
 }
 
-/** @param named as for {@link matchEntry}, or `#12`, or with the project before it: `shop/0198a2` */
+/** @param named a reference that {@link matchEntry} accepts, `#12`, or a qualified ID such as `shop/0198a2` */
 export async function findEntriesByReference(
   named: readonly string[],
   paths: ProjectPaths,

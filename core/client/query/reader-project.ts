@@ -1,4 +1,4 @@
-/** Whoever has joined a hub reads it in every folder, through a project in the user folder whose token cannot share. */
+/** Lets a user who has joined a hub read it from any folder, through a read-only project in `~/.ctx`. */
 import fs from 'node:fs';
 import { ctxHome, type Env, PRIVATE_DIR_MODE, userHome } from '../../machine/files/platform';
 import { readConnection, writeConnection } from '../state/connection-file';
@@ -6,7 +6,7 @@ import { readJoinedHubs } from '../state/joined-hubs';
 import { findProject, projectPaths, type ProjectPaths, requireProject } from '../project/project-directory';
 
 async function machineProject(env: Env): Promise<ProjectPaths | undefined> {
-  // Commands that need the file of joined hubs say what is wrong with it.
+  // Commands that need the joined hubs file report its errors themselves.
   const hub = (await readJoinedHubs(env).catch(() => [])).at(-1);
   if (hub === undefined) return undefined;
   const { addresses, token, client, hub_id, trust } = hub;
@@ -20,9 +20,9 @@ async function machineProject(env: Env): Promise<ProjectPaths | undefined> {
   return paths;
 }
 
-/** The project whose received entries somebody in `paths` reads: that one, if it is connected. */
+/** Returns the project whose cache to read: `paths` if it's connected, or else the user's read-only project, if any. */
 export async function resolveReaderProject(paths: ProjectPaths, env: Env): Promise<ProjectPaths> {
-  // Reading the entries reports what is wrong with the connection.
+  // Connection errors are reported when the entries are loaded.
   const isConnected = await readConnection(paths, env).then(
     (connection) => connection !== undefined,
     () => true,
@@ -30,7 +30,7 @@ export async function resolveReaderProject(paths: ProjectPaths, env: Env): Promi
   return isConnected ? paths : ((await machineProject(env)) ?? paths);
 }
 
-/** For reading; see `requireProject`. Outside of projects, there are only entries of others. */
+/** Like `requireProject`, but for reading. Outside a project, only received entries are available. */
 export async function requireReadableProject(cwd: string, env: Env): Promise<ProjectPaths> {
   const home = userHome(env);
   return findProject(cwd, home) ?? (await machineProject(env)) ?? requireProject(cwd, home);

@@ -3,7 +3,7 @@ import { findUntitledReferences, withTitles } from '../../review/references';
 import { loadEntriesWithReplacements, type ProjectEntry, type EntryScope } from './load-entries';
 import type { ProjectPaths } from '../project/project-directory';
 
-/** @returns the entries with a title before each reference that could be resolved. Never write or share this content. */
+/** Inserts a title before each resolvable reference. The result is for display only: never save or share it. */
 export async function resolveTitles<E extends Pick<ProjectEntry, 'origin' | 'content'>>(
   entries: readonly E[],
   paths: ProjectPaths,
@@ -14,7 +14,7 @@ export async function resolveTitles<E extends Pick<ProjectEntry, 'origin' | 'con
   const { project } = wanted;
   const known = await loadEntriesWithReplacements(paths, { ...wanted, places: false, note: () => undefined }, ids);
   const titleOf = (origin: string, id: string): string | undefined => {
-    // A local file has the id of the first version, and another project refers to the version that it read.
+    // A local file has the first version's ID, while another project refers to whichever version it read.
     const aliases = origin === project ? (known.versions?.get(id) ?? []).map((version) => version.id) : [];
     const names = [id, ...aliases];
     return known.entries.find((entry) => (entry.origin ?? project) === origin && names.includes(entry.id))?.title;

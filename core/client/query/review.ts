@@ -1,4 +1,4 @@
-/** Collects what is known about a project's entries, and finds those that need a second look. */
+/** Collects evidence about a project's entries and finds the ones that need review. */
 import path from 'node:path';
 import { formatLocalDate } from '../../markdown/draft';
 import { getMetadataField } from '../../markdown/metadata-fields';
@@ -30,14 +30,14 @@ import {
 } from '../project/git-history';
 import type { ProjectPaths } from '../project/project-directory';
 
-/** Neither past nor done. */
+/** Whether the entry is neither obsolete nor a finished task. */
 export const isActiveEntry = (entry: ProjectEntry): boolean =>
   getEntryStatus(entry) !== 'past' && (entry.state ?? 'open') === 'open';
 
-/** Without git there is no evidence, and the other reasons still count. */
+/** Ignores Git errors. Without Git that evidence is missing, but the other checks still run. */
 const ifGit = <T>(question: Promise<T>): Promise<T | undefined> => question.catch(onHubError(() => undefined));
 
-/** People often write only the day. Then the line was there at its end, or when git got it, if that was earlier. */
+/** Returns when a line was written. A date without a time means the end of that day, or the commit time if earlier. */
 function writtenAt(date: string | undefined, line: CommittedLine | undefined): readonly number[] {
   const [, day = '', hour = '23', minute = '59', second = '59'] =
     /^(\d{4}-\d\d-\d\d)(?:-(\d\d)(\d\d)(\d\d))?/.exec(date ?? '') ?? [];
@@ -45,7 +45,7 @@ function writtenAt(date: string | undefined, line: CommittedLine | undefined): r
   return times.length === 0 ? [] : [Math.min(...times)];
 }
 
-/** @param changes if the caller knows them already */
+/** Finds local entries that need review. @param changes the local changes, if the caller already has them */
 export async function reviewProject(
   paths: ProjectPaths,
   wanted: Omit<EntryScope, 'types' | 'archived'>,
@@ -80,7 +80,7 @@ export async function reviewProject(
   return computeFindings(own, { history, since, replacedBy, isUnsent: ({ id }) => unsent.has(id), now });
 }
 
-/** Own entries as they were before the change: it has neither written nor corrected them. */
+/** Returns the local entries that the change under review neither added nor edited. */
 async function olderEntries(
   paths: ProjectPaths,
   ref: string,
@@ -99,7 +99,10 @@ async function olderEntries(
   return found;
 }
 
-/** Texts may still tell of it. The entry does, so git always finds something; if it does not, nobody knows. */
+/**
+ * Whether a name now appears only in documentation. The entry itself mentions it, so finding no match at all means that
+ * the search failed.
+ */
 async function isGone(root: string, name: string): Promise<boolean> {
   const words = ['grep', '--untracked', '--no-recurse-submodules', '-IlwF', '-e', name, '--', ':/'];
   const files = (await ifGit(queryGit(root, words)))?.match(/.+/g);
@@ -107,12 +110,13 @@ async function isGone(root: string, name: string): Promise<boolean> {
 }
 
 const MAX_FROM_OTHER_PROJECTS = 3;
-/** Programs write them, and they tell of other changes than their own. */
+/** Generated files, which are excluded because they reflect unrelated changes. */
 const GENERATED = ['*.lock', '*-lock.json', '*-lock.yaml', '*go.sum', '*CHANGELOG.md'];
 
 /**
- * Own entries whose code a change removes, and decisions and conventions of other projects about its subject.
- * @param ref what the change is compared with @throws HubError see {@link buildDiffArgs}
+ * Finds local entries that mention code removed by a change, and related decisions and conventions from other projects.
+ * @param ref the revision to compare with
+ * @throws HubError see {@link buildDiffArgs}
  */
 export async function reviewDiff(
   paths: ProjectPaths,
@@ -132,7 +136,8 @@ export async function reviewDiff(
       if (changed.has(name) && (await isGone(paths.root, name))) names.push(name);
     }
     const lost = names.join(', ');
-    if (lost !== '') own.push({ entry, about: lost, why: [`This change removes the code that it names: ${lost}.`] });
+    if (lost !== '')
+      own.push({ entry, about: lost, why: [`This change removes code that the entry mentions: ${lost}.`] });
   }
   if (files.length === 0) return own;
   const said = await queryGit(paths.root, ['log', '--no-merges', '--format=%B', `${ref}..HEAD`, '--']);

@@ -1,4 +1,4 @@
-/** Which entries have come from other projects since yesterday, and have not been in a list that this user has read. */
+/** Finds entries that arrived from other projects in the last day and that this user hasn't seen in a list yet. */
 import { DAY_MS } from '../../base/units';
 import type { Env } from '../../machine/files/platform';
 import { findHubFolder } from '../state/hub-folder';
@@ -6,7 +6,7 @@ import type { ProjectPaths } from '../project/project-directory';
 
 const MAX_REMEMBERED = 10_000;
 
-/** @param isRead whether they are in such a list now */
+/** @param isRead whether to mark the entries as read */
 export async function findUnreadEntries<
   E extends { readonly sequence?: number | undefined; readonly received_at?: string | undefined },
 >(paths: ProjectPaths, env: Env, entries: readonly E[], isRead = false): Promise<readonly E[]> {
@@ -17,7 +17,7 @@ export async function findUnreadEntries<
   const fresh = entries.filter(({ sequence, received_at = '' }) => received_at >= since && !seen.has(sequence));
   if (!isRead || fresh.length === 0) return fresh;
   const sequences = [...seen, ...fresh.map(({ sequence }) => sequence)].slice(-MAX_REMEMBERED);
-  // At worst, something is called new again.
+  // If this write fails, the entries are just shown as new again.
   await file?.replace([{ sequences }], false).catch(() => undefined);
   return fresh;
 }

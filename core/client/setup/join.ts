@@ -1,4 +1,4 @@
-/** Joins a hub with an invitation. The machine makes its own secret, and sends a proven hub only its digest. */
+/** Joins a hub with an invitation. The machine generates its own secret and sends the verified hub only a digest. */
 import { randomBytes } from 'node:crypto';
 import { HubError, onHubError } from '../../base/errors';
 import { type AccessString, type Invitation, deriveInvitationToken } from '../../protocol/invitation';
@@ -18,7 +18,7 @@ interface JoinContext {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Where an invitation leads, and whether this machine has joined that hub before. Sends nothing. */
+/** Returns an invitation's hub, and whether this machine has already joined it. Makes no network requests. */
 export async function describeInvitation({ addresses, trust }: Invitation, env: Env) {
   // A certificate authority vouches for many hubs, so only a key proves that this is the same one.
   const joined = (await readJoinedHubs(env)).find((hub) => trust !== CERTIFICATE_AUTHORITY && hub.trust === trust);
@@ -27,14 +27,14 @@ export async function describeInvitation({ addresses, trust }: Invitation, env: 
 
 export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinContext): Promise<HubSession> {
   const refused = onHubError((cause) => {
-    const fact = `The hub at ${hub.addresses[0] ?? ''} no longer lets in this machine, ${hub.client}.`;
-    const advice = 'Ask an operator of the hub for a new invitation, and use it: ctx join <line>.';
+    const fact = `The hub at ${hub.addresses[0] ?? ''} no longer accepts this machine (${hub.client}).`;
+    const advice = 'Ask a hub operator for a new invitation, then run: ctx join <invitation>.';
     throw new HubError('unauthenticated', fact, { cause, advice });
   }, 'unauthenticated');
   const { token, trust } = hub;
   const session = await openFirstReachable(hub.addresses, { token, trust }, REQUEST_TIMEOUT_MS, signal).catch(refused);
   const addresses = [...new Set([...hub.addresses, ...filterUsableAddresses(session.hello.cluster)])];
-  // They only help later, and a full disk must not keep anybody from talking to the hub now.
+  // The extra addresses are only for failover, so a full disk must not fail this request.
   if (addresses.length > hub.addresses.length) await changeAddresses(hub, addresses, env).catch(() => undefined);
   return session;
 }
@@ -42,7 +42,7 @@ export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinCon
 const changeAddresses = ({ token }: JoinedHub, addresses: string[], env: Env): Promise<void> =>
   updateKnownHubs(env, (all) => all.map((each) => (each.token === token ? { ...each, addresses } : each)));
 
-/** The secret is stored before it is used: if the answer gets lost, the same request gets the same answer. */
+/** Saves the new secret before using it, so that the request can be repeated if its response is lost. */
 async function prepared(invitation: Invitation, used: Token, env: Env): Promise<KnownHub> {
   const id = randomBytes(8).toString('hex');
   const token = formatToken({ kind: 'mac', id, secret: randomBytes(32).toString('hex') });
@@ -56,7 +56,7 @@ async function prepared(invitation: Invitation, used: Token, env: Env): Promise<
   return hub;
 }
 
-/** @throws HubError `forbidden` when the invitation was used or has expired; `unreachable`, `unauthenticated` */
+/** @throws HubError `forbidden` if the invitation is used or expired, `unreachable` or `unauthenticated` */
 export async function joinWithInvitation(invitation: Invitation, { env, signal }: JoinContext): Promise<JoinedHub> {
   const used = deriveInvitationToken(invitation.code, sha256Hex);
   const hub = await prepared(invitation, used, env);
@@ -69,8 +69,7 @@ export async function joinWithInvitation(invitation: Invitation, { env, signal }
     const hub_id = session.hello.hub;
     const addresses = [...new Set([session.address, ...invited, ...session.hello.cluster])];
     const joined = { ...hub, hub_id, client, addresses };
-    // Anybody can create a hub with this id, so it replaces a known one only if it has the same key or the same
-    // address.
+    // Anyone can create a hub with this ID, so it replaces a known hub only if the key or address matches too.
     const isKey = hub.trust !== CERTIFICATE_AUTHORITY;
     const isReplaced = (each: KnownHub): boolean =>
       each.invitation === used.id ||
@@ -80,7 +79,7 @@ export async function joinWithInvitation(invitation: Invitation, { env, signal }
   });
 }
 
-/** With a token that works any number of times, such as for a CI job: of a machine, or of the project in `cwd`. */
+/** Joins with a reusable token, such as a CI job's. The token belongs to a machine or to the project in `cwd`. */
 export async function joinWithToken(
   { addresses, token, trust }: AccessString,
   { env, signal, cwd }: JoinContext & { readonly cwd: string },
@@ -110,9 +109,9 @@ export async function relocateHub(address: string, { env, signal }: JoinContext)
     const why =
       known.length === 0
         ? 'This machine has not joined a hub'
-        : 'The certificate of your hub proves its name, but not that it is the same hub at another address';
-    const next = known.length === 0 ? '' : ' Then connect each project again: ctx connection register.';
-    const how = `Ask for an invitation, and give the whole line: ctx join <line>.${next} Nothing was sent.`;
+        : "Your hub is verified by its certificate's host name, so ctx can't confirm that a new address is the same hub";
+    const next = known.length === 0 ? '' : ' Then reconnect each project: ctx connection register.';
+    const how = `Ask for an invitation and run: ctx join <invitation>.${next} Nothing was sent.`;
     throw new HubError('usage', `${why}. ${how}`);
   }
   const failures: unknown[] = [];
@@ -122,7 +121,8 @@ export async function relocateHub(address: string, { env, signal }: JoinContext)
       const session = await openFirstReachable([address], { token, trust }, REQUEST_TIMEOUT_MS, signal);
       await session.close();
       const { hello } = session;
-      if (hello.hub !== hub.hub_id) throw new HubError('diverged', `The hub at ${address} is another one than before.`);
+      if (hello.hub !== hub.hub_id)
+        throw new HubError('diverged', `The hub at ${address} is not the hub that you joined.`);
       const moved = { ...hub, addresses: [...new Set([session.address, ...hello.cluster])] };
       await changeAddresses(hub, moved.addresses, env);
       return moved;

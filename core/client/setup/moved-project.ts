@@ -1,4 +1,6 @@
-/** Older hub folders of this project: it was moved since, or the user's key was lost with a container. */
+/**
+ * Recovers a project's previous hub folders after the project was moved, or the user's key was lost with a container.
+ */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { parseEntryLines } from '../../entry/entry';
@@ -15,24 +17,26 @@ import { type HubFolder, ensureHubFolder, OUTBOX_FILE, listOtherFolders } from '
 import { Outbox } from '../publish/outbox';
 import { readLedger } from '../publish/share-ledger';
 
-/** Moves everything here after the project was moved or copied. What was received is read again from the hub. */
+/** Migrates the previous hub folder after a project was moved or copied. Received entries are synced again. */
 export async function migrateMovedProject(earlier: HubFolder, env: Env): Promise<Connection> {
   const { project, dir, keptDir } = earlier;
   const connection = await readFolderConnection(earlier);
   if (connection === undefined) throw await createNotConnectedError(project, env);
   const here = ensureHubFolder(project, env);
   await new Outbox(here).takeIn(earlier);
-  // Files that ctx keeps only for people.
+  // ctx stores these files only for the user's reference.
   const isKept = (file: string): boolean =>
     file === dir || /^(?:set-aside|shared-.+\.jsonl$)/.test(path.relative(dir, file));
   await fsp.cp(dir, here.dir, { recursive: true, force: false, filter: isKept });
-  // The last step, so that everything can be repeated if the process is killed before it.
+  // Write the connection last, so that an interrupted migration can be rerun.
   await writeConnection(project, env, connection);
   for (const each of [dir, keptDir]) await fsp.rm(each, { recursive: true, force: true });
   return connection;
 }
 
-/** Waiting entries that this user's key does not open. They may be planted, so ctx does not use them without asking. */
+/**
+ * Finds queued entries that this user's key can't verify. They may be forged, so ctx never sends them automatically.
+ */
 export async function findOrphanedOutboxes(folder: HubFolder, origin: string) {
   const waiting = await new Outbox(folder).pending();
   const known = new Set([...(await readLedger(folder)).keys(), ...waiting.map(({ id }) => id)]);

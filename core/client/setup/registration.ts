@@ -1,4 +1,4 @@
-/** Connects a project: gets a token for it, tries the token, and then stores the sealed connection. */
+/** Connects a project to a hub: requests a token, verifies it, and saves the signed connection. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Subscription } from '../../protocol/read-access';
 import { HubError, onHubError } from '../../base/errors';
@@ -23,33 +23,33 @@ import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/to
 
 interface Wanted {
   readonly project: string;
-  /** Changes to the subscription; a member that is `undefined` removes that limit. */
+  /** Changes to the subscription. Setting a field to `undefined` removes that filter. */
   readonly subscription?: Subscription;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** With the admin token, which is not stored. Addresses are in normal form. */
+/** A registration that uses the admin token, which is never stored. Addresses must be normalized. */
 export interface Registration extends Wanted {
   readonly address: string;
-  /** With the trust, as the hub hands it out. */
+  /** The admin token as the hub issues it, including the trust suffix. */
   readonly adminToken: string;
-  /** From which it was read. */
+  /** The file that the admin token was read from. */
   readonly adminTokenFile?: string | undefined;
   readonly client: string;
-  /** The client's name if another folder is connected under the first one, whose token would end. */
+  /** The client name to use if another folder is connected as `client`, to avoid revoking that folder's token. */
   readonly otherClient?: string | undefined;
-  /** More addresses of the same hub. */
+  /** Additional addresses of the same hub. */
   readonly peers?: readonly string[];
 }
 
 export interface RegistrationResult {
   readonly connection: Connection;
   readonly clientId: string;
-  /** Whether this replaced a registration that is not from this project folder, and whose token no longer works. */
+  /** Whether this replaced another folder's registration and revoked its token. */
   readonly replaced: boolean;
-  /** Other people who share as the same project. */
+  /** Other users who share under the same project name. */
   readonly others: readonly string[];
-  /** Set when the name is also that of another repository. */
+  /** Set if another repository uses the same project name. */
   readonly taken?: { readonly by: readonly string[]; readonly free: string } | undefined;
 }
 
@@ -63,11 +63,11 @@ interface Issued extends Awaited<ReturnType<HubSession['register']>> {
   readonly adminTokenFile?: string | undefined;
 }
 
-/** How often to try a token that the hub has just issued, and how long to wait after the first attempt. */
+/** The number of attempts to use a newly issued token, and the delay after the first one. */
 const TRIES = 5;
 const FIRST_PAUSE_MS = 200;
 
-/** Tries the token. A node of a cluster may accept it only a moment after another one has issued it. */
+/** Verifies a new token, with retries. In a cluster, it may take a moment to reach every node. */
 async function clusterSeenBy({ address, token, trust }: Issued, signal: AbortSignal | undefined) {
   for (let tries = 1; ; tries++) {
     const opening = openSession({ address, token, trust, signal });
@@ -81,11 +81,14 @@ async function clusterSeenBy({ address, token, trust }: Issued, signal: AbortSig
   }
 }
 
-/** @returns `undefined` also for a connection that cannot be read, because it will be replaced */
+/** Returns the current connection. An unreadable one counts as missing, because it's about to be replaced. */
 export const readPreviousConnection = (paths: ProjectPaths, env: Env): Promise<Connection | undefined> =>
   readConnection(paths, env).catch(onHubError(() => undefined, 'config'));
 
-/** Keeps the subscription, except for the given changes. Sets the ledger aside if the hub or the name is another one. */
+/**
+ * Saves a new connection with the previous subscription plus any changes. Archives the ledger if the hub or name
+ * differs.
+ */
 async function connect(
   paths: ProjectPaths,
   env: Env,
@@ -93,8 +96,8 @@ async function connect(
   issue: (before: Connection | undefined, repository: string | undefined) => Promise<Issued>,
 ): Promise<RegistrationResult> {
   const before = await readPreviousConnection(paths, env);
-  // The hub revokes this folder's token when it issues the next one, and keeps a client for each token that it issued.
-  // So make sure first that a token can be stored here.
+  // Issuing a token revokes this folder's previous one and adds a client on the hub, so check first that it can be
+  // saved.
   if (before === undefined) await checkConnectionWritable(paths, env);
   else await writeConnection(paths, env, before);
   const issued = await issue(before, await readRepositoryId(paths.root));
@@ -125,7 +128,7 @@ async function connect(
   return { connection, clientId: issued.client_id, replaced, others: people, taken };
 }
 
-/** With the admin token. */
+/** Registers a project using the hub's admin token. */
 export function registerWithAdminToken(
   paths: ProjectPaths,
   env: Env,
@@ -136,8 +139,8 @@ export function registerWithAdminToken(
   return connect(paths, env, registration, (before, repository) =>
     withSession(openSession({ address, token: adminToken, trust, signal }), async (session) => {
       if (session.hello.identity.kind !== 'admin') {
-        const what = "That is a project's token, not the hub's admin token";
-        throw new HubError('forbidden', `${what}. Ask the hub's operator for that one.`);
+        const what = "That is a project token, not the hub's admin token";
+        throw new HubError('forbidden', `${what}. Ask the hub's operator for the admin token.`);
       }
       const isTaken = (await session.clientList()).some(
         (each) => each.project === project && each.client === client && each.revoked_at === undefined,
@@ -152,7 +155,7 @@ export function registerWithAdminToken(
   );
 }
 
-/** From a machine that has joined the hub. */
+/** Registers a project from a machine that has joined the hub. */
 export function registerWithJoinedHub(
   paths: ProjectPaths,
   env: Env,

@@ -1,4 +1,6 @@
-/** A link that opens the hub's page, signed in. Browsers cannot check a hub's key, so this machine relays the page. */
+/**
+ * Creates a sign-in link for the web UI. Browsers can't verify a pinned hub key, so a local relay forwards requests.
+ */
 import { once } from 'node:events';
 import net from 'node:net';
 import { pipeline } from 'node:stream';
@@ -13,19 +15,19 @@ import { withSession } from '../transport/hub-session';
 import { openProjectSession } from '../transport/address-failover';
 import type { ProjectPaths } from '../project/project-directory';
 
-/** A hub can also listen on another address of this machine, such as 127.0.0.2. */
+/** The hosts that a browser can reach directly. A hub on another local address, such as 127.0.0.2, needs the relay. */
 const PAGE_HOST_LEADS_TO: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
-/** The code follows `#`, so the browser does not send it to a server; only the page does. */
+/** Builds the sign-in link. The code is in the URL fragment, which browsers don't send to the server. */
 export const buildSignInLink = ({ address, code }: Readonly<Record<'address' | 'code', string>>): string =>
   `${address}/join#${code}`;
 
-/** Forwards each connection to the hub unchanged. Browsers need a code or a cookie, as they do at the hub. */
+/** Forwards each connection to the hub unchanged. Browsers still need a sign-in code or a cookie. */
 async function relay(address: HubAddress, trust: Trust) {
   const server = net.createServer({ noDelay: true }, (browser) => {
     dialHub({ address, trust, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }).then(
       (hub) => {
-        // Either side may end at any time; the browser then says that there is no answer.
+        // Either side may close at any time, in which case the browser reports a connection error.
         pipeline(browser, hub, () => hub.destroy());
         pipeline(hub, browser, () => browser.destroy());
       },
@@ -37,7 +39,7 @@ async function relay(address: HubAddress, trust: Trust) {
   return { port: (server.address() as net.AddressInfo).port, close: () => void server.close() };
 }
 
-/** @returns the page's address, a code that signs a browser in once within a minute, and what ends the relay, if any */
+/** @returns the web UI's address, a single-use sign-in code valid for one minute, and a function to stop any relay */
 export async function createWebUiLink(paths: ProjectPaths, env: Env, signal?: AbortSignal) {
   const connection = await requireConnection(paths, env);
   const opening = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);

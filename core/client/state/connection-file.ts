@@ -1,4 +1,4 @@
-/** The project's connection to a hub, sealed for this user and this place (PROTOCOL.md, "Connection"). */
+/** Reads and writes a project's hub connection, signed for this user and location (PROTOCOL.md, "Connection"). */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
@@ -43,10 +43,10 @@ export interface Connection extends Subscription {
   readonly hub_id: string;
   readonly peers?: readonly string[] | undefined;
   readonly trust: Trust;
-  /** Where this user keeps the hub's admin token, which is not stored here. */
+  /** The path of this user's admin token file. The token itself isn't stored here. */
   readonly admin_token_file?: string | undefined;
   readonly sharing?: readonly string[] | undefined;
-  /** What the hub lets this client read, as it said last; absent = everything. */
+  /** The client's read limits, as last reported by the hub. Absent if there are none. */
   readonly access?: ClientAccess | undefined;
 }
 
@@ -55,7 +55,7 @@ interface Stored {
   readonly connection: Connection;
 }
 
-/** Public part of the token. The hub's operator uses it to name this client. */
+/** Returns the public part of the token, which operators use to identify this client. */
 export const getClientId = ({ token }: Pick<Connection, 'token'>): string => parseToken(token)?.id ?? '<id>';
 
 export async function readFolderConnection({ connection, seal }: HubFolder): Promise<Connection | undefined> {
@@ -63,7 +63,7 @@ export async function readFolderConnection({ connection, seal }: HubFolder): Pro
   const [stored] = values as readonly Stored[];
   if (stored !== undefined) return { ...stored.connection, token: seal.decrypt(stored.connection.token) };
   if (foreign.length === 0) return undefined;
-  const why = 'this user did not create it in this folder, or it is damaged';
+  const why = "it is corrupt, or wasn't created in this folder by this user";
   const advice = 'Register again: ctx connection register.';
   throw new HubError('config', `${connection.file} cannot be used: ${why}.`, { advice });
 }
@@ -76,8 +76,8 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
   if (isGone && fs.existsSync(paths.contextDir)) await createHubFolder(folder);
   const connection = await readFolderConnection(folder);
   if (connection === undefined) return undefined;
-  // After "ctx join <address>", all projects of this machine find the hub at its new address. Only its key proves that
-  // it is the same hub, because anybody can copy the id, or get a certificate for another name.
+  // After "ctx join <address>", every project on this machine uses the hub's new address. Only the key proves that it's
+  // the same hub, because anyone can copy the ID or get a certificate for another host name.
   const hubs = connection.trust === CERTIFICATE_AUTHORITY ? [] : await readJoinedHubs(env);
   const joined = hubs.find(({ trust }) => trust === connection.trust);
   if (joined === undefined) return connection;
@@ -86,10 +86,10 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
   return { ...connection, peers: [...peers] };
 }
 
-/** The person's part, and the machine's: one machine may have `ada@laptop` and `ada@laptop.shop-fix`. */
+/** Returns the `user@machine` prefix of a client name, which `ada@laptop` and `ada@laptop.shop-fix` share. */
 const machineOf = (client: string): string => /^[^@]*@[^.]*/.exec(client)?.[0] ?? client;
 
-/** Of those who share as a project: all but this person and the CI jobs of its repository. */
+/** Filters the names that share as a project, excluding this user and the repository's CI jobs. */
 export function filterOtherUsers(
   names: readonly string[],
   { client, project }: Pick<Connection, 'client' | 'project'>,
@@ -98,13 +98,16 @@ export function filterOtherUsers(
   return names.filter((name) => !own.includes(name) && machineOf(name) !== machineOf(client));
 }
 
-/** The client name of one of several folders of a person on this machine that share as the same project. */
+/** Builds a client name unique to a folder, for a user who connects several folders as the same project. */
 export function buildFolderClientName(client: string, { root }: ProjectPaths): string {
   const name = `${client}.${sha256Hex(path.resolve(root)).slice(0, 6)}`;
   return isClientName(name) ? name : client;
 }
 
-/** For the first time. A worktree has the name of its main folder, but its own client, so that both tokens hold. */
+/**
+ * Returns the default names for a first registration. A worktree uses its main checkout's project name but its own
+ * client name, so that both tokens stay valid.
+ */
 export async function getDefaultNames(paths: ProjectPaths, env: Env): Promise<{ project: string; client: string }> {
   const [main, client] = [findMainWorktreeRoot(paths.root), defaultClientName(env)];
   if (main === paths.root) return { project: defaultProjectName(paths.root), client };
@@ -113,13 +116,16 @@ export async function getDefaultNames(paths: ProjectPaths, env: Env): Promise<{ 
   return { project: connection?.project ?? defaultProjectName(main), client: isClientName(own) ? own : client };
 }
 
-/** The registered name, or the folder's name if the connection cannot be read. @param note gets the reason */
+/**
+ * Returns the registered project name, or the default name if there is no usable connection.
+ * @param note receives errors
+ */
 export async function readProjectName(paths: ProjectPaths, env: Env, note: (message: string) => void): Promise<string> {
   const connection = await readConnection(paths, env).catch(onHubError(({ message }) => note(message)));
   return connection?.project ?? defaultProjectName(paths.root);
 }
 
-/** This user's hub folder from before the project was moved or copied. */
+/** Finds this user's hub folder from before the project was moved or copied. */
 export async function findPreviousFolder(paths: ProjectPaths, env: Env): Promise<HubFolder | undefined> {
   const [key, here] = [readUserKey(env), findHubFolder(paths, env)];
   if (key === undefined || here === undefined) return undefined;
@@ -128,7 +134,7 @@ export async function findPreviousFolder(paths: ProjectPaths, env: Env): Promise
     const { place } = (stored ?? {}) as Partial<Record<keyof Stored, unknown>>;
     if (typeof place !== 'string') continue;
     const folder = buildHubFolder(paths, env, key, place);
-    // The seal proves the place, because only this user can have made it.
+    // A valid signature proves the previous location, because only this user could have created it.
     if (path.basename(folder.dir) === name && (await readFolderConnection(folder)) !== undefined) return folder;
   }
   return undefined;
@@ -141,15 +147,15 @@ export async function createNotConnectedError(paths: ProjectPaths, env: Env): Pr
     const isNew = listOtherFolders(paths, here).length === 0;
     const next = isNew
       ? 'Connect it'
-      : 'Another user may be connected here, or your earlier key is lost. Register again';
+      : 'It may be connected for another user, or your key may have been lost. Register again';
     const what = `The project in ${paths.root} is not connected to a hub`;
     return new HubError('config', `${what}. ${next}: ctx connection register.`);
   }
-  const what = `The project in ${paths.root} was connected to a hub when it was in ${earlier.place}`;
-  return new HubError('config', `${what}. If you moved or copied it, keep the connection: ctx connection move.`);
+  const what = `The project in ${paths.root} was connected to a hub at its previous location, ${earlier.place}`;
+  return new HubError('config', `${what}. If you moved or copied it, migrate the connection: ctx connection move.`);
 }
 
-/** @throws HubError `config` when the project is not connected, or the file cannot be used */
+/** @throws HubError `config` if the project is not connected or the connection file is unusable */
 export async function requireConnection(paths: ProjectPaths, env: Env): Promise<Connection> {
   const connection = await readConnection(paths, env);
   if (connection === undefined) throw await createNotConnectedError(paths, env);
@@ -166,7 +172,7 @@ export async function writeConnection(paths: ProjectPaths, env: Env, connection:
   backUpFolderFiles(folder);
 }
 
-/** Changes the connection, unless another process has replaced it. @returns the changed one */
+/** Updates the connection, unless another process has replaced it. @returns the updated connection */
 export async function updateConnection(
   paths: ProjectPaths,
   env: Env,

@@ -1,7 +1,6 @@
 /**
- * A user's own folder below `.context/hub`, with the connection, the outbox and the ledger. A host and a container may
- * share a working tree but not the key, so each has its own folder. So does each place where the project's folder has
- * been.
+ * A user's folder in `.context/hub`, which holds the connection, outbox and ledger. There is one folder per user key
+ * and project location, because a host and a container may share a working tree but not a key.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -18,17 +17,17 @@ export type HubFolder = Readonly<ReturnType<typeof buildHubFolder>>;
 
 const placeOf = ({ root }: ProjectPaths): string => withFileErrors('read', root, () => fs.realpathSync.native(root));
 
-/** One answer needs the folder of its project ten times. */
+/** Cached signers, because one query can open its project's folder ten times. */
 const seals = new Map<string, Signer>();
 
-/** @param place real path of the project's folder, to which the seals are bound */
+/** @param place the real path of the project's folder, which signatures are bound to */
 export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array, place: string) {
   const whose = `${key.join()} ${place}`;
   const seal = seals.get(whose) ?? new Signer(key, place);
   seals.set(whose, seal);
   const dir = joinNormalized(project.hubDir, seal.id);
   const sealed = (name: string): SignedFile => new SignedFile(joinNormalized(dir, name), seal);
-  // Another project may take this place later, but not as the same folder.
+  // The inode and creation time distinguish this project from a later one at the same path.
   const { ino = 0n, birthtimeMs = 0n } = fs.statSync(project.root, { bigint: true, throwIfNoEntry: false }) ?? {};
   return {
     project,
@@ -38,38 +37,38 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     dir,
     connection: sealed(CONNECTION_FILE),
     outbox: sealed(OUTBOX_FILE),
-    /** Entries that the hub refused for good, and why. */
+    /** Entries that the hub permanently rejected, with the reasons. */
     rejected: sealed('rejected.jsonl'),
     ledger: sealed('shared.jsonl'),
-    /** Ids that the checked-out branch knows, so that git is asked only once for each commit. */
+    /** The cached entry IDs from the current branch's history, so that Git runs only once per commit. */
     branch: sealed('branch.jsonl'),
     seen: sealed('seen.jsonl'),
-    /** Where older versions recorded what the project had received. */
+    /** The state of the legacy mirror, written by older versions. */
     mirrorState: sealed('mirror.jsonl'),
     mirrorLock: joinNormalized(dir, '.mirror.lock'),
     asideDir: joinNormalized(dir, 'set-aside'),
-    /** Held briefly, while the outbox, the rejected list or the ledger changes. */
+    /** Held briefly while the outbox, rejected list or ledger is updated. */
     outboxLock: joinNormalized(dir, '.outbox.lock'),
-    /** Held while a batch of the outbox is being sent to the hub. */
+    /** Held while an outbox batch is being sent to the hub. */
     drainLock: joinNormalized(dir, '.drain.lock'),
-    /** In the user folder, with a second name for the first four files. Git deletes ignored files. */
+    /** A folder in `~/.ctx` with hard links to the first four files, as a backup in case Git deletes ignored files. */
     keptDir: ctxHome(env, 'projects', `${seal.id}-${ino.toString(36)}-${birthtimeMs.toString(36)}`),
   };
 }
 
-/** Folders of other users, and those of this user at other places. */
+/** Lists the hub folders of other users, and this user's folders from the project's previous locations. */
 export function listOtherFolders({ hubDir }: ProjectPaths, own: HubFolder | undefined): readonly string[] {
   const names = fs.existsSync(hubDir) ? fs.readdirSync(hubDir) : [];
   return names.filter((name) => /^[0-9a-f]{16}$/.test(name) && path.join(hubDir, name) !== own?.dir);
 }
 
-/** For reading. @returns `undefined` when this user has no key, and so no data here */
+/** Finds the hub folder for reading. Returns `undefined` if this user has no key, and therefore no data. */
 export function findHubFolder(project: ProjectPaths, env: Env): HubFolder | undefined {
   const key = readUserKey(env);
   return key === undefined ? undefined : buildHubFolder(project, env, key, placeOf(project));
 }
 
-/** For writing. Creates the key if it is missing, but not the folder. */
+/** Returns the hub folder for writing. Creates the user's key if it's missing, but not the folder. */
 export const ensureHubFolder = (project: ProjectPaths, env: Env): HubFolder =>
   buildHubFolder(project, env, ensureUserKey(env), placeOf(project));
 
@@ -82,12 +81,12 @@ function link(from: string, to: string): void {
   try {
     fs.linkSync(from, to);
   } catch {
-    // It is on another disk.
+    // Hard links don't work across file systems.
     fs.copyFileSync(from, to);
   }
 }
 
-/** Must be called before anything is written there. Files that git or somebody has deleted are there again. */
+/** Creates the hub folder and restores any deleted files from the backup. Call this before writing to the folder. */
 export async function createHubFolder(folder: HubFolder): Promise<void> {
   await createIgnoredDir(folder.project, folder.dir);
   for (const each of keptFiles(folder)) {
@@ -96,7 +95,7 @@ export async function createHubFolder(folder: HubFolder): Promise<void> {
   }
 }
 
-/** Called after each change that is not an append. */
+/** Refreshes the backup. Call this after any change other than an append, which the hard links already reflect. */
 export function backUpFolderFiles(folder: HubFolder): void {
   try {
     fs.mkdirSync(folder.keptDir, { recursive: true, mode: PRIVATE_DIR_MODE });
@@ -110,6 +109,6 @@ export function backUpFolderFiles(folder: HubFolder): void {
       link(each.file, kept);
     }
   } catch {
-    // The files are where they belong, and safe from everything but git.
+    // The backup is best effort. The originals are intact unless Git deletes them.
   }
 }

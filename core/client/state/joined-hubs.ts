@@ -1,4 +1,4 @@
-/** The hubs that this user has joined from this machine. With one of them, projects connect without another secret. */
+/** The hubs that this user has joined from this machine. Projects can connect to them without another secret. */
 import * as z from 'zod';
 import { HubError } from '../../base/errors';
 import { parseHubAddress } from '../../protocol/hub-address';
@@ -11,11 +11,11 @@ import { ensureUserKey, Signer } from './signed-file';
 
 const knownHubSchema = z.object({
   invitation: z.string(),
-  /** Absent until the hub has responded. Until then, the same request is sent again. */
+  /** Absent until the hub responds. While it's absent, a retry repeats the same join request. */
   hub_id: z.string().optional(),
   addresses: z.array(z.string()).min(1).readonly(),
   trust: z.string().refine(isTrust),
-  /** Such as `ada@laptop`; absent until the hub has responded. */
+  /** The client name, such as `ada@laptop`. Absent until the hub responds. */
   client: z.string().optional(),
   token: z.string(),
 });
@@ -39,13 +39,16 @@ async function readKnownHubs(env: Env): Promise<readonly KnownHub[]> {
     const seal = sealOf(env);
     return hubs.map((hub) => ({ ...hub, token: seal.decrypt(hub.token) }));
   } catch (error) {
-    const why = 'it is damaged, or belongs to another key';
+    const why = 'it is corrupt or was created with a different key';
     const advice = 'Remove it, ask for a new invitation, and run "ctx join" again.';
     throw new HubError('config', `${file} cannot be used: ${why}.`, { advice, cause: error });
   }
 }
 
-/** An editor and a terminal may join at the same time, and the invitation of a lost token cannot be used again. */
+/**
+ * Updates the file under a lock. An editor and a terminal may join concurrently, and an overwritten token can't be
+ * recovered because invitations are single-use.
+ */
 export async function updateKnownHubs(
   env: Env,
   change: (known: readonly KnownHub[]) => readonly KnownHub[],
@@ -64,7 +67,7 @@ const isJoined = (hub: KnownHub): hub is JoinedHub => hub.hub_id !== undefined &
 export const readJoinedHubs = async (env: Env): Promise<readonly JoinedHub[]> =>
   (await readKnownHubs(env)).filter(isJoined);
 
-/** The hub at that address, the one that the project usually uses, or the only one. @throws HubError `usage` */
+/** Finds the hub at `address`, or else the project's usual hub, or else the only one. @throws HubError `usage` */
 export async function findJoinedHub(env: Env, address?: string, usual = ''): Promise<JoinedHub | undefined> {
   const hubs = await readJoinedHubs(env);
   const wanted = address === undefined ? undefined : parseHubAddress(address).text;
@@ -72,5 +75,5 @@ export async function findJoinedHub(env: Env, address?: string, usual = ''): Pro
   const same = found.find(({ addresses }) => addresses.includes(usual));
   if (found.length < 2 || same !== undefined) return same ?? found[0];
   const places = found.map(({ addresses }) => addresses[0]).join(', ');
-  throw new HubError('usage', `This machine has joined several hubs. Give the address of one: ${places}.`);
+  throw new HubError('usage', `This machine has joined several hubs. Specify one by address: ${places}.`);
 }

@@ -1,4 +1,4 @@
-/** A file of JSON lines that this user's ctx has sealed. Writers must hold the lock that belongs to the file. */
+/** A JSON Lines file in which each line is signed with this user's key. Writers must hold the file's lock. */
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -17,7 +17,7 @@ import {
 
 export interface SignedLines {
   readonly values: readonly object[];
-  /** Lines without a seal that is valid here. They came with a repository, or from another user of the folder. */
+  /** Lines without a valid signature. They came from the repository or from another user of the folder. */
   readonly foreign: readonly string[];
 }
 
@@ -49,7 +49,7 @@ export class SignedFile {
     return { values, foreign };
   }
 
-  /** Durable when it resolves. */
+  /** Appends signed lines. They are durable when the promise resolves. */
   append(values: readonly object[]): Promise<void> {
     return appendLines(this.file, this.lines(values));
   }
@@ -70,18 +70,18 @@ const TAG_BYTES = 16;
 const ID_BYTES = 8;
 const SEAL_BYTES = 16;
 
-/** A sealed line is a JSON object whose first member is the seal of all the others. */
+/** A signed line is a JSON object whose first field, `seal`, is the signature of all the other fields. */
 const BEGIN = '{"seal":"';
 const MEMBERS_AT = BEGIN.length + Math.ceil((SEAL_BYTES * 4) / 3) + '",'.length;
 
 /**
- * Distinguishes what this user's ctx wrote in a project from what came with the repository (PROTOCOL.md, section
- * "Signatures"). It is valid for one user, one place of the project's folder and one file. A line that was copied from
- * elsewhere is as invalid as a forged one.
+ * Signs and verifies lines, to distinguish data that this user's ctx wrote from data that came with the repository
+ * (PROTOCOL.md, section "Signatures"). A signature is valid for one user, project location and file, so a line copied
+ * from elsewhere fails verification just like a forged one.
  */
 export class Signer {
   private readonly key: Buffer;
-  /** Name of this user's own folder below `.context/hub`. It reveals nothing about the key. */
+  /** The name of this user's folder in `.context/hub`. It reveals nothing about the key. */
   readonly id: string;
 
   constructor(userKey: Uint8Array, place: string) {
@@ -94,14 +94,14 @@ export class Signer {
     return `${BEGIN}${this.of(file, members)}",${members}`;
   }
 
-  /** @returns the sealed value; `undefined` when this user did not write the line into that file here */
+  /** Returns the line's value, or `undefined` if its signature isn't valid for this user, location and file. */
   verify(file: string, line: string): object | undefined {
     const members = line.slice(MEMBERS_AT);
     if (line.slice(0, MEMBERS_AT) !== `${BEGIN}${this.of(file, members)}",`) return undefined;
     return JSON.parse(`{${members}`) as object;
   }
 
-  /** For text that must stay secret from people who can only read the folder. */
+  /** Encrypts text that must stay secret from anyone who can read the folder but doesn't have the key. */
   encrypt(text: string): string {
     const nonce = randomBytes(NONCE_BYTES);
     const cipher = createCipheriv(CIPHER, this.key, nonce);
@@ -109,7 +109,7 @@ export class Signer {
     return Buffer.concat([nonce, secret, cipher.getAuthTag()]).toString('base64url');
   }
 
-  /** @param encrypted from a sealed line, which proves that this user encrypted it here */
+  /** @param encrypted ciphertext from a verified line, which proves that this user encrypted it here */
   decrypt(encrypted: string): string {
     const bytes = Buffer.from(encrypted, 'base64url');
     const decipher = createDecipheriv(CIPHER, this.key, bytes.subarray(0, NONCE_BYTES));
@@ -127,7 +127,7 @@ export class Signer {
   }
 }
 
-/** This user's key, `~/.ctx/.ctx.key`. It seals what ctx stores in projects, and is never stored in one. */
+/** The length of the user's key, `~/.ctx/.ctx.key`. The key signs data in projects and is never stored in one. */
 export const KEY_BYTES = 32;
 
 export const userKeyPath = (env: Env): string => ctxHome(env, '.ctx.key');
@@ -135,7 +135,7 @@ export const userKeyPath = (env: Env): string => ctxHome(env, '.ctx.key');
 const isDamaged = (file: string): boolean =>
   (fs.statSync(file, { throwIfNoEntry: false })?.size ?? KEY_BYTES) !== KEY_BYTES;
 
-/** @returns `undefined` when the key is missing or damaged; in both cases it has sealed nothing here */
+/** Returns the user's key, or `undefined` if it's missing or corrupt. */
 export function readUserKey(env: Env): Buffer | undefined {
   const file = userKeyPath(env);
   return withFileErrors('read', file, () =>
@@ -143,7 +143,7 @@ export function readUserKey(env: Env): Buffer | undefined {
   );
 }
 
-/** For callers that are about to seal something. A damaged key is kept under another name. */
+/** Returns the user's key, creating it if needed. A corrupt key is renamed instead of deleted. */
 export function ensureUserKey(env: Env): Buffer {
   const existing = readUserKey(env);
   if (existing !== undefined) return existing;
@@ -153,7 +153,7 @@ export function ensureUserKey(env: Env): Buffer {
     fs.mkdirSync(folder, { recursive: true, mode: PRIVATE_DIR_MODE });
     if (!isWindows) fs.chmodSync(folder, PRIVATE_DIR_MODE);
     if (isDamaged(file)) fs.renameSync(file, `${file}.damaged`);
-    // Of two processes at the same time, the second one uses the first one's key.
+    // If two processes race to create the key, both use the winner's.
     if (createOnce(file, randomBytes(KEY_BYTES), true)) syncDirectorySync(folder);
     return fs.readFileSync(file);
   });

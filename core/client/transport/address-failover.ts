@@ -1,4 +1,4 @@
-/** Opens a session with the first of a hub's addresses that answers, with one deadline for all. */
+/** Opens a session with the first reachable address of a hub, within one overall timeout. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
 import { parseHubAddress } from '../../protocol/hub-address';
@@ -21,10 +21,10 @@ export const filterUsableAddresses = (named: readonly string[]): readonly string
     }
   });
 
-/** Until the last address is tried, so that a node without a leader still has time to say so. */
+/** The time within which all addresses are tried, so that a node without a leader still has time to report it. */
 const ALL_TRIED_MS = 1_000;
 
-/** Tries the next address when one fails or has been silent for a while. The silent one may still answer first. */
+/** Tries the next address when one fails or is slow to respond. The slow attempt continues and may still win. */
 export async function openFirstReachable(
   addresses: readonly string[],
   { token, trust, hub_id: hubId }: Pick<Connection, 'token' | 'trust'> & { readonly hub_id?: string },
@@ -43,9 +43,9 @@ export async function openFirstReachable(
     try {
       const openMs = Math.max(1, end - performance.now());
       const session = await openSession({ address, token, trust, hubId, signal: wanted, timeoutMs, openMs });
-      // Two may answer at the same time.
+      // Two addresses may respond at the same time.
       if (decided.signal.aborted) session.terminate();
-      decided.abort(new HubError('going_away', 'Another address answered first.'));
+      decided.abort(new HubError('going_away', 'Another address responded first.'));
       return session;
     } catch (error) {
       failures.push(asHubError(error));
@@ -61,14 +61,14 @@ export async function openFirstReachable(
     return attempt;
   });
   return Promise.any(attempts).catch(() => {
-    // Ends the last pause.
+    // Cancel the last delay.
     decided.abort();
-    // An answer from a hub explains more than an unreachable address.
+    // An error from a hub is more informative than an unreachable address.
     throw failures.find(({ code }) => code !== 'unreachable') ?? failures[0] ?? asHubError(signal?.reason);
   });
 }
 
-/** Like {@link openFirstReachable}, for a project, which keeps the other addresses that its hub names. */
+/** Like {@link openFirstReachable}, but for a project. Also saves the addresses that the hub advertises. */
 export async function openProjectSession(
   { paths, env }: { readonly paths: ProjectPaths; readonly env: Env },
   connection: Connection,
@@ -80,10 +80,10 @@ export async function openProjectSession(
   return session;
 }
 
-/** A list of addresses from a hub is only advice, and limited. */
+/** The maximum number of advertised addresses to save. */
 const MAX_ADDRESSES = 32;
 
-/** Keeps the addresses that the hub names, so that the project finds the hub when one of its nodes is gone. */
+/** Saves the hub's advertised addresses, so that the project can fail over when a node goes down. */
 export async function saveAdvertisedAddresses(
   paths: ProjectPaths,
   env: Env,
@@ -93,8 +93,8 @@ export async function saveAdvertisedAddresses(
   const before = listAddresses(known);
   const named = filterUsableAddresses(hello.cluster);
   if (named.every((address) => before.includes(address))) return known;
-  // The newest come first, because addresses of nodes that are gone must not keep out others.
+  // Put the newest addresses first, so that those of removed nodes don't crowd them out.
   const peers = [...new Set([...named, ...before])].filter((address) => address !== known.hub_addr);
-  // They only help later, and a full disk must not keep anybody from talking to the hub now.
+  // The addresses are only for failover, so a full disk must not fail this session.
   return updateConnection(paths, env, known, { peers: peers.slice(0, MAX_ADDRESSES) }).catch(onHubError(() => known));
 }

@@ -1,4 +1,4 @@
-/** Opens a WebSocket to a hub in steps, so that an error names the one that failed. The hub proves itself first. */
+/** Opens a WebSocket to a hub step by step, so that errors identify the failed step. The hub is verified first. */
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import net from 'node:net';
@@ -26,12 +26,12 @@ interface DialOptions {
 
 export const STEP_ADVICE: Readonly<Record<ConnectStep, string>> = {
   address: 'Check the address.',
-  dns: 'Check the host name, and that this machine can resolve it.',
-  tcp: 'Check that the hub is running (ctx hub status on its machine), its port and the firewall.',
-  tls: 'Check that the address and port are those of the hub, and that it is running.',
+  dns: 'Check the host name and your DNS settings.',
+  tcp: 'Check that the hub is running ("ctx hub status" on its machine), the port is correct and no firewall blocks it.',
+  tls: 'Check that the address and port are correct and that the hub is running.',
   http: 'Check that the address is a ctx hub and not another service.',
   auth: 'Register again: ctx connection register.',
-  protocol: 'Check the versions: the hub and this ctx must use the same protocol version.',
+  protocol: 'Upgrade the hub or ctx so that both support the same protocol version.',
 };
 
 const STEP_NAMES: Partial<Record<ConnectStep, string>> = {
@@ -42,11 +42,11 @@ const STEP_NAMES: Partial<Record<ConnectStep, string>> = {
   auth: 'authentication',
 };
 
-/** Nothing is between this machine and itself, so a hub here that refuses does not run. */
+/** Returns advice for a failed step. A refused loopback connection can only mean that the hub isn't running. */
 function adviceFor(address: string, step: ConnectStep, cause: unknown): string {
   const { host, port } = parseHubAddress(address);
   if (getErrno(cause) !== 'ECONNREFUSED' || !isLoopbackHost(host)) return STEP_ADVICE[step];
-  return `Start the hub of this machine: ctx hub start --daemon${port === DEFAULT_PORT ? '' : ` --port ${port}`}`;
+  return `Start the local hub: ctx hub start --daemon${port === DEFAULT_PORT ? '' : ` --port ${port}`}`;
 }
 
 export function createConnectError(address: string, step: ConnectStep, what: string, cause?: unknown): HubError {
@@ -56,19 +56,19 @@ export function createConnectError(address: string, step: ConnectStep, what: str
 }
 
 export function createConnectTimeoutError(address: string, step: ConnectStep, timeoutMs: number): HubError {
-  const what = `no answer within ${formatSeconds(timeoutMs)}`;
+  const what = `no response within ${formatSeconds(timeoutMs)}`;
   const fact = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step}: ${what}.`;
   return new HubError('unreachable', fact, { step, advice: STEP_ADVICE[step] });
 }
 
 const WORDS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
-  ECONNRESET: 'the connection was reset',
-  ENOTFOUND: 'the host name is unknown',
-  EAI_AGAIN: 'the name server did not answer',
-  EHOSTUNREACH: 'no route to the host',
-  ENETUNREACH: 'no route to the host',
-  ETIMEDOUT: 'no answer',
+  ECONNRESET: 'connection reset',
+  ENOTFOUND: 'unknown host name',
+  EAI_AGAIN: 'the DNS server did not respond',
+  EHOSTUNREACH: 'no route to host',
+  ENETUNREACH: 'no route to host',
+  ETIMEDOUT: 'no response',
 };
 
 export function describeSocketError(error: unknown): string {
@@ -92,10 +92,10 @@ async function dialDirectly({ address, signal, onStep }: DialOptions): Promise<n
   return socket;
 }
 
-/** A hub that has not answered after this time may be behind a proxy. */
+/** How long to wait for a direct connection before also trying the proxy. */
 const DIRECT_MS = 300;
 
-/** Directly if that works: `$HTTPS_PROXY` is often set where a hub is near and the proxy would not find it. */
+/** Prefers a direct connection, because `$HTTPS_PROXY` is often set even when the proxy can't reach a nearby hub. */
 async function dialTcp(options: DialOptions): Promise<net.Socket> {
   const { address, signal } = options;
   const proxy = findProxy(address, process.env);
@@ -107,18 +107,22 @@ async function dialTcp(options: DialOptions): Promise<net.Socket> {
   const ways = [direct, connectThroughProxy(proxy, address, signal)];
   try {
     const socket = await Promise.any(ways);
-    // The other one may also have connected.
+    // The losing attempt may have connected too.
     const close = (other: net.Socket): unknown => other === socket || other.destroy();
     for (const way of ways) way.then(close, () => undefined);
     return socket;
   } catch (error) {
     signal.throwIfAborted();
     const [, why] = (error as AggregateError).errors as readonly Error[];
-    throw createConnectError(address.text, 'tcp', `neither directly nor through a proxy: ${why?.message ?? ''}`);
+    throw createConnectError(
+      address.text,
+      'tcp',
+      `unreachable both directly and through a proxy: ${why?.message ?? ''}`,
+    );
   }
 }
 
-/** Connects to a hub that proves its identity. @throws HubError with the failed step, or the signal's reason */
+/** Connects to a hub and verifies its identity. @throws HubError with the failed step, or the signal's reason */
 export async function dialHub(options: DialOptions): Promise<net.Socket> {
   const { address, trust, signal, onStep } = options;
   const plain = await dialTcp(options);
@@ -133,7 +137,9 @@ const MAX_RETRY_AFTER_S = 24 * 60 * 60;
 const MAX_REFUSAL_LENGTH = 4_096;
 const refusalSchema = z.object({ error: z.object({ message: z.string() }) });
 
-/** The message of a hub that refuses. Another server or a broken connection has none. */
+/**
+ * Returns the hub's error message from a rejected upgrade, or `undefined` for another server or a broken connection.
+ */
 async function toldBy(response: IncomingMessage): Promise<string | undefined> {
   let text = '';
   try {
@@ -150,8 +156,7 @@ async function toldBy(response: IncomingMessage): Promise<string | undefined> {
 async function refusedUpgrade(address: string, token: string, response: IncomingMessage): Promise<HubError> {
   const { statusCode: status = 0, headers } = response;
   if (status === 401 && parseToken(token)?.kind === 'adm') {
-    const advice =
-      "It may have been replaced. The valid one is in admin.token on the hub's machine; ctx hub token rotate makes a new one.";
+    const advice = `The token may have been rotated. Use the one in admin.token on the hub's machine, or create a new one with "ctx hub token rotate".`;
     const fact = `The hub at ${address} does not accept this admin token.`;
     return new HubError('unauthenticated', fact, { step: 'auth', advice });
   }
@@ -159,24 +164,24 @@ async function refusedUpgrade(address: string, token: string, response: Incoming
   if (status === 426)
     return createConnectError(address, 'protocol', 'the hub does not support this version (HTTP 426)');
   if (status === 429) {
-    // A date is meant for browsers, and is ignored.
+    // Ignore the HTTP date form of this header.
     const seconds = Number(headers['retry-after']);
     const retryAfterMs = (seconds > 0 ? Math.min(seconds, MAX_RETRY_AFTER_S) : 1) * 1_000;
-    const what = `The hub at ${address} refuses another session (rate limited, HTTP 429): this token has too many open sessions.`;
-    const next = `Close an editor or another command that uses it, or try again in ${formatSeconds(retryAfterMs)}.`;
+    const what = `The hub at ${address} rejected the session (rate limited, HTTP 429): this token has too many open sessions.`;
+    const next = `Close an editor or command that uses the token, or try again in ${formatSeconds(retryAfterMs)}.`;
     return new HubError('rate_limited', `${what} ${next}`, { step: 'http', retryAfterMs });
   }
   if (status === 502 || status === 503 || status === 504) {
     const told = await toldBy(response);
     if (told !== undefined) return new HubError('unreachable', `${address}: ${escapeLine(told)}`, { step: 'http' });
-    const fact = `No hub answers at ${address}: a proxy or load balancer says that there is none now (HTTP 503).`;
+    const fact = `No hub is available at ${address}: a proxy or load balancer returned HTTP 503.`;
     const advice = 'Check that the hub behind this address is running.';
     return new HubError('unreachable', fact, { step: 'http', advice });
   }
-  return createConnectError(address, 'http', `the answer was HTTP ${status} instead of a WebSocket`);
+  return createConnectError(address, 'http', `the server returned HTTP ${status} instead of a WebSocket upgrade`);
 }
 
-/** @returns an open but paused WebSocket: listen for its messages, then call `resume()` */
+/** Opens a WebSocket in the paused state. Add a message listener, then call `resume()`. */
 export async function connectToHub(options: DialOptions & { readonly token: string }): Promise<WebSocket> {
   const { token, signal, onStep } = options;
   const { text: address } = options.address;

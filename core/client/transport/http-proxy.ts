@@ -1,4 +1,4 @@
-/** The way to a hub through `$HTTPS_PROXY`, which sees only encrypted bytes, because TLS begins behind it. */
+/** Tunnels to a hub through `$HTTPS_PROXY`. TLS runs inside the tunnel, so the proxy sees only encrypted data. */
 import net from 'node:net';
 import { isLoopbackHost, type HubAddress } from '../../protocol/hub-address';
 import { raceAbort } from '../../machine/deadline';
@@ -6,7 +6,7 @@ import type { Env } from '../../machine/files/platform';
 
 const either = (env: Env, name: string): string => env[name] ?? env[name.toLowerCase()] ?? '';
 
-/** `*`, a host, a domain with or without its dot, an address or a range, each with or without a port. */
+/** Whether a `NO_PROXY` list matches. Supports `*`, hosts, domains, IP addresses and ranges, with optional ports. */
 function isExcepted({ host, port }: HubAddress, list: string): boolean {
   return list.split(/[\s,]+/).some((each) => {
     if (each === '*') return true;
@@ -43,14 +43,16 @@ const DEFAULT_PORT = 80;
 
 function refusal(status: string): string {
   const hint =
-    status === '407' ? 'put your name and password into its address' : 'ask who runs it, or add the hub to NO_PROXY';
-  return `refused with HTTP ${status}: ${hint}`;
+    status === '407'
+      ? 'add your user name and password to the proxy URL'
+      : 'contact its administrator, or add the hub to NO_PROXY';
+  return `rejected the request with HTTP ${status}: ${hint}`;
 }
 
-/** Not with `http.request`, which VS Code replaces. @throws Error that names the proxy and why it gives no way */
+/** Opens a CONNECT tunnel. Avoids `http.request`, which VS Code patches. @throws Error with the proxy and the reason */
 export async function connectThroughProxy(proxy: URL, { text }: HubAddress, signal: AbortSignal): Promise<net.Socket> {
   const name = `the proxy ${proxy.host} (HTTPS_PROXY)`;
-  if (proxy.protocol !== 'http:') throw new Error(`${name} is not used: only addresses with http:// are supported`);
+  if (proxy.protocol !== 'http:') throw new Error(`${name} can't be used: only http:// proxy URLs are supported`);
   const user = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
   const login = user === ':' ? '' : `Proxy-Authorization: Basic ${Buffer.from(user).toString('base64')}\r\n`;
   const port = proxy.port === '' ? DEFAULT_PORT : Number(proxy.port);
@@ -59,15 +61,15 @@ export async function connectThroughProxy(proxy: URL, { text }: HubAddress, sign
   const answered = new Promise<void>((resolve, reject) => {
     const fail = (why: string, cause?: Error): void => reject(new Error(`${name} ${why}`, { cause }));
     let answer = '';
-    // A hub says nothing before TLS begins, so nothing follows the answer.
+    // A hub sends nothing before the TLS handshake, so no data follows the proxy's response.
     socket.on('data', (part: Buffer) => {
       answer += part.toString('latin1');
       if (!answer.includes('\r\n\r\n') && answer.length < MAX_ANSWER_BYTES) return;
       const [, status] = /^HTTP\/1\.\d (\d{3})/.exec(answer) ?? [];
       if (status === '200') resolve();
-      else fail(status === undefined ? 'is no HTTP proxy' : refusal(status));
+      else fail(status === undefined ? 'is not an HTTP proxy' : refusal(status));
     });
-    socket.on('error', (error) => fail(`does not answer: ${error.message}`, error));
+    socket.on('error', (error) => fail(`is unreachable: ${error.message}`, error));
     socket.on('close', () => fail('closed the connection'));
   });
   await raceAbort(signal, answered, () => socket.destroy());

@@ -1,4 +1,4 @@
-/** One session with a hub: requests with deadlines, one listen, a watch for silence. It never reconnects. */
+/** One session with a hub: requests with timeouts, a single `listen` and a heartbeat check. It never reconnects. */
 import { WebSocket } from 'ws';
 import type { PublishedEntry } from '../../entry/entry';
 import { type ConnectStep, HubError, getErrorMessage } from '../../base/errors';
@@ -30,11 +30,11 @@ import { createCloseError, watchHubHeartbeat } from './session-close';
 
 interface SessionOptions {
   readonly address: string;
-  /** May carry the trust; see `withTrust`. */
+  /** The token, which may include a trust suffix. See `withTrust`. */
   readonly token: string;
-  /** Default: the trust in the token, otherwise a certificate authority. */
+  /** How to verify the hub. Defaults to the token's trust suffix, or else a certificate authority. */
   readonly trust?: Trust | undefined;
-  /** Refuse any other hub, even one with the same key, because it has other entries. */
+  /** The expected hub ID. Any other hub is rejected, even one with the same key, because its entries differ. */
   readonly hubId?: string | undefined;
   readonly timeoutMs?: number | undefined;
   readonly openMs?: number | undefined;
@@ -47,12 +47,12 @@ type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'ki
 type AnswerOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>;
 export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor'>;
 
-/** If it returns a promise, the session stops reading until the promise resolves, and ends if it rejects. */
+/** Handles pushed entries. A returned promise pauses the session until it settles, and a rejection ends the session. */
 type EntriesHandler = (push: EntriesPush) => void | Promise<void>;
 
 const CLOSE_GRACE_MS = 1_000;
 
-/** @throws HubError, with the `step` that failed if the hub was not reached */
+/** Opens a session. @throws HubError, including the failed `step` if the hub couldn't be reached */
 export async function openSession(options: SessionOptions): Promise<HubSession> {
   const address = parseHubAddress(options.address);
   const { token, trust = CERTIFICATE_AUTHORITY } = splitTrust(options.token);
@@ -68,13 +68,13 @@ export async function openSession(options: SessionOptions): Promise<HubSession> 
       const { hub } = await raceAbort(signal, session.greeted, () => session.terminate());
       if (hubId === undefined || hubId === hub) return session;
       session.terminate();
-      const fact = `The hub at ${address.text} is another one than this project was connected to: it has another id.`;
-      const advice = 'If it replaced the earlier one, connect this project again: ctx connection register.';
+      const fact = `The hub at ${address.text} has a different ID than the hub that this project was connected to.`;
+      const advice = 'If the hub was replaced, reconnect this project: ctx connection register.';
       throw new HubError('wrong_hub', fact, { step: 'protocol', advice });
     });
   } catch (error) {
     if (error instanceof HubError) throw error;
-    const what = `Connecting to the hub at ${address.text} was cancelled: ${getErrorMessage(error)}.`;
+    const what = `Connecting to the hub at ${address.text} was canceled: ${getErrorMessage(error)}.`;
     throw new HubError('unreachable', what, { cause: error });
   }
 }
@@ -97,11 +97,11 @@ interface Waiting {
 }
 
 export class HubSession {
-  /** Rejects with the reason when the session ends without a greeting. */
+  /** Resolves with the hub's `hello`. Rejects if the session ends before it arrives. */
   readonly greeted: Promise<Hello>;
-  /** Resolves with the reason why the session ended, and other addresses that the hub named; never rejects. */
+  /** Resolves with the close reason and any other addresses that the hub suggested. Never rejects. */
   readonly closed: Promise<{ readonly error: HubError; readonly addresses: readonly string[] }>;
-  /** How far the hub's clock was ahead of ours at `hello`; accurate to half a round trip. */
+  /** How far the hub's clock was ahead of ours at `hello`, accurate to half a round trip. */
   clockOffsetMs = 0;
   private receivedHello: Hello | undefined;
   private onHello: (hello: Hello) => void = () => undefined;
@@ -137,7 +137,7 @@ export class HubSession {
   }
 
   get hello(): Hello {
-    if (this.receivedHello === undefined) throw new Error('a session is handed out only after its hello');
+    if (this.receivedHello === undefined) throw new Error('session used before its hello was received');
     return this.receivedHello;
   }
 
@@ -147,12 +147,12 @@ export class HubSession {
       this.inbox.push(parseServerMessage(JSON.parse(data.toString('utf8'))));
       if (!this.isBusy) void this.handleAll();
     } catch (error) {
-      const foreign = createConnectError(this.address, 'protocol', 'the hub sent something that is not JSON', error);
+      const foreign = createConnectError(this.address, 'protocol', 'the hub sent a message that is not JSON', error);
       this.fail(error instanceof HubError ? error : foreign);
     }
   }
 
-  /** In order. While a handler needs time, the socket is paused, so that no messages pile up in memory. */
+  /** Handles messages in order. The socket is paused while a handler is busy, so that messages don't pile up. */
   private async handleAll(): Promise<void> {
     this.isBusy = true;
     try {
@@ -185,7 +185,7 @@ export class HubSession {
       default: {
         const waiting = this.waiting.get(message.request);
         waiting?.resolve(message);
-        // An error that answers none of our requests explains the close that follows.
+        // An error that matches no request explains why the hub is about to close the session.
         if (waiting === undefined && message.kind === 'error') this.fault ??= fromWireError(message.error);
       }
     }
@@ -194,14 +194,14 @@ export class HubSession {
   private greet(hello: Hello): void {
     if (this.receivedHello !== undefined) return;
     if (!hello.versions.includes(PROTOCOL_VERSION)) {
-      const what = `the hub uses protocol version ${hello.versions.join(', ')}, this ctx uses ${PROTOCOL_VERSION}`;
+      const what = `the hub uses protocol version ${hello.versions.join(', ')}, but this ctx uses ${PROTOCOL_VERSION}`;
       this.fail(createConnectError(this.address, 'protocol', what));
       return;
     }
     this.receivedHello = hello;
     this.clockOffsetMs = Date.parse(hello.time) - Date.now();
     const onSilence = (ms: number): void =>
-      this.fail(new HubError('unreachable', `The hub at ${this.address} was silent for ${ms} ms.`));
+      this.fail(new HubError('unreachable', `The hub at ${this.address} did not respond for ${ms} ms.`));
     void this.closed.then(watchHubHeartbeat(this.ws, hello.limits.heartbeat_ms, () => this.isHeld, onSilence));
     this.onHello(hello);
   }
@@ -211,14 +211,14 @@ export class HubSession {
     this.ws.terminate();
   }
 
-  /** @throws HubError from the hub, `timeout`, or the reason why the session ended */
+  /** Sends a request. @throws HubError from the hub, `timeout`, or the session's close reason */
   async request<K extends HubResponse['kind']>(body: RequestBody, kind: K): Promise<AnswerOf<K>> {
     if (this.ws.readyState !== WebSocket.OPEN) {
       throw new HubError('unreachable', `The session with the hub at ${this.address} has ended.`);
     }
     const request = ++this.requests;
     const late = (): HubError => {
-      const what = `The hub at ${this.address} did not answer ${body.kind} within ${formatSeconds(this.timeoutMs)}.`;
+      const what = `The hub at ${this.address} did not respond to "${body.kind}" within ${formatSeconds(this.timeoutMs)}.`;
       return new HubError('timeout', what, { outcome: 'unknown' });
     };
     const answered = new Promise<HubResponse>((resolve, reject) => this.waiting.set(request, { resolve, reject }));
@@ -228,11 +228,11 @@ export class HubSession {
     );
     if (answer.kind === 'error') throw fromWireError(answer.error);
     if (answer.kind === kind) return answer as AnswerOf<K>;
-    const what = `The hub answered ${body.kind} with ${answer.kind}.`;
+    const what = `The hub sent an unexpected "${answer.kind}" response to "${body.kind}".`;
     throw new HubError('unsupported_version', what, { outcome: 'unknown' });
   }
 
-  /** @throws HubError when the whole request fails; errors of single entries are in the results */
+  /** Publishes entries. Per-entry errors are in the results. @throws HubError if the whole request fails */
   async publish(entries: readonly PublishedEntry[]): Promise<readonly PublishResult[]> {
     return (await this.request({ kind: 'publish', entries }, 'published')).results;
   }
@@ -241,13 +241,13 @@ export class HubSession {
     return this.request({ kind: 'sync', ...request }, 'page');
   }
 
-  /** At most once per session. @returns the hub's head when the listen began */
+  /** Subscribes to entries, at most once per session. @returns the head of the hub's log at that time */
   async listen(cursor: Cursor | undefined, wanted: FeedFilter | undefined, onEntries: EntriesHandler): Promise<Cursor> {
     this.onEntries = onEntries;
     return (await this.request({ kind: 'listen', ...wanted, cursor }, 'listening')).head;
   }
 
-  /** @throws HubError `forbidden`, or `invalid` when there are no such entries */
+  /** @throws HubError `forbidden`, or `invalid` if no entry matches */
   mark(order: MarkRequest): Promise<MarkReport> {
     return this.request({ kind: 'mark', ...order }, 'marked');
   }
@@ -268,20 +268,20 @@ export class HubSession {
     return (await this.request({ kind: 'client_list' }, 'clients')).clients;
   }
 
-  /** Resolves when the hub has answered a ping, or the session has ended. */
+  /** Resolves when the hub responds to a ping or the session ends. */
   async answers(): Promise<void> {
     const answered = new Promise<void>((resolve) => this.ws.once('pong', () => resolve()));
     this.ws.ping(undefined, undefined, () => undefined);
     await Promise.race([answered, this.closed]);
   }
 
-  /** Ends the session at once, without the closing handshake that a silent hub would not answer. */
+  /** Closes the session immediately, skipping the closing handshake that an unresponsive hub wouldn't complete. */
   terminate(): void {
     this.leave();
     this.ws.terminate();
   }
 
-  /** Ends the session; resolves when the socket is closed. @param graceMs time for the hub's answer */
+  /** Closes the session and resolves when the socket is closed. @param graceMs how long to wait for the handshake */
   async close(graceMs = CLOSE_GRACE_MS): Promise<void> {
     this.leave();
     this.ws.resume();
@@ -292,6 +292,6 @@ export class HubSession {
   }
 
   private leave(): void {
-    this.farewell = new HubError('going_away', 'The session was closed by this side.');
+    this.farewell = new HubError('going_away', 'The client closed the session.');
   }
 }

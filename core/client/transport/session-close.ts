@@ -1,16 +1,16 @@
-/** Why a session with a hub has ended, from everything that is known when its socket closes. */
+/** Converts a WebSocket close into an error, and detects a hub that has stopped responding. */
 import type { WebSocket } from 'ws';
 import { ERROR_CODE_INFO, HubError, WIRE_CODES, type WireCode } from '../../base/errors';
 import { escapeLine } from '../../entry/untrusted-text';
 import { HEARTBEAT_TIMEOUT_MS } from '../../base/limits';
 
-/** Private close codes identify our error codes; where several share one, the first in the table counts. */
+/** Maps a private close code to an error code. If several errors share a close code, the first in the table wins. */
 function codeOfClose(close: number): WireCode | undefined {
   if (close < 4000) return close === 1001 ? 'going_away' : undefined;
   return WIRE_CODES.find((code) => ERROR_CODE_INFO[code].close === close);
 }
 
-/** @param close the WebSocket close code; 1006 = the connection broke without a close frame */
+/** @param close the WebSocket close code, where 1006 means that the connection dropped without a close frame */
 export function createCloseError(address: string, close: number, reason: string): HubError {
   const code = codeOfClose(close);
   const said = reason === '' ? '' : `: ${escapeLine(reason)}`;
@@ -18,18 +18,23 @@ export function createCloseError(address: string, close: number, reason: string)
     const next = 'Register again: ctx connection register.';
     return new HubError(code, `The hub at ${address} no longer accepts this token${said}. ${next}`);
   }
-  if (code !== undefined) return new HubError(code, `The hub at ${address} ended the session${said}.`);
-  return new HubError('unreachable', `The connection to the hub at ${address} broke (${close}${said}).`);
+  if (code !== undefined) return new HubError(code, `The hub at ${address} closed the session${said}.`);
+  return new HubError('unreachable', `The connection to the hub at ${address} was lost (${close}${said}).`);
 }
 
-/** Checks per heartbeat interval. They determine how precisely silence is measured. */
+/** The number of checks per heartbeat interval, which determines how precisely a timeout is detected. */
 const CHECKS = 3;
 
-/** A sign of life: bytes read from the underlying socket, which also increase in the middle of a large frame. */
+/** Returns the bytes read from the underlying socket. This shows activity even in the middle of a large frame. */
 const bytesRead = (ws: WebSocket): number =>
   (ws as unknown as { _socket?: { bytesRead: number } | null })._socket?.bytesRead ?? 0;
 
-/** @param intervalMs how often the hub pings @param isHeld whether this side caused the silence @returns ends it */
+/**
+ * Calls `onSilence` when the hub stops responding.
+ * @param intervalMs the hub's ping interval
+ * @param isHeld whether this side has paused the socket
+ * @returns a function that stops watching
+ */
 export function watchHubHeartbeat(
   ws: WebSocket,
   intervalMs: number,
@@ -48,7 +53,7 @@ export function watchHubHeartbeat(
       return;
     }
     const silentMs = performance.now() - heardAt;
-    // The next check would come too late. Timers are not exact, so half an interval decides which check this is.
+    // Time out now if the next check would be too late. The extra half interval allows for timer jitter.
     if (silentMs + 1.5 * checkMs > limitMs) onSilence(Math.round(silentMs));
     else if (silentMs >= limitMs / 2) ws.ping();
   }, checkMs).unref();

@@ -1,6 +1,6 @@
 /**
- * The entries that a hub has sent to this machine: one file for all projects that may read the same ones. It can always
- * be read again from the hub, so a damaged file costs only time. Any number of processes may add what they receive.
+ * The local cache of entries received from a hub. Projects with the same access share one file, and any number of
+ * processes can write to it. It can always be rebuilt from the hub, so corruption costs only a resync.
  */
 import fs from 'node:fs';
 import { entryKey, type Flag, type StoredEntry, getTitle } from '../../entry/entry';
@@ -14,21 +14,21 @@ import type { SqlRow, Sqlite } from '../database/sqlite';
 import { buildIndexText } from './full-text-index';
 import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
 
-/** How far the hub has been read, and what was asked for. */
+/** The cache's position in the hub's log, and the range that was requested. */
 export interface SyncProgress {
-  /** Changes whenever everything is read again. */
+  /** A value that changes on every full resync. */
   readonly epoch: string;
-  /** Absent = nothing yet. */
+  /** Absent until the first batch is received. */
   readonly cursor?: Cursor | undefined;
-  /** Only entries that the hub received after this time were asked for; RFC 3339. */
+  /** Only entries that the hub received after this time (RFC 3339) were requested. */
   readonly since?: string | undefined;
-  /** Sequence of the last mark that made hidden entries visible again. Everything was read again after it. */
+  /** The sequence number of the last mark that unhid entries. Each such mark triggers a full resync. */
   readonly shown?: number | undefined;
-  /** Projects whose entries are not complete, because the file was made from the folder of such a project. */
+  /** Projects whose own entries are missing, because the cache was migrated from their legacy mirror. */
   readonly lacks?: readonly string[] | undefined;
-  /** Folders of older versions whose entries are here. */
+  /** The folders whose legacy mirrors have been migrated into this cache. */
   readonly adopted?: readonly string[] | undefined;
-  /** When the hub last answered, by this machine's clock; RFC 3339. */
+  /** When the hub last responded, by this machine's clock (RFC 3339). */
   readonly at?: string | undefined;
   /** The cursor of the previous subscription, whose entries fill in until the first sync. Ignored once `cursor` is set. */
   readonly seeded?: Cursor | undefined;
@@ -39,21 +39,21 @@ export interface SyncProgress {
 export const isSeeded = (reading: SyncProgress | undefined): boolean =>
   reading?.seeded !== undefined && reading.cursor === undefined;
 
-/** Whether it is known exactly enough when the hub last answered. */
+/** Whether the recorded sync time is recent enough that it needn't be updated. */
 export const isSyncTimeFresh = (reading: SyncProgress | undefined): boolean =>
   Date.now() - Date.parse(reading?.at ?? '') < 30_000;
 
-/** What a hub sends in one message. */
+/** The contents of one message from the hub. */
 export interface ReceivedBatch {
-  /** The sender's position before it; entries follow without a gap. 0 = from the start. */
+  /** The position just before this batch, or 0 for the start of the log. The entries follow it without a gap. */
   readonly after: number;
-  /** Checked, and in order. */
+  /** Validated entries, in log order. */
   readonly entries: readonly StoredEntry[];
   readonly marks: readonly SequencedMark[];
   readonly cursor: Cursor;
 }
 
-/** What an older version had stored for a project. */
+/** The contents of a project's legacy mirror. */
 export interface LegacyCacheData {
   readonly entries: readonly StoredEntry[];
   readonly flags: EntryFlags;
@@ -63,12 +63,12 @@ export interface LegacyCacheData {
 /** Entries per transaction, so that other processes can search during a long copy. */
 const BATCH_SIZE = 500;
 
-/** Of each type, as many entries are also copied to files for people and agents: the newest of each project in turn. */
+/** The number of export slots per type. They are filled with each project's newest entries, round-robin. */
 const COPIED_PLACES = 1_000;
-/** A longer entry takes the place of several. */
+/** The size of one export slot. A longer entry takes several slots. */
 const PLACE_LENGTH = 32 * 1024;
 
-/** As it is stored here, and copied for people. */
+/** Serializes an entry for the cache and the export. */
 const lineOf = (entry: StoredEntry): string => JSON.stringify({ ...entry, content_sha256: undefined });
 export const parseStoredEntry = (line: unknown): StoredEntry => JSON.parse(String(line)) as StoredEntry;
 
@@ -87,13 +87,13 @@ const newReading = (more: Partial<SyncProgress>): SyncProgress => ({
   ...more,
 });
 
-/** All versions of an entry lead to the last one in the log, in whatever order they arrive. */
+/** Links all versions of an entry to the last one in the log, regardless of the order in which they arrive. */
 function joinVersions(sql: Sqlite, entry: StoredEntry): void {
   const { origin, id, supersedes = id } = entry;
   const later = 'select 1 from entries where origin = ? and supersedes = ? limit 1';
-  // Nearly every entry has only one.
+  // Fast path: almost every entry has only one version.
   if (entry.supersedes === undefined && sql.all(later, origin, id).length === 0) return;
-  // A plus keeps SQLite from reading all entries of the project.
+  // The unary plus disables the index on `origin`, which would scan all of the project's entries.
   const near = 'select coalesce(newest, id) from entries where';
   const ends = `${near} +origin = ? and id in (?, ?) union ${near} origin = ? and supersedes in (?, ?)`;
   const found = sql.all(
@@ -107,17 +107,19 @@ function joinVersions(sql: Sqlite, entry: StoredEntry): void {
   }
 }
 
-/** In UTC, so that the texts have the order of the times. A wrong clock keeps no entry above all later ones. */
+/**
+ * Returns a UTC timestamp that sorts as text. It's capped, so that a wrong clock can't pin an entry above newer ones.
+ */
 export function getUtcTimestamp({ timestamp, received_at }: Pick<StoredEntry, 'timestamp' | 'received_at'>): string {
   return new Date(Math.min(Date.parse(timestamp), Date.parse(received_at))).toISOString();
 }
 
-/** Before a statement that may change several rows, SQLite would write out the full-text index. */
+/** Targets a single row, because SQLite flushes the full-text index before any statement that may change several. */
 const COUNT = 'update totals set entries = entries + ?, length = length + ? where rowid = 1';
 
 /**
- * A new version has the time of the edit, but readers want to know since when something holds. With another title it is
- * another decision.
+ * Gives a new version its predecessor's timestamp, because readers want to know when a decision was made, not when it
+ * was edited. A version with a different title counts as a new decision.
  */
 function withFirstTime(sql: Sqlite, entry: StoredEntry): StoredEntry {
   const { origin, supersedes } = entry;
@@ -151,7 +153,7 @@ function add(sql: Sqlite, received: StoredEntry): void {
   joinVersions(sql, entry);
 }
 
-/** Chooses again only when half as many have been added. */
+/** Trims the set of exported entries. To amortize the cost, this waits until the set is 50% over its limit. */
 function chooseCopied(sql: Sqlite): void {
   for (const row of sql.all('select type, sum(places) places from copied group by type')) {
     if (Number(row['places']) <= COPIED_PLACES * 1.5) continue;
@@ -165,7 +167,7 @@ function chooseCopied(sql: Sqlite): void {
   }
 }
 
-/** The index needs the same text again to forget it. @returns whether the entry was there */
+/** Removes an entry. The full-text index needs the original text to delete it. @returns whether the entry existed */
 function remove(sql: Sqlite, origin: string, id: string): boolean {
   const rows = sql.all('select line from entries where id = ? and origin = ?', id, origin);
   for (const { line } of rows) {
@@ -179,7 +181,7 @@ function remove(sql: Sqlite, origin: string, id: string): boolean {
   return rows.length > 0;
 }
 
-/** After the removal of entries, older versions may be the newest again. */
+/** Recomputes version links after a removal, which can make an older version the newest again. */
 function renewVersions(sql: Sqlite, origin: string): void {
   const changes = sql.all(
     'select id, supersedes from entries where origin = ? and supersedes > ? order by sequence',
@@ -240,13 +242,13 @@ export class EntryCache {
   ) {
     this.database = new Database({
       file,
-      what: 'the received entries',
+      what: 'the local cache',
       schema: CACHE_SCHEMA,
-      onDamaged: () => onNotice?.(`${file} was damaged; ctx reads the entries from the hub again.`),
+      onDamaged: () => onNotice?.(`${file} was corrupt. ctx will rebuild it from the hub.`),
     });
   }
 
-  /** All of `work` sees the same state. @returns `undefined` when nothing was received yet */
+  /** Runs `work` on a consistent snapshot. @returns `undefined` if nothing has been received yet */
   read<T>(work: (sql: Sqlite) => T): Promise<T | undefined> {
     return this.database.read(work);
   }
@@ -256,8 +258,8 @@ export class EntryCache {
   }
 
   /**
-   * Called when the hub has answered, before it is read.
-   * @param since used only when nothing was read yet
+   * Starts a sync. Called after the hub responds and before any entries are read.
+   * @param since used only for the first sync
    * @param isCurrent whether the hub has nothing new
    */
   begin(since: string | undefined, isCurrent: boolean): Promise<SyncProgress> {
@@ -272,8 +274,8 @@ export class EntryCache {
   }
 
   /**
-   * Adds what the file does not have yet; durable when it resolves.
-   * @returns `behind` when the file lacks something before it, because it was emptied: read again from its cursor
+   * Stores a batch, skipping entries that are already cached. The batch is durable when the promise resolves.
+   * @returns `behind` if the cache was cleared and the batch would leave a gap. Read again from the cache's cursor.
    */
   applyBatch({ after, entries, marks, cursor }: ReceivedBatch): Promise<'taken' | 'behind'> {
     return this.database.write((sql) => {
@@ -285,21 +287,21 @@ export class EntryCache {
       const news = marks.filter(({ sequence }) => sequence > known);
       const again = news.findLast(({ kind, sequence }) => kind === 'shown' && sequence > shown);
       if (again !== undefined) {
-        // Entries that were hidden are visible again at their old positions, long before the cursor.
+        // Unhidden entries reappear at their original positions, before the cursor, so start over.
         sql.exec(CLEAR_STATEMENTS);
         setReading(sql, newReading({ since: reading.since, adopted: reading.adopted, shown: again.sequence }));
         return 'behind';
       }
       for (const entry of entries) if (entry.sequence > known) add(sql, entry);
       chooseCopied(sql);
-      // The hub left out what was still hidden when everything was read again.
+      // Skip old `hidden` marks: the full resync already omitted the entries that are still hidden.
       for (const each of news) if (each.kind !== 'hidden' || each.sequence > shown) mark(sql, each);
       setReading(sql, { ...reading, cursor, at: new Date().toISOString() });
       return 'taken';
     });
   }
 
-  /** Adds entries that the file lacks, from before its cursor. @param done names a project that is complete now */
+  /** Backfills entries from before the cursor. @param done a project whose entries are now complete */
   fill(entries: readonly StoredEntry[], done?: string): Promise<void> {
     return this.database.write((sql) => {
       addUnlessRetracted(sql, entries);
@@ -310,8 +312,8 @@ export class EntryCache {
   }
 
   /**
-   * Adds what an older version had stored for one project: everything up to its cursor, except for the project's own
-   * entries. @param folder its name, so that this happens once
+   * Imports a project's legacy mirror, which has every entry up to its cursor except the project's own.
+   * @param folder the mirror's folder name, recorded so that it's imported only once
    */
   async adopt(folder: string, project: string, earlier: LegacyCacheData): Promise<void> {
     const { entries, flags, reading } = earlier;
@@ -346,7 +348,7 @@ export class EntryCache {
     await this.copyFrom(source, isIncluded);
   }
 
-  /** Copies the entries up to a sequence. */
+  /** Copies another cache's entries up to a sequence number. */
   async snapshotFrom(source: EntryCache, upTo: number): Promise<void> {
     const reading = await source.progress();
     const last = upTo === 0 ? undefined : await this.copyFrom(source, ({ sequence }) => sequence <= upTo);
@@ -403,7 +405,7 @@ export class EntryCache {
     });
   }
 
-  /** Empties the file, unless that has happened since `epoch`. */
+  /** Clears the cache, unless it has already been cleared since `epoch`. */
   reset(epoch: string | undefined): Promise<void> {
     return this.database.write((sql) => {
       const reading = selectSyncProgress(sql);
@@ -413,7 +415,7 @@ export class EntryCache {
     });
   }
 
-  /** Other processes that use the file begin again. */
+  /** Deletes the cache file. Other processes that use it start a full resync. */
   remove(): Promise<void> {
     return this.database.remove();
   }

@@ -1,11 +1,11 @@
-/** What the full-text index stores for an entry, and what it is asked: the terms of `core/search`, separated by spaces. */
+/** Builds the full-text index's documents and queries from space-separated `core/search` terms. */
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
 import { type SearchFilter, splitSearchFields, toSearchTerms, splitWords } from '../../search/search';
 
 /** The columns of the index. */
 export type IndexText = readonly [telling: string, rest: string, labels: string];
 
-// Letters for private use occur in no term. With them, the index can tell types and projects apart.
+// Private use characters never occur in a term, so they can mark the type and project labels in the index.
 const typeTerm = (type: EntryType): string => `\uE000${type}`;
 const originTerm = (origin: string): string => `\uE001${Buffer.from(origin).toString('hex')}`;
 
@@ -25,7 +25,7 @@ export const quoteTerm = (term: string): string => `"${term}"`;
 export const joinWithOr = (matches: readonly string[]): string => `(${matches.join(' OR ')})`;
 const labelled = (terms: readonly string[]): string => joinWithOr(terms.map(quoteTerm));
 
-/** @param without projects that are left out */
+/** Builds an FTS5 match expression. @param without the projects to exclude */
 export function buildMatchExpression(
   match: string,
   { types, project, origins }: SearchFilter,
@@ -34,7 +34,7 @@ export function buildMatchExpression(
   const from = project === undefined ? origins && [...origins] : [project];
   const all = [
     match,
-    // To ask for every type would read the places of all entries.
+    // Omit the filter if it includes every type, since it would scan the postings of all entries.
     ...(types && types.length < ENTRY_TYPES.length ? [labelled(types.map(typeTerm))] : []),
     ...(from ? [labelled(from.map(originTerm))] : []),
   ].join(' AND ');

@@ -1,4 +1,4 @@
-/** Finds received entries: by number or id, the newest, and those that a question is about. */
+/** Queries the local cache by number, ID, recency or search terms. */
 import type { EntryType, StoredEntry } from '../../entry/entry';
 import type { Cursor } from '../../protocol/log-line';
 import type { EntryStatus } from '../../entry/status';
@@ -10,7 +10,7 @@ import { REPLACING_CONDITION } from './schema';
 
 export interface CachedEntry {
   readonly entry: StoredEntry;
-  /** Id of its newest version. */
+  /** The ID of the entry's newest version. */
   readonly newest: string | undefined;
   readonly standing: EntryStatus | undefined;
 }
@@ -19,9 +19,9 @@ const FOUND = 'line, newest, standing';
 
 type Versioned = Pick<StoredEntry, 'id' | 'origin' | 'sequence' | 'supersedes'>;
 
-/** Which entries a project sees. */
+/** Defines which cached entries a project sees. */
 export interface CacheView {
-  /** Sequences of its own entries, which it has in its files. */
+  /** The sequence numbers of the project's own entries, which are read from its files instead. */
   readonly own: readonly number[];
   readonly types: readonly EntryType[];
 }
@@ -38,23 +38,23 @@ const foundIn = ({ line, newest, standing }: SqlRow): CachedEntry => ({
   standing: (standing as EntryStatus | null) ?? undefined,
 });
 
-/** The newest entries of each type, of which people and agents have copies. */
+/** The newest entries of each type, which are the ones in the export. */
 const COPIED = 'copied cross join entries using (sequence, type, origin)';
 
-/** In the order of their sequences. @param isAll otherwise only those of {@link selectExportedSequences} */
+/** Selects entries in log order. @param isAll whether to go beyond the entries of {@link selectExportedSequences} */
 export function selectNewestEntries(sql: Sqlite, view: CacheView, isAll = false): CachedEntry[] {
   const text = `select ${FOUND} from ${isAll ? 'entries' : COPIED} where ${seen(view)} order by sequence`;
   return sql.all(text, ...seenValues(view)).map(foundIn);
 }
 
-/** Those of the newest entries that tell what replaces what. */
+/** Selects the recent entries that replace another entry or have a newer version. */
 export function selectReplacingEntries(sql: Sqlite, view: CacheView): CachedEntry[] {
   const both = 'copied cross join entries indexed by replacing using (sequence, type, origin)';
   const text = `select ${FOUND} from ${both} where ${REPLACING_CONDITION} and ${seen(view)}`;
   return sql.all(`${text} order by sequence`, ...seenValues(view)).map(foundIn);
 }
 
-/** The entries of a type that are in the files for people and agents, in their order: only newest versions. */
+/** Selects the sequence numbers of a type's exported entries, in file order. Only newest versions are exported. */
 export function selectExportedSequences(sql: Sqlite, { own }: CacheView, type: EntryType): readonly number[] {
   const older = `select 1 from entries indexed by replacing where ${REPLACING_CONDITION} and sequence = copied.sequence and newest > ''`;
   const copied = `select sequence from copied where type = ? and ${NOT_OWN} and not exists (${older}) order by sequence`;
@@ -62,13 +62,13 @@ export function selectExportedSequences(sql: Sqlite, { own }: CacheView, type: E
   return JSON.parse(String(row?.['all_of_type'])) as readonly number[];
 }
 
-/** As they are stored. */
+/** Selects entries as their stored JSON lines. */
 export const selectLines = (sql: Sqlite, sequences: readonly number[]): readonly string[] =>
   sql
     .all('select line from json_each(?) cross join entries on sequence = value', JSON.stringify(sequences))
     .map(({ line }) => String(line));
 
-/** Finds the line, from 1, that an entry has in those files; 0 = none. */
+/** Creates a lookup for an entry's 1-based line number in the export, or 0 if the entry isn't exported. */
 export function createExportLineLookup(sql: Sqlite, view: CacheView): (entry: StoredEntry) => number {
   const lines = view.types.flatMap((type) =>
     selectExportedSequences(sql, view, type).map((each, at) => [each, at + 1] as const),
@@ -77,7 +77,7 @@ export function createExportLineLookup(sql: Sqlite, view: CacheView): (entry: St
   return ({ sequence }) => places.get(sequence) ?? 0;
 }
 
-/** The newest entries of each project in turn; the newest first. @param which a condition with these values */
+/** Selects recent entries round-robin by project, newest first. @param which a SQL condition that binds `values` */
 function selectNewestRoundRobin(sql: Sqlite, which: string, values: readonly SqlValue[], limit: number): StoredEntry[] {
   const turns = `select sequence, row_number() over (partition by origin order by sequence desc) turn
     from entries where ${which}`;
@@ -90,13 +90,16 @@ export const selectNewestPerProject = (sql: Sqlite, view: CacheView, limit: numb
   selectNewestRoundRobin(sql, seen(view), seenValues(view), limit);
 
 export interface NewEntries {
-  /** Chosen like those of {@link selectNewestPerProject}, without superseded versions. */
+  /** Selected like {@link selectNewestPerProject}, excluding superseded versions. */
   readonly entries: readonly StoredEntry[];
-  /** Number of entries from which they were chosen. */
+  /** The total number of new entries. */
   readonly count: number;
 }
 
-/** @param told everything up to there is known; if it is from another log, everything is news */
+/**
+ * Selects entries after a cursor.
+ * @param told the last position reported. If it's from another log, all entries are new.
+ */
 export function selectEntriesSince(sql: Sqlite, view: CacheView, told: Cursor | undefined, limit: number): NewEntries {
   const last = told && sql.all('select line from entries where sequence = ?', told.sequence)[0];
   const [end] = sql.all('select max(sequence) last from entries');
@@ -112,8 +115,8 @@ export function selectEntriesSince(sql: Sqlite, view: CacheView, told: Cursor | 
 }
 
 /**
- * @param named a number, an id, or the beginning of one, perhaps with the project: `shop/0198a2`. Numbers come first, so
- * that nobody can take one as an id.
+ * Selects the entries that match a reference. Numbers take precedence, so that an ID can't hijack one.
+ * @param named a number, an ID or an ID prefix, optionally qualified with the project, as in `shop/0198a2`
  */
 export function selectEntriesByReference(sql: Sqlite, view: CacheView, named: string): readonly CachedEntry[] {
   const [id = '', origin] = named.split('/').reverse();
@@ -130,9 +133,9 @@ export function selectEntriesByReference(sql: Sqlite, view: CacheView, named: st
 
 type Named = Pick<StoredEntry, 'id'>;
 
-/** The ids of these entries that others have, too. @param own in the project's files */
+/** Returns the IDs among these entries that another project also uses. @param own the project's local entries */
 export function selectAmbiguousIds(sql: Sqlite, view: CacheView, own: readonly Named[], received: readonly Named[]) {
-  // The index alone tells which are there twice.
+  // Find duplicate IDs using only the index.
   const twice = 'select value from json_each(?) where (select count(*) from entries where entries.id = value) > 1';
   const text = `select id from entries where id in (select value from json_each(?)) and ${NOT_OWN} union
     select id from entries where id in (${twice}) group by id having count(distinct origin) > 1`;
@@ -140,7 +143,7 @@ export function selectAmbiguousIds(sql: Sqlite, view: CacheView, own: readonly N
   return new Set(sql.all(text, ownIds, JSON.stringify(view.own), ids).map(({ id }) => id));
 }
 
-/** Entries that may be a project's own, by their project's name or by their id. */
+/** Selects entries that may be a project's own, because their origin or ID matches. */
 export function selectPossiblyLocalEntries(
   sql: Sqlite,
   names: readonly string[],
@@ -158,7 +161,7 @@ export function selectPossiblyLocalEntries(
   };
 }
 
-/** Entries of one project, without those that have these ids. */
+/** Selects one project's entries, excluding the given IDs. */
 export function selectProjectEntries(sql: Sqlite, origin: string, without: ReadonlySet<string>): StoredEntry[] {
   const found = sql.all('select sequence, id from entries where origin = ? order by sequence', origin);
   return found
@@ -167,20 +170,22 @@ export function selectProjectEntries(sql: Sqlite, origin: string, without: Reado
     .map(({ line }) => parseStoredEntry(line));
 }
 
-/** At least this many entries are scored for a question: more change no answer. */
+/** The minimum number of candidates scored per query. Scoring more doesn't change the results. */
 const MIN_SCORED = 50;
-/** For each wanted hit. Some of them are superseded, or from a project that has had its share. */
+/** Candidates scored per requested hit, since some are superseded or from a project that has used up its share. */
 const SCORED_FOR_A_HIT = 3;
-/** A term in more entries than this says little, and ranking them takes long. */
+/** A term in more entries than this isn't selective, and is slow to rank. */
 const MANY = 15_000;
-/** So many entries are ranked although they have only one of the terms. */
+/** The maximum number of entries that are ranked despite matching only one term. */
 const FEW = MANY / 5;
-/** So many are ranked for a question, from which those of each project are chosen. */
+/** The number of entries ranked per query, from which each project's candidates are chosen. */
 const RANKED = 300;
-/** How often a project that fills the answer is left out, to find what others have. */
+/** The maximum number of rounds. Each one excludes the projects that dominated the previous round's results. */
 const ROUNDS = 3;
 
-/** Matches for entries with any two of the terms. SQLite reads a term once for each mention, so we split in halves. */
+/**
+ * Builds expressions that match any two of the terms. Splits them in halves, as SQLite reads a term once per mention.
+ */
 function twoOf(terms: readonly string[]): readonly string[] {
   if (terms.length < 2) return [];
   const halves = [terms.slice(0, terms.length >> 1), terms.slice(terms.length >> 1)];
@@ -188,14 +193,15 @@ function twoOf(terms: readonly string[]): readonly string[] {
 }
 
 /**
- * What entries must match to be ranked, the strictest first. Common terms alone make no good hit, so an entry needs a
- * telling one. Unless that is very rare, it needs a second term, which then counts for its rank. From the rarest term
- * to the commonest: `(zebra OR look OR error) AND (zebra OR (look AND error) OR response)`.
+ * Builds the match expressions for ranking, strictest first. An entry needs a selective term, because common terms
+ * alone make poor hits. Unless that term is very rare, the entry also needs a second term, which counts toward its
+ * rank. For example, with terms from rarest to most common: `(zebra OR look OR error) AND (zebra OR (look AND error) OR
+ * response)`.
  */
 function matchesFor(terms: readonly string[], holding: readonly number[]): readonly string[] {
   const known = terms.map((term, at) => ({ term, held: holding[at] ?? 0 })).filter(({ held }) => held > 0);
   known.sort((a, b) => a.held - b.held);
-  /** The next terms that so many entries have together, but at least one. */
+  /** Takes the next rarest terms whose entry counts add up to at most `limit`, and always at least one. */
   const rarest = (limit: number, from = 0): string[] => {
     let sum = 0;
     const some = known.slice(from).filter(({ held }, at) => ((sum += held) <= limit && held < MANY) || at === 0);
@@ -211,7 +217,7 @@ function matchesFor(terms: readonly string[], holding: readonly number[]): reado
   ];
 }
 
-/** The best sequences for this match, as JSON. To rank all entries that have it takes most of the time of a search. */
+/** Returns the best matches' sequence numbers as JSON. Ranking the matches accounts for most of a search's time. */
 function rank(sql: Sqlite, match: string, filter: SearchFilter, { own }: CacheView, without: string[], limit: number) {
   const { since, until } = filter;
   const values: SqlValue[] = [buildMatchExpression(match, filter, without)];
@@ -229,11 +235,11 @@ function rank(sql: Sqlite, match: string, filter: SearchFilter, { own }: CacheVi
   return { sequences: String(row?.['ranked']), isAll: Number(row?.['n']) < limit };
 }
 
-/** Reads no further than it takes to find enough entries of the projects that are left. */
+/** Takes the top-ranked entries of the remaining projects, and stops reading once it has enough. */
 const FIRST_OF = `select sequence, origin from json_each(?) cross join entries on sequence = value
   where origin not in (select value from json_each(?)) limit ?`;
 
-/** The best entries, and as many again of other projects when a few fill them. */
+/** Adds the best matches. If a few projects dominate them, also adds the best matches from the other projects. */
 function addFairlyBest(
   found: Set<number>,
   sql: Sqlite,
@@ -263,17 +269,17 @@ function addFairlyBest(
   }
 }
 
-/** Entries that contain every part of the phrases, perhaps within a word. Reads all texts, so it comes last. */
+/** Finds entries that contain every part of the phrases as a substring. This is a full scan, so it runs last. */
 function withPhrases(sql: Sqlite, { phrases }: Query, view: CacheView, room: number): CachedEntry[] {
   const parts = phrases.flatMap(({ source }) => source.split(String.raw`\s+`));
-  // Only ASCII letters match in both cases, and in JSON some characters have a backslash before them.
+  // LIKE ignores case only for ASCII, and JSON escapes some characters, so replace both kinds with wildcards.
   const plain = parts.map((part) => part.replaceAll(/[^ -~]|[\\"%_]./gu, '%'));
   const text = `select ${FOUND} from entries where ${seen(view)} ${plain.map(() => 'and line like ?').join(' ')}
     order by sequence desc limit ?`;
   return sql.all(text, ...seenValues(view), ...plain.map((part) => `%${part}%`), room).map(foundIn);
 }
 
-/** The entries that are worth scoring for a question, and how rare its terms are among all. */
+/** Selects the candidates to score for a query, along with each term's document frequency. */
 export function selectSearchCandidates(sql: Sqlite, question: Query, filter: SearchFilter, view: CacheView) {
   const { terms, phrases } = question;
   sql.exec('create virtual table if not exists temp.terms using fts5vocab (main, words, row)');

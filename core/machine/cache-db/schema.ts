@@ -1,12 +1,14 @@
-/** Without entries: whoever reads them next asks the hub for all. */
+/** The cache database's schema and migrations. */
+
+/** Clears the cache, so that the next sync downloads all entries. */
 export const CLEAR_STATEMENTS = `delete from entries; delete from copied; delete from flags; delete from taken_back; delete from state;
    update totals set entries = 0, length = 0;
    insert into words (words) values ('delete-all');`;
 
-/** Entries that tell what replaces what. A query must say it in these words to use their index. */
+/** Matches entries involved in a replacement. A query must use this exact condition to get the partial index. */
 export const REPLACING_CONDITION = "(newest is not null or instr(line, '**Replaces'))";
 
-/** The tables of the received entries. To change them, append statements: every version must open older files. */
+/** The migrations, in order. To change the schema, append one: every version must be able to open older files. */
 export const CACHE_SCHEMA = [
   `create table entries (
      sequence integer primary key,
@@ -29,13 +31,13 @@ export const CACHE_SCHEMA = [
    create table flags (origin text, id text, flag text not null, primary key (origin, id)) without rowid;
    create table state (value text not null);`,
   'alter table entries rename column day to written;',
-  // Each project of this machine has to forget its own texts, and another one may have read the mark.
+  // Retractions are recorded because each project erases its own copies, but only one may have received the mark.
   'create table taken_back (origin text not null, at text not null, ids text not null);',
-  // Worked out once, and not for each search: whether an entry holds, and the sum of all texts.
+  // Precompute each entry's status and the total text length, instead of computing them for every search.
   `alter table entries add column standing text;
    create table totals (entries integer not null, length integer not null);
    insert into totals select count(*), coalesce(sum(length(json_extract(line, '$.content'))), 0) from entries;`,
-  // The index holds other forms of words.
+  // The indexed word forms changed, so rebuild the cache.
   CLEAR_STATEMENTS,
   `create index replacing on entries (sequence, newest) where ${REPLACING_CONDITION};`,
 ] as const;

@@ -1,7 +1,7 @@
 /**
- * A file of SQLite that any number of processes read and write, also on a network drive. Each call is one short
- * transaction under our own lock, and opens the file anew: so a process that is killed, or a file that was deleted or
- * replaced, harms nobody.
+ * A SQLite file that any number of processes can read and write, even on a network drive. Each call reopens the file
+ * and runs one short transaction under our own lock, so a killed process or a deleted or replaced file doesn't affect
+ * other processes.
  *
  *     const notes = new Database({ file, what: 'the notes', schema: ['create table notes (text)'] });
  *     await notes.write((sql) => sql.run('insert into notes values (?)', 'hello'));
@@ -19,23 +19,23 @@ import { type SqliteDriver, loadSqlite, openSqlite, type Sqlite } from './sqlite
 
 export interface DatabaseOptions {
   readonly file: string;
-  /** For messages, such as `the received entries`. */
+  /** The database's name in messages, such as `the local cache`. */
   readonly what: string;
-  /** Statements for each version of the file, from the first one. Later versions append to this list. */
+  /** The migrations, oldest first. New versions append to this list. */
   readonly schema: readonly string[];
-  /** Called when a damaged file was deleted, and an empty one takes its place. */
+  /** Called after a corrupt file was deleted and replaced with an empty one. */
   readonly onDamaged?: (() => void) | undefined;
   readonly build?: SqliteDriver | undefined;
 }
 
-/** Both builds name their errors differently, and only one gives numbers. */
+/** Whether an error came from SQLite. The two builds name their errors differently, and only one has numeric codes. */
 const isSqliteError = (error: unknown): error is Error =>
   error instanceof Error && (error.name === 'SQLite3Error' || getErrno(error) === 'ERR_SQLITE_ERROR');
 
 const isDamage = (error: unknown): boolean =>
   isSqliteError(error) && /malformed|not a database|unsupported file format/.test(error.message);
 
-/** Less than this is as good as nothing: SQLite says only that writing failed. */
+/** With less free space than this, the disk counts as full. SQLite itself reports only an I/O error. */
 const FULL_BYTES = 256 * 1024;
 
 function isFull(file: string): boolean {
@@ -48,21 +48,21 @@ function databaseError(error: Error, doing: string, file: string): HubError {
   return toFileError(isNoSpace ? Object.assign(new Error(error.message), { code: 'ENOSPC' }) : error, doing, file);
 }
 
-/** Transactions are short, so the next one may begin soon. */
+/** The lock polling interval. It's short because transactions are short. */
 const PAUSE_MS = 8;
-/** Many processes may be waiting on a busy machine. */
+/** The lock timeout. It's generous because many processes may be queued on a busy machine. */
 const DEADLINE_MS = 30_000;
-/** A process that has used the file for this long without a break lets others in. */
+/** After using the file continuously for this long, a process yields to other processes. */
 const BURST_MS = 100;
 
 interface Turns {
   /** Waiting in this queue is faster than polling the file lock. */
   readonly queue: SerialQueue;
-  /** By this process's clock. */
+  /** When the current burst began, by this process's clock. */
   began: number;
 }
 
-/** What this process does with each file now. */
+/** This process's transaction queue for each file. */
 const turns = new Map<string, Turns>();
 
 export class Database {
@@ -73,8 +73,8 @@ export class Database {
   }
 
   /**
-   * All changes of `work` are made, or none; durable when it resolves.
-   * @throws HubError `disk_full`, `cannot_create`, `io_failed`, `locked`; whatever `work` throws
+   * Runs `work` in one atomic transaction, which is durable when the promise resolves.
+   * @throws HubError `disk_full`, `cannot_create`, `io_failed` or `locked`, or any error from `work`
    */
   async write<T>(work: (sql: Sqlite) => T): Promise<T> {
     const { file } = this.options;
@@ -82,7 +82,7 @@ export class Database {
     return this.inTurn(() => this.withLock(() => this.transaction(work)));
   }
 
-  /** @returns `undefined` when there is no file yet @throws HubError, like {@link write} */
+  /** Runs a query. @returns `undefined` if the file doesn't exist yet @throws HubError, like {@link write} */
   async read<T>(work: (sql: Sqlite) => T): Promise<T | undefined> {
     const { file } = this.options;
     if (!fs.existsSync(file)) return undefined;
@@ -90,7 +90,7 @@ export class Database {
       try {
         return await this.withLock(() => (fs.existsSync(file) ? this.transaction(work) : undefined));
       } catch (error) {
-        // What nobody can lock or change now, as on a full or read-only disk, can be read, unless it is half written.
+        // On a full or read-only disk, no process can lock or change the file, so read it unless it's half written.
         const isFixed =
           error instanceof HubError && (error.code === 'cannot_create' || error.message.startsWith('Cannot lock'));
         if (!isFixed || fs.existsSync(`${file}-journal`)) throw error;
@@ -143,7 +143,7 @@ export class Database {
     const { file, build } = this.options;
     let sql: Sqlite | undefined;
     try {
-      // SQLite would let others read it.
+      // Create the file ourselves, because SQLite would make it readable by other users.
       if (!isReadOnly) fs.closeSync(fs.openSync(file, 'a', PRIVATE_FILE_MODE));
       sql = openSqlite(file, isReadOnly, build);
       return work(sql);
@@ -156,7 +156,7 @@ export class Database {
   }
 
   private changeAll<T>(sql: Sqlite, work: (sql: Sqlite) => T): T {
-    // A text that is deleted must not stay in the file.
+    // Deleted text must not remain in the file.
     sql.exec('pragma secure_delete = on; begin immediate');
     this.upgrade(sql);
     const result = work(sql);
@@ -168,14 +168,14 @@ export class Database {
     const { schema, file } = this.options;
     const version = Number(sql.all('pragma user_version')[0]?.['user_version']);
     if (version > schema.length) {
-      throw new HubError('config', `${file} was written by a newer version of ctx.`, { advice: 'Update this one.' });
+      throw new HubError('config', `${file} was written by a newer version of ctx.`, { advice: 'Upgrade ctx.' });
     }
     if (version === schema.length) return;
     for (const statements of schema.slice(version)) sql.exec(statements);
     sql.exec(`pragma user_version = ${schema.length}`);
   }
 
-  /** A copy that stayed could have texts that are taken back later. */
+  /** Deletes a corrupt file without keeping a backup, which later retractions couldn't reach. */
   private discard(): void {
     this.deleteFiles();
     this.options.onDamaged?.();

@@ -1,8 +1,8 @@
 /**
- * One interface for two builds of SQLite: Node's own if it has the features we need, otherwise one in WebAssembly. Their
- * locks do not see each other, so only `database.ts` uses this, under a lock of ours.
+ * A common interface for two SQLite builds: Node's built-in one if it has the features we need, and a WebAssembly
+ * fallback. Their locks are incompatible, so only `database.ts` may use this module, under our own lock.
  */
-/* eslint-disable @typescript-eslint/no-require-imports -- Each is loaded only if it is needed, and without waiting. */
+/* eslint-disable @typescript-eslint/no-require-imports -- Each build is loaded lazily and synchronously. */
 import fs from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import type v8 from 'node:v8';
@@ -11,19 +11,19 @@ import type threads from 'node:worker_threads';
 export type SqlValue = string | number | null;
 export type SqlRow = Readonly<Record<string, SqlValue>>;
 
-/** An open file. All calls block. */
+/** An open database. All calls are synchronous. */
 export interface Sqlite {
-  /** The rows that one statement finds. */
+  /** Runs one statement and returns its rows. */
   readonly all: (sql: string, ...values: readonly SqlValue[]) => readonly SqlRow[];
-  /** For one statement without an answer. */
+  /** Runs one statement that returns no rows. */
   readonly run: (sql: string, ...values: readonly SqlValue[]) => void;
-  /** For any number of statements without values. */
+  /** Runs any number of statements without parameters. */
   readonly exec: (sql: string) => void;
-  /** Undoes a transaction that was not committed. */
+  /** Closes the database, rolling back any uncommitted transaction. */
   readonly close: () => void;
 }
 
-/** What both builds have in common. One takes values as arguments, the other as a list. */
+/** The statement interface common to both builds. One takes parameters as arguments, the other as an array. */
 interface Statement {
   readonly all: (...values: unknown[]) => unknown[];
   readonly run: (...values: unknown[]) => unknown;
@@ -58,12 +58,12 @@ const PROBE_URI = 'file:///probe?mode=memory';
 function nodeBuild(): Build | undefined {
   const emitWarning = process.emitWarning.bind(process);
   try {
-    // Every start would print that the module may still change.
+    // Suppress the experimental warning that Node would print on every start.
     process.emitWarning = () => undefined;
     const { DatabaseSync } = require('node:sqlite') as { readonly DatabaseSync: new (name: string) => Handle };
     probeFeatures(new DatabaseSync(PROBE_URI));
     return {
-      // Locks of the system fail on network drives, and ours is held anyway.
+      // OS file locks are unreliable on network drives, and we already hold our own lock.
       open: (file, isReadOnly) =>
         new DatabaseSync(`${pathToFileURL(file).href}?${isReadOnly ? 'immutable' : 'nolock'}=1`),
       given: (values) => values,
@@ -75,30 +75,31 @@ function nodeBuild(): Build | undefined {
   }
 }
 
-/** Optimizing WebAssembly takes half a second of processor time, for which even a command that is done would wait. */
+/** Disables WebAssembly optimization, which takes half a second of CPU time and delays a finished command's exit. */
 function withoutOptimizing(): void {
   const { setFlagsFromString } = require('node:v8') as typeof v8;
   setFlagsFromString('--no-wasm-dynamic-tiering --no-wasm-tier-up');
-  // The next command takes compiled code that is kept only if it was made under the usual settings.
+  // Restore the flags on exit, because V8 accepts the code cache only if it was created with the default flags.
   process.prependOnceListener('exit', () => setFlagsFromString('--wasm-dynamic-tiering --wasm-tier-up'));
 }
 
 function wasmBuild(): Build {
-  // A hub searches in a thread, and runs for long.
+  // The hub searches in a long-running worker thread, where optimization pays off.
   if ((require('node:worker_threads') as typeof threads).isMainThread) withoutOptimizing();
-  // Most processes do not need it, and loading it takes a while.
+  // Loaded lazily, because it's slow to load and most processes don't need it.
   const { Database } = require('node-sqlite3-wasm') as {
     readonly Database: new (file: string, options: { readonly readOnly: boolean }) => Handle;
   };
-  // What it compiles at the first use, it compiles now, and not while others wait for the file.
+  // Trigger lazy compilation now, instead of while other processes are waiting for the lock.
   probeFeatures(new Database(':memory:', { readOnly: false }));
   return {
     open: (file, readOnly) => {
       const handle = new Database(file, { readOnly });
       const { mkdirSync } = fs;
       try {
-        // Its own lock is a folder, which it takes for the sign of a living writer: it would never undo what a killed
-        // one has begun. So it gets none, and asks only once.
+        // node-sqlite3-wasm locks by creating a directory. After a crash, the stale directory looks like a live writer
+        // and blocks journal rollback. We already hold our own lock, so stub `mkdirSync` while it takes its one
+        // exclusive lock.
         fs.mkdirSync = () => undefined;
         handle.exec('pragma locking_mode = exclusive; pragma user_version');
         return handle;
@@ -113,7 +114,7 @@ function wasmBuild(): Build {
   };
 }
 
-/** `wasm` is for tests: others take Node's own build if it is usable. */
+/** `node` uses the built-in SQLite if it's usable. Tests pass `wasm` to force the fallback. */
 export type SqliteDriver = 'node' | 'wasm';
 
 const builds = new Map<SqliteDriver, Build>();
@@ -124,10 +125,10 @@ function buildNamed(name: SqliteDriver): Build {
   return known;
 }
 
-/** Loading a build can take longer than any transaction, so do it before the lock is held. */
+/** Preloads a build. Loading can take longer than any transaction, so do it before taking the lock. */
 export const loadSqlite = (build: SqliteDriver = 'node'): void => void buildNamed(build);
 
-/** Creates the file if it is missing. */
+/** Opens a database, creating the file if it's missing. */
 export function openSqlite(file: string, isReadOnly: boolean, build: SqliteDriver = 'node'): Sqlite {
   const { open, given } = buildNamed(build);
   const handle = open(file, isReadOnly);
@@ -146,7 +147,7 @@ export function openSqlite(file: string, isReadOnly: boolean, build: SqliteDrive
         try {
           statement.finalize?.();
         } catch {
-          // It repeats the error of its last run.
+          // Finalizing a statement rethrows the error from its last run.
         }
       }
       handle.close();

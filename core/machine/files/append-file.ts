@@ -1,6 +1,6 @@
 /**
- * A file of JSON lines that only grows: lines are appended and fsynced under the caller's lock. An incomplete last line
- * (kill, power cut) was never confirmed, and the next append removes it.
+ * An append-only JSON Lines file. Lines are appended and fsynced under the caller's lock. A partial last line left by a
+ * crash or power loss was never acknowledged, so the next append removes it.
  */
 import type { FileHandle } from 'node:fs/promises';
 import path from 'node:path';
@@ -23,10 +23,10 @@ async function lengthOfWholeLines(handle: FileHandle, size: number): Promise<num
   return 0;
 }
 
-/** After a failure, the incomplete part is removed; if that fails too, by the next append. */
+/** Writes all bytes at an offset. On failure, the partial write is truncated, or else removed by the next append. */
 async function writeAt(handle: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
   try {
-    // If the disk becomes full, one write stores only a part, and the next one fails with the reason.
+    // When the disk fills up, one write is short and only the next one reports the error.
     for (let done = 0; done < bytes.length;) {
       done += (await handle.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
     }
@@ -37,7 +37,7 @@ async function writeAt(handle: FileHandle, bytes: Uint8Array, position: number):
   }
 }
 
-/** Durable when it resolves. */
+/** Appends lines. They are durable when the promise resolves. */
 export async function appendLines(file: string, lines: readonly string[]): Promise<void> {
   if (lines.length === 0) return;
   try {
@@ -47,7 +47,7 @@ export async function appendLines(file: string, lines: readonly string[]): Promi
       const whole = await lengthOfWholeLines(handle, stats.size);
       if (whole < stats.size) await handle.truncate(whole);
       await writeAt(handle, Buffer.from(`${lines.join('\n')}\n`), whole);
-      // Also when an earlier attempt left only an incomplete line.
+      // Sync the directory for a new file, including one in which an earlier attempt left only a partial line.
       if (whole === 0) await syncDirectory(path.dirname(file));
     } finally {
       await handle.close();

@@ -1,6 +1,6 @@
 /**
- * Writes whole files so that readers see all of the new text or none of it, even after a power cut: temporary file,
- * fsync, rename, fsync of the directory. Never writes through a symbolic link, or over a file that is marked read-only.
+ * Writes files atomically, even across a power loss: write a temporary file, fsync it, rename it, then fsync the
+ * directory. Never writes through a symbolic link or replaces a read-only file.
  */
 import { randomBytes } from 'node:crypto';
 import fs, { type Stats } from 'node:fs';
@@ -11,28 +11,26 @@ import { getErrno, toFileError } from './file-errors';
 import { isMarkedReadOnly, isWindows, PRIVATE_FILE_MODE, replaceFile, syncDirectory } from './platform';
 
 interface AtomicWriteOptions {
-  /** Mode of a new file (before umask), default 0o666. An existing file keeps its mode. */
+  /** The mode of a new file, before the umask. Defaults to 0o666. An existing file keeps its mode. */
   readonly mode?: number;
-  /** Sets {@link mode} on an existing file too, for secrets. */
+  /** Also apply {@link mode} to an existing file. Use this for secrets. */
   readonly forceMode?: boolean;
-  /** The caller holds a lock: the next write can replace what a killed process left behind. */
+  /** Whether the caller holds a lock, which lets this write replace a temporary file left by a killed process. */
   readonly lockHeld?: boolean;
-  /**
-   * The file when it was read. If an editor has saved it since, nothing is written, and the error's code is `locked`.
-   */
+  /** The file's stats when it was read. If it has changed since, the write fails with the error code `locked`. */
   readonly expected?: { readonly stats: Stats | undefined };
 }
 
-/** The current file, if there is one. @throws HubError `cannot_create` when it must not be replaced. */
+/** Returns the existing file's stats, if any. @throws HubError `cannot_create` if it must not be replaced */
 async function existingFile(file: string): Promise<Stats | undefined> {
   const stats = fs.lstatSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return undefined;
   const why = stats.isSymbolicLink()
-    ? 'it is a symbolic link. Put a real file in its place.'
+    ? 'it is a symbolic link. Replace it with a regular file.'
     : !stats.isFile()
-      ? 'it is not a file. Move what is there out of the way.'
+      ? 'it is not a regular file. Move or delete it.'
       : isMarkedReadOnly(stats.mode)
-        ? 'it is marked read-only. Make it writable (chmod u+w) and try again.'
+        ? 'it is read-only. Make it writable (chmod u+w) and try again.'
         : undefined;
   if (why !== undefined) throw new HubError('cannot_create', `Cannot write ${file}: ${why}`);
   await fsp.access(file, fs.constants.W_OK);
@@ -48,7 +46,7 @@ function checkExpected(file: string, options: AtomicWriteOptions): void {
   if (options.expected === undefined) return;
   const now = fs.lstatSync(file, { throwIfNoEntry: false });
   if (isSame(now, options.expected.stats)) return;
-  throw new HubError('locked', `${file} was changed by another program at the same moment. Try again.`);
+  throw new HubError('locked', `${file} was changed by another program while ctx was updating it. Try again.`);
 }
 
 async function writeTemporary(
@@ -57,12 +55,12 @@ async function writeTemporary(
   before: Stats | undefined,
   { mode = 0o666, forceMode = false }: AtomicWriteOptions,
 ): Promise<void> {
-  // Exclusive, so that a link planted under the temporary name is never followed.
+  // Create it exclusively, so that a link planted at the temporary path is never followed.
   const handle = await fsp.open(temporary, 'wx', mode);
   try {
     await handle.writeFile(data);
     if (before !== undefined && !isWindows) {
-      // `sudo` must not lock anyone out.
+      // Preserve the owner, so that running with `sudo` doesn't lock the user out.
       if (process.getuid?.() === 0 && (before.uid !== 0 || before.gid !== 0))
         await handle.chown(before.uid, before.gid);
       await handle.chmod(forceMode ? mode : before.mode & 0o7777);
@@ -73,7 +71,7 @@ async function writeTemporary(
   }
 }
 
-/** The new text is durable when this resolves, and the old text is unchanged when it rejects. */
+/** Replaces a file atomically. The new content is durable on success, and the old content is intact on failure. */
 export async function writeFileAtomic(
   file: string,
   data: string | Uint8Array,
@@ -100,10 +98,10 @@ export async function writeFileAtomic(
 
 const NO_HARD_LINKS: ReadonlySet<string | undefined> = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK']);
 
-/** Creates a private file with its content, in one step. @returns false when it exists, and then changes nothing */
+/** Atomically creates a private file with its content. @returns false, without changing it, if the file exists */
 export function createOnce(file: string, content: string | Uint8Array, flush: boolean): boolean {
   const temporary = `${file}.${randomBytes(8).toString('hex')}.new`;
-  // Such short calls take less time than handing them to other threads.
+  // Synchronous calls are faster than the thread pool for writes this small.
   const write = (name: string): void => fs.writeFileSync(name, content, { flag: 'wx', mode: PRIVATE_FILE_MODE, flush });
   try {
     write(temporary);
@@ -111,7 +109,7 @@ export function createOnce(file: string, content: string | Uint8Array, flush: bo
       fs.linkSync(temporary, file);
     } catch (error) {
       if (!NO_HARD_LINKS.has(getErrno(error))) throw error;
-      // On FAT and some network drives, readers may find the file empty for a moment.
+      // Without hard links (FAT and some network drives), readers may briefly see an empty file.
       write(file);
     }
     return true;

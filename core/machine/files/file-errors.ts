@@ -1,26 +1,26 @@
-/** Converts errors of the file system to a {@link HubError} that says what failed, for which file, and what to do. */
+/** Converts file system errors to a {@link HubError} that says what failed, on which file, and what to do. */
 import os from 'node:os';
 import { type ErrorCode, HubError, getErrorMessage } from '../../base/errors';
 
 const EXPLAINED: Readonly<Record<string, readonly [ErrorCode, string]>> = {
-  EACCES: ['cannot_create', 'permission denied. Check who owns it and its mode'],
-  EPERM: ['cannot_create', 'not permitted. Check who owns it and its mode'],
+  EACCES: ['cannot_create', 'permission denied. Check its owner and permissions'],
+  EPERM: ['cannot_create', 'operation not permitted. Check its owner and permissions'],
   EROFS: ['cannot_create', 'the file system is read-only'],
-  EISDIR: ['cannot_create', 'a folder is in the way. Move it'],
-  EEXIST: ['cannot_create', 'something else is in its place. Move it'],
-  ENOTDIR: ['cannot_create', 'a part of the path is a file, not a folder'],
-  ELOOP: ['cannot_create', 'it is a symbolic link. Put a real file in its place'],
-  ERR_FS_EISDIR: ['cannot_create', 'a folder is in the way. Move it'],
+  EISDIR: ['cannot_create', 'it is a folder. Move or delete it'],
+  EEXIST: ['cannot_create', 'the path already exists. Move or delete it'],
+  ENOTDIR: ['cannot_create', 'part of the path is a file, not a folder'],
+  ELOOP: ['cannot_create', 'it is a symbolic link. Replace it with a regular file'],
+  ERR_FS_EISDIR: ['cannot_create', 'it is a folder. Move or delete it'],
   ENAMETOOLONG: ['cannot_create', 'the path is too long'],
-  ENOSPC: ['disk_full', 'no space left on the device. Free some and try again'],
-  EDQUOT: ['disk_full', 'your disk quota is used up. Free some space and try again'],
-  EFBIG: ['disk_full', 'a limit on the size of files leaves no more space. Raise it (ulimit -f) and try again'],
+  ENOSPC: ['disk_full', 'no space left on the device. Free some space and try again'],
+  EDQUOT: ['disk_full', 'disk quota exceeded. Free some space and try again'],
+  EFBIG: ['disk_full', 'the file size limit leaves no more space. Raise it (ulimit -f) and try again'],
   ENOENT: ['io_failed', 'no such file or folder'],
   EMFILE: ['io_failed', 'too many open files'],
   ENFILE: ['io_failed', 'too many open files on this machine'],
 };
 
-/** Node has no name for this error. It says "Unknown system error" and the number, which is negative there. */
+/** Node has no name for EDQUOT. It reports "Unknown system error" with the negated error number. */
 const QUOTA = -os.constants.errno.EDQUOT;
 
 export function getErrno(error: unknown): string | undefined {
@@ -37,14 +37,14 @@ export function toFileError(error: unknown, doing: string, file: string): HubErr
   return new HubError(code, `Cannot ${doing} ${file}: ${text}.`, { cause: error });
 }
 
-/** For `catch`: throws the {@link toFileError}. */
+/** Returns a `catch` handler that rethrows the error using {@link toFileError}. */
 export function rethrowFileError(doing: string, file: string): (error: unknown) => never {
   return (error) => {
     throw toFileError(error, doing, file);
   };
 }
 
-/** The same for work that blocks. */
+/** Runs synchronous work and converts its errors using {@link toFileError}. */
 export function withFileErrors<T>(doing: string, file: string, work: () => T): T {
   try {
     return work();
@@ -53,14 +53,16 @@ export function withFileErrors<T>(doing: string, file: string, work: () => T): T
   }
 }
 
-/** For `catch`: ignores one error, such as `ENOENT`, and rethrows all others. */
+/** Returns a `catch` handler that ignores one error code, such as `ENOENT`, and rethrows all others. */
 export function ignoreErrno(errno: string): (error: unknown) => undefined {
   return (error) => {
     if (getErrno(error) !== errno) throw error;
   };
 }
 
-/** The only kind of error that we show to people. Any other is a bug, which the code `internal` shows. */
+/**
+ * Converts any error to a HubError, the only kind shown to users. Other errors are bugs and get the code `internal`.
+ */
 export function asHubError(error: unknown): HubError {
   if (error instanceof HubError) return error;
   return new HubError('internal', getErrorMessage(error), { cause: error });

@@ -1,11 +1,11 @@
 /**
- * A lock between processes of one machine: a small file that names its holder. If the holder is dead, another process
- * takes the lock over, so a kill -9 never blocks anyone. It is not designed for several machines on a shared drive:
- * there, a dead holder blocks the others for a minute.
+ * A lock between processes on one machine, implemented as a small file that identifies its holder. If the holder dies,
+ * another process takes over, so `kill -9` never leaves a stuck lock. It isn't designed for several machines on a shared
+ * drive, where a dead holder blocks the other machines for a minute.
  *
- * There is no race when a lock is taken over. To remove the file of the dead holder H, a process must first create the
- * *claim* named after H's nonce, and only one process can create it. If that claimant dies too, the right passes to the
- * claim named after *its* nonce, and so on. Nonces are never reused, so a late claim has no effect.
+ * Takeover is race-free. To remove the file of a dead holder H, a process must first create a *claim* file named after
+ * H's nonce, which only one process can do. If that claimant dies too, the next process creates a claim named after the
+ * claimant's nonce, and so on. Nonces are never reused, so a late claim has no effect.
  */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -26,13 +26,15 @@ interface LockOptions {
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
   readonly pauseMs?: number;
-  /** For the message "Another process is working on <what>". Default: the lock file's path. */
+  /** The subject in the message "Another process is working on <what>". Defaults to the lock file's path. */
   readonly what?: string;
-  /** For a lock that is held for long: a power cut may otherwise leave an empty file, which keeps everybody waiting. */
+  /**
+   * Flush the lock file. Use this for long-held locks, since a power loss could leave an empty file that blocks others.
+   */
   readonly survivesPowerCut?: boolean;
-  /** How long a holder from another boot or container of this machine must be silent to count as dead. */
+  /** How long a holder from another boot or container on this machine can be inactive before it's presumed dead. */
   readonly watchMs?: number;
-  /** Called when another process took the lock over because this one seemed dead, for example after a long pause. */
+  /** Called when another process takes over the lock because this one seemed dead, such as after a long pause. */
   readonly onLost?: () => void;
 }
 
@@ -41,23 +43,23 @@ interface Holder {
   readonly pid: number;
   readonly started?: string | undefined;
   readonly machine: string;
-  /** Path of the lock file when it was created. In a copy of its folder, the file is at another path. */
+  /** The lock file's original path, used to detect that its folder was copied. */
   readonly place?: string | undefined;
   readonly modifiedMs: number;
 }
 
 const DEFAULT_DEADLINE_MS = 10_000;
 const DEFAULT_PAUSE_MS = 40;
-/** A holder touches its file to show that it is alive. This matters only if pid and start time cannot be checked. */
+/** How often a holder touches its file as a heartbeat. It matters only if the PID and start time can't be checked. */
 const TOUCH_INTERVAL_MS = 5_000;
 const SILENCE_IS_DEATH_MS = 60_000;
 const MAX_CLAIM_CHAIN = 16;
-/** A holder needs a few hundred bytes, but a repository may have planted another file in place of the lock. */
+/** The read limit. A real lock file is a few hundred bytes, but a repository could put any file at its path. */
 const MAX_HOLDER_BYTES = 4_096;
 
 let ownStart: string | undefined;
 
-/** Creates the file with this process as its holder, in one step. @returns false when it exists */
+/** Atomically creates the lock file with this process as the holder. @returns false if the file exists */
 function createExclusive(file: string, nonce: string, flush = false): boolean {
   const { pid } = process;
   ownStart ??= processStartTime(pid);
@@ -71,8 +73,8 @@ function parseHolder(text: string, modifiedMs: number): Holder {
     const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
     return { nonce, pid, started: textOf(started), machine: textOf(machine) ?? '', place: textOf(place), modifiedMs };
   }
-  // The file is half written or not ours, and names no process: only silence shows that its holder is dead. The time
-  // replaces a nonce.
+  // The file is half written or not ours, so only a missing heartbeat can show that the holder is dead. The
+  // modification time stands in for the nonce.
   return { nonce: Math.trunc(modifiedMs).toString(16), pid: 0, machine: '', modifiedMs };
 }
 
@@ -88,16 +90,16 @@ async function readHolder(file: string): Promise<Holder | undefined> {
     }
   } catch (error) {
     if (getErrno(error) === 'ENOENT') return undefined;
-    // It belongs to another user of the same working tree. Only its silence can show that it is dead.
+    // The file belongs to another user of this working tree, so only a missing heartbeat can show that it's stale.
     if (getErrno(error) === 'EACCES') return parseHolder('', (await fsp.lstat(file)).mtimeMs);
     throw error;
   }
 }
 
-/** The file system's time, which is read only when nothing else can decide. */
+/** Returns the file system's current time. It's read only as a last resort. */
 type FileClock = () => Promise<number>;
 
-/** On network drives, another machine's clock may stamp the files here, so read that clock. */
+/** Reads the file system's clock, because another machine may set the timestamps on a network drive. */
 const clockOf =
   (file: string): FileClock =>
   async () => {
@@ -120,9 +122,9 @@ async function isDead(holder: Holder, clock: FileClock): Promise<boolean> {
 }
 
 /**
- * Watches a lock from another boot or container of this machine. Its holder may be gone, or may run where we cannot see
- * its pid. It is dead only if it never touches its file, measured by a clock that does not jump.
- * @returns when the holder will count as dead, if it stays silent
+ * Watches a lock from another boot or container on this machine. The holder's PID can't be checked, so it's presumed
+ * dead only if it stops touching its file, as measured by a monotonic clock.
+ * @returns a function that gives the time at which an inactive holder is presumed dead
  */
 function silenceWatch(watchMs: number): (holder: Holder) => number {
   let watched: { readonly holder: Holder; readonly since: number } | undefined;
@@ -136,7 +138,7 @@ function silenceWatch(watchMs: number): (holder: Holder) => number {
   };
 }
 
-/** Removes a dead holder's file, if this process can get the right to do so. @returns whether that file is gone */
+/** Removes a dead holder's lock file, if this process wins the claim. @returns whether the file is gone */
 async function removeDead(file: string, dead: Holder, clock: FileClock): Promise<boolean> {
   const claims: string[] = [];
   for (let last = dead; claims.length < MAX_CLAIM_CHAIN;) {
@@ -155,7 +157,7 @@ async function removeDead(file: string, dead: Holder, clock: FileClock): Promise
   return false;
 }
 
-/** Removes files that killed processes left beside the lock. Nobody waits for them. */
+/** Removes leftover files of killed processes next to the lock. They don't block any process. */
 async function sweep(file: string, fileMs: number): Promise<void> {
   const dir = path.dirname(file);
   for (const name of await fsp.readdir(dir)) {
@@ -166,7 +168,7 @@ async function sweep(file: string, fileMs: number): Promise<void> {
 }
 
 function held(file: string, nonce: string, onLost?: () => void): FileLock {
-  /** Creates a deleted file again, because other processes must find it. */
+  /** Touches the lock file, and recreates it if it was deleted so that other processes still see the lock. */
   const showLife = async (): Promise<void> => {
     const holder = await readHolder(file);
     if (holder === undefined) createExclusive(file, nonce);
@@ -178,7 +180,7 @@ function held(file: string, nonce: string, onLost?: () => void): FileLock {
   };
   let showing: Promise<void> | undefined;
   const timer = setInterval(() => {
-    // An error is harmless on this machine, where others check our pid and start time.
+    // A failure is harmless on this machine, where other processes check our PID and start time.
     showing = showLife().catch(() => undefined);
   }, TOUCH_INTERVAL_MS).unref();
   const giveBack = async (): Promise<void> => {
@@ -190,18 +192,18 @@ function held(file: string, nonce: string, onLost?: () => void): FileLock {
   return { release: () => (released ??= giveBack()) };
 }
 
-/** @returns the path of the original lock, if `file` came here with a copy of its folder */
+/** Returns the original lock's path if `file` is in a copy of its folder. */
 export async function findOriginalLockPath(file: string): Promise<string | undefined> {
   const holder = await readHolder(file).catch(() => undefined);
   if (holder?.place === undefined || holder.place === path.resolve(file)) return undefined;
   const original = await readHolder(holder.place).catch(() => undefined);
   if (original?.nonce !== holder.nonce) return undefined;
   const [one, other] = [fs.statSync(file), fs.statSync(holder.place)];
-  // Otherwise it is the same folder under another name.
+  // The same inode means that this is another path to the same folder, not a copy.
   return one.ino === other.ino && one.dev === other.dev ? undefined : holder.place;
 }
 
-/** Nobody waits longer for a suspended process, which may stay so for hours. */
+/** The maximum wait for a suspended holder, which may stay suspended for hours. */
 const SUSPENDED_MS = 1_000;
 
 const isHeldUp = ({ machine, pid }: Holder): boolean => machine === machineId() && isSuspended(pid);
@@ -210,14 +212,14 @@ function lockedError(file: string, holder: Holder, what = file): HubError {
   const { pid } = holder;
   const who = pid === 0 ? 'Another process' : `Process ${pid}`;
   if (isHeldUp(holder)) {
-    const advice = `Continue it ("fg" in its terminal, or "kill -CONT ${pid}"), or end it.`;
-    return new HubError('locked', `${who} was suspended while it worked on ${what} (lock ${file}).`, { advice });
+    const advice = `Resume it ("fg" in its terminal, or "kill -CONT ${pid}"), or terminate it.`;
+    return new HubError('locked', `${who} was suspended while working on ${what} (lock ${file}).`, { advice });
   }
-  const advice = 'Wait until it is done and try again.';
+  const advice = 'Wait for it to finish and try again.';
   return new HubError('locked', `${who} is working on ${what} (lock ${file}).`, { advice });
 }
 
-/** @throws HubError `locked` after the deadline, `cannot_create` or `io_failed` when there can be no lock file */
+/** @throws HubError `locked` on timeout, or `cannot_create` or `io_failed` if the lock file can't be created */
 export async function acquireLock(file: string, options: LockOptions = {}): Promise<FileLock> {
   const { deadlineMs = DEFAULT_DEADLINE_MS, pauseMs = DEFAULT_PAUSE_MS, signal, what, onLost } = options;
   const began = nowMs();
@@ -232,7 +234,7 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
       const holder = await readHolder(file);
       if (holder === undefined) continue;
       const deadAt = silentAt(holder);
-      // One time for both questions: whoever may take the lock over must have tried that before it gives up.
+      // Use one timestamp for both checks, so that a process always attempts an allowed takeover before it times out.
       const now = nowMs();
       if ((now >= deadAt || (await isDead(holder, clock))) && (await removeDead(file, holder, clock))) {
         await sweep(file, await clock());
@@ -240,7 +242,7 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
       }
       const end = deadAt === Infinity ? began + deadlineMs : Math.max(began + deadlineMs, deadAt);
       if (now >= end || (now >= began + SUSPENDED_MS && isHeldUp(holder))) throw lockedError(file, holder, what);
-      // Looking whether the file is there costs much less than another attempt, so only that happens often.
+      // Checking that the file exists is much cheaper than a full attempt, so only that check is polled quickly.
       const next = nowMs() + DEFAULT_PAUSE_MS;
       do await delay(1 + Math.random() * pauseMs, undefined, { signal });
       while (nowMs() < next && fs.existsSync(file));

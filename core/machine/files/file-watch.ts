@@ -1,12 +1,12 @@
-/** Notices when another process changes a file. It also polls, because the system does not report every change. */
+/** Watches files for changes by other processes. Also polls, because the OS doesn't report every change. */
 import fs from 'node:fs';
 import path from 'node:path';
 
-/** A burst of events counts as one change. */
+/** The debounce interval, so that a burst of events counts as one change. */
 const SETTLE_MS = 50;
 const POLL_MS = 5_000;
 
-/** Changes whenever the file does. Whoever reads it next reports why it cannot be read. */
+/** Returns a value that changes whenever the file does. Errors are left for the file's next reader to report. */
 export function getFileStamp(file: string): string {
   try {
     const { ino, size, mtimeMs } = fs.statSync(file);
@@ -34,7 +34,7 @@ export function watchFiles(files: readonly string[], onChange: () => void): () =
       const watcher = fs.watch(folder, { persistent: false }, look);
       return [watcher.on('error', () => watcher.close())];
     } catch {
-      return []; // The folder does not exist yet, or no more watches are available. The poll finds the changes.
+      return []; // The folder doesn't exist yet, or the watch limit was reached. Polling still detects changes.
     }
   });
   const poll = setInterval(look, POLL_MS).unref();

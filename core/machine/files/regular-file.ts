@@ -1,6 +1,6 @@
 /**
- * Opens only regular files. A repository can plant something else in a file's place: a link out of the project, a pipe
- * that never ends, a device. We refuse those, and never follow or read them.
+ * Opens regular files only. A repository could replace a file with a link that leads out of the project, an endless
+ * pipe or a device. These are rejected without being followed or read.
  */
 import fs, { type Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -8,16 +8,16 @@ import { HubError } from '../../base/errors';
 import { rethrowFileError, ignoreErrno, withFileErrors } from './file-errors';
 import { NO_FOLLOW, NO_WAIT } from './platform';
 
-/** Limits memory. Nobody writes files of this size by hand. */
+/** The maximum size of a file that is read into memory. Handwritten files never get this large. */
 const MAX_WHOLE_BYTES = 256 * 1024 * 1024;
 
 function notAFile(file: string, stats: Stats): HubError {
   return stats.isDirectory()
-    ? new HubError('cannot_create', `Cannot read ${file}: a folder is in the way. Move it.`)
-    : new HubError('cannot_create', `${file} is not a file. Move what is there out of the way.`);
+    ? new HubError('cannot_create', `Cannot read ${file}: it is a folder. Move or delete it.`)
+    : new HubError('cannot_create', `${file} is not a regular file. Move or delete it.`);
 }
 
-/** @param flags for open(2); the kind of file is checked before anything is read or written */
+/** Opens a file and checks its type before any read or write. @param flags for open(2) */
 export async function openRegularFile(
   file: string,
   flags: number,
@@ -34,7 +34,7 @@ export async function openRegularFile(
   }
 }
 
-/** Blocks, because most files are small: handing four calls to other threads takes longer than making them. */
+/** Reads a file synchronously. Most files are small, so four thread pool calls would take longer than the I/O. */
 export function readChecked(file: string, flags = 0, check?: (stats: Stats) => void) {
   const fd = fs.openSync(file, fs.constants.O_RDONLY | NO_WAIT | flags);
   try {
@@ -46,11 +46,11 @@ export function readChecked(file: string, flags = 0, check?: (stats: Stats) => v
   }
 }
 
-/** @returns `undefined` when there is no file. @throws HubError `cannot_create`, `too_large`, `io_failed` */
+/** Returns `undefined` if the file is missing. @throws HubError `cannot_create`, `too_large` or `io_failed` */
 export function readRegularFile(file: string) {
   const check = (stats: Stats): void => {
     if (!stats.isFile()) throw notAFile(file, stats);
-    const what = `${file} has ${stats.size} bytes, more than the limit of ${MAX_WHOLE_BYTES}`;
+    const what = `${file} is ${stats.size} bytes, which exceeds the limit of ${MAX_WHOLE_BYTES}`;
     if (stats.size > MAX_WHOLE_BYTES) throw new HubError('too_large', `${what}. Shorten it.`);
   };
   const read = Promise.resolve().then(() => readChecked(file, NO_FOLLOW, check));
@@ -66,7 +66,7 @@ export function listDirectory(dir: string): readonly string[] {
   }
 }
 
-/** For files that one answer needs several times: their bytes are compared, and parsed only when they have changed. */
+/** Creates a cache for files that one query reads several times. A file is parsed again only if its bytes change. */
 export function createParseCache<T>(): (key: string, bytes: Buffer, parse: () => T) => T {
   const known = new Map<string, { readonly bytes: Buffer; readonly parsed: T }>();
   return (key, bytes, parse) => {
@@ -78,13 +78,13 @@ export function createParseCache<T>(): (key: string, bytes: Buffer, parse: () =>
 
 const MAX_SMALL_BYTES = 1024 * 1024;
 
-/** Reads a small file that a flag names, such as a token. Links are followed, a pipe or device is refused. */
+/** Reads a small file passed as an option, such as a token file. Follows links, but rejects pipes and devices. */
 export function readSmallFile(file: string): string {
   const check = (stats: Stats): void => {
     if (stats.isFile() && stats.size <= MAX_SMALL_BYTES) return;
-    const large = `it has ${stats.size} bytes, more than the limit of ${MAX_SMALL_BYTES}`;
+    const large = `it is ${stats.size} bytes, which exceeds the limit of ${MAX_SMALL_BYTES}`;
     const why = stats.isFile() ? large : 'it is not a regular file';
-    throw new HubError('io_failed', `Cannot read ${file}: ${why}. Name another one.`);
+    throw new HubError('io_failed', `Cannot read ${file}: ${why}. Choose a different file.`);
   };
   return withFileErrors('read', file, () => readChecked(file, 0, check).bytes.toString('utf8'));
 }

@@ -1,4 +1,4 @@
-/** SHA-256 on Node, with one call per hash. For short texts this takes a third of the time of a hash object. */
+/** SHA-256 using Node's one-shot `hash`, which is three times as fast as a Hash object for short texts. */
 import { hash } from 'node:crypto';
 import type { Sha256 } from '../../protocol/log-line';
 

@@ -1,4 +1,4 @@
-/** Finds the running hub of a data directory through its hub.json, and sends it requests. Never sends signals. */
+/** Finds a data directory's running hub through its `hub.json`, and sends it control requests. Never sends signals. */
 import { once } from 'node:events';
 import http from 'node:http';
 import * as z from 'zod';
@@ -16,14 +16,14 @@ import { ctxHome, type Env, isProcessAlive, processStartTime } from '../files/pl
 import { tryParseJson } from '../../base/try-parse-json';
 import { type HubFile, hubLockPath, deriveInstanceId, readHubFile } from './hub-file';
 
-/** The data directory of this user's hub, unless a command names another. */
+/** Returns the default data directory of this user's hub. */
 export const defaultDataDir = (env: Env): string => env['CTX_HUB_DATA_DIR'] ?? ctxHome(env, 'hub-data');
 
 export type LocalHub =
   | { readonly kind: 'running'; readonly file: HubFile; readonly degraded: boolean }
-  /** A node that waits to become part of a cluster. `why` is from its file. It can be stopped. */
+  /** A node that is waiting to join a cluster, and can be stopped. `why` comes from its `hub.json`. */
   | { readonly kind: 'waiting'; readonly file: HubFile; readonly why: string }
-  /** Its process is alive, but does not answer on its port. */
+  /** The hub's process is alive but doesn't respond on its port. */
   | { readonly kind: 'silent'; readonly file: HubFile }
   | { readonly kind: 'stopped' };
 
@@ -31,10 +31,10 @@ const healthSchema = z.object({ ok: z.boolean(), degraded: z.boolean(), instance
 
 export const parseHealth = (text: string) => healthSchema.safeParse(tryParseJson(text)).data;
 
-/** The hub at that address belongs to this data directory only if it knows the nonce. */
+/** Finds a data directory's hub. A server at the recorded address is that hub only if it knows the nonce. */
 export async function findLocalHub(dataDir: string): Promise<LocalHub> {
   const file = readHubFile(dataDir);
-  // In a copy of the folder, the file names the hub of the original, which no command for this folder may change.
+  // In a copied data directory, the file refers to the original's hub, which commands for the copy must not touch.
   if (file === undefined || (await findOriginalLockPath(hubLockPath(dataDir))) !== undefined)
     return { kind: 'stopped' };
   try {
@@ -43,7 +43,7 @@ export async function findLocalHub(dataDir: string): Promise<LocalHub> {
     if (!health.ok) return { kind: 'waiting', file, why: file.waiting ?? 'It is not ready yet' };
     return { kind: 'running', file, degraded: health.degraded };
   } catch (error) {
-    // A dead hub leaves its file behind; a live one may be stuck, or about to end.
+    // A dead hub leaves its file behind. A live one may be hung or shutting down.
     const isSilent = mayBeAlive(file, error) && readHubFile(dataDir)?.nonce === file.nonce;
     return isSilent ? { kind: 'silent', file } : { kind: 'stopped' };
   }
@@ -66,37 +66,37 @@ export async function requestLocalHub(
   if (hub.kind === 'waiting') throw new HubError('unreachable', `The node on ${dataDir} is not ready yet. ${hub.why}.`);
   if (hub.kind === 'silent') throw createNotRespondingError(dataDir, hub.file);
   if (hub.kind === 'stopped') {
-    const what = `No hub is running on ${dataDir}, and this command works only on the hub's own machine`;
-    throw new HubError('unreachable', `${what}. Start one there (ctx hub start), or name another --data-dir.`);
+    const what = `No hub is running on ${dataDir}, and this command works only on the hub's machine`;
+    throw new HubError('unreachable', `${what}. Start one with "ctx hub start", or use a different --data-dir.`);
   }
   try {
     const { status, body } = await sendControlRequest(hub.file, action, parameters, timeoutMs);
     const value = JSON.parse(body) as { readonly error?: WireError<ErrorCode> };
     if (status === 200) return value;
     throw value.error === undefined
-      ? new HubError('internal', `The hub answered HTTP ${status}.`)
+      ? new HubError('internal', `The hub returned HTTP ${status}.`)
       : fromWireError(value.error);
   } catch (error) {
     if (error instanceof HubError) throw error;
-    const what = `The hub on ${dataDir} gave no answer: ${(error as Error).message}`;
-    throw new HubError('unreachable', `${what}. It may still have done what was asked: look, then ask again.`);
+    const what = `The hub on ${dataDir} did not respond: ${(error as Error).message}`;
+    throw new HubError('unreachable', `${what}. The request may still have succeeded, so check before you retry.`);
   }
 }
 
 export function createNotRespondingError(dataDir: string, { pid, address }: HubFile): HubError {
-  const what = `Process ${pid}, the hub of ${dataDir}, does not answer on ${address}`;
-  return new HubError('unreachable', `${what}. Look at its log.`);
+  const what = `The hub on ${dataDir} (process ${pid}) is not responding at ${address}`;
+  return new HubError('unreachable', `${what}. Check its log.`);
 }
 
-/** For commands that other machines have too. */
+/** Creates the "not running" error for commands that can also target a remote hub. */
 export function createNotRunningError(dataDir: string): HubError {
   return new HubError(
     'unreachable',
-    `No hub is running on ${dataDir}. Start one (ctx hub start), or name another --data-dir or --addr.`,
+    `No hub is running on ${dataDir}. Start one with "ctx hub start", or use a different --data-dir or --addr.`,
   );
 }
 
-/** Where a process of this machine reaches the hub, which may listen on all addresses. */
+/** Returns the address at which a local process can reach the hub, which may be listening on all interfaces. */
 export function localAddress(file: HubFile): string {
   const { host, port } = parseHubAddress(file.address);
   return createHubAddress(host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port);
@@ -113,7 +113,7 @@ export const sendControlRequest = (
 ): Promise<HttpResponse> =>
   askFile(file, `/v1/control/${action}`, { body: JSON.stringify(parameters), token: file.control_token, timeoutMs });
 
-/** Asks for the details, which requires the control secret. */
+/** Requests the detailed status, which requires the control secret. */
 export const sendStatusRequest = (file: HubFile): Promise<HttpResponse> =>
   askFile(file, '/v1/status', { token: file.control_token });
 
@@ -121,7 +121,7 @@ interface HttpRequest {
   readonly body?: string;
   readonly token?: string;
   readonly timeoutMs: number;
-  /** Without it, the server may be another program, so send no token. */
+  /** How to verify the hub. Without it, the server could be any program, so don't send a token. */
   readonly trust?: Trust | undefined;
 }
 
@@ -132,7 +132,7 @@ interface HttpResponse {
 
 const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 
-/** Sends nothing before the hub has proved its identity, and leaves no connection open. */
+/** Sends one request after verifying the hub's identity, then closes the connection. */
 async function send(address: string, path: string, wanted: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
   const { body, token, trust } = wanted;
   const hub = parseHubAddress(address);
@@ -146,19 +146,19 @@ async function send(address: string, path: string, wanted: HttpRequest, signal: 
     createConnection: () => socket,
     socketPath: NEVER_OPENED,
   });
-  // The answer ends with the same error.
+  // Ignore request errors here, because the response fails with the same error.
   request.on('error', () => undefined).end(body);
   const [response] = (await once(request, 'response')) as [http.IncomingMessage];
   let text = '';
   for await (const part of response.setEncoding('utf8')) {
     text += String(part);
-    if (text.length > MAX_ANSWER_BYTES) throw new Error('the answer is too large');
+    if (text.length > MAX_ANSWER_BYTES) throw new Error('the response is too large');
   }
   return { status: response.statusCode ?? 0, body: text };
 }
 
 export function sendHttpRequest(address: string, path: string, wanted: HttpRequest): Promise<HttpResponse> {
-  const late = (): Error => new Error(`no answer within ${formatSeconds(wanted.timeoutMs)}`);
+  const late = (): Error => new Error(`no response within ${formatSeconds(wanted.timeoutMs)}`);
   return withTimeout(wanted.timeoutMs, late, undefined, (signal) =>
     raceAbort(signal, send(address, path, wanted, signal)),
   );

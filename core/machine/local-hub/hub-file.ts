@@ -1,4 +1,4 @@
-/** `hub.json` tells commands on the hub's machine how to reach it. It is private: it contains the control secret. */
+/** `hub.json` tells local commands how to reach the hub. The file is private because it contains the control secret. */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -13,7 +13,7 @@ import { tryParseJson } from '../../base/try-parse-json';
 const schema = z.object({
   pid: z.int().min(1),
   started_at: z.string(),
-  /** When the process began, according to the system, because the pid may have been reused. */
+  /** The process start time according to the OS, used to detect PID reuse. */
   process_start: z.string().optional(),
   nonce: z.string(),
   address: z.string(),
@@ -21,7 +21,7 @@ const schema = z.object({
   control_token: z.string(),
   version: z.string(),
   trust: z.string().refine(isTrust),
-  /** What a node waits for before it can serve, in words. */
+  /** A human-readable reason why the node can't serve requests yet. */
   waiting: z.string().optional(),
 });
 
@@ -34,11 +34,11 @@ export async function writeHubFile(dataDir: string, value: HubFile): Promise<voi
   await writeFileAtomic(hubFilePath(dataDir), text, { mode: PRIVATE_FILE_MODE, forceMode: true });
 }
 
-/** @returns undefined when there is none, or it is not valid (a hub was killed while writing it) */
+/** Reads `hub.json`. Returns `undefined` if it's missing or invalid, such as after a crash during the write. */
 export function readHubFile(dataDir: string): HubFile | undefined {
   try {
     const text = readChecked(hubFilePath(dataDir)).bytes.toString('utf8');
-    // If it is not ours, or incomplete, the caller says that no hub is running.
+    // If the file is incomplete or not ours, the caller reports that no hub is running.
     return schema.safeParse(tryParseJson(text)).data;
   } catch (error) {
     const errno = getErrno(error);

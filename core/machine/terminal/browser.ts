@@ -1,4 +1,4 @@
-/** Opens a link with a secret in the user's browser. If there is no browser, tells the user what to do. */
+/** Opens a link that contains a secret in the user's browser, or prints instructions if there is no browser. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { ProgramIo } from '../../base/program-io';
@@ -17,7 +17,7 @@ function startBrowser(file: string, env: ProgramIo['env']): Promise<boolean> {
   );
 }
 
-/** Every user can read the arguments of a process, so the browser gets a private file that redirects to the link. */
+/** Opens a private file that redirects to the link, because any user can read a process's arguments. */
 export async function openInBrowser(
   page: { readonly address: string; readonly code: string; readonly link: string },
   start: boolean,
@@ -32,6 +32,6 @@ export async function openInBrowser(
     await writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, forceMode: true });
     isStarted = await startBrowser(file, io.env);
   }
-  const lead = isStarted ? 'ctx: if no browser opens, go there' : 'ctx: go there with a browser';
-  io.stderr(`${lead} and enter this code, which works once within a minute: ${code}\n`);
+  const lead = isStarted ? 'ctx: if no browser opens, visit the address' : 'ctx: open the address in a browser';
+  io.stderr(`${lead} and enter this single-use code within a minute: ${code}\n`);
 }

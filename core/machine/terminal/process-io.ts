@@ -1,4 +1,4 @@
-/** This process as a {@link ProgramIo}. */
+/** Implements {@link ProgramIo} for the current process, along with progress output and prompts. */
 import type readline from 'node:readline';
 import { Writable } from 'node:stream';
 import type { ProgramIo } from '../../base/program-io';
@@ -18,7 +18,7 @@ async function readAll(deadlineMs?: number): Promise<string> {
   return Buffer.concat(parts).toString('utf8');
 }
 
-/** It is not an error if the reader of our output has ended (`ctx list | head`). A full disk is an error. */
+/** Exits when stdout fails. A closed pipe (`ctx list | head`) isn't an error, but a full disk is. */
 function endOnOutputError(error: NodeJS.ErrnoException): void {
   if (error.code === 'EPIPE') process.exit(0);
   const failure = toFileError(error, 'write to', 'standard output');
@@ -26,7 +26,7 @@ function endOnOutputError(error: NodeJS.ErrnoException): void {
   process.exit(failure.codeInfo.exit);
 }
 
-/** Catches signals only for programs that use this. A signal ends all other programs at once. */
+/** Installs signal handlers on demand. Commands that don't call this are terminated by a signal immediately. */
 function signalOnInterrupt(): AbortSignal {
   const abort = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => abort.abort(signal));
@@ -44,7 +44,7 @@ export function createProcessIo(): ProgramIo {
     get cwd() {
       return withFileErrors('read', 'the current folder', () => process.cwd());
     },
-    // Read only when needed, because the streams cost start-up time.
+    // Evaluated lazily, because creating the streams slows down startup.
     get stdinIsTty() {
       return process.stdin.isTTY;
     },
@@ -60,7 +60,7 @@ export function createProcessIo(): ProgramIo {
   };
 }
 
-/** Shows the progress of long work on one line that is removed at the end, if standard error is a terminal. */
+/** Shows progress on a single line that is cleared at the end, if standard error is a terminal. */
 export interface ProgressReporter {
   readonly update: (done: number, all: number) => void;
   readonly end: () => void;
@@ -87,13 +87,13 @@ export function showProgress(io: Pick<ProgramIo, 'stderr' | 'stderrIsTty'>, what
   };
 }
 
-/** Asks a person at a terminal, on standard error, so that standard output has only data. */
+/** Asks for confirmation on standard error, so that standard output contains only data. */
 export async function promptConfirm(question: string, signal: AbortSignal): Promise<boolean> {
   const asked = (await import('node:readline')).createInterface({ input: process.stdin, output: process.stderr });
   return /^\s*y/i.test(await answerTo(asked, question, signal));
 }
 
-/** Shows the question, and reads a line without showing it. @throws the signal's reason */
+/** Prompts for a line of input without echoing it. @throws the signal's reason if aborted */
 export async function promptSecret(question: string, signal: AbortSignal): Promise<string> {
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
   const asked = (await import('node:readline')).createInterface({
@@ -101,7 +101,7 @@ export async function promptSecret(question: string, signal: AbortSignal): Promi
     output: silent,
     terminal: true,
   });
-  // The terminal sends no signal for Ctrl-C while echo is off, so we send it.
+  // The terminal doesn't send SIGINT for Ctrl-C in raw mode, so send it ourselves.
   asked.once('SIGINT', () => process.kill(process.pid, 'SIGINT'));
   process.stderr.write(question);
   try {
@@ -111,7 +111,7 @@ export async function promptSecret(question: string, signal: AbortSignal): Promi
   }
 }
 
-/** @returns nothing at the end of the input */
+/** Reads one line. Returns an empty string at the end of the input. */
 async function answerTo(asked: readline.Interface, question: string, signal: AbortSignal): Promise<string> {
   try {
     return await new Promise<string>((resolve, reject) => {

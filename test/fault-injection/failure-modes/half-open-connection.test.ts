@@ -42,7 +42,7 @@ describe('FM-11 a half-open connection is noticed by both ends', function () {
       proxy.mute = true;
       const began = performance.now();
       assert.equal(proxy.faults, 1);
-      await listener.says(/silent|broke|Next attempt/, 35_000);
+      await listener.says(/did not respond|was lost|Next attempt/, 35_000);
       const clientMs = performance.now() - began;
       await until('the hub dropped it', async () => (await sessions()) === before - 1, 35_000);
       const hubMs = performance.now() - began;

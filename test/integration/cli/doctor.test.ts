@@ -204,7 +204,7 @@ describe('ctx doctor', function () {
       const { code, answer } = await doctor(project);
       const refused = answer.checks.find(({ status }) => status === 'failed');
       assert.equal(code, 77);
-      assert.match(refused?.message ?? '', /another one than this project was connected to/);
+      assert.match(refused?.message ?? '', /has a different ID/);
     } finally {
       await fake.close();
     }

@@ -82,9 +82,9 @@ describe('a hub behind an HTTP proxy', function () {
 
   it('says so when the proxy refuses, is another server or is none, and never shows the password', async () => {
     for (const [proxyUrl, says] of [
-      [`http://ada:wrong@127.0.0.1:${proxyPort}`, /refused with HTTP 407: put your name and password/],
-      [`socks5://ada:wrong@127.0.0.1:${proxyPort}`, /only addresses with http:\/\/ are supported/],
-      [`http://ada:wrong@${address}`, /does not answer/],
+      [`http://ada:wrong@127.0.0.1:${proxyPort}`, /HTTP 407: add your user name and password/],
+      [`socks5://ada:wrong@127.0.0.1:${proxyPort}`, /only http:\/\/ proxy URLs are supported/],
+      [`http://ada:wrong@${address}`, /is unreachable/],
     ] as const) {
       const { code, stderr } = await register({ https_proxy: proxyUrl });
       assert.equal(code, 69, stderr);

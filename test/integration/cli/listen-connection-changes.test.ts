@@ -77,7 +77,7 @@ describe('listen, while the connection changes', function () {
     const hubDir = path.join(beta.dir, '.context', 'hub');
     fs.rmSync(hubDir, { recursive: true, force: true });
     fs.writeFileSync(hubDir, 'not a folder');
-    await listener.says(/hub: something else is in its place/);
+    await listener.says(/hub: the path already exists/);
     fs.rmSync(hubDir);
     await share();
     await until('the mirror is whole again', () => mirroredIds(beta).length === shared, 30_000);

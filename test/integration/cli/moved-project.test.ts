@@ -46,7 +46,7 @@ describe('a project that was connected', function () {
     const moved = projectAt(dir, String(project.env['HOME']));
     const question = await moved.ctx(['connection', 'sync']);
     assert.equal(question.code, 78);
-    assert.match(question.stderr, /was connected to a hub when it was in .*shop\. .*ctx connection move/);
+    assert.match(question.stderr, /was connected to a hub at its previous location, .*shop\. .*ctx connection move/);
     await restart();
     assert.match(succeeded(await moved.ctx(['connection', 'move'])).stdout, /Project shop is now connected to 127/);
     succeeded(await moved.ctx(['connection', 'sync']));

@@ -74,12 +74,12 @@ describe('the first hour', function () {
     succeeded(await inFolder('.', 'hub', 'stop'));
     const added = await inFolder('shop', 'add', 'convention', 'Dates are written as 2026-01-31', '--share');
     assert.equal(added.code, 75);
-    const [, advice = ''] = /Start the hub of this machine: ctx (hub start [-\w ]+)/.exec(added.stderr) ?? [];
+    const [, advice = ''] = /Start the local hub: ctx (hub start [-\w ]+)/.exec(added.stderr) ?? [];
     assert.match(advice, /--daemon/, added.stderr);
     succeeded(await inFolder('.', ...advice.trim().split(' ')));
     succeeded(await inFolder('shop', 'connection', 'publish'));
     succeeded(await inFolder('.', 'hub', 'stop'));
-    assert.match((await inFolder('shop', 'register')).stderr, /Start the hub of this machine/);
+    assert.match((await inFolder('shop', 'register')).stderr, /Start the local hub/);
     // The first command shows what others have shared.
     assert.match(succeeded(await inFolder('new', 'init', '--share')).stdout, /Dates are written as 2026-01-31/);
     succeeded(await inFolder('.', 'hub', 'stop'));

@@ -89,7 +89,7 @@ describe('an entry that was taken back', function () {
     succeeded(await bob.ctx(['sync']));
     const refused = await bob.ctx(['publish', '--id', idOf(number)]);
     assert.equal(refused.code, 65, refused.stdout);
-    assert.match(refused.stderr, /taken back.*--replace/);
+    assert.match(refused.stderr, /was retracted.*--replace/);
     edit(bob, 'CONVENTIONS.md', 'under the mat', 'in the safe');
     succeeded(await bob.ctx(['publish', '--id', idOf(number), '--replace']));
     assert.deepEqual(await read('The key'), ['The key is in the safe']);

@@ -72,7 +72,7 @@ describe('ctx review --diff', function () {
     git('checkout', '-q', 'main');
     fs.rmSync(path.join(shop.dir, 'src/cart.ts'));
     const { stdout } = succeeded(await shop.ctx(['review', '--diff']));
-    assert.match(stdout, /Carts: `src\/cart\.ts`\n.*\n.*removes the code that it names: src\/cart\.ts\./);
+    assert.match(stdout, /Carts: `src\/cart\.ts`\n.*\n.*removes code that the entry mentions: src\/cart\.ts\./);
     git('checkout', '-q', '--', 'src/cart.ts');
   });
 
@@ -119,7 +119,7 @@ describe('ctx review --diff', function () {
     assert.deepEqual(lines.slice(4), ['']);
     const { stdout } = succeeded(await shop.ctx(['review', '--diff', 'main', '--json']));
     const { entries } = JSON.parse(stdout) as { entries: readonly { title: string; why: readonly string[] }[] };
-    assert.deepEqual(entries[0]?.why, ['This change removes the code that it names: src/pool.ts.']);
+    assert.deepEqual(entries[0]?.why, ['This change removes code that the entry mentions: src/pool.ts.']);
     assert.equal(entries.length, 2);
   });
 

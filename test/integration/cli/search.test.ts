@@ -122,7 +122,7 @@ describe('finding what other projects know', function () {
       ]) {
         const { stdout, stderr } = succeeded(await own.ctx(args));
         assert.match(stdout, /timestamps/i, args.join(' '));
-        assert.equal(stderr.match(/LEARNINGS\.md is not UTF-8 text, so ctx leaves it out/g)?.length, 1, stderr);
+        assert.equal(stderr.match(/LEARNINGS\.md is not UTF-8 text and was skipped/g)?.length, 1, stderr);
       }
     } finally {
       fs.writeFileSync(file, before);

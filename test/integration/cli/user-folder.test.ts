@@ -81,7 +81,7 @@ describe('the user folder', function () {
     const received = path.join(String(project.env['HOME']), '.ctx', 'received');
     for (const name of fs.readdirSync(received)) fs.truncateSync(path.join(received, name), 5_000);
     const { stdout, stderr } = succeeded(await project.ctx(['search', 'Timestamps']));
-    assert.match(stderr, /was damaged; ctx reads the entries from the hub again/);
+    assert.match(stderr, /was corrupt\. ctx will rebuild it/);
     assert.match(stdout, /Timestamps/);
     assert.deepEqual(idsOf('damaged'), ['waits']);
   });

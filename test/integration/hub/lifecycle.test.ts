@@ -244,7 +244,7 @@ describe('hub: client list and revoke', () => {
     // Other machines do not have these commands, and so no --addr.
     const noGrant = await hub(['client', 'grant', 'ada', '--all', '--data-dir', path.join(home, 'elsewhere')]);
     assert.equal(noGrant.code, 69);
-    assert.match(noGrant.stderr, /only on the hub's own machine/);
+    assert.match(noGrant.stderr, /only on the hub's machine/);
     assert.doesNotMatch(noGrant.stderr, /--addr/);
   });
 });

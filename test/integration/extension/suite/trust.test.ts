@@ -28,7 +28,7 @@ describe('untrusted connection files', () => {
     const foreign = fs.readFileSync(file('alpha'));
     fs.writeFileSync(file('beta'), foreign);
     try {
-      assert.match(await until('it is noticed', reasonOf, 20_000), /did not create it in this folder/);
+      assert.match(await until('it is noticed', reasonOf, 20_000), /wasn't created in this folder/);
       assert.deepEqual(fs.readFileSync(file('beta')), foreign);
     } finally {
       fs.writeFileSync(file('beta'), own);

@@ -186,7 +186,7 @@ describe('a feed with many projects', function () {
     fs.mkdirSync(file);
     await shop.palette('Share Convention');
     await shop.answer([[prompt, 'Type it only once']]);
-    await shop.toasts('a folder is in the way').waitFor();
+    await shop.toasts('it is a folder').waitFor();
     fs.rmdirSync(file);
     fs.renameSync(`${file}.aside`, file);
     await shop.palette('Share Convention');

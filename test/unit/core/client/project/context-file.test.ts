@@ -98,7 +98,7 @@ describe('context file', () => {
   it('that is a folder, read-only, or a link is refused', async function () {
     const folder = project();
     fs.mkdirSync(folder.files.task);
-    await refusesUntouched(folder, draft('task'), 'cannot_create', /folder is in the way/);
+    await refusesUntouched(folder, draft('task'), 'cannot_create', /it is a folder/);
     const readOnly = project();
     fs.writeFileSync(readOnly.files.task, '# T\n', { mode: 0o444 });
     await refusesUntouched(readOnly, draft('task'), 'cannot_create', /read-only/);

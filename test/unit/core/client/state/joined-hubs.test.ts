@@ -19,7 +19,7 @@ describe('the file of joined hubs', () => {
     const lists = [null, {}, [null], ...members.map((member) => [{ ...hub, ...member }])];
     for (const value of [null, [], { format: 2, hubs: [hub] }, ...lists.map((hubs) => ({ format: 1, hubs }))]) {
       fs.writeFileSync(file, JSON.stringify(value));
-      await assert.rejects(readJoinedHubs(env), /cannot be used: it is damaged/, JSON.stringify(value));
+      await assert.rejects(readJoinedHubs(env), /cannot be used: it is corrupt/, JSON.stringify(value));
     }
   });
 });
