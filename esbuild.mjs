@@ -6,7 +6,7 @@ import path from 'node:path';
 
 const version = JSON.parse(fs.readFileSync('package.json', 'utf8')).version;
 
-/** For Node without its own SQLite. It loads the file of the same name with `.wasm` from its folder. */
+/** The SQLite fallback for Node builds without a usable one. It loads the `.wasm` file of the same name next to it. */
 const SQLITE = 'node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.js';
 
 /** Entry points of the minified bundles, by output name. The hub is built separately, because it embeds the web UI. */
@@ -32,18 +32,18 @@ const shared = {
   define: { CTX_VERSION: JSON.stringify(version) },
 };
 
-/** Folder of the package that a bundled file came from, or undefined for a file of ours. */
+/** Returns the package folder that a bundled file came from, or `undefined` for our own files. */
 function packageFolder(input) {
   return /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0];
 }
 
-/** Name, version and licence text of every package that the bundles contain. */
+/** Returns the name, version and license text of every bundled package. */
 function thirdPartyNotices(inputs) {
   const folders = [...new Set(inputs.map(packageFolder).filter((folder) => folder !== undefined))].sort();
   const notices = folders.map((folder) => {
     const { name, version, license } = JSON.parse(fs.readFileSync(path.join(folder, 'package.json'), 'utf8'));
     const file = fs.readdirSync(folder).find((each) => /^licen[cs]e/i.test(each));
-    if (license === undefined && file === undefined) throw new Error(`${name} has no licence: it must not be bundled`);
+    if (license === undefined && file === undefined) throw new Error(`${name} has no license and must not be bundled`);
     return `${name} ${version} (${license})\n\n${file === undefined ? '' : fs.readFileSync(path.join(folder, file), 'utf8').trim()}`;
   });
   return `This product contains the following third-party software.\n\n${notices.join(`\n\n${'-'.repeat(80)}\n\n`)}\n`;
@@ -53,8 +53,8 @@ const PAGE = 'hub/web-ui';
 const TYPES = { '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml' };
 
 /**
- * Builds the files of the hub's page into the hub: text and type by path. The hash in a file's name lets browsers cache
- * it forever.
+ * Builds the web UI for embedding in the hub, as a map from path to content and MIME type. File names include a hash,
+ * so browsers can cache them forever.
  */
 async function buildPage() {
   const { outputFiles, metafile } = await esbuild.build({
@@ -101,7 +101,7 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
     metafile: true,
     // Bundles load one another at run time, so that a command loads only what it uses.
     external: ['vscode', './sqlite.js', './names.js'],
-    // Its default build cannot be bundled.
+    // The default build of jsonc-parser can't be bundled.
     alias: {
       'jsonc-parser': 'jsonc-parser/lib/esm/main.js',
       'node-sqlite3-wasm': './sqlite.js',
@@ -131,7 +131,7 @@ export async function buildProducts() {
   fs.chmodSync('dist/ctx.js', 0o755);
 }
 
-/** Builds each test file into one file below `outdir`, in the same folders as in test/. Packages stay external. */
+/** Bundles each test file into `outdir`, mirroring the folders in test/. Packages stay external. */
 export function bundleTests(files, outdir, plugins = []) {
   return esbuild.build({
     ...shared,
@@ -139,9 +139,9 @@ export function bundleTests(files, outdir, plugins = []) {
     outbase: 'test',
     outdir,
     packages: 'external',
-    // Each file would contain most of our sources.
+    // Otherwise, every source map would contain most of our source code.
     sourcesContent: false,
-    // The package is a module, which Node 20 cannot load from here.
+    // This package is ESM-only, which Node 20 can't load from CommonJS.
     alias: { 'any-ascii': path.resolve('dist/names.js') },
     external: ['vscode', path.resolve('dist/names.js')],
     plugins,
@@ -156,7 +156,7 @@ export async function buildTests() {
       .readdirSync('test', { recursive: true })
       .filter((f) => f.endsWith('.test.ts'))
       .map((f) => path.join('test', f));
-  // Loaded by the extension host, and by the runner of the extension's tests.
+  // These are loaded by the extension host and by the extension test runner.
   const suites = ['test/integration/extension/suite/index.ts', 'test/integration/extension/legs.ts'].filter((file) =>
     fs.existsSync(file),
   );
@@ -165,7 +165,7 @@ export async function buildTests() {
   await bundleTests([...files, ...suites], 'dist-test');
 }
 
-/** The bench and the processes it starts: dist-test/bench/. */
+/** Builds the benchmarks and the processes they start into dist-test/bench/. */
 export async function buildBench() {
   const folder = 'test/bench';
   await esbuild.build({

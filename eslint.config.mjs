@@ -1,3 +1,4 @@
+// ESLint configuration for the product, tests and scripts.
 import js from '@eslint/js';
 import regexp from 'eslint-plugin-regexp';
 import tseslint from 'typescript-eslint';
@@ -22,7 +23,7 @@ export default tseslint.config(
     ignores: ['dist/', 'dist-test/', 'node_modules/', '.vscode-server/', '.windows/', '.vscode-test/', 'test-output/'],
   },
   {
-    // Text of others meets most patterns of what ships: none may take longer than in proportion to it.
+    // Most shipped regular expressions run on untrusted text, so they must run in linear time.
     ignores: ['test/**'],
     plugins: { regexp },
     rules: { 'regexp/no-super-linear-backtracking': 'error', 'regexp/no-super-linear-move': 'error' },
@@ -47,7 +48,7 @@ export default tseslint.config(
         'error',
         {
           selector: "ImportDeclaration[source.value='zod'] > ImportSpecifier",
-          message: "Use `import * as z from 'zod'`: the bundler can then leave out what is not used.",
+          message: "Use `import * as z from 'zod'`, so that the bundler can tree-shake it.",
         },
         {
           selector: 'ClassBody > * > PrivateIdentifier.key',

@@ -1,6 +1,6 @@
-// `npm run bench:peers`: installs the servers that the bench compares with, if they are missing, from Debian's
-// packages. Debian's nats-server may be too old to sync every message. If Go is installed, a newer one is built in
-// test-output/peers.
+// `npm run bench:peers`: installs any missing servers that the benchmarks compare against, from Debian packages.
+// Debian's nats-server may be too old to fsync every message, so a newer one is built in test-output/peers if Go is
+// installed.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -26,8 +26,8 @@ function syncsAlways(command) {
 
 function buildNats() {
   if (['nats-server', path.join(OWN, 'nats-server')].some(syncsAlways)) return;
-  const why = 'Syncing every message needs nats-server 2.10';
-  if (spawnSync('go', ['version']).status !== 0) return console.log(`${why}, and there is no Go here to build one.`);
+  const why = 'Syncing every message to disk requires nats-server 2.10';
+  if (spawnSync('go', ['version']).status !== 0) return console.log(`${why}. Install Go to build it.`);
   console.log(`${why}: building ${NATS_MODULE} into ${path.relative(root, OWN)}.`);
   fs.mkdirSync(OWN, { recursive: true });
   run('go', ['install', NATS_MODULE], { GOBIN: OWN });

@@ -1,5 +1,5 @@
-// `npm run bench [-- --only publish,fanout,… --quick]`: runs the bench from a clean clone. docs/benchmarks.md lists
-// what it measures.
+// `npm run bench [-- --only publish,fanout,… --quick]`: runs the benchmarks, even from a fresh clone. They are
+// described in docs/benchmarks.md.
 import { build, checkNode, ensureTestPackages, runOrEnd } from './prepare.mjs';
 import { WITHOUT_CERTIFICATES } from './suites.mjs';
 

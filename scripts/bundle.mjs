@@ -1,4 +1,4 @@
-// npm runs this before it packs ctx: for `npm pack`, and when it installs ctx from this repository.
+// Builds ctx before npm packs it, either for `npm pack` or when installing from this repository.
 import fs from 'node:fs';
 import path from 'node:path';
 import { build, checkNode, ensureInstalled, root } from './prepare.mjs';
@@ -6,8 +6,8 @@ import { build, checkNode, ensureInstalled, root } from './prepare.mjs';
 const { _PACOTE_NO_PREPARE_: fetching, npm_command: command, npm_config_global_prefix: prefix = '' } = process.env;
 
 /**
- * To install from git, npm first fetches our packages in a clone. With `--global`, it instead replaces the folder of
- * the program by a link to the clone, which it deletes in the end. It still needs the folder.
+ * Works around `npm install --global` from Git. While installing the clone's dependencies, npm replaces the install
+ * folder with a link to the clone. It later deletes the clone but still expects the folder to exist.
  */
 function restoreFolder() {
   for (const folder of ['lib/node_modules', 'node_modules']) {

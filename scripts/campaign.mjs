@@ -1,7 +1,6 @@
-// `npm run campaign [-- --only part,part]`: runs every test that has a full size at that size. It takes hours. Run it
-// before a release, and run the relevant parts after a change to the store, consensus or the client. It needs root on
-// Linux, because some parts cannot run elsewhere. The counts of all parts, and the measurements of the tests, are
-// written to test-output/reliability.json.
+// `npm run campaign [-- --only part,part]`: runs all scalable tests at full size, which takes hours. Run it before a
+// release, and run the relevant parts after changing the store, consensus or the client. Some parts require root on
+// Linux. Test counts and measurements are written to test-output/reliability.json.
 import { installMissing } from './debian.mjs';
 import { build, checkNode, ensureTools, root } from './prepare.mjs';
 import { beginReliability, figuresOf, reliabilityEnv, writeReliability } from './reliability.mjs';
@@ -11,7 +10,7 @@ const env = { CTX_TEST_SCALE: 'full', ...reliabilityEnv };
 const tests = (name, ...patterns) => ({ name, run: () => mocha(name, patterns, env) });
 const node = (name, ...args) => ({ name, run: () => counted(name, process.execPath, args, reliabilityEnv) });
 
-/** Each of these keeps at most one core busy. The longest start first. */
+/** Parts that use at most one core each and run in parallel, longest first. */
 const SIDE_BY_SIDE = [
   tests('simulation', 'fault-injection/simulation/**/*.test.js', 'integration/conformance/engine/**/*.test.js'),
   node('seeds', 'test/fault-injection/simulation/run.mjs', '--seeds', '50000'),
@@ -27,7 +26,7 @@ const SIDE_BY_SIDE = [
   node('canaries', 'test/fault-injection/mutants/canaries.mjs'),
   node('oldest-vscode', 'test/integration/extension/run.mjs', '--only', 'floor-host,floor-vsix,floor-ui'),
 ];
-/** These measure times, or keep all cores busy. */
+/** Parts that run alone because they measure timing or use all cores. */
 const ALONE = [
   tests('clusters', 'fault-injection/real-clusters/**/*.test.js'),
   tests('postgres', 'integration/postgres/**/*.test.js'),
@@ -65,5 +64,5 @@ const figures = {
   canaries: figuresOf(of('canaries'), 'looked_for', 'found', 'missed'),
 };
 const suites = Object.fromEntries(results.map(({ name, ...counts }) => [name, counts]));
-console.log(`\nfigures: ${writeReliability('npm run campaign', suites, figures)}`);
+console.log(`\nResults: ${writeReliability('npm run campaign', suites, figures)}`);
 close(results);

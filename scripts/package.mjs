@@ -6,7 +6,7 @@ import path from 'node:path';
 import { forPackage } from './extension-pages.mjs';
 import { build, ensureTools, root, runOrEnd } from './prepare.mjs';
 
-/** The maximum size of the whole product, including the hub and the command line. */
+/** The maximum size of the VSIX, including the hub and the CLI. */
 const MAX_BYTES = 3 * 1024 * 1024;
 
 const at = process.argv.indexOf('--out');

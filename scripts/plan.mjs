@@ -1,11 +1,11 @@
-// Which tests run when. `npm test` runs those that find faults soonest, `.ci/run` adds the others at small size, and
-// `npm run campaign` runs all that have a full size.
+// Defines which suites each command runs. `npm test` runs the suites that catch bugs fastest, `.ci/run` adds the rest
+// at small scale, and `npm run campaign` runs all scalable suites at full size.
 import fs from 'node:fs';
 import path from 'node:path';
 import { check, counted, mocha } from './suites.mjs';
 import { ensureChrome } from './vscode-server.mjs';
 
-/** The two main stories, and a quick test for each of the most common failures. */
+/** The two main end-to-end scenarios, plus a quick test for each of the most common failures. */
 const STORIES = [
   'integration/cli/share-and-receive',
   'integration/cluster/three-nodes',
@@ -16,7 +16,7 @@ const STORIES = [
   'fault-injection/failure-modes/no-duplicates',
 ].map((name) => `${name}.test.js`);
 
-/** The test files of a folder, without those of the suite `stories`. */
+/** Lists a folder's test files, excluding those in the `stories` suite. */
 function filesOf(folder) {
   const all = fs.readdirSync(path.join('dist-test', folder), { recursive: true });
   const tests = all.filter((file) => file.endsWith('.test.js')).sort();
@@ -29,7 +29,7 @@ const folder = (dir) => {
   return { name, run: () => mocha(name, filesOf(dir)) };
 };
 
-/** Two suites with every other file, because two processes share the cores better than one. */
+/** Splits a folder into two suites of alternating files, because two processes use the cores better than one. */
 const halves = (folder) =>
   [0, 1].map((half) => {
     const name = `${path.basename(folder)} ${half + 1}/2`;
@@ -48,7 +48,7 @@ const extension = (name, legs) => ({
   run: () => counted(name, process.execPath, ['test/integration/extension/run.mjs', '--only', legs]),
 });
 
-/** The web UI in a real browser, which is installed where that is possible. */
+/** Tests the web UI in a real browser, which is installed if possible. */
 const web = {
   name: 'web',
   run: () => {
@@ -59,7 +59,7 @@ const web = {
 
 const script = (name, npmScript) => ({ name, run: () => check(name, 'npm', ['run', '--silent', npmScript]) });
 
-/** Runs at low priority, so that it uses what the others leave idle. */
+/** Mutation tests run at low priority, so that they use only idle CPU time. */
 const planted = {
   name: 'mutants of changed files',
   run: () =>
@@ -71,7 +71,7 @@ const planted = {
     ]),
 };
 
-/** In both lists the longest suites start first, so that all lanes end at about the same time. */
+/** Both lists start with the longest suites, so that all lanes finish at about the same time. */
 export const TEST = [
   extension('extension', 'host'),
   ...halves('unit'),
@@ -93,7 +93,7 @@ export const CI = [
   script('format', 'format:check'),
 ];
 
-/** `cli` chooses both of its halves. */
+/** Matches suites by name. A name such as `cli` selects both halves of a split suite. */
 export const isNamed =
   (names) =>
   ({ name }) =>

@@ -1,5 +1,4 @@
-// Prepares a clone so that it can run: checks the version of Node, installs the packages of the lockfile, and builds
-// the bundles.
+// Prepares a clone to run: checks the Node version, installs the locked dependencies and builds the bundles.
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
@@ -13,12 +12,12 @@ export function checkNode() {
   const [major, minor] = process.versions.node.split('.').map(Number);
   if (major > FLOOR[0] || (major === FLOOR[0] && minor >= FLOOR[1])) return;
   console.error(
-    `ctx Hub needs Node ${FLOOR.join('.')} or newer; this is ${process.versions.node}. Get one from https://nodejs.org.`,
+    `ctx Hub requires Node ${FLOOR.join('.')} or newer, but this is ${process.versions.node}. Download it from https://nodejs.org.`,
   );
   process.exit(78);
 }
 
-/** Runs a command, shows its output, and ends this process if it fails. */
+/** Runs a command and shows its output. Exits this process if the command fails. */
 export function runOrEnd(command, args, options = {}) {
   const done = spawnSync(command, args, { cwd: root, stdio: 'inherit', ...options });
   if (done.status === 0) return;
@@ -26,10 +25,10 @@ export function runOrEnd(command, args, options = {}) {
   process.exit(done.status ?? 1);
 }
 
-/** Runs npm as a script with this Node, so that no platform needs a shell. @returns whether it succeeded */
+/** Runs npm as a script with the current Node, so that no shell is needed. @returns whether npm succeeded */
 function npm(args, cwd) {
   const cli = process.env.npm_execpath;
-  // Inside of `npm install --global`, this npm would also install for the whole machine.
+  // Under `npm install --global`, the nested npm would inherit the setting and install globally too.
   const env = { ...process.env, npm_config_global: '', npm_config_location: '' };
   const isWindows = process.platform === 'win32';
   const isScript = cli !== undefined && /\.c?js$/.test(cli);
@@ -41,7 +40,7 @@ function npm(args, cwd) {
   });
 }
 
-/** Installs the packages of a folder's lockfile, unless they are already installed from the same lockfile. */
+/** Installs a folder's dependencies, unless they were already installed from the same lockfile. */
 async function install(folder, ...omit) {
   const wanted = createHash('sha256')
     .update(fs.readFileSync(path.join(folder, 'package-lock.json')))
@@ -51,23 +50,23 @@ async function install(folder, ...omit) {
   const state = [wanted, ...omit].join(' ');
   if ([wanted, state].includes(installed)) return;
   const ci = ['ci', '--ignore-scripts', '--no-audit', '--no-fund', ...omit];
-  // Asking the registry about each package takes most of the time. What npm's cache knows can be older than the lockfile.
+  // Registry lookups take most of the time, so try npm's cache first. Retry online, since the cache may be stale.
   const isInstalled =
     (await npm([...ci, '--prefer-offline', '--loglevel=silent'], folder)) ||
     (await npm([...ci, '--loglevel=error'], folder));
   if (!isInstalled) {
-    console.error(`\nThe packages of ${folder} could not be installed.`);
+    console.error(`\nFailed to install the dependencies in ${folder}.`);
     process.exit(1);
   }
   fs.writeFileSync(stamp, state);
 }
 
-/** Installs what the products are built from. */
+/** Installs the dependencies needed to build the products. */
 export const ensureInstalled = () => install(root);
 
 const TOOLS = path.join(root, 'test');
 
-/** Adds what is missing in a folder of the top's packages. The links are relative, so that a clone can be copied. */
+/** Adds an item to the root `node_modules` if it's missing. Links are relative, so that a clone can be copied. */
 function addMissing(name, create) {
   const place = path.join(root, 'node_modules', name);
   if (fs.lstatSync(place, { throwIfNoEntry: false }) !== undefined) return;
@@ -76,8 +75,8 @@ function addMissing(name, create) {
 }
 
 /**
- * Also installs packages of `test/package.json`, which installing ctx from git leaves out. Links among the top's packages
- * let `dist-test/`, editors and `npx` find them.
+ * Also installs the dependencies in `test/package.json`, which are separate so that installing ctx from Git skips them.
+ * They are linked into the root `node_modules`, where `dist-test/`, editors and `npx` can find them.
  */
 async function ensureAll(...omit) {
   await Promise.all([ensureInstalled(), install(TOOLS, ...omit)]);
@@ -96,10 +95,10 @@ async function ensureAll(...omit) {
   }
 }
 
-/** What tests import. */
+/** Installs the packages that tests import. */
 export const ensureTestPackages = () => ensureAll('--omit=dev');
 
-/** Also what checks code and packs the extension. */
+/** Installs the test packages plus the tools for checking code and packaging the extension. */
 export const ensureTools = () => ensureAll();
 
 export function build(...flags) {

@@ -1,10 +1,10 @@
-// `npm run release -- 0.2.0`: checks, builds, and lays what each place takes into `release/0.2.0/`. It publishes nothing:
-// that is done by hand or, from a tag, by .github/workflows/release.yml.
+// `npm run release -- 0.2.0`: runs the checks, builds the release and writes the artifacts to `release/0.2.0/`. It doesn't
+// publish them. Do that by hand, or push a tag to run .github/workflows/release.yml.
 //
-//   --repository URL   the first time: where the source is on GitHub; remembered in package.json
-//   --out DIR          another folder
-//   --no-checks        after `npm test`
-//   --schemas DIR      where there is no network: the places' schemas, by host and path
+//   --repository URL   The GitHub repository. Needed only once, because it's saved in package.json.
+//   --out DIR          Write the artifacts to a different folder.
+//   --no-checks        Skip the checks, if `npm test` has already passed.
+//   --schemas DIR      Read schemas from DIR/<host>/<path> instead of the network.
 import { createHash } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util';
 import { build, checkNode, ensureTools, root, runOrEnd } from './prepare.mjs';
 import { checkSchemas } from './schemas.mjs';
 
-/** The longest description that the MCP registry takes. */
+/** The longest description that the MCP registry accepts. */
 const MAX_DESCRIPTION = 100;
 const RELEASED = /^(?:\.claude-plugin|agent-plugin|notes\.md|server\.json|SHA256SUMS|ctx-hub-[\d.]+\.(?:tgz|vsix))$/;
 
@@ -32,14 +32,14 @@ const { values, positionals } = parseArgs({
   },
 });
 const [version = ''] = positionals;
-if (!/^\d+\.\d+\.\d+$/.test(version)) refuse('name the version, such as: npm run release -- 0.2.0');
+if (!/^\d+\.\d+\.\d+$/.test(version)) refuse('specify a version, for example: npm run release -- 0.2.0');
 
 const at = (...names) => path.join(root, ...names);
 const readJson = (...names) => JSON.parse(fs.readFileSync(at(...names), 'utf8'));
 const json = (value) => `${JSON.stringify(value, null, 2)}\n`;
 const git = (...args) => execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim();
 
-/** The changelog's section of this version, without its heading. */
+/** Returns this version's changelog section, without its heading. */
 function notesOf() {
   const sections = fs.readFileSync(at('CHANGELOG.md'), 'utf8').split(/^(?=## )/m);
   const section = sections.find(
@@ -49,22 +49,22 @@ function notesOf() {
   return section.replace(/^.*\n+/, '');
 }
 
-/** Everything that names the version or the repository. */
+/** Updates every file that contains the version or the repository URL. */
 function stamp() {
   const manifest = readJson('package.json');
   const url = (values.repository ?? manifest.repository?.url)?.replace(/^git\+|\.git$/g, '');
   const owned = /^https:\/\/github\.com\/([\w.-]+\/[\w.-]+)$/.exec(url ?? '');
-  if (url !== undefined && owned === null) refuse(`${url} is not like https://github.com/owner/name`);
+  if (url !== undefined && owned === null) refuse(`${url} must have the form https://github.com/owner/name`);
   const repository = url && {
     repository: { type: 'git', url: `git+${url}.git` },
     homepage: `${url}#readme`,
     bugs: { url: `${url}/issues` },
-    // The MCP registry compares this name with that of its own entry.
+    // The MCP registry requires this to match the name in its own entry.
     mcpName: `io.github.${owned[1]}`,
   };
   const stamped = { ...manifest, version, ...repository };
   fs.writeFileSync(at('package.json'), json(stamped));
-  // The lockfile says it twice: first of all for itself, then for the package.
+  // The lockfile has the version twice: at the top level and in the root package.
   for (const [file, times] of [
     ['package-lock.json', 2],
     ...['', '.claude-plugin/', '.codex-plugin/', 'antigravity/'].map((of) => [`agent-plugin/${of}plugin.json`, 1]),
@@ -77,7 +77,7 @@ function stamp() {
   return stamped;
 }
 
-/** What the MCP registry lists: https://static.modelcontextprotocol.io/schemas/2025-12-11/server.schema.json */
+/** The MCP registry entry. Schema: https://static.modelcontextprotocol.io/schemas/2025-12-11/server.schema.json */
 const registryEntry = ({ name, displayName, mcpName, repository }) => ({
   $schema: 'https://static.modelcontextprotocol.io/schemas/2025-12-11/server.schema.json',
   name: mcpName,
@@ -102,11 +102,11 @@ const notes = notesOf();
 const out = path.resolve(values.out ?? at('release', version));
 // The folder is emptied below.
 if (fs.existsSync(out) && !fs.readdirSync(out).every((name) => RELEASED.test(name))) {
-  refuse(`${out} has files that are not those of a release: name an empty folder`);
+  refuse(`${out} contains files that aren't release artifacts. Choose an empty folder`);
 }
 if (!values['no-checks']) {
   const changed = git('status', '--porcelain');
-  if (changed !== '') refuse(`commit or remove these first:\n${changed}`);
+  if (changed !== '') refuse(`commit or discard these changes first:\n${changed}`);
   runOrEnd('npm', ['test', '--silent']);
 }
 await ensureTools();
@@ -114,15 +114,17 @@ const manifest = stamp();
 
 fs.rmSync(out, { recursive: true, force: true });
 fs.mkdirSync(out, { recursive: true });
-// With these two, the folder is a marketplace of plugins.
+// These two folders make the output a plugin marketplace.
 for (const name of ['.claude-plugin', 'agent-plugin']) fs.cpSync(at(name), path.join(out, name), { recursive: true });
 fs.writeFileSync(path.join(out, 'notes.md'), notes);
 if (manifest.mcpName === undefined) {
-  console.log('No server.json for the MCP registry, because package.json names no repository: add --repository URL');
+  console.log(
+    'Skipped server.json for the MCP registry, because package.json has no repository. Pass --repository URL.',
+  );
 } else fs.writeFileSync(path.join(out, 'server.json'), json(registryEntry(manifest)));
 const { wrong, unchecked } = await checkSchemas(out, values.schemas);
-if (wrong.length > 0) refuse(`these files do not fit their schemas:\n${wrong.join('\n')}`);
-if (unchecked.length > 0) console.log(`Not checked with their schemas:\n  ${unchecked.join('\n  ')}`);
+if (wrong.length > 0) refuse(`these files failed schema validation:\n${wrong.join('\n')}`);
+if (unchecked.length > 0) console.log(`Skipped schema validation:\n  ${unchecked.join('\n  ')}`);
 
 build();
 runOrEnd('npm', ['pack', '--ignore-scripts', '--silent', '--pack-destination', out]);

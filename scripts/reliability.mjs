@@ -1,5 +1,5 @@
-// Writes `reliability.json`: the results of each stage of the campaign, from the counts of suites and the
-// figures that tests recorded (test/support/reliability.ts).
+// Writes `reliability.json`, which combines the test counts of each campaign stage with the metrics that tests recorded
+// (test/support/reliability.ts).
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -7,7 +7,7 @@ import path from 'node:path';
 import { root } from './prepare.mjs';
 
 const OUTPUT = path.join(root, 'test-output');
-/** The folder in which tests record their figures, in one file for each stage. */
+/** The folder in which tests record their metrics, with one file per stage. */
 const NOTES = path.join(OUTPUT, 'reliability');
 
 /** Environment variables for the tests. */
@@ -33,17 +33,18 @@ function notes() {
   );
 }
 
-/** The counts of a runner under the given names; `undefined` when it did not run. */
+/** Converts a runner's counts to metrics with the given names. Returns `undefined` if the runner didn't run. */
 export function figuresOf(counts, tried, good, bad) {
   if (counts === undefined) return undefined;
   return { [tried]: counts.passed + counts.failed, [good]: counts.passed, [bad]: counts.failed };
 }
 
 /**
- * @param suites name → `{ passed, failed, skipped }`. Skipped tests cannot run on this machine, and never count as
- * passed.
- * @param figures by stage, in addition to those that tests recorded
- * @returns the file that was written
+ * Writes the reliability report.
+ * @param suites maps each name to `{ passed, failed, skipped }`. Skipped tests can't run on this machine, and never
+ * count as passed.
+ * @param figures metrics by stage, in addition to those that tests recorded
+ * @returns the report's path
  */
 export function writeReliability(command, suites, figures) {
   const report = {

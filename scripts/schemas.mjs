@@ -1,10 +1,10 @@
-// Checks files of a release with the schemas that the places they are for have published.
+// Validates release files against the schemas that their registries and marketplaces publish.
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 
 const STORE = 'https://www.schemastore.org';
-/** For files that must not or do not name their schema themselves. */
+/** Schemas for the files that have no `$schema` field or may not contain one. */
 const SCHEMAS = {
   '.claude-plugin/marketplace.json': `${STORE}/claude-code-marketplace.json`,
   'agent-plugin/.claude-plugin/plugin.json': `${STORE}/claude-code-plugin-manifest.json`,
@@ -13,7 +13,7 @@ const SCHEMAS = {
 };
 const MAX_WAIT_MS = 10_000;
 
-/** @param folder has the schemas by host and path, instead of the network */
+/** Loads a schema. @param folder a local mirror organized by host and path, used instead of the network */
 async function schemaAt(address, folder) {
   try {
     if (folder !== undefined) {
@@ -27,7 +27,7 @@ async function schemaAt(address, folder) {
   }
 }
 
-/** @returns what is wrong, and which files could not be checked, in one line each */
+/** Validates the release files. @returns one line for each invalid file and each file that couldn't be validated */
 export async function checkSchemas(out, folder) {
   const require = createRequire(import.meta.url);
   const wrong = [];
@@ -38,7 +38,7 @@ export async function checkSchemas(out, folder) {
     const address = value.$schema ?? SCHEMAS[name];
     const schema = address && (await schemaAt(address, folder));
     if (schema === undefined) {
-      unchecked.push(`${name}: ${address === undefined ? 'no schema is known' : `${address} cannot be read`}`);
+      unchecked.push(`${name}: ${address === undefined ? 'no known schema' : `${address} is unavailable`}`);
       continue;
     }
     const ajv = new (require(schema.$schema?.includes('2020-12') ? 'ajv/dist/2020' : 'ajv').default)({

@@ -1,7 +1,7 @@
-// `npm run soak -- --hours N` (or `--minutes N`): repeats the campaign until the time is over: new seeds of the
-// simulation; kills, power failures and I/O errors of real hubs; scenarios and failovers of real clusters. It ends
-// after a round that fails. The figures of all rounds are written to test-output/reliability.json. It needs root on
-// Linux, because some parts cannot run elsewhere.
+// `npm run soak -- --hours N` (or `--minutes N`): repeats fault injection tests until time runs out or a round fails.
+// Each round runs new simulation seeds, then kills, power failures and I/O errors on real hubs, then scenarios and
+// failovers on real clusters. Metrics from all rounds are written to test-output/reliability.json. Some stages require
+// root on Linux.
 import fs from 'node:fs';
 import path from 'node:path';
 import { build, checkNode, ensureTestPackages, root } from './prepare.mjs';
@@ -10,7 +10,7 @@ import { close, counted, mocha } from './suites.mjs';
 
 const SIMULATION = 'simulation seeds';
 const SEEDS_EACH_ROUND = 20_000;
-/** Seeds of the simulation below this are for continuous integration. All seeds have 32 bits. */
+/** Lower simulation seeds are reserved for CI. Seeds are 32-bit integers. */
 const FIRST_SEED = 1_000_000;
 
 function milliseconds(args) {
@@ -20,14 +20,14 @@ function milliseconds(args) {
   };
   const total = value('hours') * 3_600_000 + value('minutes') * 60_000;
   if (total > 0) return total;
-  console.error('Say how long: npm run soak -- --hours 8, or --minutes 10 for a trial.');
+  console.error('Specify a duration: npm run soak -- --hours 8, or --minutes 10 for a trial run.');
   process.exit(64);
 }
 
-/** Short trials start with the quick stages, so that each one runs. */
+/** Returns a round's stages. A short trial starts with the quick ones, so that every stage gets to run. */
 function stages(round, isTrial) {
   const seeds = isTrial ? 2_000 : SEEDS_EACH_ROUND;
-  // The clock determines the seeds, so every round has different ones.
+  // Derive the seeds from the clock, so that every round uses different ones.
   const from = FIRST_SEED + (Math.floor(Date.now() / 1000) % 4_000_000) * 1_000;
   const env = { ...reliabilityEnv, ...(isTrial ? {} : { CTX_TEST_SCALE: 'full' }) };
   const simulation = [
@@ -53,14 +53,14 @@ function stages(round, isTrial) {
   ].map(([name, run]) => [name, () => run(`round ${round}: ${name}`)]);
 }
 
-/** Adds up the figures that tests recorded, because the next round overwrites them. */
+/** Accumulates the metrics that tests recorded, because the next round overwrites them. */
 function keepNotes(sums) {
   const folder = reliabilityEnv.CTX_RELIABILITY;
   for (const file of fs.readdirSync(folder)) {
     const noted = JSON.parse(fs.readFileSync(path.join(folder, file), 'utf8'));
     const sum = (sums[file] ??= {});
     for (const [name, value] of Object.entries(noted)) {
-      // For times, keep the worst round.
+      // For durations, keep the worst round's value.
       sum[name] = name.endsWith('_ms') ? Math.max(sum[name] ?? 0, value) : (sum[name] ?? 0) + value;
     }
     fs.rmSync(path.join(folder, file));
@@ -73,7 +73,7 @@ const lastMs = milliseconds(process.argv.slice(2));
 const end = performance.now() + lastMs;
 await ensureTestPackages();
 build('--tests');
-// A campaign that runs this keeps the figures of its other parts.
+// When this runs as part of a campaign, preserve the metrics of the other parts.
 if (process.env.CTX_RELIABILITY === undefined) beginReliability();
 const suites = {};
 const sums = {};

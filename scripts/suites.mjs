@@ -1,5 +1,5 @@
-// Runs suites, one after the other or several at a time, and adds up their counts. A suite fails if it runs no test or
-// ends without a result.
+// Runs test suites serially or in parallel, and totals their counts. A suite fails if it runs no tests or exits without
+// a result.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -7,7 +7,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { root } from './prepare.mjs';
 
-/** The output of a suite that runs next to others. It is printed in one piece when the suite has ended. */
+/** Buffers the output of a suite that runs in parallel. It's printed in one piece when the suite finishes. */
 const aside = new AsyncLocalStorage();
 
 function say(text) {
@@ -29,16 +29,16 @@ const total = (counts) => counts.reduce(add, NOTHING);
 export const closingLine = ({ passed, failed, skipped }) =>
   `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`;
 
-/** Why tests failed or were not run, collected from the output of all child processes. */
+/** Failure and skip reasons, collected from the output of all child processes. */
 const findings = [];
 
-/** Reports a failure that no test reports. Runners above this one recognize the line by its first word. */
+/** Reports a failure that no test reports. Parent runners recognize the line by its first word. */
 function fail(why) {
   findings.push(`FAILED  ${why}`);
   say(`FAILED  ${why}\n`);
 }
 
-/** How long test files took that are slow: file → its line in the output, which the reporter writes. */
+/** Maps each slow test file to the reporter's timing line for it. */
 const slowFiles = new Map();
 const MAX_SLOW_FILES = 12;
 
@@ -50,7 +50,7 @@ function showSlowFiles() {
   for (const line of lines.slice(0, MAX_SLOW_FILES)) console.log(line);
 }
 
-/** Collects the lines that a reader must not miss at the end of a long log. */
+/** Collects important lines, so that they can be repeated at the end of a long log. */
 function watch() {
   let rest = '';
   let failing = false;
@@ -58,19 +58,19 @@ function watch() {
     const lines = (rest + text).split('\n');
     rest = lines.pop();
     for (const line of lines) {
-      const slow = /^ +\d+ s, \d+ s of processor time: (\S+)$/.exec(line);
+      const slow = /^ +\d+ s, \d+ s of CPU time: (\S+)$/.exec(line);
       if (slow !== null) slowFiles.set(slow[1], line);
       if (/^ {2}\d+ failing/.test(line)) failing = true;
       else if (/^(?:===|---|[\w -]+: \d+ passed)/.test(line)) failing = false;
-      const said = /^(?: +(?:needed a second try|not run): |skipped: |SURVIVED |FAILED )/.test(line);
+      const said = /^(?: +(?:passed on retry|not run): |skipped: |SURVIVED |FAILED )/.test(line);
       if ((failing || said) && line.trim() !== '') findings.push(line);
     }
   };
 }
 
 /**
- * Prints how long each suite and the slowest files took, the findings again, and the final line. The exit code follows
- * from the counts.
+ * Prints the durations of the suites and slowest files, the findings and the totals. Sets the exit code from the
+ * counts.
  */
 export function close(results) {
   const sum = total(results);
@@ -79,12 +79,13 @@ export function close(results) {
   for (const { name, minutes, ...counts } of timed)
     console.log(`${minutes.toFixed(1).padStart(6)} min  ${name}: ${closingLine(counts)}`);
   showSlowFiles();
-  if (findings.length > 0) console.log(`\nOf the above:\n${findings.map((line) => `| ${line}`).join('\n')}`);
+  if (findings.length > 0)
+    console.log(`\nFailures, retries and skips:\n${findings.map((line) => `| ${line}`).join('\n')}`);
   console.log(`\n${closingLine(sum)}`);
   process.exitCode = sum.failed > 0 || sum.passed === 0 ? 1 : 0;
 }
 
-/** Runs a command and shows its output. @returns the output, the exit code, and how the command ended, in words */
+/** Runs a command and shows its output. @returns the output, the exit code and a description of how it exited */
 export function run(command, args, env = {}) {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
@@ -101,21 +102,21 @@ export function run(command, args, env = {}) {
     });
     child.once('error', (error) => resolve({ code: 1, end: error.message, out }));
     child.once('close', (code, signal) => {
-      resolve({ code: code ?? 1, end: signal === null ? `exit code ${code}` : `ended by ${signal}`, out });
+      resolve({ code: code ?? 1, end: signal === null ? `exit code ${code}` : `killed by ${signal}`, out });
     });
   });
 }
 
-/** Why a run failed for a reason that none of its tests reported; `undefined` if there is none. */
+/** Returns why a run failed if none of its tests reported the failure, or `undefined` otherwise. */
 function brokenBy(counts, code) {
   if (counts === undefined) return 'no result';
-  if (counts.passed + counts.failed + counts.skipped === 0) return 'no test ran';
-  return code !== 0 && counts.failed === 0 ? 'not ended well' : undefined;
+  if (counts.passed + counts.failed + counts.skipped === 0) return 'no tests ran';
+  return code !== 0 && counts.failed === 0 ? 'exited abnormally' : undefined;
 }
 
 /**
- * Node 20 reads these certificates at every start, which takes as long as most commands of `ctx`. Tests need none of
- * them.
+ * Unsets the extra CA certificates, which tests don't need. Node 20 loads them on every start, which takes as long as
+ * most `ctx` commands.
  */
 export const WITHOUT_CERTIFICATES = { NODE_EXTRA_CA_CERTS: '' };
 
@@ -124,8 +125,8 @@ const ENOUGH_BYTES = 4 * 1024 ** 3;
 
 let memory;
 /**
- * Environment variables that put the tests' files into memory, where that is possible. Each entry is synced to disk
- * several times, and half of the time of many tests was waiting for that.
+ * Returns environment variables that put test files on a RAM disk, if one is available. Each entry is fsynced several
+ * times, which took half the run time of many tests.
  */
 function filesInMemory() {
   if (memory !== undefined) return memory;
@@ -143,7 +144,7 @@ function filesInMemory() {
     fs.accessSync(program, fs.constants.X_OK);
     memory = { TMPDIR: folder };
   } catch {
-    // Containers often forbid programs there, which some tests write.
+    // Containers often mount the RAM disk `noexec`, and some tests write executables.
   }
   return memory;
 }
@@ -170,7 +171,7 @@ const RETRIED_FOLDERS = [
 
 const isRetried = (pattern) => RETRIED_FOLDERS.some((folder) => pattern.startsWith(`${folder}/`));
 
-/** The counts of a mocha run over bundled test files (below dist-test/). `node` is the command that runs it. */
+/** Runs Mocha on bundled test files in dist-test/ and returns the counts. `node` is the command that runs Mocha. */
 export async function mocha(name, patterns, env = {}, node = [process.execPath]) {
   say(`\n=== ${name}\n`);
   const result = path.join(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-result-')), 'result.json');
@@ -187,7 +188,7 @@ export async function mocha(name, patterns, env = {}, node = [process.execPath])
   ];
   const { code, end } = await run(command, [...args, ...patterns.map((pattern) => `dist-test/${pattern}`)], {
     ...WITHOUT_CERTIFICATES,
-    // At full size, tests also measure.
+    // Full-size tests take measurements, so they need a real disk.
     ...(env.CTX_TEST_SCALE === 'full' ? {} : filesInMemory()),
     ...env,
     CTX_TEST_RESULT: result,
@@ -201,25 +202,25 @@ export async function mocha(name, patterns, env = {}, node = [process.execPath])
   return sum;
 }
 
-/** The counts of a runner whose last line is `N passed, N failed[, N skipped]`. */
+/** Runs a command whose last line is `N passed, N failed[, N skipped]`, and returns those counts. */
 export async function counted(name, command, args, env = {}) {
   say(`\n=== ${name}\n`);
   const { code, end, out } = await run(command, args, env);
   const lines = [...out.matchAll(/^(?:\w+: )?(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/gm)];
   const last = lines.at(-1);
   if (last === undefined) {
-    fail(`${name}: no counts (${end})`);
+    fail(`${name}: no test counts in the output (${end})`);
     return { ...NOTHING, failed: 1 };
   }
   const counts = { passed: Number(last[1]), failed: Number(last[2]), skipped: Number(last[3] ?? 0) };
   if (code !== 0 && counts.failed === 0) {
-    fail(`${name}: not ended well (${end})`);
+    fail(`${name}: exited abnormally (${end})`);
     counts.failed = 1;
   }
   return counts;
 }
 
-/** A check that passes or fails as a whole. */
+/** Runs a command that passes or fails as a whole. */
 export async function check(name, command, args, env = {}) {
   say(`\n=== ${name}\n`);
   const { code, end } = await run(command, args, env);
@@ -229,9 +230,9 @@ export async function check(name, command, args, env = {}) {
 }
 
 /**
- * Runs suites `{ name, run }`. `lanes` is how many run at a time: two for each core, because suites mostly wait for
- * processes.
- * @returns their counts with name and minutes, in the order of the suites
+ * Runs `{ name, run }` suites.
+ * @param lanes the number to run in parallel. Defaults to two per core, because suites mostly wait for processes.
+ * @returns each suite's counts, name and duration in minutes, in input order
  */
 export async function runSuites(suites, lanes = Math.min(suites.length, 2 * os.availableParallelism())) {
   const results = [];

@@ -1,5 +1,5 @@
-// `npm test`: takes minutes from a clean clone and does not need root. `npm test -- --only unit,cli` runs only
-// these suites of plan.mjs.
+// `npm test`: runs the main suites in a few minutes, from a fresh clone and without root. To select suites from
+// plan.mjs, run `npm test -- --only unit,cli`.
 import { build, checkNode, ensureTestPackages } from './prepare.mjs';
 import { CI, TEST, isNamed } from './plan.mjs';
 import { close, runSuites } from './suites.mjs';
@@ -11,7 +11,7 @@ function chosen() {
   const all = [...TEST, ...CI];
   const unknown = names.filter((name) => !all.some(isNamed([name])));
   if (unknown.length > 0) {
-    console.error(`There is no suite ${unknown.join(', ')}. Choose from: ${all.map(({ name }) => name).join(', ')}.`);
+    console.error(`Unknown suite: ${unknown.join(', ')}. Choose from: ${all.map(({ name }) => name).join(', ')}.`);
     process.exit(64);
   }
   return all.filter(isNamed(names));

@@ -1,4 +1,4 @@
-// Installs what tests and checks need, unless it is there.
+// Installs the dependencies for tests and checks, if they are missing.
 import { ensureTools } from './prepare.mjs';
 
 await ensureTools();

@@ -1,6 +1,6 @@
-// Installs what the extension's tests need: a real VS Code server with its web workbench (npm package `code-server`),
-// the right version of Node for it (npm package `node-linux-<arch>`), and Chromium. Uses only Node built-ins. `node
-// scripts/vscode-server.mjs [version …]` installs them in $CTX_VSCODE_CACHE (default: .vscode-server).
+// Installs the extension tests' prerequisites: a VS Code server with its web workbench (npm package `code-server`), a
+// matching Node version (npm package `node-linux-<arch>`) and Chromium. Uses only Node built-ins. Run `node
+// scripts/vscode-server.mjs [version …]` to install them in $CTX_VSCODE_CACHE (default: .vscode-server).
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -16,10 +16,10 @@ const RIPGREP_VERSION = '1.18.0';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 
-/** Why the server cannot run on this machine, or `undefined`. */
+/** Returns why the server can't run on this machine, or `undefined` if it can. */
 export function serverObstacle() {
-  if (os.platform() !== 'linux') return `the VS Code server from npm runs here on Linux only, this is ${os.platform()}`;
-  if (!['x64', 'arm64'].includes(os.arch())) return `no Node ${NODE_VERSION} on npm for ${os.arch()}`;
+  if (os.platform() !== 'linux') return `the VS Code server from npm requires Linux, but this is ${os.platform()}`;
+  if (!['x64', 'arm64'].includes(os.arch())) return `npm has no Node ${NODE_VERSION} build for ${os.arch()}`;
   return undefined;
 }
 
@@ -41,15 +41,15 @@ function run(command, args, cwd) {
   throw new Error(`${command} ${args.join(' ')} failed in ${cwd}:\n${why}`);
 }
 
-/** What is in npm's cache needs no question to the registry. */
+/** Skips registry lookups for packages that are in npm's cache. */
 const FROM_CACHE = ['--prefer-offline', '--loglevel=error'];
 
 function npmInstall(folder, ...more) {
-  // No install scripts: some compile native add-ons that no test needs.
+  // Skip install scripts, because some compile native add-ons that no test needs.
   run('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', ...FROM_CACHE, ...more], folder);
 }
 
-/** Unpacks a package without those that it depends on. @returns its folder */
+/** Unpacks a package without its dependencies. @returns the package's folder */
 function unpack(folder, name, version, ...only) {
   const place = path.join(folder, 'node_modules', name);
   fs.mkdirSync(place, { recursive: true });
@@ -62,7 +62,7 @@ function unpack(folder, name, version, ...only) {
   return place;
 }
 
-/** A third of what the server depends on, for agents of its own and for Windows. */
+/** Dependencies for the server's built-in agents and for Windows. Skipping them saves a third of the install. */
 const UNUSED = ['@github/copilot-sdk', '@microsoft/mxc-sdk', '@vscode/windows-process-tree'];
 
 function leaveOutUnused(vscode) {
@@ -76,7 +76,7 @@ function leaveOutUnused(vscode) {
 function provideRipgrep(folder, vscode) {
   const wanted = path.join(vscode, 'node_modules/@vscode/ripgrep');
   if (!fs.existsSync(wanted)) return;
-  // `npm install` would remove the packages that were unpacked beside it.
+  // Unpack it directly, because `npm install` would remove the other unpacked packages.
   const ripgrep = unpack(folder, `@vscode/ripgrep-linux-${os.arch()}`, RIPGREP_VERSION);
   const bin = path.join(wanted, 'bin');
   fs.mkdirSync(bin, { recursive: true });
@@ -96,7 +96,7 @@ function build(version, folder) {
 }
 
 /**
- * Returns the server of a version, and installs it if it is missing.
+ * Returns the given version of the server, installing it if needed.
  * @returns {{main: string, node: string}} the server's script and the Node to run it with
  */
 export function ensureServer(version, log = () => {}) {
@@ -106,8 +106,8 @@ export function ensureServer(version, log = () => {}) {
   const folder = path.join(cache, version);
   if (fs.existsSync(folder)) return describeInstall(folder);
   log(`installing the VS Code server ${version} from npm into ${folder}`);
-  // It is built in another folder and then renamed, so that `folder` is always complete, even after an interruption or
-  // if two processes install it.
+  // Install into a temporary folder and rename it, so that `folder` is always complete, even after an interruption or a
+  // concurrent install.
   const aside = path.join(cache, `${version}.partial-${process.pid}`);
   fs.rmSync(aside, { recursive: true, force: true });
   try {
@@ -144,7 +144,7 @@ export function ensureChrome(log = () => {}) {
   const unmet = installMissing({ chromium: 'chromium' }, ['fonts-dejavu-core', 'fonts-liberation']);
   const installed = findBrowser();
   if (installed !== undefined) return installed;
-  throw new Error(`no Chrome or Chromium found: install one, or name it in CTX_CHROME. ${unmet ?? ''}`);
+  throw new Error(`Chrome or Chromium not found. Install one, or set CTX_CHROME to its path. ${unmet ?? ''}`);
 }
 
 if (process.argv[1] && path.resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {

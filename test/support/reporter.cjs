@@ -40,7 +40,7 @@ class Stopwatch {
       .sort(([, a], [, b]) => b.seconds - a.seconds)
       .map(([file, { seconds, processor }]) => {
         const name = path.relative('dist-test', file).replace(/\.js$/, '');
-        return `${seconds.toFixed(0).padStart(6)} s, ${processor.toFixed(0)} s of processor time: ${name}`;
+        return `${seconds.toFixed(0).padStart(6)} s, ${processor.toFixed(0)} s of CPU time: ${name}`;
       });
   }
 }
@@ -55,7 +55,7 @@ module.exports = class CountingReporter extends Mocha.reporters.Spec {
     const watch = new Stopwatch();
     runner.on('suite end', (suite) => suite.parent?.root && watch.lap(suite.file));
     runner.once('end', () => {
-      for (const title of retried) console.log(`  needed a second try: ${title}`);
+      for (const title of retried) console.log(`  passed on retry: ${title}`);
       for (const title of skipped) console.log(`  not run: ${title}`);
       for (const line of watch.slowFiles()) console.log(line);
       const { passes, failures } = runner.stats;

@@ -103,7 +103,7 @@ describe('a release', function () {
   after(removeTempDirs);
 
   it('needs a version that the changelog describes', () => {
-    assert.match(release('next').stderr, /name the version/);
+    assert.match(release('next').stderr, /specify a version/);
     assert.match(release(VERSION).stderr, /CHANGELOG\.md has no section "## 7\.8\.9"/);
   });
 
@@ -120,7 +120,7 @@ describe('a release', function () {
   it('empties no folder that has other files', () => {
     const { status, stderr } = release(VERSION, '--out', path.join(copy, 'docs'));
     assert.equal(status, 65);
-    assert.match(stderr, /docs has files that are not those of a release/);
+    assert.match(stderr, /docs contains files that aren't release artifacts/);
     assert.ok(fs.existsSync(path.join(copy, 'docs', 'team.md')));
   });
 
@@ -128,8 +128,8 @@ describe('a release', function () {
     writeSchema(SCHEMA, { required: ['name', 'packages'] });
     const { status, stderr, stdout } = release(VERSION, '--repository', REPOSITORY);
     assert.equal(status, 0, stderr);
-    assert.match(stdout, /^Not checked with their schemas:\n {2}\.claude-plugin\/marketplace\.json: https:/m);
-    assert.match(stdout, /^ {2}agent-plugin\/antigravity\/plugin\.json: no schema is known$/m);
+    assert.match(stdout, /^Skipped schema validation:\n {2}\.claude-plugin\/marketplace\.json: https:/m);
+    assert.match(stdout, /^ {2}agent-plugin\/antigravity\/plugin\.json: no known schema$/m);
     assert.doesNotMatch(stdout, /^ {2}server\.json: /m);
     assert.deepEqual(fs.readdirSync(out).sort(), [
       '.claude-plugin',

@@ -107,7 +107,10 @@ describe('atomic file writes', () => {
   it('refuse a folder in the way and a file marked read-only, as root too', async () => {
     const dir = tempDir();
     fs.mkdirSync(path.join(dir, 'folder'));
-    await assert.rejects(writeFileAtomic(path.join(dir, 'folder'), 'x'), refused('cannot_create', /not a regular file/));
+    await assert.rejects(
+      writeFileAtomic(path.join(dir, 'folder'), 'x'),
+      refused('cannot_create', /not a regular file/),
+    );
     const file = path.join(dir, 'a.md');
     fs.writeFileSync(file, 'old');
     fs.chmodSync(file, 0o444);
