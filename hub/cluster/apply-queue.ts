@@ -1,4 +1,4 @@
-/** Applies committed entries to the state machine, one after the other, and then removes old ones from the Raft log. */
+/** Applies committed entries to the state machine in order, and compacts the Raft log afterward. */
 import { HubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { WatermarkTimer } from '../engine/batch';
@@ -14,7 +14,7 @@ export interface ApplyQueueDeps {
   readonly machine: Readonly<StateMachine>;
   readonly log: RaftLog;
   readonly diskFull: DiskFullRetry;
-  /** The Raft log keeps this many applied entries for followers that are behind. */
+  /** The number of applied entries that the Raft log retains for lagging followers. */
   readonly keepEntries: number;
   readonly warn: (message: string) => void;
   readonly ended: AbortSignal;
@@ -26,7 +26,7 @@ export interface ApplyQueueDeps {
 export class ApplyQueue {
   private readonly tasks = new SerialQueue();
   private readonly waiters = new Map<(isApplied: boolean) => void, number>();
-  /** The old segments of the Raft log can be deleted once the entry `at` is applied. */
+  /** A pending purge: the old Raft log segments can be deleted once the entry at index `at` is applied. */
   private purging: { readonly redactions: number; readonly at: number } | undefined;
   private readonly watermark = new WatermarkTimer(() => void this.enqueue(() => this.writeWatermark()));
 
@@ -40,14 +40,14 @@ export class ApplyQueue {
     return this.parts.machine.now.index;
   }
 
-  /** Resolves when the task is done, or the node has ended. */
+  /** Queues a task. Resolves when the task finishes or the node has stopped. */
   private enqueue(task: () => Promise<void>): Promise<void> {
     const { ended, failed } = this.parts;
     return this.tasks.run(async () => {
       try {
         if (!ended.aborted) await task();
       } catch (error) {
-        // Inside the job, so that the node has stopped before the next task starts.
+        // Report the error inside the job, so the node stops before the next task starts.
         failed(error);
       }
     });
@@ -97,12 +97,12 @@ export class ApplyQueue {
     for (const [done, index] of this.waiters) if (index <= this.appliedIndex) done(true);
   }
 
-  /** Schedules {@link purge}, because texts were taken back, perhaps in the last run or with a snapshot. */
+  /** Schedules {@link purge} if a redaction is unfinished, such as one from the previous run or from a snapshot. */
   purgeSoon(): void {
     if (this.parts.machine.isRedacting) void this.enqueue(() => this.purge());
   }
 
-  /** Removes applied entries with texts that were taken back; again later if unapplied ones share their segments. */
+  /** Drops redacted content from the Raft log. Runs again later if a segment still contains unapplied entries. */
   private async purge(): Promise<void> {
     const { machine, diskFull } = this.parts;
     const { redactions } = machine;
@@ -119,7 +119,7 @@ export class ApplyQueue {
     return log.isLarge || this.appliedIndex - core.status().firstIndex > 2 * keepEntries;
   }
 
-  /** Makes the state machine durable. Only then may the Raft log drop the entries that led to this state. */
+  /** Makes the state machine durable, which allows the Raft log to drop the applied entries. */
   private async writeWatermark(): Promise<void> {
     const { machine, log, keepEntries, warn } = this.parts;
     try {
@@ -127,11 +127,11 @@ export class ApplyQueue {
       if (this.isCompactionDue()) await this.compact(machine.durableIndex - (log.isLarge ? 0 : keepEntries));
     } catch (error) {
       if (!(error instanceof HubError) || error.code !== 'disk_full') throw error;
-      warn(`The watermark was not written: ${error.message}`);
+      warn(`Could not write the watermark: ${error.message}`);
     }
   }
 
-  /** @returns see {@link RaftLog.compact}; undefined if the Raft log has no entry at `index` */
+  /** @returns the result of {@link RaftLog.compact}, or undefined if the Raft log has no entry at `index` */
   private async compact(index: number): Promise<number | undefined> {
     const { core, log, progressed } = this.parts;
     const term = core.termAt(index);

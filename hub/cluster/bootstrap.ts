@@ -1,7 +1,7 @@
 /**
- * Forms a cluster from new nodes: each waits until it has reached all the others, then all compute the same cluster id
- * and node numbers. A node that finds an existing cluster waits to be added to it. No node votes before that, and an
- * emptied data directory gets a new uid, so no node can vote twice.
+ * Bootstraps a cluster from new nodes. Each node waits until it has reached every peer, and then all of them derive the
+ * same cluster ID and node IDs. A node that discovers an existing cluster waits to be added. Nodes don't vote until
+ * they are members, and a wiped data directory gets a new UID, so no node can vote twice.
  */
 import { once } from 'node:events';
 import http, { type RequestListener } from 'node:http';
@@ -18,7 +18,7 @@ import { PeerLink } from './peers/peer-link';
 import { isPeerPath, PeerServer } from './peers/peer-server';
 import type { PeerIdentity } from './peers/handshake';
 
-/** What a node shows while it waits for the other nodes. */
+/** The status that a node serves while it waits for its peers. */
 export interface BootstrapView {
   readonly answer: RequestListener;
   readonly waiting: (message: string) => void;
@@ -32,7 +32,7 @@ export interface JoinOptions {
   readonly host: string;
   readonly port: number;
   readonly key: () => HubKey;
-  /** Replaces this node's key with that of the cluster it joins. */
+  /** Replaces this node's hub key with the cluster's key. */
   readonly takeKey: (pem: string) => Promise<void>;
   readonly warn: (message: string) => void;
   readonly onProgress?: (doneBytes: number, allBytes: number) => void;
@@ -45,19 +45,19 @@ type FormingNode = Extract<NodeInfo, { state: 'forming' }>;
 
 export interface Bootstrap {
   readonly cluster: string;
-  /** Id of the hub. The log begins with it. */
+  /** The hub ID, which seeds the log's hash chain. */
   readonly hub: string;
-  /** In PEM: the key of the first node, or of the existing cluster. */
+  /** The PEM-encoded hub key, taken from the first node or the existing cluster. */
   readonly hubKey: string;
   readonly node: number;
   readonly members: readonly Member[];
-  /** Whether the cluster is new. An existing cluster sends this node its data. */
+  /** Whether the cluster is new. Otherwise, this node receives its data from the cluster. */
   readonly isFounder: boolean;
 }
 
 const POLL_MS = 100;
 
-/** Formatted like a UUID; the same for the same nodes. */
+/** Derives a UUID-formatted cluster ID from the member list. */
 function clusterIdOf(members: readonly Member[]): string {
   const hex = sha256Hex(JSON.stringify(members.map(({ uid, address }) => [uid, address])));
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20, 32)].join('-');
@@ -77,7 +77,8 @@ function decide(info: FormingNode, answers: readonly NodeInfo[]): Bootstrap | { 
   const differing = answers.find(
     (answer) => answer.state === 'forming' && [...answer.peers].sort().join() !== [...peers].sort().join(),
   );
-  if (differing !== undefined) return { waitFor: `${differing.address}, which was started with other --peers` };
+  if (differing !== undefined)
+    return { waitFor: `${differing.address}, which was started with a different --peers list` };
   const founders = [info, ...answers].sort((a, b) => (a.address < b.address ? -1 : 1));
   const members = founders.map((each, at) => ({ id: at + 1, uid: each.uid, address: each.address }));
   const cluster = clusterIdOf(members);
@@ -96,7 +97,7 @@ export async function bootstrapCluster({ config, signal, warn, forming }: JoinOp
   let reported = '';
   try {
     for (;;) {
-      if (signal.aborted) throw new HubError('going_away', 'The start was cancelled before the cluster was complete.');
+      if (signal.aborted) throw new HubError('going_away', 'Startup was canceled before the cluster formed.');
       const decided = decide(info, await answersOf(links));
       if ('cluster' in decided) return decided;
       const why = links.find((link) => !link.isOpen)?.downReason;
@@ -140,7 +141,7 @@ export async function openBootstrapServer(options: JoinOptions, info: FormingNod
     request: (name) =>
       name === 'info'
         ? Promise.resolve({ body: info })
-        : Promise.reject(new HubError('no_leader', 'This node does not belong to the cluster yet.')),
+        : Promise.reject(new HubError('no_leader', 'This node has not joined the cluster yet.')),
     closed: () => undefined,
   });
   const server = http.createServer();

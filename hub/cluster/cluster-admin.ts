@@ -1,4 +1,4 @@
-/** Changes of membership and leadership that the operator requests (thesis chapter 4). Any node takes them. */
+/** Handles operator requests for membership changes and leadership transfer (thesis chapter 4) on any node. */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
@@ -12,15 +12,15 @@ import { NO_NODE } from './raft/message';
 import type { Replica } from './replica';
 import type { StateMachine } from './state-machine';
 
-/** For a whole change, with all its attempts. */
+/** The timeout for a change, including retries. */
 const CHANGE_TIMEOUT_MS = 10_000;
-/** A request fails if there has been no leader for this long, which is more than an election takes. */
+/** A request fails after this long without a leader. Longer than a normal election. */
 const NO_LEADER_TIMEOUT_MS = 4_000;
 const TRANSFER_TIMEOUT_MS = 3_000;
 const INFO_TIMEOUT_MS = 1_000;
 const POLL_MS = 20;
 const PROMOTE_CHECK_MS = 100;
-/** A new node becomes a voter when it lacks at most this many entries. */
+/** A learner is promoted to voter once it lags by at most this many entries. */
 const PROMOTE_LAG = 16;
 
 export const adminRequestSchema = z.discriminatedUnion('action', [
@@ -30,7 +30,8 @@ export const adminRequestSchema = z.discriminatedUnion('action', [
 ]);
 export type AdminRequest = Readonly<z.infer<typeof adminRequestSchema>>;
 
-const RECOVER_HINT = 'If a majority of the nodes is lost for good, stop the others and run: ctx hub recover --force';
+const RECOVER_HINT =
+  'If a majority of the nodes is permanently lost, stop the remaining nodes and run: ctx hub recover --force';
 
 const invalid = (message: string): HubError => new HubError('invalid', message);
 
@@ -48,12 +49,12 @@ export class ClusterAdmin {
     clearInterval(this.promoting);
   }
 
-  /** @returns what was done, for the operator @throws HubError `no_leader`, `invalid`, `unreachable` */
+  /** @returns a result message for the operator @throws HubError `no_leader`, `invalid`, `unreachable` */
   async run(request: AdminRequest): Promise<string> {
     const deadline = performance.now() + CHANGE_TIMEOUT_MS;
     const wasMember = request.action === 'remove' && this.memberAt(request.peer) !== undefined;
     for (;;) {
-      // The other nodes disconnect from a removed node, perhaps before it has the leader's answer.
+      // Peers disconnect from a removed node, possibly before it receives the leader's response.
       if (wasMember && this.memberAt(request.peer) === undefined) return `${request.peer} is no longer a member.`;
       const isLeader = this.replica.role === 'leader';
       const message = await (isLeader ? this.runAsLeader(request, deadline) : this.forward(request));
@@ -65,7 +66,7 @@ export class ClusterAdmin {
     }
   }
 
-  /** @returns undefined if there was no answer; the caller asks again */
+  /** @returns undefined if the leader didn't respond, in which case the caller retries */
   private forward(request: AdminRequest): Promise<string | undefined> {
     return this.directory.request(this.replica.leader, 'admin', request, [], CHANGE_TIMEOUT_MS).then(
       ({ head }) => (typeof head === 'string' ? head : undefined),
@@ -77,29 +78,29 @@ export class ClusterAdmin {
     return this.machine.now.members.find(({ id, address }) => String(id) === peer || address === peer);
   }
 
-  /** @returns undefined if another change was in progress, or this node stopped leading; the caller tries again */
+  /** @returns undefined if the caller should retry because another change was pending or this node lost leadership */
   private async runAsLeader(request: AdminRequest, deadline: number): Promise<string | undefined> {
     if (request.action === 'add') return this.add(request.address, deadline);
     return request.action === 'remove' ? this.remove(request.peer, deadline) : this.stepDown();
   }
 
   private async add(address: string, deadline: number): Promise<string | undefined> {
-    // Check before contacting the node, which may not even answer.
+    // Check the size limit first, because the node may be unreachable.
     if (this.memberAt(address) === undefined) this.requireRoom();
     const info = await this.nodeAt(address);
     const member = (): Member | undefined => this.machine.now.members.find(({ uid }) => uid === info.uid);
     const before = member();
     if (before !== undefined) return `${address} is already node ${before.id}.`;
-    // It would get a new number, but still have the data of its old number.
+    // A removed node would get a new ID while still holding the state of its old ID.
     if (info.state === 'member' && info.node < this.machine.now.nextId) {
       throw invalid(
-        `The node at ${address} was removed from this cluster. Stop it and empty its data directory, start it again, then add it.`,
+        `The node at ${address} was removed from this cluster. Stop it, empty its data directory and restart it before you add it again.`,
       );
     }
     const previous = this.memberAt(address);
     if (previous !== undefined) {
       throw invalid(
-        `Node ${previous.id} had that address and lost its data. First run: ctx hub peer remove ${previous.id}`,
+        `That address belongs to node ${previous.id}, which lost its data. Remove that node first: ctx hub peer remove ${previous.id}`,
       );
     }
     this.requireRoom();
@@ -107,13 +108,13 @@ export class ClusterAdmin {
     const context = Buffer.from(JSON.stringify({ id, uid: info.uid, address } satisfies Member));
     await this.change({ kind: 'add-learner', node: id, context }, deadline);
     const added = member();
-    return added && `${address} is node ${added.id}. It can vote once it has caught up.`;
+    return added && `Added ${address} as node ${added.id}. It becomes a voter once it has caught up.`;
   }
 
   private requireRoom(): void {
     if (this.machine.now.members.length < MAX_NODES) return;
     throw invalid(
-      `A cluster has at most ${MAX_NODES} nodes, and this one has as many. First remove one: ctx hub peer remove <node>`,
+      `The cluster already has the maximum of ${MAX_NODES} nodes. Remove one first: ctx hub peer remove <node>`,
     );
   }
 
@@ -124,7 +125,7 @@ export class ClusterAdmin {
       const deadline = performance.now() + INFO_TIMEOUT_MS * 3;
       while (!link.isOpen && performance.now() < deadline) await delay(POLL_MS);
       if (!link.isOpen) {
-        const why = `No node answers at ${address}: ${link.downReason ?? 'it stopped answering'}. Start it there first, with --peers and --cluster-secret-file.`;
+        const why = `No node answers at ${address}: ${link.downReason ?? 'it stopped responding'}. Start the node with --peers and --cluster-secret-file first.`;
         throw new HubError('unreachable', why);
       }
       const tooOld = this.directory.versionProblem(address, link.peerVersion ?? 1);
@@ -132,7 +133,7 @@ export class ClusterAdmin {
         throw new HubError('unsupported_version', `The node at ${tooOld}. Nothing was changed.`);
       const info = parseNodeInfo((await link.request('info', {}, [], INFO_TIMEOUT_MS)).head);
       if (info.address !== address) {
-        throw invalid(`The node at ${address} has the --advertise address ${info.address}. Use that one.`);
+        throw invalid(`The node at ${address} advertises itself as ${info.address} (--advertise). Use that address.`);
       }
       if (info.state === 'forming' || info.cluster === identity.cluster) return info;
       throw invalid(`The node at ${address} belongs to another cluster (${info.cluster}).`);
@@ -143,11 +144,11 @@ export class ClusterAdmin {
 
   private async remove(peer: string, deadline: number): Promise<string | undefined> {
     const member = this.memberAt(peer);
-    if (member === undefined) throw invalid(`There is no node ${peer}. "ctx hub peer list" shows all nodes.`);
+    if (member === undefined) throw invalid(`Node ${peer} not found. Run "ctx hub peer list" to see all nodes.`);
     const { id, address } = member;
     const { voters } = this.machine.now.configuration;
     if (voters.length === 1 && voters.includes(id)) {
-      throw invalid('It is the only node of the cluster that can vote. Stop it instead: ctx hub stop');
+      throw invalid('Cannot remove the only voter in the cluster. Stop it instead: ctx hub stop');
     }
     if (id === this.directory.identity.node) {
       await this.handOver();
@@ -157,28 +158,28 @@ export class ClusterAdmin {
     return this.memberAt(String(id)) === undefined ? `Node ${id} (${address}) is no longer a member.` : undefined;
   }
 
-  /** While another change is in progress, the core appends a no-op instead of this one. */
+  /** Proposes a configuration change. The core appends a no-op instead if another change is pending. */
   private async change(change: ConfigurationChange, deadline: number): Promise<void> {
     const entry = this.replica.act((core) => core.proposeChange(change));
     if (entry === undefined || (await this.replica.waitApplied(entry.index, deadline - performance.now()))) return;
-    const why = `No majority of the cluster agreed in time. ${RECOVER_HINT}`;
+    const why = `Timed out waiting for a majority to accept the change. ${RECOVER_HINT}`;
     throw new HubError('no_leader', why, { outcome: 'unknown' });
   }
 
   private async stepDown(): Promise<string> {
     if (!(await this.handOver())) {
-      throw new HubError('no_leader', 'No other node could take over: none that can vote is connected and up to date.');
+      throw new HubError('no_leader', 'Cannot transfer leadership: no other voter is connected and up to date.');
     }
-    return `Node ${this.replica.leader} (${this.memberAt(String(this.replica.leader))?.address ?? '?'}) leads now.`;
+    return `Node ${this.replica.leader} (${this.memberAt(String(this.replica.leader))?.address ?? '?'}) is now the leader.`;
   }
 
-  /** Makes the most advanced voter the leader. @returns whether another node leads now */
+  /** Transfers leadership to the most up-to-date voter. @returns whether another node is now the leader */
   handOver(): Promise<boolean> {
     this.handingOver ??= this.transferLeadership().finally(() => (this.handingOver = undefined));
     return this.handingOver;
   }
 
-  /** Other voters that are connected, the most advanced first. */
+  /** Returns the other connected voters, most up to date first. */
   private successors() {
     const { followers, configuration } = this.replica.status();
     return [...followers]
@@ -192,7 +193,7 @@ export class ClusterAdmin {
     const own = this.directory.identity.node;
     if (this.replica.role !== 'leader') return true;
     const active = () => this.successors().filter(([, { recentlyActive }]) => recentlyActive);
-    // Once in each election timeout, a leader forgets who has answered, until the next heartbeat.
+    // The leader resets `recentlyActive` once per election timeout, so wait for the next heartbeat response.
     const heardBy = performance.now() + ELECTION_TIMEOUT_MS;
     while (active().length === 0 && this.successors().length > 0 && performance.now() < heardBy) await delay(POLL_MS);
     const deadline = performance.now() + TRANSFER_TIMEOUT_MS;

@@ -1,7 +1,7 @@
 /**
- * The content of a Raft entry: a batch of commands and the leader's timestamp, as versioned JSON. The contents of the
- * published entries follow in the form in which the log stores them, each on its own line. Followers forward commands
- * in the same form.
+ * Encodes the payload of a Raft entry: versioned JSON with a batch of commands and the leader's timestamp, followed by
+ * the content of each published entry on its own line, already in log format. Followers use the same encoding to
+ * forward commands.
  */
 import * as z from 'zod';
 import { parseWithSchema } from '../../core/protocol/schemas';
@@ -20,7 +20,7 @@ import {
 } from '../state/commands';
 
 export interface CommandBatch {
-  /** RFC 3339; every line of the batch gets this time. */
+  /** The RFC 3339 timestamp for every log line in the batch. */
   readonly receivedAt: string;
   readonly commands: readonly Command[];
 }
@@ -34,7 +34,7 @@ const batchSchema = z.object({
 const LINE_FEED = Uint8Array.of(LF);
 
 export function encodeBatch({ receivedAt, commands }: CommandBatch): Uint8Array {
-  // Use the lowest version that these commands need, so that older nodes understand it.
+  // Use the lowest version that supports these commands, so older nodes can decode the batch.
   const v = Math.max(...commands.map(getCommandVersion));
   const contents: Uint8Array[] = [];
   const withoutContent = (entry: AcceptedEntry): object => {
@@ -55,13 +55,16 @@ export function parseBatchJson(data: Uint8Array, what: string): unknown {
   }
 }
 
-/** @throws HubError `unsupported_version` if a newer node wrote it, `bad_data` if it is not a batch */
+/** @throws HubError `unsupported_version` if a newer node wrote the batch, or `bad_data` if it is malformed */
 export function decodeBatch(data: Uint8Array): CommandBatch {
   let end = data.indexOf(LF);
   const value = parseBatchJson(end === -1 ? data : data.subarray(0, end), 'A Raft entry');
   const version = z.object({ v: z.number() }).safeParse(value);
   if (version.success && version.data.v > COMMAND_VERSION) {
-    throw new HubError('unsupported_version', 'The cluster uses commands of a newer ctx. Update this node.');
+    throw new HubError(
+      'unsupported_version',
+      'The cluster uses commands from a newer version of ctx. Upgrade this node.',
+    );
   }
   const batch = parseWithSchema(batchSchema, value, 'bad_data', 'A Raft entry contains no commands');
   const nextContent = (entryId: string): Uint8Array => {
@@ -69,7 +72,7 @@ export function decodeBatch(data: Uint8Array): CommandBatch {
     end = data.indexOf(LF, start);
     const content = data.subarray(start, end === -1 ? undefined : end);
     if (start > 0 && decodeJsonString(content) !== undefined) return content;
-    throw new HubError('bad_data', `A Raft entry does not have the content of ${entryId}.`);
+    throw new HubError('bad_data', `A Raft entry is missing the content of ${entryId}.`);
   };
   const commands = batch.commands.map((each) =>
     each.kind === 'publish'
@@ -99,7 +102,7 @@ const forwardedSchema = resultSchema.or(
 export function decodeResult(value: unknown): ForwardedResult {
   const { data: result } = forwardedSchema.safeParse(value);
   if (result === undefined) {
-    throw new HubError('invalid', 'A peer sent an answer that is not understood.', { outcome: 'unknown' });
+    throw new HubError('invalid', 'A peer sent an invalid response.', { outcome: 'unknown' });
   }
   return result.kind === 'failed' ? result.error : result;
 }

@@ -1,7 +1,6 @@
 /**
- * Entries that were only in this node's Raft log, and that the majority replaced. They are saved before they are
- * removed from the log. After the node has caught up, those that were not committed after all go to
- * `entries.jsonl.rejected`.
+ * Preserves uncommitted entries that a new leader overwrote in this node's Raft log. They are saved before the log is
+ * truncated. Once the node has caught up, any that were never committed move to `entries.jsonl.rejected`.
  */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
@@ -15,17 +14,17 @@ import type { RaftEntry } from './raft/message';
 import { decodeBatch } from './command-batch';
 import { raftFolder } from './node-data';
 
-/** Saved entries wait this long. By then their publisher has tried again or given up. */
+/** How long saved entries stay pending, which gives their publisher time to retry or give up. */
 export const SETTLE_MS = 5_000;
 
 export const rejectedPath = (folder: string): string => path.join(folder, 'entries.jsonl.rejected');
 export const pendingPath = (folder: string): string => path.join(raftFolder(folder), 'discarded.jsonl');
-const REASON = 'stored by a leader that had lost its majority, and replaced by what the majority decided';
+const REASON = 'stored by a leader that had lost its majority, then overwritten by the new leader';
 
 const lineSchema = z.looseObject({ id: z.string(), origin: z.string() });
 type RejectedLine = z.infer<typeof lineSchema>;
 
-/** Skips an incomplete last line: its entry is still in the Raft log, or among the saved entries. */
+/** Reads saved entries. Skips a torn last line, whose entry is still in the Raft log or the pending file. */
 export async function readRejectedLines(file: string): Promise<readonly RejectedLine[]> {
   return (await readValues(file)).flatMap((value) => lineSchema.safeParse(value).data ?? []);
 }
@@ -34,12 +33,12 @@ export class RejectedEntries {
   private timer: NodeJS.Timeout | undefined;
   private closed = false;
   private settling: Promise<void> = Promise.resolve();
-  /** Only one task at a time changes the files. */
+  /** Serializes changes to the files. */
   private readonly turns = new SerialQueue();
-  /** Counts the saves. Entries that were saved while the node caught up have to wait for the next time. */
+  /** The number of saves so far. Entries saved during a catch-up must wait for the next round. */
   private saves = 0;
   private isCaughtUp: () => Promise<boolean> = () => Promise.resolve(false);
-  /** Why saved entries cannot be moved now, as a message. */
+  /** The error message if saved entries currently can't be moved. */
   fault: string | undefined;
 
   constructor(
@@ -51,11 +50,11 @@ export class RejectedEntries {
 
   start(isCaughtUp: () => Promise<boolean>): void {
     this.isCaughtUp = isCaughtUp;
-    // The last run may have left saved entries.
+    // The previous run may have left pending entries.
     this.settleLater();
   }
 
-  /** Resolves when the entries are durable. Only then may they be removed from the log. */
+  /** Saves the entries durably. Don't remove them from the Raft log until this resolves. */
   async save(entries: readonly RaftEntry[], at: Date): Promise<void> {
     const published = entries.flatMap((entry) =>
       entry.kind !== 'data'
@@ -78,12 +77,12 @@ export class RejectedEntries {
     }, SETTLE_MS);
   }
 
-  /** After an error. On a full disk, the entries stay where they are until there is space. */
+  /** Handles an error. If the disk is full, the entries stay pending until space is available. */
   private failed(error: unknown): void {
     if (!(error instanceof HubError) || error.code !== 'disk_full') return this.crash(error);
-    const fault = `Rejected entries could not be saved yet: ${error.message}`;
-    if (fault !== this.fault) this.warn(fault);
-    this.fault = fault;
+    const message = `Could not save rejected entries yet: ${error.message}`;
+    if (message !== this.fault) this.warn(message);
+    this.fault = message;
     this.settleLater();
   }
 
@@ -109,7 +108,7 @@ export class RejectedEntries {
     if (rejected.length > 0) {
       await appendValues(rejectedPath(folder), rejected);
       this.warn(
-        `${rejected.length} entries that were never committed are in ${rejectedPath(folder)}. To list them: ctx hub rejected`,
+        `Saved ${rejected.length} entries that were never committed to ${rejectedPath(folder)}. To list them, run: ctx hub rejected`,
       );
     }
     await fsp.rm(pending, { force: true });

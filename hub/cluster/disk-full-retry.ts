@@ -1,4 +1,4 @@
-/** Retries work that a full disk must not drop, until there is space or the node stops. */
+/** Retries essential writes on a full disk until space is available or the node stops. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
 
@@ -8,13 +8,13 @@ export class DiskFullRetry {
   fault: HubError | undefined;
   private readonly stopped = new AbortController();
 
-  /** @param changed called when the disk became full, or has space again */
+  /** @param changed called when the disk fills up or has space again */
   constructor(
     private readonly warn: (message: string) => void,
     private readonly changed: () => void,
   ) {}
 
-  /** @throws the error of the work; `disk_full` only if the node stops */
+  /** @throws any error from `work`, but `disk_full` only if the node is stopping */
   async run<T>(work: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
@@ -36,7 +36,7 @@ export class DiskFullRetry {
     }
   }
 
-  /** From now on, tries each task only once more. */
+  /** Stops retrying. Each task gets one last attempt. */
   stop(): void {
     this.stopped.abort();
   }

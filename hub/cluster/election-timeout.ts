@@ -1,16 +1,16 @@
-/** Decides when a follower without a leader starts an election. */
+/** Election timing, including the fast election that follows a closed leader connection. */
 
 export const TICK_MS = 50;
 export const HEARTBEAT_MS = 100;
-/** A follower that hears nothing from a leader for this long, or up to twice as long (random), starts an election. */
+/** The base election timeout. The actual timeout is randomized between this value and twice this value. */
 export const ELECTION_TIMEOUT_MS = 1_000;
-/** After the leader's connection closed, a follower starts an election after a random time between these two. */
+/** The bounds of the random delay before an election when the leader's connection closes. */
 export const CLOSED_LEADER_MIN_MS = 50;
 export const CLOSED_LEADER_MAX_MS = 150;
-/** The follower tries this often, and doubles the wait each time. After that, the election timeout applies. */
+/** The number of fast election attempts, with exponential backoff, before the normal election timeout applies. */
 export const CLOSED_LEADER_TRIES = 4;
 
-/** Followers that start an election at the same moment may split the votes, so each waits a random time. */
+/** Starts elections after a random delay, because simultaneous candidates could split the vote. */
 export class LeaderlessElection {
   private timer: NodeJS.Timeout | undefined;
 
@@ -29,7 +29,7 @@ export class LeaderlessElection {
     clearTimeout(this.timer);
   }
 
-  /** Each wait doubles, so that a slow election is not disturbed repeatedly. */
+  /** Schedules the next attempt. The delay doubles so that a slow election isn't interrupted repeatedly. */
   private wait(tries: number): void {
     const delayMs = CLOSED_LEADER_MIN_MS + this.random() * (CLOSED_LEADER_MAX_MS - CLOSED_LEADER_MIN_MS);
     this.timer = setTimeout(

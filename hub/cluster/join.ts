@@ -1,4 +1,4 @@
-/** The first start of a node: it founds a cluster, alone or with others, or waits to be added to one. */
+/** Handles a node's first start: founds a cluster, alone or with peers, or waits to be added to an existing one. */
 import { HubError } from '../../core/base/errors';
 import { getUnreachableHint } from '../config/cluster-config';
 import { dataFiles, hasData, writeHubId } from '../data-dir/data-directory';
@@ -23,7 +23,7 @@ import { RaftLog } from './raft-log/raft-log';
 import { EMPTY_CONFIGURATION } from './raft/configuration';
 import type { RaftWatermark } from './state-machine';
 
-/** A founder's log begins with a snapshot, because new nodes learn the members from it. */
+/** A founder's log starts with a snapshot, because new nodes learn the membership from a snapshot. */
 const FOUNDING = { term: 1, index: 1 } as const;
 
 export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
@@ -33,17 +33,17 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
   if (found?.lost !== undefined) throw createLostDataError(found.lost);
   if (found?.joined !== undefined) {
     const { address } = found;
-    // The first start warned too, but the operator may have dropped `--host` since.
+    // Warn on every start, because the operator may have dropped `--host` since the first one.
     const hint = getUnreachableHint(options.host, address, []);
     if (hint !== undefined) options.warn(`This node may be unreachable: ${hint}`);
     if (advertise === undefined || advertise === address) return joinedNode(found, found.joined);
-    const why = `The cluster knows this node as ${address}, not ${advertise}. Remove it and add it again to change that.`;
+    const why = `The cluster knows this node as ${address}, not ${advertise}. To change its address, remove the node and add it again.`;
     throw new HubError('config', why);
   }
   if (found === undefined) await assertNotLostNode(disk, folder);
   if (advertise === undefined || !peers.includes(advertise)) {
     const why =
-      'The first start of a node needs --advertise <own address> and --peers <all addresses, including its own>.';
+      "On its first start, a node needs --advertise <this node's address> and --peers <all addresses, including this node's>.";
     throw new HubError('usage', why);
   }
   const files = dataFiles(folder);
@@ -51,26 +51,26 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
   const hasGaps = meta !== undefined && meta.gaps.length > 0;
   const isWritten = meta !== undefined && meta.watermark.sequence > 0;
   if (!hasGaps && !isWritten && !(await hasData(disk, files))) {
-    // The directory is new, or left from an interrupted founding.
+    // The directory is new or left over from an interrupted bootstrap.
     return becomeMember(options, found?.address === advertise ? found : createNodeFile(advertise));
   }
   if (peers.length > 1) {
     throw new HubError(
       'config',
-      `${folder} already contains the log of a hub. To turn that hub into a cluster, start it with only --peers ${advertise}, ` +
-        'then add the others: ctx hub peer add <address>. To start from scratch, choose an empty --data-dir.',
+      `${folder} already contains a hub's log. To convert that hub to a cluster, start it with only --peers ${advertise}, ` +
+        'then add the other nodes: ctx hub peer add <address>. To start from scratch, choose an empty --data-dir.',
     );
   }
-  // Only `meta.json` of this machine records which entries a repair lost, and other nodes would miss them.
+  // Gaps from a repair are recorded only in the local `meta.json`, so other nodes wouldn't know about them.
   if (hasGaps) {
     throw new HubError(
       'config',
-      `The log in ${folder} lost entries in a repair, so it cannot become that of a cluster. Nothing was changed.`,
-      { advice: `Start a new cluster, and copy the entries into it: ctx hub import ${files.entries}.` },
+      `Cannot convert ${folder} to a cluster because its log lost entries in a repair. Nothing was changed.`,
+      { advice: `Start a new cluster and import the entries: ctx hub import ${files.entries}.` },
     );
   }
   const store = await openStore({ ...options, now: Date.now });
-  // A single hub becomes a cluster of one node and continues its log. No other node knows an earlier uid of it.
+  // Convert a single hub to a one-node cluster with the same log. A new UID is safe: no peer knows the old one.
   const node = createNodeFile(advertise);
   await writeNodeFile(disk, folder, node);
   const members = [{ id: 1, uid: node.uid, address: advertise }];
@@ -102,12 +102,12 @@ async function becomeMember(options: JoinOptions, node: NodeFile): Promise<Joine
   return begin(options, node, formation, await openStore({ ...options, now: Date.now }));
 }
 
-/** Makes this node a member. The last write completes this; after an interruption, the next start repeats all of it. */
+/** Makes this node a member. The last write is the commit point, so an interrupted attempt restarts from scratch. */
 async function begin(options: JoinOptions, node: NodeFile, formation: Bootstrap, store: Store): Promise<JoinedNode> {
   const { disk, folder, warn } = options;
   const { cluster, members, isFounder } = formation;
   try {
-    // A backup of another cluster or an interrupted founding may have left these.
+    // Clear any Raft state left by another cluster's backup or an interrupted bootstrap.
     await removeOldLog(disk, raftLogFolder(folder));
     await store.forgetRaftLog();
     if (formation.hubKey !== options.key().key) await options.takeKey(formation.hubKey);

@@ -1,4 +1,4 @@
-/** Knows the members of the cluster, and keeps two connections to each: heartbeats never wait behind entries. */
+/** Tracks cluster members and keeps two connections to each, so heartbeats never queue behind entries. */
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
 import type { RunningNode } from '../engine/batch';
@@ -17,7 +17,7 @@ import { type Message, NO_NODE } from './raft/message';
 
 export interface JoinedNode {
   readonly identity: PeerIdentity;
-  /** The members to ask until the first snapshot arrives. */
+  /** The members to contact until the first snapshot arrives. */
   readonly contacts: readonly Member[];
 }
 
@@ -28,13 +28,13 @@ interface Connections {
 }
 
 const INFO_TIMEOUT_MS = 1_000;
-/** A message names this many unreachable members, and counts the rest. */
+/** The maximum number of unreachable members that a message lists by address. */
 const MAX_NAMED = 3;
 
 export class MemberDirectory extends EventEmitter<{ undelivered: [node: number]; opened: []; closed: [node: number] }> {
   readonly identity: PeerIdentity;
   leader = NO_NODE;
-  /** As of the last change applied here; empty until the first snapshot has arrived. */
+  /** The membership as of the last applied change. Empty until the first snapshot arrives. */
   private members: readonly Member[] = [];
   private readonly connections = new Map<number, Connections>();
   /** The command version that each member last reported, even if the connection was then rejected. */
@@ -86,13 +86,14 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
       commandVersion,
       check: (peer, version) => {
         if (peer.cluster === identity.cluster && peer.node !== id) {
-          return `node ${peer.node} answers there: were data directories or addresses mixed up?`;
+          return `node ${peer.node} is running at that address; check for swapped data directories or addresses`;
         }
-        if (peer.uid !== uid) return 'another data directory answers there: was it wiped? Remove and add it again';
+        if (peer.uid !== uid)
+          return 'it has a different data directory; if it was wiped, remove the node and add it again';
         if (peer.cluster !== '' && peer.cluster !== identity.cluster) {
           return `it belongs to another cluster (${peer.cluster})`;
         }
-        // A node that has not joined yet may not report its version: ctx 0.1.0 does so only as a member.
+        // Trust the version only from members: ctx 0.1.0 doesn't report it before joining.
         if (peer.cluster !== '') this.versions.set(id, version);
         return this.versionProblem(address, version);
       },
@@ -121,7 +122,7 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
     return this.members.length === 0 ? this.node.contacts : this.members;
   }
 
-  /** The other members, the leader first. */
+  /** Returns the other members, leader first. */
   others(): readonly Member[] {
     const rank = ({ id }: Member): number => (id === this.leader ? 0 : 1);
     return this.all()
@@ -129,7 +130,7 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
       .sort((a, b) => rank(a) - rank(b));
   }
 
-  /** Names the unreachable members and the reasons, as the end of a sentence; empty if all are connected. */
+  /** Returns a sentence suffix that lists unreachable members with reasons, or '' if all are connected. */
   unreached(opening = ', '): string {
     const all = this.others().flatMap(({ id, address }) => {
       const why = this.connections.get(id)?.bulk.downReason;
@@ -137,32 +138,32 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
     });
     if (all.length === 0) return '';
     const rest = all.length - MAX_NAMED;
-    return `${opening}not reached: ${all.slice(0, MAX_NAMED).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+    return `${opening}unreachable: ${all.slice(0, MAX_NAMED).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
   }
 
-  /** @returns why a peer may not connect, as a message; undefined if it may */
+  /** @returns the reason to reject a peer's connection, or undefined to accept it */
   refusal(peer: PeerIdentity, commandVersion: number): string | undefined {
     const { cluster } = this.identity;
-    // A node that belongs to no cluster yet may ask which cluster this is.
+    // A node that hasn't joined a cluster yet may connect to discover this one.
     if (peer.cluster === '') return undefined;
     if (peer.cluster !== cluster) return `this node belongs to another cluster (${cluster})`;
     const known = this.members.find(({ id }) => id === peer.node);
-    if (known !== undefined && known.uid !== peer.uid) return `node ${peer.node} has another data directory`;
+    if (known !== undefined && known.uid !== peer.uid) return `node ${peer.node} has a different data directory`;
     return this.versionProblem(peer.address, commandVersion);
   }
 
   /**
-   * A node that would ignore token restrictions gets no connection. It then receives no tokens in a snapshot, cannot
-   * write, and rejects all clients after `--max-auth-age`.
-   * @returns why the node is excluded; undefined if its version is new enough
+   * Excludes nodes that are too old to enforce token restrictions. Without a connection, such a node receives no tokens
+   * in snapshots, can't write, and rejects all clients after `--max-auth-age`.
+   * @returns the reason for the exclusion, or undefined if the version is recent enough
    */
   versionProblem(address: string, commandVersion: number): string | undefined {
     const required = this.requiredVersion();
     if (required === 1 || commandVersion >= required) return undefined;
-    return `${address} must be upgraded: its ctx is too old for the cluster's agent, repository or guest tokens`;
+    return `${address} must be upgraded: its ctx version is too old for the cluster's agent, repository or guest tokens`;
   }
 
-  /** The reasons for excluding members that last reported a version that is too old. */
+  /** Returns a message for each member that is excluded because its last reported version is too old. */
   versionProblems(): readonly string[] {
     return this.others().flatMap(({ id, address }) => {
       const version = this.versions.get(id) ?? this.commandVersion;
@@ -170,7 +171,7 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
     });
   }
 
-  /** A member that is down counts with its last known version, or else as the oldest that could still connect. */
+  /** Returns each member's command version. Offline members use their last known version, or the minimum allowed. */
   running(): readonly RunningNode[] {
     return this.all().map(({ id, address }) => {
       const commandVersion = id === this.identity.node ? this.commandVersion : this.versions.get(id);
@@ -190,7 +191,7 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
       const info = parseNodeInfo((await this.request(id, 'info', {}, [], INFO_TIMEOUT_MS)).head);
       if (info.state === 'member') return { id, address, info, roundTripMs: performance.now() - began };
       const isSame = info.uid === uid;
-      const problem = isSame ? 'it is about to join the cluster' : 'it lost its data: remove it and add it again';
+      const problem = isSame ? 'it is about to join the cluster' : 'it lost its data; remove it and add it again';
       return { id, address, problem };
     } catch (error) {
       if (!(error instanceof HubError)) throw error;

@@ -1,4 +1,4 @@
-/** What nodes report about themselves, and how the state of all of them is shown. */
+/** The status that nodes report about themselves, and the per-node rows shown to operators. */
 import * as z from 'zod';
 import { parseWithSchema } from '../../core/protocol/schemas';
 
@@ -16,9 +16,9 @@ const forming = z.object({
 const joined = z.object({
   state: z.literal('member'),
   cluster: z.string(),
-  /** Id of the hub, with which the log begins. The id of the cluster changes with a recovery. */
+  /** The hub ID, which seeds the log's hash chain. Unlike the cluster ID, it survives a quorum recovery. */
   hub: z.string(),
-  /** In PEM. All nodes have the same key, by which clients recognize the hub. */
+  /** The PEM-encoded hub key. All nodes share it, and clients use it to identify the hub. */
   hub_key: z.string(),
   node: z.int().min(1),
   uid: z.string(),
@@ -35,7 +35,7 @@ const joined = z.object({
   free_bytes: z.number(),
   sync_ms: z.number(),
   write_fault: z.string().optional(),
-  /** On the leader: the last entry that each member is known to have. */
+  /** Each member's match index. Only set on the leader. */
   matches: z.array(z.object({ id: z.int(), match: z.int(), active: z.boolean() })),
 });
 
@@ -44,9 +44,9 @@ export type NodeInfo = z.infer<typeof schema>;
 export type MemberInfo = z.infer<typeof joined>;
 
 export const parseNodeInfo = (value: unknown): NodeInfo =>
-  parseWithSchema(schema, value, 'invalid', 'A peer of another version answers there');
+  parseWithSchema(schema, value, 'invalid', 'The peer is running an incompatible version');
 
-/** One node of a cluster in the answer of `peer list` and `status`: the state that it reports, or why there is none. */
+/** One node in the output of `peer list` and `status`: its reported state, or the reason it is unavailable. */
 const peerRowSchema = z.object({
   node: z.int(),
   address: z.string(),
@@ -55,15 +55,15 @@ const peerRowSchema = z.object({
   role: z.enum(['leader', 'follower', 'learner']).optional(),
   term: z.int().optional(),
   sequence: z.int().optional(),
-  /** Number of entries behind the most advanced node. */
+  /** The number of entries by which this node trails the most up-to-date node. */
   lag: z.int().optional(),
-  /** How long its last durable write took. High values point to a slow disk. */
+  /** The latency of the node's last durable write. High values indicate a slow disk. */
   sync_ms: z.number().optional(),
-  /** How long its answer took. High values point to a slow network. */
+  /** The round-trip time to the node. High values indicate a slow network. */
   round_trip_ms: z.number().optional(),
   free_bytes: z.number().optional(),
   version: z.string().optional(),
-  /** Why it does not answer, or cannot write. */
+  /** The reason the node is unreachable, lagging or unable to write. */
   why: z.string().optional(),
 });
 
@@ -78,16 +78,16 @@ export interface MemberResponse {
   readonly roundTripMs?: number;
 }
 
-/** `status` explains why a follower is behind if it lacks at least this many entries. */
+/** `status` explains a follower's lag once it reaches this many entries. */
 const LAG_NOTED = 16;
-/** A node's disk or network counts as slow if a durable write or an answer takes this long. */
+/** The write latency or round-trip time at which a node's disk or network counts as slow. */
 const SLOW_MS = 200;
 
 function lagReason(lag: number, syncMs: number, roundTripMs: number): string | undefined {
   if (lag < LAG_NOTED) return undefined;
   const causes: string[] = [];
   if (syncMs >= SLOW_MS) causes.push(`its disk is slow: ${Math.round(syncMs)} ms for a durable write`);
-  if (roundTripMs >= SLOW_MS) causes.push(`the network is slow: ${Math.round(roundTripMs)} ms for an answer`);
+  if (roundTripMs >= SLOW_MS) causes.push(`the network is slow: ${Math.round(roundTripMs)} ms round trip`);
   return `${lag} entries behind; ${causes.join(', ') || 'neither its disk nor the network is slow'}`;
 }
 
@@ -120,7 +120,7 @@ export function toPeerRows(answers: readonly MemberResponse[], own: MemberInfo):
   return answers.map((answer) => toPeerRow(answer, voters.includes(answer.id), head));
 }
 
-/** Without its first snapshot, a node relies on the most advanced member, or assumes that all others vote. */
+/** Returns the voters. Before its first snapshot, a node uses the most up-to-date peer's list, or all its peers. */
 function votersIn(answers: readonly MemberResponse[], own: MemberInfo): readonly number[] {
   if (own.applied > 0) return own.voters;
   const others = answers.filter(({ id }) => id !== own.node);

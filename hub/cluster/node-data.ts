@@ -1,7 +1,7 @@
 /**
- * The data directory of a node: `raft/node.json` says which node of which cluster it is, and its log, clients and Raft
- * log must match. A node that lost confirmed data must not start: it would vote, and count for a majority, as if it
- * still had them (thesis §3.8).
+ * Opens and validates a cluster node's data directory. `raft/node.json` identifies the node and its cluster. The entry
+ * log, client table and Raft log must be consistent. A node that lost acknowledged data must not start, because it
+ * would vote and count toward a quorum as if it still had that data (thesis §3.8).
  */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
@@ -28,9 +28,9 @@ const schema = z.object({
   format: z.literal(1),
   uid: z.string(),
   address: z.string(),
-  /** Present once the node belongs to a cluster. Without it, the node does not vote. */
+  /** Set once the node has joined a cluster. Until then, the node doesn't vote. */
   joined: z.object({ cluster: z.string(), node: z.int().min(1), contacts: z.array(memberSchema) }).optional(),
-  /** Why this node must not vote again, as a message: a leader found that it had lost entries. */
+  /** Set when a leader discovered that this node lost entries. Explains why the node must never vote again. */
   lost: z.string().optional(),
 });
 export type NodeFile = z.infer<typeof schema>;
@@ -45,20 +45,20 @@ export async function readNodeFile(disk: Disk, dataDir: string): Promise<NodeFil
   if (bytes === undefined) {
     const log = raftLogFolder(dataDir);
     if ((await disk.stat(log)) === undefined) return undefined;
-    throw unknownNode(`${file} is missing beside ${log}`);
+    throw unknownNode(`${file} is missing, but ${log} exists`);
   }
   try {
     return schema.parse(JSON.parse(bytes.toString()));
   } catch (error) {
     const why = error instanceof z.ZodError ? describeSchemaError(error) : 'it is not valid JSON';
-    throw unknownNode(`${file} is damaged (${why})`, error);
+    throw unknownNode(`${file} is corrupt (${why})`, error);
   }
 }
 
 const unknownNode = (what: string, cause?: unknown): HubError =>
   new HubError(
     'bad_data',
-    `${what}: ctx no longer knows which node this is. Copy the file back; or remove this node ` +
+    `${what}. Cannot determine this node's identity. Restore the file, or remove this node ` +
       '(ctx hub peer remove), empty its data directory and add it again (ctx hub peer add).',
     { cause },
   );
@@ -73,19 +73,19 @@ export const createNodeFile = (address: string): NodeFile => ({ format: 1, uid: 
 const REPLACE = 'Remove it (ctx hub peer remove), empty its data directory, and add it again (ctx hub peer add).';
 
 export const createLostDataError = (how: string): HubError =>
-  new HubError('bad_data', `${how}: this node lost acknowledged data, and must not vote again. ${REPLACE}`);
+  new HubError('bad_data', `${how}. This node lost acknowledged data and must not vote again. ${REPLACE}`);
 
-/** After the `ctx hub repair` that the store advises, the log of this node would differ from those of the others. */
+/** Overrides the store's advice to run `ctx hub repair`, which would make this node's log diverge from its peers'. */
 export function withoutRepairAdvice(error: unknown): unknown {
   if (!(error instanceof RepairableError)) return error;
-  const instead = `But this is a node of a cluster, which you cannot repair. If you cannot copy the files back: ${REPLACE}`;
+  const instead = `However, a cluster node cannot be repaired. If you cannot restore the files, replace the node. ${REPLACE}`;
   return new HubError(error.code, `${error.message}\n${instead}`, { cause: error });
 }
 
 const endsAt = (folder: string, end: number, sign: string): string =>
   `The Raft log in ${raftLogFolder(folder)} ends at entry ${end}, but ${sign}`;
 
-/** Refuses every later start: only the current leader knows that entries are missing. */
+/** Records the data loss so that future starts fail, because only the current leader knows that entries are missing. */
 export async function recordLostEntries(disk: Disk, folder: string, error: LostEntriesError): Promise<HubError> {
   const lost = endsAt(folder, error.lastIndex, `this node had acknowledged entry ${error.promised}`);
   const result = createLostDataError(lost);
@@ -94,53 +94,53 @@ export async function recordLostEntries(disk: Disk, folder: string, error: LostE
     if (node !== undefined) await writeNodeFile(disk, folder, { ...node, lost });
     return result;
   } catch (cause) {
-    const message = `${result.message} ctx could not record this (${getErrorMessage(cause)}): do not start it again.`;
+    const message = `${result.message} Could not record the data loss (${getErrorMessage(cause)}), so do not restart this node.`;
     return new HubError(result.code, message, { cause });
   }
 }
 
-/** For a directory without `raft/node.json`. @throws HubError `bad_data` if a node has lost its `raft/` */
+/** Checks a directory that has no `raft/node.json`. @throws HubError `bad_data` if it is a node that lost `raft/` */
 export async function assertNotLostNode(disk: Disk, folder: string): Promise<void> {
   const files = dataFiles(folder);
-  // The store reports a damaged meta.json.
+  // Ignore a corrupt meta.json here. The store reports it.
   const watermark = await readMeta(disk, files)
     .then((found) => parseRaftWatermark(found?.meta.raft))
     .catch(onHubError(() => undefined, 'bad_data'));
   if (watermark === undefined) return;
-  // A backup has no `clients.known.json`; every directory in which a hub has run does.
+  // Backups have no `clients.known.json`, but any directory that a hub has run in does.
   if ((await disk.stat(files.clients)) !== undefined && (await disk.stat(files.knownClients)) === undefined) return;
   const lost = createLostDataError(
-    `${raftFolder(folder)} is gone, but entry ${watermark.index} of its log was applied here`,
+    `${raftFolder(folder)} is missing, but this node had applied Raft entry ${watermark.index}`,
   );
   const why = `${lost.message} If no other node is left, create a single hub from its entries: ctx hub backup <dir> --data-dir ${folder}`;
   throw new HubError(lost.code, why);
 }
 
-/** For commands on the data of a single hub. @param instead what to do with a node @throws HubError `config` */
+/** Guards commands that only work on a single hub. @param instead advice for cluster nodes @throws HubError `config` */
 export async function assertNotClusterNode(disk: Disk, folder: string, instead: string): Promise<void> {
   const node = await readNodeFile(disk, folder);
   if (node === undefined) return assertNotLostNode(disk, folder);
-  // The node never joined a cluster, so its data are those of a single hub.
+  // The node never joined a cluster, so this is still a single hub's data.
   if (node.joined === undefined) return;
-  throw new HubError('config', `${folder} belongs to a node of a cluster. ${instead}`);
+  throw new HubError('config', `${folder} belongs to a cluster node. ${instead}`);
 }
 
-/** The state of a new node that waits for its first snapshot. */
+/** The state of a new node before its first snapshot. */
 const NO_STATE: ClusterState = { term: 0, index: 0, configuration: EMPTY_CONFIGURATION, members: [], nextId: 1 };
 
 export type NodeData = Awaited<ReturnType<typeof openNodeData>>;
 
 const endOf = ({ recovered }: OpenedRaftLog): number => recovered.entries.at(-1)?.index ?? recovered.base.index;
 
-/** If something is missing, it throws before it changes anything, so that the next start finds the same state. */
+/** Opens the node's data. Checks for missing data before changing anything, so the next start sees the same state. */
 export async function openNodeData(options: Pick<JoinOptions, 'disk' | 'folder' | 'warn' | 'onProgress'>) {
   const { disk, folder, warn } = options;
   const found = await readMeta(disk, dataFiles(folder));
   if (found === undefined) throw createLostDataError(`${dataFiles(folder).meta} is missing`);
   const watermark = parseRaftWatermark(found.meta.raft);
   const logFolder = raftLogFolder(folder);
-  const gone = `The Raft log in ${logFolder} is gone, but entry ${watermark?.index ?? 0} of it was applied here`;
-  const missing = watermark === undefined ? undefined : (): HubError => createLostDataError(gone);
+  const reason = `The Raft log in ${logFolder} is missing, but this node had applied entry ${watermark?.index ?? 0}`;
+  const missing = watermark === undefined ? undefined : (): HubError => createLostDataError(reason);
   const raft = await RaftLog.open({ disk, folder: logFolder, warn, missing });
   let store: Store | undefined;
   try {
@@ -148,9 +148,9 @@ export async function openNodeData(options: Pick<JoinOptions, 'disk' | 'folder' 
       requireEntries(folder, raft, watermark);
       await requireLines(disk, folder, raft, watermark.index);
     }
-    // Before the first snapshot, the Raft log still begins with its first entry.
+    // Without a watermark, the node has no snapshot yet, so its Raft log must start at the first entry.
     if (watermark === undefined && raft.recovered.base.index > 0) {
-      throw createLostDataError(`${dataFiles(folder).meta} does not say how far ${logFolder} was applied`);
+      throw createLostDataError(`${dataFiles(folder).meta} does not record the applied index of ${logFolder}`);
     }
     await truncateToWatermark(disk, folder);
     store = await openStore({ ...options, now: Date.now, refuseClientEdits: true });
@@ -168,17 +168,17 @@ export async function openNodeData(options: Pick<JoinOptions, 'disk' | 'folder' 
   }
 }
 
-/** Whether the node stopped after it installed the snapshot, but before the Raft log recorded that. */
+/** Whether the node stopped after installing a snapshot but before recording it in the Raft log. */
 const isBehindSnapshot = (raft: OpenedRaftLog, watermark: RaftWatermark): boolean =>
   watermark.snapshot === 'installed' && endOf(raft) < watermark.index;
 
 function requireEntries(folder: string, raft: OpenedRaftLog, watermark: RaftWatermark): void {
   const end = endOf(raft);
   if (end >= watermark.index || isBehindSnapshot(raft, watermark)) return;
-  throw createLostDataError(endsAt(folder, end, `${watermark.index} was applied here`));
+  throw createLostDataError(endsAt(folder, end, `this node had applied entry ${watermark.index}`));
 }
 
-/** A power cut may remove lines, but never the Raft entry of a line that is still there. */
+/** Checks that the last log line still has its Raft entry. A power failure can lose the line, but never the entry. */
 async function requireLines(disk: Disk, folder: string, raft: OpenedRaftLog, from: number): Promise<void> {
   const last = await readLastAfterWatermark(disk, folder);
   if (last === undefined) return;
@@ -190,18 +190,20 @@ async function requireLines(disk: Disk, folder: string, raft: OpenedRaftLog, fro
       return command.kind === 'publish' && command.entries.some(isLast);
     });
   if (raft.recovered.entries.some((entry) => entry.index > from && publishes(entry))) return;
-  throw createLostDataError(endsAt(folder, endOf(raft), `it lacks "${last.key}", which was applied here`));
+  throw createLostDataError(endsAt(folder, endOf(raft), `does not contain "${last.key}", which this node had applied`));
 }
 
-/** The clients are written before the watermark, so they are never older. They are never newer than the Raft log either. */
+/** Checks that the client table is no older than the watermark (it is written first) and no newer than the Raft log. */
 function requireClients(folder: string, raft: OpenedRaftLog, watermark: RaftWatermark, store: Store): void {
   const { version, appliedIndex = 0 } = store.initialClients;
   const { clients: applied = 0, snapshot, index } = watermark;
   if (version < applied) {
-    throw createLostDataError(`${store.files.clients} is of version ${version}, but ${applied} was applied here`);
+    throw createLostDataError(
+      `${store.files.clients} is at version ${version}, but this node had applied version ${applied}`,
+    );
   }
   if (snapshot === 'begun' || appliedIndex <= Math.max(endOf(raft), index)) return;
-  throw createLostDataError(endsAt(folder, endOf(raft), `clients.json was written at ${appliedIndex}`));
+  throw createLostDataError(endsAt(folder, endOf(raft), `clients.json was written at entry ${appliedIndex}`));
 }
 
 async function withSnapshot(raft: OpenedRaftLog, watermark: RaftWatermark): Promise<OpenedRaftLog> {

@@ -1,6 +1,4 @@
-/**
- * Opens the engine of a node of a cluster. Each part knows only those created before it; back there are only events.
- */
+/** Assembles a cluster node's engine. Components depend only on earlier ones, and notify later ones through events. */
 import { HubError } from '../../core/base/errors';
 import { formatDuration } from '../config/cluster-config';
 import { type AlertCause, toAlertCause } from '../monitoring/alerts';
@@ -22,7 +20,7 @@ import { RejectedEntries } from './discarded-entries';
 import { Replica } from './replica';
 import { StateMachine } from './state-machine';
 
-/** A start first applies the entries that were committed before, for at most this long. */
+/** The maximum time that startup waits for previously committed entries to be applied. */
 const START_TIMEOUT_MS = 60_000;
 
 export interface RaftEngineOptions extends JoinOptions {
@@ -81,7 +79,7 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, data: NodeData)
     warn,
     send: (message) => directory.send(message),
     saveRejected: (entries) => rejected.save(entries, new Date()),
-    // The replica has already stopped, so this node confirms nothing while the error is recorded.
+    // The replica has already stopped, so this node acknowledges nothing while the error is being recorded.
     crash: (error) => {
       if (error instanceof LostEntriesError) recordLostEntries(options.disk, folder, error).then(crash, crash);
       else crash(error);
@@ -102,7 +100,7 @@ function connectEvents({ options, directory, machine, replica, engine, admin }: 
   replica.on('changed', () => {
     directory.leader = replica.leader;
     engine.changed();
-    // A leader that cannot write hands over to a node that can.
+    // A leader that can't write transfers leadership to a node that can.
     if (replica.role === 'leader' && replica.writeError !== undefined) admin.handOver().catch(options.crash);
   });
 }
@@ -133,7 +131,7 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
   return {
     ...createStoreAccessors(store, state),
     knows: async (cursor) => {
-      // A cursor ahead of this node may be from another hub, or this node may be behind.
+      // A cursor ahead of this node means that either it came from another hub or this node is lagging.
       if (cursor.sequence <= state.head.sequence || (await replica.catchUp())) return store.knows(cursor);
       const message = `This node has not caught up to sequence ${cursor.sequence} yet. Try again, or use another node.`;
       throw new HubError('no_leader', message);
@@ -141,7 +139,7 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
     caughtUp: async () => {
       if (!(await replica.catchUp())) throw new HubError('no_leader', 'This node has not caught up yet. Try again.');
     },
-    // Another node may have registered the client a moment ago. Without a leader, there is nothing to wait for.
+    // Another node may have just registered the client. Without a leader, catching up is impossible.
     refreshClients: async () => {
       if (replica.leader !== NO_NODE) await replica.catchUp();
     },
@@ -173,7 +171,7 @@ async function closeNode(parts: NodeParts, peerServer: PeerServer): Promise<void
   try {
     await replica.close();
   } finally {
-    // Must also run after a failed write, so that nobody waits for this node.
+    // Clean up even after a failed write, so peers don't keep waiting for this node.
     await rejected.close();
     peerServer.close();
     directory.close();
@@ -186,8 +184,8 @@ function tokensUntrustedBecause({ options, replica }: NodeParts): HubError | und
   if (replica.leaderlessMs <= maxAuthAgeMs) return undefined;
   return new HubError(
     'no_leader',
-    `This node has had no leader for more than ${formatDuration(maxAuthAgeMs)} (--max-auth-age): it does not know which tokens were revoked ` +
-      'meanwhile, and refuses all clients. Use another node.',
+    `This node has had no leader for more than ${formatDuration(maxAuthAgeMs)} (--max-auth-age). It may have missed token ` +
+      'revocations, so it is rejecting all clients. Use another node.',
   );
 }
 
@@ -201,16 +199,16 @@ function getAlerts(parts: NodeParts): readonly AlertCause[] {
   if (writeError !== undefined) found.push(toAlertCause('disk_full', writeError));
   if (rejected.fault !== undefined) add('disk_full', rejected.fault);
   const refused = incoming.findError(replica.leader);
-  if (refused !== undefined) add('versions', refused, 'Upgrade this node, or check the one that leads.');
+  if (refused !== undefined) add('versions', refused, 'Upgrade this node, or check the leader.');
   for (const problem of directory.versionProblems())
     add('versions', `The node at ${problem}.`, 'Upgrade or remove it.');
   if (replica.leader === NO_NODE) {
-    const unreached = directory.unreached('. Now ');
-    add('no_leader', `There is no leader: writes are refused until a majority is connected${unreached}.`);
+    const unreached = directory.unreached('. Currently ');
+    add('no_leader', `There is no leader. Writes are rejected until a majority of the nodes is connected${unreached}.`);
   }
   const untrusted = tokensUntrustedBecause(parts);
   if (untrusted !== undefined) found.push(toAlertCause('no_leader', untrusted));
-  if (index === 0) add('membership', 'This node has just joined, and waits for the data of the cluster.');
+  if (index === 0) add('membership', "This node has just joined and is waiting for the cluster's data.");
   else if (!members.some(({ id }) => id === node)) {
     const next = 'Stop it, or empty its data directory and add it again.';
     add('membership', 'This node was removed from the cluster.', next);

@@ -1,4 +1,4 @@
-/** What nodes ask each other besides consensus, and the check of what a leader sends. */
+/** Handles non-Raft requests between nodes, and validates entries received from the leader. */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { checkPublishedEntry, type PublishedEntry } from '../../core/entry/entry';
@@ -19,12 +19,12 @@ import type { RaftEntry, Message } from './raft/message';
 import { decodeSnapshot, decodeMember, type StateMachine } from './state-machine';
 
 const FETCH_RETRY_MS = 200;
-/** If lines cannot be read, a warning is logged once in this many attempts. */
+/** While fetching lines keeps failing, a warning is logged once per this many attempts. */
 const WARN_ROUNDS = 25;
-/** Lines are sent in ranges of about this size: over 2 Mbit/s, one arrives before the connection counts as silent. */
+/** The approximate size of a fetched range. At 2 Mbit/s, a range arrives before the connection's idle timeout. */
 const RANGE_BYTES = 512 * 1024;
 
-/** Refuses entries that this node could not apply. In its Raft log, they would stop the node at every start. */
+/** Rejects entries that this node can't apply. Once in the Raft log, they would crash the node on every start. */
 export class IncomingEntryCheck {
   private refused: { readonly from: number; readonly why: string } | undefined;
 
@@ -37,7 +37,7 @@ export class IncomingEntryCheck {
     return this.refused?.from === leader ? this.refused.why : undefined;
   }
 
-  /** @returns false for a message that must be ignored; logs the reason once */
+  /** @returns false if the message must be ignored. The reason is logged once. */
   accepts(message: Message, from: number): boolean {
     if (message.kind !== 'append' && message.kind !== 'snapshot') return true;
     try {
@@ -45,7 +45,7 @@ export class IncomingEntryCheck {
       else for (const entry of message.entries) this.check(entry);
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
-      const why = `What node ${from} sends is refused: ${error.message}`;
+      const why = `Rejected a message from node ${from}: ${error.message}`;
       if (why !== this.refused?.why) this.warn(why);
       this.refused = { from, why };
       return false;
@@ -60,7 +60,7 @@ export class IncomingEntryCheck {
       if (entry.kind === 'configuration') decodeMember(entry.change);
       if (entry.kind !== 'data') return;
       const batch = decodeBatch(entry.data);
-      // A duplicate of an applied entry need not be remembered.
+      // Don't cache duplicates of entries that are already applied.
       if (index > this.machine.now.index) this.machine.remember(index, entry.data, batch);
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
@@ -69,7 +69,7 @@ export class IncomingEntryCheck {
   }
 }
 
-/** Reads missing lines from the other nodes, the leader first, until one of them sends correct lines. */
+/** Creates a function that fetches missing log lines from peers, leader first, until one returns valid lines. */
 export const createLineFetcher =
   (directory: MemberDirectory, warn: (message: string) => void, closing: AbortSignal) =>
   async (after: Cursor, last: number): Promise<readonly LogLine[]> => {
@@ -81,7 +81,7 @@ export const createLineFetcher =
         } catch (error) {
           if (!(error instanceof HubError)) throw error;
           if (round % WARN_ROUNDS === 0)
-            warn(`Entries after ${after.sequence} could not be read from node ${id}: ${error.message}`);
+            warn(`Could not fetch entries after ${after.sequence} from node ${id}: ${error.message}`);
         }
       }
       await delay(FETCH_RETRY_MS);
@@ -89,17 +89,14 @@ export const createLineFetcher =
     throw new HubError('going_away', 'The node is stopping.');
   };
 
-/** Checks each line as at a start, and that it continues this node's chain. @throws HubError `bad_data` */
+/** Validates each line as startup does, and checks that it extends the hash chain. @throws HubError `bad_data` */
 function checkedLines(range: readonly Uint8Array[], after: Cursor): readonly LogLine[] {
   let previous: Cursor = after;
   return range.map((bytes) => {
     const line = new StoredLine(bytes);
     const wrong = (why: string): HubError =>
-      new HubError(
-        'bad_data',
-        `A peer sent a range of the log that is wrong at sequence ${previous.sequence + 1}: ${why}.`,
-      );
-    // Sequences that a repair gave up are not used again.
+      new HubError('bad_data', `A peer sent an invalid log line at sequence ${previous.sequence + 1}: ${why}.`);
+    // Allow gaps, because sequence numbers lost in a repair are never reused.
     const before = Math.max(previous.sequence, line.sequence - 1);
     const verdict = new ChainChecker({ sequence: before, digest: previous.digest }, []).check(bytes, 0, bytes.length);
     if (typeof verdict === 'string') throw wrong(verdict);
@@ -116,7 +113,7 @@ function checkedLines(range: readonly Uint8Array[], after: Cursor): readonly Log
 
 const linesSchema = z.object({ after: z.int().min(0), last: z.int().min(0) });
 
-const NOT_UNDERSTOOD = 'A peer sent a request that is not understood';
+const INVALID_REQUEST = 'A peer sent an invalid request';
 
 export interface PeerRequestDeps {
   readonly store: Store;
@@ -134,10 +131,10 @@ export async function handlePeerRequest(
   if (name === 'info') return { body: await parts.info() };
   if (name === 'propose') return parts.engine.takeForwarded(batch);
   if (name === 'admin') {
-    return { body: await parts.admin.run(parseWithSchema(adminRequestSchema, body, 'invalid', NOT_UNDERSTOOD)) };
+    return { body: await parts.admin.run(parseWithSchema(adminRequestSchema, body, 'invalid', INVALID_REQUEST)) };
   }
-  if (name !== 'lines') throw new HubError('unsupported_version', `This node does not know the request "${name}".`);
-  const { after, last } = parseWithSchema(linesSchema, body, 'invalid', NOT_UNDERSTOOD);
+  if (name !== 'lines') throw new HubError('unsupported_version', `This node does not support the request "${name}".`);
+  const { after, last } = parseWithSchema(linesSchema, body, 'invalid', INVALID_REQUEST);
   const lines = await parts.store.readAfter(after, RANGE_BYTES);
   return { body: {}, parts: lines.filter(({ sequence }) => sequence <= last).map(({ bytes }) => bytes) };
 }

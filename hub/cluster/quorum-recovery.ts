@@ -1,8 +1,8 @@
 /**
- * Recovery of a cluster that has lost its majority for good. `ctx hub recover` shows how much data a stopped node has,
- * so that the operator can compare the survivors. With `--force` it makes one of them a new cluster. That treats all
- * entries of the node as committed, because nobody can know which ones were. The cluster gets a new id, so that nodes
- * of the old one cannot rejoin.
+ * Recovers a cluster that has permanently lost quorum. `ctx hub recover` shows how much data a stopped node has, so the
+ * operator can compare the survivors. With `--force`, it turns the node into a new cluster and treats all of its
+ * entries as committed, because there is no way to tell which ones were. The cluster gets a new ID so that nodes from
+ * the old cluster can't rejoin.
  */
 import { randomUUID } from 'node:crypto';
 import fsp from 'node:fs/promises';
@@ -25,10 +25,10 @@ export type DataExtent = Awaited<ReturnType<typeof readDataExtent>>;
 async function readJoinedFile(disk: Disk, folder: string): Promise<JoinedFile> {
   const file = await readNodeFile(disk, folder);
   if (file?.joined !== undefined) return { ...file, joined: file.joined };
-  throw new HubError('invalid', `${folder} does not belong to a node of a cluster: there is nothing to recover.`);
+  throw new HubError('invalid', `Nothing to recover: ${folder} does not belong to a cluster node.`);
 }
 
-/** Changes nothing. @throws HubError `bad_data` if the Raft log is damaged */
+/** Reports how much data a node has. Read-only. @throws HubError `bad_data` if the Raft log is corrupt */
 export async function readDataExtent(disk: Disk, folder: string) {
   const file = await readJoinedFile(disk, folder);
   const options = { disk, folder: raftLogFolder(folder), warn: () => undefined, readOnly: true };
@@ -52,7 +52,7 @@ async function copyState(folder: string, now: Date): Promise<string> {
   return copy;
 }
 
-/** @param folder a data directory whose lock the caller holds */
+/** @param folder a data directory that the caller has locked */
 export async function recoverCluster(folder: string, warn: (message: string) => void, now: Date) {
   const file = await readJoinedFile(nodeDisk, folder);
   const copy = await copyState(folder, now);
@@ -71,7 +71,7 @@ async function recoverFrom({ store, raft, state: cluster }: NodeData, file: Join
   const state = store.newState();
   const before = state.head.sequence;
   const pending = recovered.entries.filter(({ index }) => index > cluster.index);
-  const noPeers = (): Promise<never> => Promise.reject(new HubError('no_leader', 'There is nobody to read from.'));
+  const noPeers = (): Promise<never> => Promise.reject(new HubError('no_leader', 'There are no peers to read from.'));
   const machine = new StateMachine({ store, state, cluster, fetchLines: noPeers });
   for (const entry of pending) await machine.apply(entry);
   const last = pending.at(-1) ?? cluster;
@@ -91,10 +91,10 @@ async function recoverFrom({ store, raft, state: cluster }: NodeData, file: Join
   const hardState = { term: base.term, vote: 0, commit: base.index };
   await log.write({ restore: base, hardState, entries: [], sync: true });
   await log.close();
-  // Omits `lost`: the missing entries were confirmed only to the old cluster.
+  // Clear `lost`, because the missing entries were only acknowledged to the old cluster.
   await writeNodeFile(nodeDisk, folder, { format, uid, address, joined: { cluster: randomUUID(), node, contacts } });
   const { sequence } = state.head;
-  // These were only in this node's Raft log. Nobody can know whether they were committed.
+  // These entries were only in this node's Raft log, and may or may not have been committed.
   const rescued = sequence - before;
   return { node, address, sequence, rescued };
 }

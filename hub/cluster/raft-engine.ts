@@ -1,6 +1,6 @@
 /**
- * Takes commands and answers them: the leader proposes them in batches, a follower forwards them to the leader.
- * Commands are idempotent (ids, records), so the engine resends an unanswered command until its deadline.
+ * Runs commands through Raft. The leader proposes them in batches, and followers forward them to the leader. Commands
+ * are idempotent, so the engine retries each one until it has a result or its deadline passes.
  */
 import { HubError, onHubError } from '../../core/base/errors';
 import {
@@ -30,26 +30,26 @@ import type { StateMachine } from './state-machine';
 /** A command that is not committed within this time fails with `no_leader`. */
 export const PROPOSE_DEADLINE_MS = 2_800;
 export const RETRY_MS = 50;
-/** Maximum number of batches that are proposed but not applied. Commands that arrive meanwhile share the next batch. */
+/** The maximum number of batches proposed but not yet applied. Later commands accumulate into the next batch. */
 const MAX_BATCHES_IN_FLIGHT = 16;
 const MAX_BATCH_BYTES = 1024 * 1024;
 
 interface OpenCommand extends PendingCommand {
-  /** Whether it came from another node. Then it is not forwarded again. */
+  /** Whether another node forwarded this command. If so, it is never forwarded again. */
   readonly forwarded: boolean;
-  /** How often it was proposed or forwarded without a known result. */
+  /** The number of attempts whose outcome is unknown. */
   tries: number;
 }
 
 export class RaftEngine {
-  /** All commands without an answer. */
+  /** All commands that have no result yet. */
   private readonly open = new Set<OpenCommand>();
   private openBytes = 0;
-  /** Those that are neither proposed nor forwarded now, in the order of their arrival. */
+  /** Commands waiting to be proposed or forwarded, in arrival order. */
   private waiting: OpenCommand[] = [];
-  /** By the index of their Raft entry. */
+  /** Proposed batches, by Raft index. */
   private readonly proposed = new Map<number, { readonly term: number; readonly batch: readonly OpenCommand[] }>();
-  /** With the leader that has them. */
+  /** Forwarded batches, mapped to the leader they were sent to. */
   private readonly forwarded = new Map<readonly OpenCommand[], number>();
   private stopping = false;
   private allAnswered: () => void = () => undefined;
@@ -67,13 +67,13 @@ export class RaftEngine {
 
   async takeForwarded(batch: Uint8Array): Promise<PeerResponse> {
     const results = decodeBatch(batch).commands.map((command): Promise<ForwardedResult> =>
-      this.take(command, true).catch(onHubError((fault) => fault)),
+      this.take(command, true).catch(onHubError((error) => error)),
     );
     return { body: (await Promise.all(results)).map(encodeResult) };
   }
 
   private take(command: Command, forwarded: boolean): Promise<CommandResult> {
-    if (this.stopping) return Promise.reject(new HubError('going_away', 'This node is stopping. Use another one.'));
+    if (this.stopping) return Promise.reject(new HubError('going_away', 'This node is stopping. Use another node.'));
     if (forwarded && this.replica.role !== 'leader') return Promise.reject(notLeader('refused'));
     if (this.openBytes > MAX_QUEUED_BYTES) return Promise.reject(createOverloadError('cluster'));
     return new Promise((resolve, reject) => {
@@ -106,23 +106,23 @@ export class RaftEngine {
     this.waiting = this.waiting.filter((each) => each !== pending);
     const [maybe, outcome] =
       pending.tries > 0
-        ? (['It may still take effect.', 'unknown'] as const)
+        ? (['The write may still take effect.', 'unknown'] as const)
         : (['Nothing was stored.', 'refused'] as const);
-    const why = `There is no leader that could store this: ${this.noLeaderReason()}. ${maybe} Try again.`;
+    const why = `There is no leader to commit the write: ${this.noLeaderReason()}. ${maybe} Try again.`;
     pending.reject(new HubError('no_leader', why, { outcome }));
   }
 
   private noLeaderReason(): string {
     if (this.replica.writeError !== undefined) return this.replica.writeError.message;
-    if (this.replica.leader !== NO_NODE) return 'the leader does not answer';
-    return `no majority of the cluster is connected${this.directory.unreached()}`;
+    if (this.replica.leader !== NO_NODE) return 'the leader is not responding';
+    return `a majority of the nodes is not connected${this.directory.unreached()}`;
   }
 
   private requeue(batch: readonly OpenCommand[]): void {
     this.waiting.unshift(...batch.filter((each) => this.open.has(each)));
   }
 
-  /** Commands from the same event share a batch. */
+  /** Dispatches in a microtask, so commands from the same event share a batch. */
   private dispatchSoon(): void {
     void Promise.resolve().then(() => {
       if (this.retry === undefined) this.dispatch();
@@ -173,9 +173,9 @@ export class RaftEngine {
   private async forward(leader: number, batch: readonly OpenCommand[]): Promise<void> {
     if (batch.length === 0) return;
     this.forwarded.set(batch, leader);
-    // Until the leader answers, nobody knows whether the commands were stored.
+    // The outcome is unknown until the leader responds.
     for (const pending of batch) pending.tries++;
-    // Otherwise a new leader has them. Results of the old one still count, but not its errors.
+    // False once the batch was resent to a new leader. The old leader's results still count, but its errors don't.
     const isCurrent = (): boolean => this.forwarded.has(batch);
     try {
       const body = [encodeBatch(asBatch(batch))];
@@ -200,16 +200,16 @@ export class RaftEngine {
 
   private forwardFailed(
     pending: OpenCommand,
-    error = new HubError('internal', 'The leader did not answer.', { outcome: 'unknown' }),
+    error = new HubError('internal', 'The leader did not respond.', { outcome: 'unknown' }),
   ): void {
     const { code, message, outcome } = error;
     if (outcome === 'refused') pending.tries--;
-    // That node is no longer the leader, or is stopping, so the next leader gets the command.
+    // That node lost leadership or is stopping, so retry with the next leader.
     if (code === 'no_leader' || code === 'going_away') {
       this.requeue([pending]);
       this.dispatchLater();
     } else if (pending.tries > 0 && outcome === 'refused') {
-      // This attempt was refused, but an earlier one may have succeeded.
+      // This attempt was rejected, but an earlier one may have succeeded.
       pending.reject(new HubError(code, message, { outcome: 'unknown', cause: error }));
     } else pending.reject(error);
   }
@@ -222,7 +222,7 @@ export class RaftEngine {
     if (this.waiting.length > 0) this.dispatchSoon();
   }
 
-  /** Proposes or forwards unanswered commands again, after a change of the role, the leader or a connection. */
+  /** Retries outstanding commands after the role, the leader or a connection changes. */
   changed(): void {
     const { role, leader } = this.replica;
     if (role !== 'leader') {
@@ -232,7 +232,7 @@ export class RaftEngine {
     }
     for (const [batch, asked] of this.forwarded) {
       if (leader === NO_NODE || asked === leader) continue;
-      // The new leader gets them too. A command that is in the log twice counts once.
+      // Resend the batch to the new leader. Duplicate commands in the log take effect only once.
       this.forwarded.delete(batch);
       this.requeue(batch);
     }
@@ -246,7 +246,7 @@ export class RaftEngine {
     this.requeue(batch);
   }
 
-  /** Refuses new commands from now on, and resolves when all earlier ones are answered. */
+  /** Stops accepting commands, and resolves once all outstanding ones have completed. */
   async drain(): Promise<void> {
     this.stopping = true;
     if (this.open.size > 0) await new Promise<void>((resolve) => (this.allAnswered = resolve));
@@ -260,4 +260,4 @@ const asBatch = (batch: readonly PendingCommand[]): CommandBatch => ({
 });
 
 const notLeader = (outcome: 'refused' | 'unknown'): HubError =>
-  new HubError('no_leader', 'This node does not lead the cluster.', { outcome });
+  new HubError('no_leader', 'This node is not the leader.', { outcome });

@@ -1,4 +1,4 @@
-/** Drives the consensus core of one node. It knows entries and messages, but not commands. */
+/** Drives one node's consensus core. Works with Raft entries and messages, and knows nothing about commands. */
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import { type HubError, getErrorMessage, onHubError } from '../../core/base/errors';
@@ -10,11 +10,11 @@ import { type RaftEntry, type Message, NO_NODE } from './raft/message';
 import { type Output, type Persist, type RaftStatus, RawNode } from './raft/raw-node';
 import { DEFAULT_RAFT_LIMITS, type Recovered, type RaftRole } from './raft/state';
 
-/** A tick this late means that the process was paused, and the others may have elected a leader meanwhile. */
+/** A tick this late means that the process was paused, and its peers may have elected a new leader. */
 const PAUSED_MS = 500;
 /** Followers do not report that they installed a snapshot, so the leader probes them again after this long. */
 const SNAPSHOT_REPORT_MS = 1_000;
-/** How long a node may take to catch up before it answers a query that needs all committed entries. */
+/** The timeout for catching up before serving a query that needs all committed entries. */
 const CATCH_UP_TIMEOUT_MS = 4_000;
 
 export interface ReplicaDeps extends Pick<ApplyQueueDeps, 'machine' | 'log' | 'keepEntries' | 'warn'> {
@@ -23,20 +23,20 @@ export interface ReplicaDeps extends Pick<ApplyQueueDeps, 'machine' | 'log' | 'k
   readonly send: (message: Message) => void;
   /** Saves entries that are about to be removed from the Raft log. Resolves when they are durable. */
   readonly saveRejected: (entries: readonly RaftEntry[]) => Promise<void>;
-  /** Ends the node, because it may have lost confirmed data. */
+  /** Stops the node because it may have lost acknowledged data. */
   readonly crash: (error: unknown) => void;
 }
 
 interface ReplicaEvents {
   readonly applied: [entry: RaftEntry, results: readonly CommandResult[]];
-  /** The role, the leader or the write fault changed. */
+  /** Emitted when the role, the leader or the write error changes. */
   readonly changed: [];
 }
 
 export class Replica extends EventEmitter<ReplicaEvents> {
   role: RaftRole = 'follower';
   leader = NO_NODE;
-  /** Monotonic time at which the leader was lost; undefined while there is one. */
+  /** The monotonic time at which the leader was lost. Undefined while there is a leader. */
   private leaderlessSince: number | undefined = performance.now();
   private readonly core: RawNode;
   private readonly diskFull: DiskFullRetry;
@@ -45,7 +45,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
   private persisting: Promise<void> | undefined;
   private ticker: NodeJS.Timeout | undefined;
   private lastTick = performance.now();
-  /** Whether the node accepts no new work and finishes the rest. */
+  /** Whether the node is draining: finishing its current work and accepting no more. */
   private stopping = false;
   /** Aborted when nothing more may be written, applied or sent. */
   private readonly end = new AbortController();
@@ -100,7 +100,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     return this.leaderlessSince === undefined ? 0 : performance.now() - this.leaderlessSince;
   }
 
-  /** Any other fault ends the node. */
+  /** The current disk-full error, if any. All other write errors stop the node. */
   get writeError(): HubError | undefined {
     return this.diskFull.fault;
   }
@@ -117,11 +117,11 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     const now = performance.now();
     const pausedMs = now - this.lastTick - TICK_MS;
     this.lastTick = now;
-    if (pausedMs > PAUSED_MS) this.parts.warn(`This process did not run for ${Math.round(pausedMs)} ms.`);
+    if (pausedMs > PAUSED_MS) this.parts.warn(`This process was paused for ${Math.round(pausedMs)} ms.`);
     this.act((core) => core.tick());
   }
 
-  /** Lets the consensus core do something, and carries out what follows. */
+  /** Calls into the consensus core and processes the resulting output. */
   act<T>(call: (core: RawNode) => T): T {
     const result = call(this.core);
     this.handleOutputs();
@@ -137,7 +137,9 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     }
   }
 
-  /** If it was the leader, its process has ended, and an election starts now. */
+  /**
+   * Handles a closed peer connection. If the peer was the leader, it has probably exited, so start an election early.
+   */
   disconnected(node: number): void {
     if (this.stopping || this.leader !== node || this.role !== 'follower') return;
     this.act((core) => core.forgetLeader());
@@ -150,7 +152,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
       : this.applyQueue.waitApplied(index, timeoutMs);
   }
 
-  /** @returns whether this node has everything that was committed when it was called */
+  /** @returns whether this node has applied every entry that was committed before the call */
   async catchUp(): Promise<boolean> {
     if (this.stopping) return false;
     const read = randomUUID();
@@ -185,7 +187,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     this.emit('changed');
   }
 
-  /** Replaced entries are saved before they are removed, and messages wait until what they confirm is durable. */
+  /** Persists a write. Saves overwritten entries first, and sends acknowledgments only once the write is durable. */
   private async persist(persist: Persist, after: Output['afterPersist']): Promise<void> {
     const { hardState, snapshot, entries, replaced, mustSync: sync } = persist;
     if (replaced.length > 0) await this.diskFull.run(() => this.parts.saveRejected(replaced));
@@ -210,12 +212,12 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     this.parts.send(message);
   }
 
-  /** Stops writing, applying and sending after a failed step, because no later step may build on it. */
+  /** Stops all writing, applying and sending after an error, because later steps would build on the failed one. */
   private fail(error: unknown): void {
     if (this.isClosed()) return;
     this.end.abort();
     if (!this.stopping) return this.parts.crash(error);
-    this.parts.warn(`Not finished at the stop: ${getErrorMessage(error)}`);
+    this.parts.warn(`An operation failed during shutdown: ${getErrorMessage(error)}`);
   }
 
   async close(): Promise<void> {
@@ -230,7 +232,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
       await Promise.all([this.persisting, this.applyQueue.idle]);
     }
     this.end.abort();
-    const unmarked = ({ message }: HubError): void => warn(`The watermark was not written at the stop: ${message}`);
+    const unmarked = ({ message }: HubError): void => warn(`Could not write the watermark during shutdown: ${message}`);
     await machine.writeWatermark('closed').catch(onHubError(unmarked));
     await log.close();
   }

@@ -1,6 +1,6 @@
 /**
- * Applies committed Raft entries to the hub's state and store, and to the state of the cluster, which `meta.json` and
- * snapshots contain. The result is the same on every node.
+ * The deterministic Raft state machine. Applies committed entries to the hub state, the store, and the cluster state
+ * that is saved in `meta.json` and snapshots.
  */
 import { EventEmitter } from 'node:events';
 import * as z from 'zod';
@@ -23,7 +23,7 @@ const count = z.int().min(0);
 
 const membership = {
   members: z.array(memberSchema).readonly(),
-  /** Node numbers are never reused, so that no node is bound by the votes of a removed one. */
+  /** The next node ID. IDs are never reused, so a new node never inherits a removed node's votes. */
   nextId: z.int().min(1),
 };
 const stateSchema = z.object({ term: count, index: count, configuration: configurationSchema, ...membership });
@@ -31,21 +31,21 @@ export type ClusterState = Readonly<z.infer<typeof stateSchema>>;
 
 const watermarkSchema = stateSchema.extend({
   /**
-   * Progress of a snapshot's installation. `begun`: the lines after the watermark may not come from the Raft log.
-   * `installed`: the snapshot is complete, but the Raft log may not have recorded it yet.
+   * The progress of a snapshot installation. With `begun`, lines after the watermark might not come from the Raft log.
+   * With `installed`, the snapshot is complete, but the Raft log might not have recorded it yet.
    */
   snapshot: z.enum(['begun', 'installed']).optional(),
-  /** Version of the clients at the watermark. With an older `clients.json`, revoked clients could connect again. */
+  /** The client table version at the watermark. An older `clients.json` would let revoked clients reconnect. */
   clients: count.optional(),
 });
-/** The field `raft` of `meta.json`: the state at the watermark. */
+/** The `raft` field of `meta.json`, which holds the cluster state at the watermark. */
 export type RaftWatermark = Readonly<z.infer<typeof watermarkSchema>>;
 
-/** @returns undefined for a new node that waits for its first snapshot. @throws HubError `bad_data` */
+/** @returns undefined for a new node that has no snapshot yet @throws HubError `bad_data` */
 export const parseRaftWatermark = (value: unknown): RaftWatermark | undefined =>
-  parseWithSchema(watermarkSchema.optional(), value, 'bad_data', 'meta.json: its member "raft" is damaged');
+  parseWithSchema(watermarkSchema.optional(), value, 'bad_data', 'The "raft" field in meta.json is corrupt');
 
-/** A snapshot has no entries: the node reads the lines up to `head` from other nodes. */
+/** A snapshot's payload. It contains no entries: the receiver fetches the log lines up to `head` from its peers. */
 const snapshotSchema = z.object({
   ...membership,
   head: cursorSchema,
@@ -58,21 +58,21 @@ const snapshotSchema = z.object({
 });
 
 export const decodeSnapshot = (data: Uint8Array): z.infer<typeof snapshotSchema> =>
-  parseWithSchema(snapshotSchema, parseBatchJson(data, 'A snapshot'), 'bad_data', 'A snapshot is not understood');
+  parseWithSchema(snapshotSchema, parseBatchJson(data, 'A snapshot'), 'bad_data', 'Invalid snapshot');
 
 export function decodeMember({ context }: ConfigurationChange): Member | undefined {
   if (context === undefined) return undefined;
-  const member = parseBatchJson(context, 'The member of a configuration change');
-  return parseWithSchema(memberSchema, member, 'bad_data', 'A configuration change names no member');
+  const member = parseBatchJson(context, 'The member in a configuration change');
+  return parseWithSchema(memberSchema, member, 'bad_data', 'A configuration change has no valid member');
 }
 
 export interface StateMachineDeps {
   readonly store: Store;
   readonly state: HubState;
   readonly cluster: ClusterState;
-  /** Whether the Raft log may still have texts that were taken back in the last run. */
+  /** Whether the Raft log may still contain content that was redacted in the previous run. */
   readonly isRedacting?: boolean;
-  /** Fetches committed lines after a cursor, at most up to `last`, from another node, and checks them. */
+  /** Fetches and validates committed lines from a peer, from after the cursor up to at most `last`. */
   readonly fetchLines: (after: Cursor, last: number) => Promise<readonly LogLine[]>;
 }
 
@@ -84,7 +84,7 @@ interface StateMachineEvents {
 
 export class StateMachine extends EventEmitter<StateMachineEvents> {
   now: ClusterState;
-  /** Entries up to this index survive a power cut and need not be applied again. */
+  /** Entries up to this index survive a power failure and don't need to be reapplied. */
   durableIndex: number;
   redactions: number;
   private endedRedactions = 0;
@@ -134,8 +134,8 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const { store, state } = this.parts;
     const plan = state.plan(batch.commands, batch.receivedAt, await this.known(batch));
     if (plan.lines.length > 0) await store.append(plan.lines, 'lazily');
-    // clients.json may be newer than the watermark. An old registration must not undo a later revocation, not even
-    // briefly.
+    // clients.json may be newer than the watermark. Replaying an old registration must not undo a later revocation,
+    // even briefly.
     const isNewer = index > (state.clients.appliedIndex ?? 0);
     const clients = isNewer && plan.clients !== undefined ? { ...plan.clients, appliedIndex: index } : state.clients;
     if (clients !== state.clients) await store.replaceClients(clients);
@@ -155,13 +155,16 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const found = await this.parts.store.known(getEntryKeys(batch.commands));
     return (key) => {
       const entry = found.get(key);
-      // A node that cannot read its own log could decide differently from the others.
+      // Fail rather than guess: a node that can't read its own log could diverge from its peers.
       if (entry instanceof HubError) throw entry;
       return entry;
     };
   }
 
-  /** The Raft log still has these texts; see {@link endRedaction}. @throws HubError `disk_full`: try again */
+  /**
+   * Erases redacted content from the store, but not yet the Raft log.
+   * @throws HubError `disk_full`, which is retryable
+   */
   async redact(): Promise<void> {
     if (this.toRedact.length === 0) return;
     await this.parts.store.redact(this.toRedact);
@@ -173,7 +176,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     return this.redactions > this.endedRedactions;
   }
 
-  /** Call this when the Raft log no longer has them. */
+  /** Completes the redaction. Call this once the Raft log no longer contains the redacted content. */
   async endRedaction(): Promise<void> {
     await this.parts.store.endRedaction();
     this.endedRedactions = this.redactions;
@@ -188,7 +191,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
   async install({ term, index, configuration, data }: Snapshot): Promise<void> {
     const { store, state } = this.parts;
     const { members, nextId, head, clients } = decodeSnapshot(data);
-    // A start compares lines and clients with the Raft log, but those of a snapshot do not come from it.
+    // Startup checks the lines and clients against the Raft log, so record that these come from a snapshot instead.
     await this.writeWatermark('in use', 'begun');
     await this.catchUp(head);
     await store.replaceClients(clients);
@@ -205,7 +208,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     while (state.head.sequence < head.sequence) {
       const lines = await fetchLines(state.head, head.sequence);
       const last = lines.at(-1);
-      if (last === undefined) throw new HubError('unreachable', 'A peer sent an empty range of the log.');
+      if (last === undefined) throw new HubError('unreachable', 'A peer sent an empty log range.');
       await store.append(lines, 'lazily');
       const marks = lines.filter(({ type }) => type === 'mark').map(parseMark);
       for (const sequence of getRedactedSequences(marks)) this.toRedact.push(sequence);
@@ -217,7 +220,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     throw new HubError('bad_data', why);
   }
 
-  /** Makes the log, the clients and the index of the last applied entry durable, in one step. */
+  /** Makes the log, the client table and the applied index durable in one step. */
   async writeWatermark(state: 'in use' | 'closed', snapshot?: RaftWatermark['snapshot']): Promise<void> {
     const { now } = this;
     const clients = this.parts.state.clients.version;

@@ -1,4 +1,4 @@
-/** `clients.json`: the registered clients. A checksum reveals edits by hand, which take effect and are reported. */
+/** Reads and writes `clients.json`, the client table. A checksum detects manual edits, which are applied and logged. */
 import * as z from 'zod';
 import { accessKey } from '../../core/protocol/read-access';
 import { HubError, onHubError } from '../../core/base/errors';
@@ -15,7 +15,7 @@ const MAX_VERSION = 2 ** 52;
 
 const fileSchema = z.looseObject({
   format: z.literal(DATA_FORMAT),
-  /** Each change adds one. The limit leaves room below the largest safe integer. */
+  /** Incremented on every change. The maximum leaves headroom below the largest safe integer. */
   version: z.int().min(0).max(MAX_VERSION),
   clients: z.array(recordSchema),
   people: z.array(personSchema).default([]),
@@ -23,7 +23,7 @@ const fileSchema = z.looseObject({
   applied_index: z.int().min(0).optional(),
 });
 
-/** Covers the fields as they are in the file. Older files have no people. */
+/** Computes the checksum over the fields as stored. Older files have no `people` field. */
 const checksumOf = (version: number, records: readonly unknown[], people: readonly unknown[]): string =>
   sha256Hex(JSON.stringify(people.length === 0 ? [version, records] : [version, records, people]));
 
@@ -39,63 +39,66 @@ export function encodeClients({ version, records, people, appliedIndex }: Client
   });
 }
 
-/** The same file for a directory without a Raft log. The checksum does not cover the index. */
+/** Strips the applied index for a directory that has no Raft log. The checksum doesn't cover the index. */
 export const withoutAppliedIndex = (file: string, bytes: Uint8Array): Uint8Array =>
-  encodeJsonFile({ ...(parseJsonFile(bytes, damagedBy(file)) as object), applied_index: undefined });
+  encodeJsonFile({ ...(parseJsonFile(bytes, corruptFileError(file)) as object), applied_index: undefined });
 
-const damagedBy =
+const corruptFileError =
   (file: string) =>
   (why: string, cause?: unknown): HubError =>
-    new HubError('bad_data', `${file} is damaged: ${why}. Correct it, or copy it back from a backup.`, { cause });
+    new HubError('bad_data', `${file} is corrupt: ${why}. Fix it, or restore it from a backup.`, { cause });
 
 export function decodeClients(file: string, bytes: Uint8Array) {
-  const damaged = damagedBy(file);
-  const value = parseJsonFile(bytes, damaged);
+  const corrupt = corruptFileError(file);
+  const value = parseJsonFile(bytes, corrupt);
   requireFormat(file, value);
   const parsed = fileSchema.safeParse(value);
-  if (!parsed.success) throw damaged(describeSchemaError(parsed.error));
+  if (!parsed.success) throw corrupt(describeSchemaError(parsed.error));
   const { version, clients: records, people, checksum, applied_index: appliedIndex } = parsed.data;
   for (const [what, names] of [
     ['client', records.map(({ id }) => id)],
     ['person', people.map(({ name }) => name)],
   ] as const) {
     const double = names.find((name, at) => names.indexOf(name) !== at);
-    if (double !== undefined) throw damaged(`${what} ${double} occurs twice`);
+    if (double !== undefined) throw corrupt(`${what} ${double} occurs twice`);
   }
   const raw = value as { readonly clients: readonly unknown[]; readonly people?: readonly unknown[] };
   const table: ClientTable = { version, records, people, appliedIndex };
   return { table, isEdited: checksum !== checksumOf(version, raw.clients, raw.people ?? []) };
 }
 
-/** @returns undefined if the file is missing or damaged */
+/** @returns undefined if the file is missing or corrupt */
 export const readClients = (disk: Disk, file: string) =>
   readWholeFile(disk, file)
     .then((bytes) => bytes && decodeClients(file, bytes))
     .catch(onHubError(() => undefined));
 
-/** @returns undefined if the file is missing or damaged, or was edited by hand */
+/** @returns undefined if the file is missing, corrupt or manually edited */
 async function writtenByHub(disk: Disk, file: string): Promise<ClientTable | undefined> {
   const found = await readClients(disk, file);
   return found?.isEdited === false ? found.table : undefined;
 }
 
-/** An edit by hand takes effect at the next start, and must not be overwritten. @throws HubError `store_failed` */
+/**
+ * Protects a manual edit, which takes effect on the next start, from being overwritten.
+ * @throws HubError `store_failed`
+ */
 export async function assertClientsNotEdited(disk: Disk, files: DataFiles): Promise<void> {
   if ((await disk.stat(files.clients)) === undefined) return;
   if ((await writtenByHub(disk, files.clients)) !== undefined) return;
   throw new HubError(
     'store_failed',
-    `${files.clients} was edited by hand while the hub runs; the edit applies from the next start. Nothing was changed: ` +
-      'restart the hub, then try again.',
+    `${files.clients} was edited manually while the hub was running. Nothing was changed. ` +
+      'Restart the hub to apply the edit, then try again.',
   );
 }
 
-/** Writes both files. The second one later shows what an edit by hand changed in the first. */
+/** Writes `clients.json` and its reference copy, which is used to detect what a manual edit changed. */
 export async function writeClients(disk: Disk, files: DataFiles, table: ClientTable): Promise<void> {
   const bytes = encodeClients(table);
   await replaceWholeFile(disk, files.clients, bytes);
   await replaceWholeFile(disk, files.knownClients, bytes).catch((error: unknown) => {
-    if (!(error instanceof ReplaceError)) throw error; // An older copy only makes the report of an edit less complete.
+    if (!(error instanceof ReplaceError)) throw error; // A stale copy only makes the edit report less complete.
   });
 }
 
@@ -106,8 +109,8 @@ function changeOf(before: ClientRecord | undefined, after: ClientRecord | undefi
   if (old === now) return undefined;
   if (before.revoked_at === undefined && after.revoked_at !== undefined) return 'revoked';
   if (before.revoked_at !== undefined && after.revoked_at === undefined) return 'no longer revoked';
-  if (before.token_digest !== after.token_digest) return 'given another token';
-  return accessKey(before.access) === accessKey(after.access) ? 'changed' : 'given other access';
+  if (before.token_digest !== after.token_digest) return 'token changed';
+  return accessKey(before.access) === accessKey(after.access) ? 'changed' : 'access changed';
 }
 
 function changesBetween(before: ClientTable, after: ClientTable): readonly string[] {
@@ -130,7 +133,7 @@ function changedPeople(before: readonly PersonRecord[], after: readonly PersonRe
     const [was, is] = [isHere(before, name), isHere(after, name)];
     if (was !== is) return [`${name} ${is ? 'added' : 'removed'}`];
     const [old, now] = [before, after].map((people) => people.find((person) => person.name === name)?.role);
-    return old === now ? [] : [`${name} is ${now ?? 'gone'} instead of ${old ?? 'nothing'}`];
+    return old === now ? [] : [`${name} role changed from ${old ?? 'none'} to ${now ?? 'none'}`];
   });
 }
 
@@ -141,7 +144,7 @@ export function describeActiveClients({ people, records }: ClientTable): string 
     ...here.map(({ name, role }) => `${name} (${role})`),
     ...others.map(({ client, project }) => `${client} (project ${project})`),
   ];
-  return names.length === 0 ? 'nobody' : names.join(', ');
+  return names.length === 0 ? 'none' : names.join(', ');
 }
 
 async function readBeside(known: ClientTable | undefined, disk: Disk, files: DataFiles) {
@@ -151,7 +154,7 @@ async function readBeside(known: ClientTable | undefined, disk: Disk, files: Dat
       return decodeClients(files.clients, bytes);
     } catch (error) {
       if (known === undefined || !(error instanceof HubError) || error.code !== 'bad_data') throw error;
-      const back = `Or replace it with ${files.knownClients}, which the hub wrote last.`;
+      const back = `You can also replace it with ${files.knownClients}, the last version that the hub wrote.`;
       throw new HubError('bad_data', `${error.message} ${back}`, { cause: error });
     }
   }
@@ -159,8 +162,8 @@ async function readBeside(known: ClientTable | undefined, disk: Disk, files: Dat
   if (known !== undefined && known.records.length > 0) {
     throw new HubError(
       'bad_data',
-      `${files.clients} is missing, and with it ${known.records.length} registered clients. Copy ${files.knownClients}, which the hub ` +
-        'wrote last, in its place; or remove that one too, to start without any client.',
+      `${files.clients} is missing. It had ${known.records.length} registered clients. Replace it with a copy of ${files.knownClients}, the last ` +
+        'version that the hub wrote. To start with no clients, delete that file too.',
     );
   }
   return { table: NO_CLIENTS, isEdited: false };
@@ -170,7 +173,9 @@ export async function checkClients(disk: Disk, files: DataFiles): Promise<void> 
   await readBeside(await writtenByHub(disk, files.knownClients), disk, files);
 }
 
-/** @param least the version that `meta.json` names; `raft`: the Raft log decides, and edits by hand are refused */
+/**
+ * @param least the minimum version according to `meta.json`, or `raft` on a cluster node, which rejects manual edits
+ */
 export async function openClients(
   disk: Disk,
   files: DataFiles,
@@ -180,26 +185,26 @@ export async function openClients(
   const known = await writtenByHub(disk, files.knownClients);
   const { table, isEdited } = await readBeside(known, disk, files);
   const isOlder = least !== 'raft' && table.version < least;
-  // A crash between the two writes leaves the second file one version behind.
+  // A crash between the two writes leaves the reference copy one version behind.
   if (!isEdited && !isOlder && table.version >= (known?.version ?? 0)) return table;
   const changes = known === undefined ? [] : changesBetween(known, table);
-  const what = isEdited ? 'was edited by hand' : 'is older than the version that the hub wrote last';
+  const what = isEdited ? 'was edited manually' : 'is older than the last version that the hub wrote';
   const details = changes.length === 0 ? '' : `: ${changes.join(', ')}`;
   if (least === 'raft') {
     throw new HubError(
       'config',
-      `${files.clients} ${what}${details}. In a cluster its log decides who may connect. ` +
-        `Copy ${files.knownClients} over it, start again, and use: ctx hub client revoke <id>`,
+      `${files.clients} ${what}${details}. In a cluster, the Raft log controls access. ` +
+        `Overwrite the file with ${files.knownClients} and restart. To revoke a client, run: ctx hub client revoke <id>`,
     );
   }
   if (!isEdited && isOlder) {
     throw new HubError(
       'bad_data',
-      `${files.clients} ${what}, and would let people in who were removed since${details}. Copy ${files.knownClients} in its place. ` +
-        'Or restore all files from a backup: ctx hub restore <dir>',
+      `${files.clients} ${what} and could restore access for removed users${details}. Overwrite it with ${files.knownClients}, ` +
+        'or restore all files from a backup: ctx hub restore <dir>',
     );
   }
-  warn(`${files.clients} ${what}; ${isEdited ? 'the edit applies' : 'the hub uses it as it is'}${details}.`);
+  warn(`${files.clients} ${what}; ${isEdited ? 'applying the edit' : 'using it anyway'}${details}.`);
   const { records, people } = table;
   const adopted = { version: Math.max(table.version, known?.version ?? 0) + 1, records, people };
   await writeClients(disk, files, adopted);

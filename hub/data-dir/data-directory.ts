@@ -1,4 +1,6 @@
-/** The hub's data directory (PROTOCOL.md, section "Data directory"): file names, permissions, lock, and the hub's id. */
+/**
+ * The hub's data directory (PROTOCOL.md, section "Data directory"): file names, permissions, locking and the hub ID.
+ */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { HubError, getErrorMessage } from '../../core/base/errors';
@@ -18,17 +20,17 @@ export const dataFiles = (folder: string) => ({
   index: path.join(folder, 'entries.index'),
   meta: path.join(folder, 'meta.json'),
   clients: path.join(folder, 'clients.json'),
-  /** The hub's own last version of `clients.json`. It shows whether and how the file was edited by hand. */
+  /** The last version of `clients.json` that the hub wrote. Used to detect and describe manual edits. */
   knownClients: path.join(folder, 'clients.known.json'),
   quarantine: path.join(folder, 'entries.jsonl.quarantine'),
-  /** Texts that are being taken back. */
+  /** The journal of redactions in progress. */
   redacting: path.join(folder, 'entries.redacting'),
   pageIndex: path.join(folder, 'entries.db'),
   adminToken: path.join(folder, 'admin.token'),
   hubKey: path.join(folder, 'hub.key'),
 });
 
-/** Ends with the `ctx hub repair` command that fixes it. A cluster node cannot be repaired, and says something else. */
+/** An error whose message ends with the `ctx hub repair` command that fixes it. Cluster nodes override that advice. */
 export class RepairableError extends HubError {
   constructor(what: string, mode: 'quarantine' | 'rebuild-meta', { folder }: DataFiles, cause?: unknown) {
     super('bad_data', `${what} ctx hub repair --${mode} --data-dir ${folder}`, { cause });
@@ -41,7 +43,10 @@ async function checkPrivate(disk: Disk, file: string, kind: 'file' | 'folder'): 
   const info = await disk.stat(file);
   if (info === undefined) return;
   if (info.kind !== kind) {
-    throw new HubError('config', `${file} is not a plain ${kind}. Remove it, or choose another --data-dir.`);
+    throw new HubError(
+      'config',
+      `${file} is not a ${kind === 'file' ? 'regular file' : 'directory'}. Remove it, or choose another --data-dir.`,
+    );
   }
   const user = process.getuid?.();
   if (user !== undefined && info.uid !== user) {
@@ -50,7 +55,7 @@ async function checkPrivate(disk: Disk, file: string, kind: 'file' | 'folder'): 
   if (isOpenToOthers(info.mode)) {
     const want = kind === 'folder' ? '700' : '600';
     const have = info.mode.toString(8);
-    throw new HubError('config', `${file} has mode ${have}, open to other users. Run: chmod ${want} ${file}`);
+    throw new HubError('config', `${file} is accessible to other users (mode ${have}). Run: chmod ${want} ${file}`);
   }
 }
 
@@ -62,36 +67,39 @@ export async function createDataFolders(disk: Disk, folder: string): Promise<voi
   await disk.syncFolder(parent);
 }
 
-/** How files of the original `ctx` hub begin. By default it uses the same folder, but it has no `hub.id`. */
+/** Patterns that identify the original `ctx` hub's files. It uses the same default directory, but has no `hub.id`. */
 const ORIGINAL_FILES = [
   ['meta', /^\s*\{\s*"sequence_counter"/],
   ['clients', /^\s*\[/],
   ['adminToken', /^ctx_adm_[0-9a-f]{64}\s*$/],
 ] as const;
 
-/** The original hub may be running, and its data may be the only copy. @throws HubError `config` */
+/** Protects the original ctx hub's data, which may be in use or be the only copy. @throws HubError `config` */
 export async function assertNotOriginalHub(disk: Disk, files: DataFiles): Promise<void> {
   if ((await disk.stat(files.hubId)) !== undefined) return;
   for (const [name, beginning] of ORIGINAL_FILES) {
-    if ((await disk.stat(files[name]))?.kind !== 'file') continue; // `checkPrivate` refuses anything else.
+    if ((await disk.stat(files[name]))?.kind !== 'file') continue; // `checkPrivate` rejects anything else.
     if (!beginning.test((await readWholeFile(disk, files[name]))?.toString() ?? '')) continue;
     throw new HubError(
       'config',
-      `${files.folder} belongs to the original ctx hub, and was not changed. Start this hub on another folder with --data-dir, or move ` +
-        `that one away first. Then import its entries: ctx hub import ${files.entries}`,
+      `${files.folder} belongs to the original ctx hub and was not changed. Choose another --data-dir, or move ` +
+        `that directory first. Then import its entries: ctx hub import ${files.entries}`,
     );
   }
 }
 
-/** Refuses a folder that others can read, and that of the original hub. @throws HubError `config`, `cannot_create` */
+/**
+ * Creates the data directory if needed, and checks that it is private and not the original hub's.
+ * @throws HubError `config`, `cannot_create`
+ */
 export async function prepareDataDirectory(disk: Disk, folder: string): Promise<DataFiles> {
   const files = dataFiles(folder);
   await createDataFolders(disk, folder).catch((error: unknown) => {
-    const what = `The data directory ${folder} cannot be created: ${getErrorMessage(error)}`;
+    const what = `Cannot create the data directory ${folder}: ${getErrorMessage(error)}`;
     throw new HubError('cannot_create', what, { cause: error });
   });
   if ((await disk.stat(folder))?.kind !== 'folder') {
-    throw new HubError('cannot_create', `${folder} is not a folder. Choose another --data-dir.`);
+    throw new HubError('cannot_create', `${folder} is not a directory. Choose another --data-dir.`);
   }
   await assertNotOriginalHub(disk, files);
   await checkPrivate(disk, folder, 'folder');
@@ -101,7 +109,7 @@ export async function prepareDataDirectory(disk: Disk, folder: string): Promise<
   return files;
 }
 
-/** Whether the directory contains more than the first files of a new hub. */
+/** Whether the directory contains anything beyond a new hub's initial files. */
 export async function hasData(disk: Disk, files: DataFiles): Promise<boolean> {
   const others = [files.clients, files.knownClients, files.index, files.quarantine];
   const left = await Promise.all(others.map((file) => disk.stat(file)));
@@ -113,8 +121,8 @@ const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 export async function readHubId(disk: Disk, files: DataFiles): Promise<string | undefined> {
   const text = (await readWholeFile(disk, files.hubId))?.toString().trim();
   if (text === undefined || UUID.test(text)) return text;
-  const what = `${files.hubId} does not contain a hub id (a UUID in lower case)`;
-  throw new RepairableError(`${what}. Copy it back from a backup, or remove it and run:`, 'rebuild-meta', files);
+  const what = `${files.hubId} does not contain a valid hub ID (a lowercase UUID)`;
+  throw new RepairableError(`${what}. Restore it from a backup, or delete it and run:`, 'rebuild-meta', files);
 }
 
 export async function writeHubId(disk: Disk, files: DataFiles, hubId: string = randomUUID()): Promise<string> {
@@ -122,14 +130,14 @@ export async function writeHubId(disk: Disk, files: DataFiles, hubId: string = r
   return hubId;
 }
 
-/** @param onLost called when another process has taken over the lock: then nothing more may be written */
+/** @param onLost called if another process takes over the lock, after which all writing must stop */
 export async function lockDataDirectory(dataDir: string, onLost?: (error: HubError) => void): Promise<FileLock> {
-  // If the command is killed, it leaves files. They must be private, or the next start would refuse them.
+  // Files left by a killed command must be private, or the next start would reject them.
   process.umask(0o077);
   const lock = hubLockPath(dataDir);
   const takenOver =
-    `${lock} was taken over by another process, because this hub seemed dead: it may have been suspended, or its lock was ` +
-    'replaced by hand. This hub has stopped writing and ends; what it acknowledged is on disk. Run only one hub on a data directory: ' +
+    `Another process took over ${lock}. This hub may have been suspended, or the lock was replaced manually. ` +
+    'This hub has stopped writing and is exiting. All acknowledged entries are on disk. Run only one hub per data directory. To see which one is running: ' +
     `ctx hub status --data-dir ${dataDir}`;
   try {
     return await acquireLock(lock, {
@@ -144,13 +152,13 @@ export async function lockDataDirectory(dataDir: string, onLost?: (error: HubErr
     if (copied === undefined) {
       throw new HubError('locked', `${error.fact} Stop it first: ctx hub stop --data-dir ${dataDir}`, { cause: error });
     }
-    // That would stop the hub of the original folder.
+    // Don't suggest `ctx hub stop`, which would stop the hub in the original directory.
     const original = path.dirname(copied);
     throw new HubError(
       'locked',
-      `${dataDir} is a copy of ${original}, made while a hub ran there: it may be incomplete, and no second hub with that ` +
-        `id may run beside the first. Make a complete copy with: ctx hub backup <dir> --data-dir ${original}. Only if that hub has ` +
-        'ended for good, remove hub.lock and hub.json from the copy and start it.',
+      `${dataDir} was copied from ${original} while a hub was running there. The copy may be incomplete, and two hubs with the same ` +
+        `ID must not run at the same time. To make a complete copy, run: ctx hub backup <dir> --data-dir ${original}. If that hub is ` +
+        'permanently shut down, you can delete hub.lock and hub.json from the copy and start it.',
       { cause: error },
     );
   }

@@ -1,4 +1,4 @@
-/** `hub.database`: says that the entries are in a database, so that no hub goes on with those in the folder. */
+/** The `hub.database` marker. It records that the entries are in a database, so no hub starts from the stale files. */
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { dataFiles } from './data-directory';
@@ -7,12 +7,12 @@ import { readWholeFile, removeIfExists, replaceWholeFile } from './durable-file'
 
 const fileIn = (dataDir: string): string => path.join(dataDir, 'hub.database');
 
-/** @returns the database with this hub's entries, if they are in one */
+/** @returns the location of the database that stores this hub's entries, if any */
 export async function readDatabaseMarker(disk: Disk, dataDir: string): Promise<string | undefined> {
   return (await readWholeFile(disk, fileIn(dataDir)))?.toString().trim();
 }
 
-/** @param place the database, without user and password */
+/** @param place the database location, without credentials */
 export async function writeDatabaseMarker(disk: Disk, dataDir: string, place: string): Promise<void> {
   if ((await readDatabaseMarker(disk, dataDir)) !== place)
     await replaceWholeFile(disk, fileIn(dataDir), Buffer.from(`${place}\n`));
@@ -26,17 +26,17 @@ export async function assertNotInDatabase(disk: Disk, dataDir: string): Promise<
   if (place === undefined) return;
   throw new HubError(
     'config',
-    `The entries of the hub on ${dataDir} are in the database at ${place}. Start it with --engine postgres; give ctx hub backup the URL: ` +
-      '--engine-url-file <file>. What that makes is a data directory, which starts without a database.',
+    `The hub in ${dataDir} stores its entries in the database at ${place}. Start it with --engine postgres. To back it up, run ctx hub backup with ` +
+      '--engine-url-file <file>. The backup is a data directory that runs without a database.',
   );
 }
 
-/** For a hub that uses a database. @throws HubError `config` if entries in the folder would be left behind */
+/** Checks a database-backed hub's directory. @throws HubError `config` if local entries would be left behind */
 export async function assertNoLocalEntries(disk: Disk, dataDir: string): Promise<void> {
   if ((await readDatabaseMarker(disk, dataDir)) !== undefined) return;
   if ((await disk.stat(dataFiles(dataDir).meta)) === undefined) return;
   throw new HubError(
     'config',
-    `${dataDir} holds entries of its own. Take them along first: ctx hub move --data-dir ${dataDir} --engine-url-file <file>. Or name another --data-dir.`,
+    `${dataDir} already contains entries. Move them to the database first: ctx hub move --data-dir ${dataDir} --engine-url-file <file>. Or choose another --data-dir.`,
   );
 }

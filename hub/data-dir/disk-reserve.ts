@@ -1,4 +1,4 @@
-/** Some space, kept for what must work although the disk is full: to revoke a client, and to start a hub. */
+/** Reserves disk space so that revoking a client and starting the hub still work when the disk is full. */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -19,12 +19,12 @@ export class DiskReserve {
     try {
       fs.rmSync(this.file, { force: true });
     } catch (error) {
-      // Something else is in the place of the data directory, which its check reports.
+      // The data directory isn't a directory. The startup check reports that.
       if (getErrno(error) !== 'ENOTDIR') throw error;
     }
   }
 
-  /** Gives the space to the work. The regular {@link keep} must not take it back before the work is done. */
+  /** Frees the reserved space while `work` runs, and stops the periodic {@link keep} from reclaiming it early. */
   async lend(work: () => Promise<void>): Promise<void> {
     this.release();
     this.isLent = true;
@@ -34,15 +34,15 @@ export class DiskReserve {
     });
   }
 
-  /** Takes the space, or as much of it as there is. */
+  /** Reserves the space, or as much of it as is available. */
   keep(): void {
     if (this.isLent) return;
     try {
       const missing = RESERVE_BYTES - (fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0);
-      // Random, because some file systems need no space for zeros. Synced, because some find out only then.
+      // Write random bytes, because some file systems don't allocate zeros. Flush, because some allocate only then.
       if (missing > 0) fs.appendFileSync(this.file, randomBytes(missing), { mode: PRIVATE_FILE_MODE, flush: true });
     } catch (error) {
-      // The disk is full, or does not answer, which others report.
+      // The disk is full or unresponsive. Other checks report that.
       if (getErrno(error) === undefined) throw error;
     }
   }

@@ -1,4 +1,4 @@
-/** The disk as the store sees it. The crash-point tests use a simulated one. */
+/** The store's file system interface and its real implementation. Crash-point tests substitute a simulated disk. */
 import fs from 'node:fs';
 import { promisify } from 'node:util';
 import { HubError } from '../../core/base/errors';
@@ -15,51 +15,51 @@ import {
 export interface DiskFile {
   /** Reads into the buffer from a byte offset. @returns the number of bytes read; 0 at the end of the file */
   readonly read: (into: Uint8Array, position: number) => Promise<number>;
-  /** May write fewer bytes than given, as a full disk does before it reports the error. @returns how many */
+  /** Writes at a byte offset. A nearly full disk may cause a short write. @returns the number of bytes written */
   readonly write: (bytes: Uint8Array, position: number) => Promise<number>;
-  /** fdatasync: when it resolves, the written bytes and the file's length survive a power cut. */
+  /** Calls fdatasync. Once it resolves, the written bytes and the file length survive a power failure. */
   readonly sync: () => Promise<void>;
   readonly truncate: (length: number) => Promise<void>;
   readonly size: () => Promise<number>;
-  /** Whether the path still leads to this open file, which other processes may have removed, moved or replaced. */
+  /** Whether the path still refers to this open file, which another process may have deleted, moved or replaced. */
   readonly isAt: (path: string) => Promise<boolean>;
   readonly close: () => Promise<void>;
 }
 
-/** `read` and `update` require an existing file; `create` requires that there is none. */
+/** `read` and `update` require an existing file. `create` fails if the file exists. */
 export type OpenMode = 'read' | 'update' | 'create';
 
 export interface FileInfo {
   readonly kind: 'file' | 'folder' | 'other';
   readonly size: number;
   readonly mode: number;
-  /** Owner; 0 if the platform has none. */
+  /** The owner's user ID, or 0 on platforms without one. */
   readonly uid: number;
   /** Distinguishes a file from its copies on the same disk. */
   readonly inode?: number;
 }
 
 export interface Disk {
-  /** Opens only plain files, and never follows a symbolic link at `path` itself. */
+  /** Opens a regular file. Never follows a symbolic link in the last path component. */
   readonly open: (path: string, mode: OpenMode) => Promise<DiskFile>;
   readonly stat: (path: string) => Promise<FileInfo | undefined>;
   readonly list: (folder: string) => Promise<readonly string[]>;
   readonly makeFolder: (path: string) => Promise<void>;
   readonly rename: (from: string, to: string) => Promise<void>;
   readonly remove: (path: string) => Promise<void>;
-  /** Makes created, renamed or removed names in the folder survive a power cut. */
+  /** Fsyncs a directory, so that file creations, renames and deletions in it survive a power failure. */
   readonly syncFolder: (folder: string) => Promise<void>;
 }
 
 export const ignoreMissing = <T>(work: Promise<T>): Promise<T | undefined> => work.catch(ignoreErrno('ENOENT'));
 
-/** Whether there is no room for more bytes, which is the only write error that can pass by itself. */
+/** Whether an error means that the disk is full, the only write error that is treated as transient. */
 export function isDiskFull(error: unknown): boolean {
   const errno = getErrno(error);
   return errno === 'ENOSPC' || errno === 'EDQUOT' || errno === 'EFBIG';
 }
 
-/** Converts a disk error of a command to an error for the command line. */
+/** Converts a file system error to a user-facing error. Returns other errors unchanged. */
 export function asIoError(error: unknown, what: string): unknown {
   const errno = getErrno(error);
   // Other errors, such as ERR_INVALID_ARG_TYPE, are bugs.
@@ -78,14 +78,16 @@ const FLAGS: Readonly<Record<OpenMode, number>> = {
   update: O_RDWR | NO_FOLLOW | NO_WAIT,
   create: O_RDWR | O_CREAT | O_EXCL | NO_FOLLOW,
 };
-/** A write up to this size is only a copy into the page cache, which is cheaper than using the thread pool. */
+/**
+ * Writes up to this size run synchronously, because copying to the page cache is cheaper than using the thread pool.
+ */
 const WRITE_AT_ONCE_BYTES = 64 * 1024;
 
 const [open, close] = [promisify(fs.open), promisify(fs.close)];
 const [read, write] = [promisify(fs.read), promisify(fs.write)];
 const [sync, truncate] = [promisify(fs.fdatasync), promisify(fs.ftruncate)];
 
-/** Synchronous, because it runs before every append and costs a tenth of a call through the thread pool. */
+/** Synchronous because it runs before every append, and going through the thread pool would cost ten times as much. */
 function isAt(fd: number, path: string): boolean {
   const there = fs.lstatSync(path, { throwIfNoEntry: false });
   const { dev, ino } = fs.fstatSync(fd);
@@ -112,7 +114,7 @@ async function openFile(path: string, mode: OpenMode): Promise<DiskFile> {
   const fd = await open(path, FLAGS[mode], PRIVATE_FILE_MODE);
   if (fs.fstatSync(fd).isFile()) return nodeFile(fd);
   await close(fd);
-  throw Object.assign(new Error(`${path} is not a plain file`), { code: 'EINVAL' });
+  throw Object.assign(new Error(`${path} is not a regular file`), { code: 'EINVAL' });
 }
 
 async function toFileInfo(path: string): Promise<FileInfo | undefined> {
@@ -122,7 +124,7 @@ async function toFileInfo(path: string): Promise<FileInfo | undefined> {
   return { kind, size: stats.size, mode: stats.mode & 0o777, uid: stats.uid, inode: stats.ino };
 }
 
-/** Nothing for a disk that does not answer; `disk_silent` tells why. */
+/** Returns the free disk space, or 0 if the disk is unresponsive (which the `disk_silent` alert reports). */
 export async function readFreeBytes(folder: string): Promise<number> {
   const { bavail, bsize } = await fs.promises.statfs(folder).catch(() => ({ bavail: 0, bsize: 0 }));
   return bavail * bsize;

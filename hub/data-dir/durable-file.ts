@@ -1,10 +1,10 @@
-/** Reads and writes whole files, so that what is new is durable before it takes the place of what is old. */
+/** Whole-file reads and atomic, durable file replacement. */
 import path from 'node:path';
 import { getErrno } from '../../core/machine/files/file-errors';
 import { getErrorMessage } from '../../core/base/errors';
 import { type Disk, type DiskFile, ignoreMissing } from './disk';
 
-/** @throws the disk's error if it accepts no more bytes */
+/** Writes all bytes, continuing after short writes. @throws the file system error if a write fails */
 export async function writeFully(file: DiskFile, bytes: Uint8Array, position: number): Promise<void> {
   for (let done = 0; done < bytes.length;) {
     const written = await file.write(bytes.subarray(done), position + done);
@@ -58,7 +58,7 @@ export const readWholeFile = (disk: Disk, file: string): Promise<Buffer | undefi
 
 export const removeIfExists = (disk: Disk, file: string): Promise<void> => ignoreMissing(disk.remove(file));
 
-/** Makes the bytes of a new file durable, but not yet its name. If that fails, there is no file. */
+/** Creates and fsyncs a file, but doesn't fsync its directory. Deletes the file on failure. */
 export async function createFile(disk: Disk, file: string, fill: (created: DiskFile) => Promise<void>): Promise<void> {
   const created = await disk.open(file, 'create');
   try {
@@ -75,22 +75,26 @@ export async function createFile(disk: Disk, file: string, fill: (created: DiskF
 export const writeNewFile = (disk: Disk, file: string, bytes: Uint8Array): Promise<void> =>
   createFile(disk, file, (created) => writeFully(created, bytes, 0));
 
-/** Why a replacement failed, and whether the new bytes may be in place anyway. */
+/** A failed file replacement. `stage` indicates whether the new content may be in place anyway. */
 export class ReplaceError extends Error {
   override readonly name = 'ReplaceError';
-  /** The errno of the cause, as in a file system's own errors. */
+  /** The errno of the cause, as on Node's file system errors. */
   readonly code: string | undefined;
   constructor(
     file: string,
     readonly stage: 'before' | 'after',
     cause: unknown,
   ) {
-    super(`${file} could not be replaced: ${getErrorMessage(cause)}`, { cause });
+    super(`Could not replace ${file}: ${getErrorMessage(cause)}`, { cause });
     this.code = getErrno(cause);
   }
 }
 
-/** @throws ReplaceError `before`: the old bytes are certainly in place; `after`: a power cut may bring them back */
+/**
+ * Replaces a file atomically.
+ * @throws ReplaceError with stage `before` if the old content is still in place, or `after` if the rename succeeded but
+ * a power failure could undo it
+ */
 export async function replaceWholeFile(disk: Disk, file: string, bytes: Uint8Array): Promise<void> {
   const temporary = `${file}.new`;
   try {

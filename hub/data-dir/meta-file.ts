@@ -1,4 +1,4 @@
-/** `meta.json`: which hub it is, how much of the log is certainly on disk, and which gaps are known. */
+/** Reads and writes `meta.json`, which records the hub ID, the durable end of the log and any known gaps. */
 import path from 'node:path';
 import * as z from 'zod';
 import { HubError, getErrorMessage } from '../../core/base/errors';
@@ -10,7 +10,7 @@ import { readWholeFile, replaceWholeFile } from './durable-file';
 
 export const DATA_FORMAT = 2;
 
-/** @throws HubError `unsupported_version` if a hub of another version wrote the file */
+/** @throws HubError `unsupported_version` if the file uses a different data format */
 export function requireFormat(file: string, value: unknown): void {
   const parsed = z.looseObject({ format: z.number() }).safeParse(value);
   if (!parsed.success || parsed.data.format === DATA_FORMAT) return;
@@ -18,14 +18,14 @@ export function requireFormat(file: string, value: unknown): void {
   const take = `ctx hub import ${path.join(path.dirname(file), 'entries.jsonl')}`;
   const [whose, next] =
     format > DATA_FORMAT
-      ? ['a newer hub', 'Update ctx.']
-      : ['a preview of ctx Hub', `Start the hub with a new --data-dir, and take the entries along: ${take}`];
+      ? ['a newer hub', 'Upgrade ctx.']
+      : ['a preview of ctx Hub', `Start the hub with a new --data-dir and import the entries: ${take}`];
   const what = `${file} was written by ${whose} (format ${format}; this version reads ${DATA_FORMAT})`;
   throw new HubError('unsupported_version', `${what}. ${next}`);
 }
 
 const gapSchema = z.looseObject({
-  /** Sequences that the log no longer has. */
+  /** The range of sequence numbers that are missing from the log. */
   first: z.int().min(1),
   last: z.int().min(1),
   recorded_at: z.string(),
@@ -37,28 +37,28 @@ const metaSchema = z.looseObject({
   format: z.literal(DATA_FORMAT),
   hub_id: z.string(),
   created_at: z.string(),
-  /** Whether the hub stopped cleanly. Then the log ends exactly at the watermark. */
+  /** Whether the hub shut down cleanly. If so, the log ends exactly at the watermark. */
   closed: z.boolean(),
   watermark: cursorSchema.extend({ length: z.int().min(0) }),
   gaps: z.array(gapSchema),
-  /** Inode of `entries.jsonl`. A different one shows that the log was copied here, for example from a backup. */
+  /** The inode of `entries.jsonl`. A different inode means that the log was copied, for example from a backup. */
   log_inode: z.int().min(0).optional(),
-  /** Version of `clients.json`. An older file would let removed people in again. */
+  /** The version of `clients.json`. An older file would restore access for removed users. */
   clients: z.int().min(0).optional(),
-  /** Only the engine of a cluster writes and reads this. */
+  /** Cluster state. Only the Raft engine reads and writes this field. */
   raft: z.unknown().optional(),
 });
 
 export type Gap = z.infer<typeof gapSchema>;
 export type Meta = z.infer<typeof metaSchema>;
-/** An end of the log that is certainly on disk. */
+/** The log position up to which all data is known to be durable. */
 export type Watermark = Meta['watermark'];
 
-/** `edited`: whether it was changed since the hub wrote it. */
+/** The parsed file. `edited` is true if the file was modified after the hub wrote it. */
 export type MetaFile = { readonly meta: Meta; readonly edited: boolean };
 
-/** Covers the members as they are in the file. */
-const checksumOf = (members: object): string => sha256Hex(JSON.stringify(members));
+/** Computes the checksum over the fields as stored. */
+const checksumOf = (fields: object): string => sha256Hex(JSON.stringify(fields));
 
 /** @throws HubError `bad_data`, `unsupported_version` if a newer hub wrote it, `config` for the original hub's file */
 export async function readMeta(disk: Disk, files: DataFiles): Promise<MetaFile | undefined> {
@@ -67,29 +67,29 @@ export async function readMeta(disk: Disk, files: DataFiles): Promise<MetaFile |
   if (bytes === undefined) return undefined;
   const bad = (what: string, cause?: unknown): RepairableError =>
     new RepairableError(`${files.meta} is ${what}. Run:`, 'rebuild-meta', files, cause);
-  const value = parseJsonFile(bytes, (why, cause) => bad(`not JSON (${why})`, cause));
+  const value = parseJsonFile(bytes, (why, cause) => bad(`not valid JSON (${why})`, cause));
   requireFormat(files.meta, value);
   const parsed = metaSchema.safeParse(value);
-  if (!parsed.success) throw bad(`damaged: ${describeSchemaError(parsed.error)}`);
-  const { checksum, ...members } = value as Record<string, unknown>;
+  if (!parsed.success) throw bad(`corrupt: ${describeSchemaError(parsed.error)}`);
+  const { checksum, ...fields } = value as Record<string, unknown>;
   // A file without a checksum counts as unedited.
-  return { meta: parsed.data, edited: checksum !== undefined && checksum !== checksumOf(members) };
+  return { meta: parsed.data, edited: checksum !== undefined && checksum !== checksumOf(fields) };
 }
 
 export async function requireMeta(disk: Disk, files: DataFiles): Promise<Meta> {
   if ((await disk.stat(files.folder))?.kind !== 'folder') {
-    throw new HubError('usage', `There is no data directory ${files.folder}. Name another one with --data-dir.`);
+    throw new HubError('usage', `Data directory ${files.folder} not found. Specify another one with --data-dir.`);
   }
   const found = await readMeta(disk, files);
   if (found !== undefined) return found.meta;
   if ((await disk.stat(files.entries)) === undefined) {
-    const what = `${files.folder} does not contain the data of a hub. Name another one with --data-dir.`;
+    const what = `${files.folder} does not contain hub data. Specify another directory with --data-dir.`;
     throw new HubError('usage', what);
   }
-  throw new RepairableError(`${files.meta} is missing. Copy it back from a backup, or run:`, 'rebuild-meta', files);
+  throw new RepairableError(`${files.meta} is missing. Restore it from a backup, or run:`, 'rebuild-meta', files);
 }
 
-/** Checks that `hub.id` and `meta.json` belong to the same hub. @returns what is wrong */
+/** Checks that `hub.id` and `meta.json` belong to the same hub. @returns an error if they don't */
 export async function findIdentityMismatch(
   disk: Disk,
   files: DataFiles,
@@ -99,29 +99,29 @@ export async function findIdentityMismatch(
   if (hubId === meta.hub_id) return undefined;
   const what =
     hubId === undefined
-      ? `${files.hubId} is missing. Copy it back from a backup, or run:`
-      : `${files.meta} is of another hub: it says ${meta.hub_id}, hub.id says ${hubId}. Copy the right one back, or run:`;
+      ? `${files.hubId} is missing. Restore it from a backup, or run:`
+      : `${files.meta} belongs to another hub: it has the ID ${meta.hub_id}, but hub.id has ${hubId}. Restore the correct file, or run:`;
   return new RepairableError(what, 'rebuild-meta', files);
 }
 
 export async function writeMeta(disk: Disk, files: DataFiles, meta: Meta): Promise<void> {
-  const members: Record<string, unknown> = { ...meta };
-  delete members['checksum'];
-  await replaceWholeFile(disk, files.meta, encodeJsonFile({ ...members, checksum: checksumOf(members) }));
+  const fields: Record<string, unknown> = { ...meta };
+  delete fields['checksum'];
+  await replaceWholeFile(disk, files.meta, encodeJsonFile({ ...fields, checksum: checksumOf(fields) }));
 }
 
 export const encodeJsonFile = (value: object): Uint8Array => Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`);
 
 const NO_JSON = ' is not valid JSON';
 
-/** @param damaged makes the error; it gets the reason without the parser's quote from the file, which may be a secret */
-export function parseJsonFile(bytes: Uint8Array, damaged: (why: string, cause: unknown) => HubError): unknown {
+/** @param toError creates the error. Its reason omits the parser's excerpt of the file, which could contain a secret. */
+export function parseJsonFile(bytes: Uint8Array, toError: (why: string, cause: unknown) => HubError): unknown {
   const text = Buffer.from(bytes).toString('utf8');
   try {
     return JSON.parse(text.replace(/^\ufeff/, '')); // Some editors add a byte order mark.
   } catch (error) {
     const why = getErrorMessage(error);
     const quoted = why.search(/,? ?(?:\.\.\.)?"/);
-    throw damaged(why.endsWith(NO_JSON) && quoted !== -1 ? (why.slice(0, quoted) + NO_JSON).trim() : why, error);
+    throw toError(why.endsWith(NO_JSON) && quoted !== -1 ? (why.slice(0, quoted) + NO_JSON).trim() : why, error);
   }
 }

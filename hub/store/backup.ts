@@ -1,4 +1,4 @@
-/** Copies a hub's data up to one point of its log, while it runs. meta.json comes last, after a check. */
+/** Backs up a running hub to a fixed log position. meta.json is written last, after the copy has been verified. */
 import path from 'node:path';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -19,7 +19,7 @@ const COPIED = /^(hub\.(id|key)|(clients|meta)\.json|entries\.jsonl|audit\.jsonl
 
 interface Target {
   readonly disk: Disk;
-  /** An empty folder, or a folder that does not exist yet. */
+  /** The destination directory, which must be empty or not exist yet. */
   readonly target: string;
   readonly onProgress?: ((doneBytes: number, allBytes: number) => void) | undefined;
 }
@@ -30,18 +30,21 @@ async function makeTarget({ disk, target }: Target): Promise<void> {
   const info = await disk.stat(target);
   if (info === undefined) {
     const parent = path.dirname(target);
-    // A missing parent may be a disk that is not mounted. Creating it would put the backup on the wrong disk.
-    const missing = `There is no folder ${parent}. Create it first, or name another place for the backup.`;
+    // A missing parent may be an unmounted disk. Creating it would put the backup on the wrong disk.
+    const missing = `The directory ${parent} does not exist. Create it first, or choose another backup location.`;
     if ((await disk.stat(parent)) === undefined) throw new HubError('cannot_create', missing);
     await disk.makeFolder(target);
     await disk.syncFolder(parent);
     return;
   }
   if (info.kind === 'folder' && (await disk.list(target)).length === 0) return;
-  throw new HubError('cannot_create', `${target} already exists and is not empty. Name a new folder for the backup.`);
+  throw new HubError(
+    'cannot_create',
+    `${target} already exists and is not empty. Choose a new directory for the backup.`,
+  );
 }
 
-/** Who did what, and above all who was removed: a restore needs it when the data directory is lost. */
+/** Copies the audit log. If the data directory is lost, a restore needs it to find out which users were removed. */
 async function copyAudit(disk: Disk, from: string, to: string): Promise<void> {
   for (const name of (await disk.list(from)).filter((each) => AUDIT.test(each))) {
     const lines = await readWholeFile(disk, path.join(from, name));
@@ -49,11 +52,11 @@ async function copyAudit(disk: Disk, from: string, to: string): Promise<void> {
   }
 }
 
-/** @param fill writes everything but meta.json @throws HubError `bad_data` when the log is damaged */
+/** @param fill writes everything except meta.json @throws HubError `bad_data` if the log is corrupt */
 async function backUp(
   options: Target,
   fill: (to: DataFiles) => Promise<Meta>,
-  takenBack: () => Promise<ReadonlySet<number>>,
+  readRedacted: () => Promise<ReadonlySet<number>>,
   advice = '',
 ): Promise<BackupReport> {
   const { disk, target } = options;
@@ -61,34 +64,34 @@ async function backUp(
   await makeTarget(options);
   try {
     const meta = await fill(to);
-    await redactCopy(disk, to, await takenBack());
+    await redactCopy(disk, to, await readRedacted());
     const onProgress = (done: number, all: number): void => options.onProgress?.((all + done) / 2, all);
     const { state, end } = await examineLog(disk, to, meta, { onProgress });
     if (state.kind !== 'sound') {
-      throw new HubError('bad_data', `The hub's log is damaged, so no backup was made.${advice}`);
+      throw new HubError('bad_data', `The hub's log is corrupt, so no backup was made.${advice}`);
     }
-    // Texts may have been taken back during the copy.
-    await redactCopy(disk, to, await takenBack());
+    // More entries may have been redacted during the copy.
+    await redactCopy(disk, to, await readRedacted());
     await writeMeta(disk, to, meta);
     return { entries: end.lines, bytes: end.length, sequence: end.sequence };
   } catch (error) {
-    // Nobody must mistake it for a complete backup.
+    // Delete the partial copy so that it can't be mistaken for a complete backup.
     const left = (await disk.list(target).catch(() => [])).filter((name) => COPIED.test(name));
     for (const name of left) await disk.remove(path.join(target, name)).catch(() => undefined);
     if (error instanceof HubError) throw error;
     const code = isDiskFull(error) ? 'disk_full' : 'io_failed';
-    const what = `The backup to ${target} failed: ${getErrorMessage(error)}. It left no files behind.`;
+    const what = `The backup to ${target} failed: ${getErrorMessage(error)}. No files were left behind.`;
     throw new HubError(code, what, { cause: error });
   }
 }
 
-/** @param options `point`: where the copy ends @throws HubError `bad_data` when the log is damaged */
+/** Backs up a data directory up to `options.point`. @throws HubError `bad_data` if the log is corrupt */
 export async function backUpData(
   options: Target & { readonly folder: string; readonly point: Watermark },
 ): Promise<BackupReport> {
   const { disk, folder, point, onProgress } = options;
   const from = dataFiles(folder);
-  // The position in a Raft log means nothing without that log.
+  // Drop the Raft position, which is meaningless without the Raft log.
   const meta = { ...(await requireMeta(disk, from)), raft: undefined, closed: true, watermark: point, log_inode: 0 };
   const fill = async (to: DataFiles): Promise<Meta> => {
     await closeAfter(await openRecoveredLog(disk, from), (log) =>
@@ -97,9 +100,9 @@ export async function backUpData(
       ),
     );
     const hubId = await readWholeFile(disk, from.hubId);
-    if (hubId === undefined) throw new HubError('bad_data', `${from.hubId} is missing. Copy it back from a backup.`);
+    if (hubId === undefined) throw new HubError('bad_data', `${from.hubId} is missing. Restore it from a backup.`);
     await writeNewFile(disk, to.hubId, hubId);
-    // The audit log comes first: a restore assumes that the clients include every change in this copy.
+    // Copy the audit log first, because a restore assumes that the client table includes every change in it.
     await copyAudit(disk, folder, to.folder);
     await checkClients(disk, from);
     const clients = await readWholeFile(disk, from.clients);
@@ -114,11 +117,11 @@ export async function backUpData(
   return backUp(options, fill, () => readRedactedSequences(disk, from), advice);
 }
 
-/** A hub that keeps its entries in a database. Its backup is a data directory, which starts without a database. */
+/** Options for backing up a database-backed hub. The result is a data directory that runs without a database. */
 interface LinesBackup extends Target {
   readonly hubId: string;
   readonly key: Uint8Array | undefined;
-  /** Data directory of a hub over the database, for its audit log. */
+  /** The data directory of a hub that uses the database. The audit log is copied from there. */
   readonly folder?: string;
   readonly clients: ClientTable;
   readonly lines: AsyncIterable<readonly LogLine[]>;
@@ -134,7 +137,7 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
   const write = async (file: DiskFile): Promise<void> => {
     for await (const page of lines) {
       for (const { sequence, digest, bytes } of page) {
-        // A repair gave these sequences up.
+        // Record any sequence numbers that were lost in a repair.
         const lost = { first: end.sequence + 1, last: sequence - 1, recorded_at: created_at };
         if (lost.first <= lost.last) gaps.push({ ...lost, next_sha256: sha256Hex(bytes) });
         end = { ...end, sequence, digest };

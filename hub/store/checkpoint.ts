@@ -1,4 +1,4 @@
-/** `entries.index`: the tables of a long log, so that a start need not read all of it. Only a cache. */
+/** Reads and writes `entries.index`, a cache of the log's index tables that lets startup skip most of a long log. */
 import { randomInt } from 'node:crypto';
 import * as z from 'zod';
 import { LF } from '../../core/protocol/log-line';
@@ -50,7 +50,7 @@ export async function writeCheckpoint(disk: Disk, files: DataFiles, hubId: strin
   await replaceWholeFile(disk, files.index, Buffer.concat([Buffer.from(sha256Hex(body)), body]));
 }
 
-/** @returns undefined unless there is a valid checkpoint of this hub */
+/** @returns undefined if there is no valid checkpoint for this hub */
 export async function readCheckpoint(disk: Disk, files: DataFiles, hubId: string): Promise<Checkpoint | undefined> {
   const bytes = (await readWholeFile(disk, files.index)) ?? Buffer.alloc(0);
   const body = bytes.subarray(HASH_CHARS);
@@ -59,7 +59,7 @@ export async function readCheckpoint(disk: Disk, files: DataFiles, hubId: string
   const header = headerSchema.safeParse(JSON.parse(body.toString('utf8', 0, headerEnd)));
   if (!header.success || header.data.hub_id !== hubId) return undefined;
   const { seed, blocks, marks, end } = header.data;
-  // Copied, because words must be aligned.
+  // Copy the data, because a Uint32Array must be aligned.
   const words = new Uint32Array(end.lines * 2 + blocks);
   if (body.length !== headerEnd + 1 + words.byteLength) return undefined;
   asBytes(words).set(body.subarray(headerEnd + 1));

@@ -1,15 +1,15 @@
 /**
- * Finds the entry for a key, in about 16 bytes per entry: an open-addressed table of 32-bit fingerprints. It returns
- * candidates, which the caller compares with the log. The table is split into parts that grow one at a time, so that no
- * write waits long.
+ * Maps entry keys to log lines in about 16 bytes per entry, using an open-addressing hash table of 32-bit fingerprints.
+ * Lookups return candidates, which the caller checks against the log. The table is split into partitions that grow
+ * independently, so resizing never stalls a write for long.
  */
 
 const PARTS = 256;
 const FIRST_SLOTS = 16;
-/** A part doubles its size above this load. */
+/** The load factor at which a partition doubles in size. */
 const MAX_LOAD = 0.75;
 
-/** Hashes a key to 32 bits. The seed is secret, so that nobody can construct ids that collide. */
+/** Hashes a key to 32 bits. The seed is secret, so an attacker can't construct colliding IDs. */
 export function fingerprint(key: string, seed: number): number {
   let hash = seed;
   for (let i = 0; i < key.length; i++) {
@@ -23,7 +23,7 @@ export function fingerprint(key: string, seed: number): number {
 
 const NO_SLOTS = new Uint32Array(0);
 
-/** Slots of two words: fingerprint, ordinal + 1 (0 = free). */
+/** One partition. Each slot is two words: the fingerprint and the ordinal + 1 (0 means empty). */
 class Part {
   private slots: Uint32Array;
   private used = 0;
@@ -90,7 +90,7 @@ function slotsFor(entries: number): number {
 export class IdTable {
   private readonly parts: readonly Part[];
 
-  /** @param expected number of entries, if known, so that the table starts large enough */
+  /** @param expected the expected number of entries, used to presize the table */
   constructor(
     readonly seed: number,
     expected = 0,
@@ -104,7 +104,7 @@ export class IdTable {
     this.partOf(print).insert(print, ordinal);
   }
 
-  /** Adds all, one part after the other: in the order of their ordinals, each would touch another region of memory. */
+  /** Bulk-loads fingerprints one partition at a time, which has far better memory locality than ordinal order. */
   addPrints(prints: Uint32Array): void {
     const ends = new Uint32Array(PARTS);
     for (const print of prints) ends[print >>> 24] = (ends[print >>> 24] ?? 0) + 1;
@@ -122,7 +122,7 @@ export class IdTable {
     );
   }
 
-  /** Ordinals that may have this key; undefined if the key is certainly new. */
+  /** Returns the ordinals that may have this key, or undefined if the key is definitely new. */
   candidates(key: string): readonly number[] | undefined {
     const print = fingerprint(key, this.seed);
     return this.partOf(print).find(print);
@@ -134,7 +134,7 @@ export class IdTable {
 
   private partOf(print: number): Part {
     const part = this.parts[print >>> 24];
-    if (part === undefined) throw new Error('a fingerprint has 32 bits');
+    if (part === undefined) throw new Error('the fingerprint exceeds 32 bits');
     return part;
   }
 }

@@ -22,7 +22,7 @@ import { parseMarks } from './log-reader';
 
 const stampedSchema = z.object(stampedFields);
 
-/** A mark, or an entry whose text was taken back. */
+/** Matches a mark or a redacted entry. */
 const emptySchema = z.union([
   z.looseObject({ type: z.literal('mark') }),
   z.looseObject({ content: z.string().regex(/^ +$/) }),
@@ -38,8 +38,8 @@ function entryOf(text: string, original: LegacyEntryConverter): StampedEntry | s
   } catch (error) {
     return getErrorMessage(error);
   }
-  if (emptySchema.safeParse(value).success) return 'it has no text: there is nothing to import';
-  // The original hub recorded no client.
+  if (emptySchema.safeParse(value).success) return 'it has no content to import';
+  // Lines from the original hub have no `client` field.
   if (typeof value === 'object' && value !== null && !('client' in value)) {
     const parsed = originalSchema.safeParse(value);
     return parsed.success ? original.convert(parsed.data) : describeSchemaError(parsed.error);
@@ -61,7 +61,7 @@ function lineOf(bytes: Uint8Array, original: LegacyEntryConverter): StampedEntry
   return text.trim() === '' ? undefined : entryOf(text, original);
 }
 
-/** @param original converts entries of the original hub @param onRead called with the number of bytes read so far */
+/** @param original converts entries from the original hub @param onRead called with the number of bytes read so far */
 export async function* readImport(
   file: string,
   original: LegacyEntryConverter,
@@ -85,13 +85,16 @@ export async function* readImport(
 
 export type Withdrawn = ReadonlyMap<string, 'redacted' | 'hidden'>;
 
-/** What the marks in a log or journal withdraw; it may still contain the texts. @param before from older logs */
+/**
+ * Finds the entries that a log's or journal's marks redact or hide. The file may still contain their content.
+ * @param before the result for older logs
+ */
 export async function readWithdrawals(file: string, before: Withdrawn = new Map()): Promise<Withdrawn> {
   const gone = new Map(before);
   for await (const { bytes } of readFileChunks(nodeDisk, await fs.realpath(file))) {
     for (const { kind, origin, ids } of parseMarks(bytes)) {
       for (const key of ids.map((id) => entryKey({ origin, id }))) {
-        // A text that was taken back stays so, even if the entry is later hidden or shown.
+        // Redaction is permanent, even if the entry is later hidden or unhidden.
         if (kind === 'redacted' || (kind === 'hidden' && gone.get(key) !== 'redacted')) gone.set(key, kind);
         else if (kind === 'shown' && gone.get(key) === 'hidden') gone.delete(key);
       }
@@ -100,7 +103,7 @@ export async function readWithdrawals(file: string, before: Withdrawn = new Map(
   return gone;
 }
 
-/** Client of imported entries, because the original hub recorded none. */
+/** The client name for entries from the original hub, which didn't record one. */
 const CLIENT = 'original';
 const NO_TEXT = '(no text)';
 
@@ -124,7 +127,7 @@ function contentFrom(text: string): string {
   return content === '' ? NO_TEXT : content;
 }
 
-/** Metadata is optional, so invalid metadata is left out. */
+/** Returns the entry's metadata. Invalid metadata is dropped, because it is optional. */
 function metaFrom({ author, meta }: OriginalEntry): EntryMeta | undefined {
   const all = { ...(author === undefined ? {} : { display_name: author }), ...meta };
   try {
@@ -136,14 +139,17 @@ function metaFrom({ author, meta }: OriginalEntry): EntryMeta | undefined {
   return Object.keys(all).length === 0 ? undefined : all;
 }
 
-/** Converts entries of the original hub (PROTOCOL.md). Only the lines before count, so a second import agrees. */
+/**
+ * Converts entries from the original hub (PROTOCOL.md). Results depend only on earlier lines, so imports are
+ * repeatable.
+ */
 export class LegacyEntryConverter {
-  /** New name of each renamed project, by its old name. */
+  /** Maps each renamed project's old name to its new name. */
   readonly projects = new Map<string, string>();
-  /** Number of entries whose id, or whose text, was changed. */
+  /** The number of entries whose ID was changed, and the number whose content was changed. */
   ids = 0;
   contents = 0;
-  /** By the id in the file. Several texts may share an id. */
+  /** The latest version of each ID in the file. Several entries may share an ID. */
   private readonly versions = new Map<string, Version>();
 
   convert(line: OriginalEntry): StampedEntry {

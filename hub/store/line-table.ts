@@ -1,8 +1,8 @@
-/** Where each line of the log is, and the CRC-32 of each block of lines when its bytes were verified. */
+/** Tracks the offset of each log line, and the CRC-32 that each block of lines had when it was verified. */
 import { crc32 } from 'node:zlib';
 
 const FIRST_LINES = 1024;
-/** Less than doubling, because a log may have millions of lines. */
+/** The growth factor. It is well below 2 because a log can have millions of lines. */
 const GROWTH = 1.25;
 /** A block is full when it has this many lines or this many bytes. */
 const BLOCK_LINES = 64;
@@ -10,7 +10,7 @@ const BLOCK_BYTES = 64 * 1024;
 
 export interface LineBlock {
   readonly number: number;
-  /** Ordinals of its first line, and of the first line after it. */
+  /** The block's range of line ordinals, from `first` (inclusive) to `end` (exclusive). */
   readonly first: number;
   end: number;
   readonly offset: number;
@@ -19,13 +19,13 @@ export interface LineBlock {
 }
 
 export class LineTable {
-  /** The last one changes while the log grows. */
+  /** The blocks in order. The last one grows with the log. */
   readonly blocks: LineBlock[] = [];
   private lengths = new Uint32Array(FIRST_LINES);
   count = 0;
   length = 0;
 
-  /** Adds good lines that directly follow the last one. @param lengths with the line feeds */
+  /** Appends verified lines. @param lengths the line lengths, including newlines */
   append(bytes: Uint8Array, lengths: Iterable<number>): void {
     let block = this.blocks.at(-1);
     let [from, at] = [0, 0];
@@ -75,7 +75,7 @@ export class LineTable {
     return this.lastBlock('offset', offset);
   }
 
-  /** The last block that begins there or before. */
+  /** Finds the last block that starts at or before the given ordinal or offset. */
   private lastBlock(key: 'first' | 'offset', place: number): LineBlock {
     let [low, high] = [0, this.blocks.length - 1];
     while (low < high) {
@@ -92,7 +92,7 @@ export class LineTable {
     return { lengths: this.lengths.slice(0, this.count), crcs: Uint32Array.from(this.blocks, ({ crc }) => crc) };
   }
 
-  /** Restores the table from a {@link snapshot}; undefined if the numbers do not match. */
+  /** Restores the table from a {@link snapshot}. Returns undefined if the block count doesn't match. */
   static restore(lengths: Uint32Array, crcs: Uint32Array): LineTable | undefined {
     const table = new LineTable();
     table.append(new Uint8Array(0), lengths);

@@ -1,6 +1,6 @@
 /**
- * `entries.jsonl` while the hub runs: appends each batch completely or not at all. After a failed fsync nobody knows what
- * is on disk, so nothing is appended until the next start has read the file.
+ * The open `entries.jsonl` file. Appends each batch atomically. After a failed fsync the on-disk state is unknown, so
+ * all further appends fail until a restart rereads the file.
  */
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import { type AlertCause, toAlertCause, ALERTS } from '../monitoring/alerts';
@@ -10,18 +10,18 @@ import { readFully, writeFully } from '../data-dir/durable-file';
 const TRIAL_BYTES = 64 * 1024;
 
 export function createDiskFullError(cause: unknown): HubError {
-  const what = `The hub's disk is full (${getErrorMessage(cause)}): nothing was stored.`;
+  const what = `The hub's disk is full (${getErrorMessage(cause)}). Nothing was stored.`;
   return new HubError('disk_full', what, { cause, advice: ALERTS.disk_full });
 }
 
 export class LogFile {
   private fault: HubError | undefined;
-  /** Set while the last write found no space. */
+  /** Set if the last write failed because the disk was full. */
   private full: HubError | undefined;
   /** Whether bytes were appended lazily since the last sync. */
   private unsynced = false;
 
-  /** @param length of the file, which contains only whole acknowledged batches */
+  /** @param length the file's length. The file must contain only complete, acknowledged batches. */
   constructor(
     private readonly file: DiskFile,
     readonly path: string,
@@ -38,27 +38,26 @@ export class LogFile {
   }
 
   /**
-   * Resolves when the batch is durable. With `lazily`, resolves when the system has the bytes, and {@link flush} makes
-   * them durable.
-   * @throws HubError `disk_full` or `store_failed` with outcome `refused`: the file is durably as before;
-   *   `store_failed` with outcome `unknown`: the store has failed
+   * Appends a batch and resolves once it is durable. With `lazily`, skips the fsync until the next {@link flush}.
+   * @throws HubError `disk_full` or `store_failed`. With outcome `refused`, the append was durably rolled back. With
+   *   outcome `unknown`, the store has failed.
    */
   async append(batch: Uint8Array, sync?: 'lazily'): Promise<void> {
-    // Unknown, not refused: the batch may be a retry, and the failed write may have left it on disk.
+    // The outcome is `unknown`, not `refused`: this may be a retry of a batch that the failed write left on disk.
     if (this.fault !== undefined) throw this.fault;
     await this.checkPath();
     const size = await this.file.size();
     if (size > this.length) {
-      // Another hub writes to it, and its lines must not be overwritten.
-      const found = `it has ${size} bytes where ${this.length} were written`;
-      throw this.fail('another process writes to it, and only one may', found);
+      // Another hub is writing to the file. Don't overwrite its lines.
+      const found = `expected ${this.length} bytes but found ${size}`;
+      throw this.fail('another process is writing to this file', found);
     }
     try {
       await writeFully(this.file, batch, this.length);
     } catch (error) {
       await this.rollBack(error);
       if (isDiskFull(error)) throw (this.full = createDiskFullError(error));
-      const what = `The hub could not write ${this.path} (${getErrorMessage(error)}): nothing was stored.`;
+      const what = `The hub could not write ${this.path} (${getErrorMessage(error)}). Nothing was stored.`;
       throw new HubError('store_failed', what, { cause: error });
     }
     this.full = undefined;
@@ -84,49 +83,52 @@ export class LogFile {
     this.unsynced = false;
   }
 
-  /** What is written to a file that was moved or removed is lost. @throws HubError `store_failed`, outcome `unknown` */
+  /**
+   * Checks that the file wasn't moved or deleted, which would lose writes.
+   * @throws HubError `store_failed`, outcome `unknown`
+   */
   async checkPath(): Promise<void> {
     const what = await this.displaced().catch((error: unknown) => {
-      throw this.fail('the hub cannot check whether it is still in its place', error);
+      throw this.fail('cannot check whether the file is still in place', error);
     });
     if (what === undefined) return;
     const advice =
-      'Before the hub is stopped, put the file back, or keep what it still serves: ctx connection listen --journal ' +
-      '<file>, and later ctx hub import <file>.';
-    const fact = `${this.path} ${what} while the hub has it open. Writing has stopped.`;
+      'Before you stop the hub, put the file back, or save the entries it can still serve: ctx connection listen --journal ' +
+      '<file>. You can import them later with ctx hub import <file>.';
+    const fact = `${this.path} ${what} while the hub had it open. Writing has stopped.`;
     throw (this.fault = new HubError('store_failed', fact, { advice, outcome: 'unknown' }));
   }
 
   private async displaced(): Promise<string | undefined> {
     if (!(await this.file.isAt(this.path))) return 'was removed, moved or replaced';
     const size = await this.file.size();
-    return size < this.length ? `was cut to ${size} bytes where ${this.length} were written` : undefined;
+    return size < this.length ? `was truncated from ${this.length} to ${size} bytes` : undefined;
   }
 
-  /** Between two appends: whether there is space again, after one has found none. */
+  /** Probes whether a full disk has space again. Must not run concurrently with an append. */
   async trySpace(): Promise<void> {
     if (this.full === undefined || this.fault !== undefined) return;
     try {
       await writeFully(this.file, Buffer.alloc(TRIAL_BYTES), this.length);
       this.full = undefined;
     } catch (error) {
-      if (!isDiskFull(error)) throw this.fail('it cannot be written', error);
+      if (!isDiskFull(error)) throw this.fail('cannot write to the file', error);
     } finally {
-      await this.rollBack('a trial');
+      await this.rollBack('free space probe');
     }
   }
 
-  /** Cuts off a failed append. A refusal promises that the batch never appears, so the cut must be durable first. */
+  /** Durably truncates a failed append, because a rejection guarantees that the batch will never appear. */
   private async rollBack(reason: unknown): Promise<void> {
     try {
       await this.file.truncate(this.length);
       await this.file.sync();
     } catch (error) {
-      throw this.fail(`a failed write (${getErrorMessage(reason)}) could not be undone`, error);
+      throw this.fail(`could not roll back a failed write (${getErrorMessage(reason)})`, error);
     }
   }
 
-  /** Marks the store as failed. Only a restart, which reads the file, can find out what is on disk. */
+  /** Marks the store as failed. Only a restart, which rereads the file, can determine what is on disk. */
   fail(what: string, cause: unknown): HubError {
     const fact = `${this.path}: ${what} (${getErrorMessage(cause)}). Writing has stopped.`;
     const options = { cause, outcome: 'unknown', advice: ALERTS.write_failed } as const;
@@ -135,7 +137,7 @@ export class LogFile {
 
   async read(from: number, to: number): Promise<Uint8Array> {
     const bytes = await readFully(this.file, from, to - from).catch((cause: unknown) => {
-      throw new HubError('store_failed', `${this.path} cannot be read at byte ${from}: ${getErrorMessage(cause)}`, {
+      throw new HubError('store_failed', `Cannot read ${this.path} at byte ${from}: ${getErrorMessage(cause)}`, {
         cause,
       });
     });

@@ -1,4 +1,4 @@
-/** Finds and reads entries of the log. Bytes that changed after they were verified are never served. */
+/** Looks up and reads log entries. Never serves bytes that changed after they were verified. */
 import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { entryKey } from '../../core/entry/entry';
@@ -38,7 +38,7 @@ type FoundText = { readonly sequence: number; readonly place: TextLocation; read
 
 export class LogRanges {
   private readonly damaged = new Map<number, AlertCause>();
-  /** Settles when the texts that are being taken back are blank. */
+  /** Settles when the redaction in progress has finished blanking its content. */
   private rewriting: Promise<void> | undefined;
   private rewrites = 0;
   protected isClosing = false;
@@ -78,7 +78,7 @@ export class LogRanges {
     return Math.min(lines, this.tables.lines.count);
   }
 
-  /** Reads whole lines: at least one, and at most about `maxBytes`. It stops before a damaged block. */
+  /** Reads at least one whole line, up to roughly `maxBytes`. Stops before a corrupt block. */
   async readAfter(sequence: number, maxBytes: number): Promise<readonly LogLine[]> {
     const { lines } = this.tables;
     const first = this.linesUpTo(sequence);
@@ -90,7 +90,7 @@ export class LogRanges {
     return first === end ? [] : this.read(first, end);
   }
 
-  /** The good lines after `sequence` in a damaged block, and the last sequence of that block. */
+  /** Returns the intact lines after `sequence` in a corrupt block, and the block's last sequence number. */
   async readCorrupt(sequence: number): Promise<PartialRead | undefined> {
     const { lines } = this.tables;
     const first = this.linesUpTo(sequence);
@@ -100,7 +100,7 @@ export class LogRanges {
       this.readOne(ordinal).catch(onHubError(() => undefined));
     const bytes = await this.log.read(block.offset, block.endOffset);
     const good: LogLine[] = [];
-    // Each line is proven by what the one before it says of itself.
+    // Verify each line against the sequence and digest that the previous line claims.
     let before: Cursor | undefined =
       block.first === 0 ? emptyLogEnd(this.atStart.hub_id) : await lineAt(block.first - 1);
     for (let [ordinal, at] = [block.first, 0]; ordinal < block.end; ordinal++) {
@@ -117,13 +117,13 @@ export class LogRanges {
     return { lines: good, last: Math.max(last ?? 0, good.at(-1)?.sequence ?? 0, sequence + 1) };
   }
 
-  /** Reads the blocks with these lines. If texts were taken back during the read, it reads again. */
+  /** Reads the blocks that contain these lines. Retries if a redaction ran during the read. */
   private async blocksOf(first: number, end: number): Promise<readonly ReadBlock[]> {
     const { lines } = this.tables;
     for (;;) {
       await this.rewriting;
       const { rewrites } = this;
-      // Copied, because the last block keeps growing.
+      // Copy the blocks, because the last one keeps growing.
       const blocks = lines.blocks
         .slice(lines.blockOf(first).number, lines.blockOf(end - 1).number + 1)
         .map((block) => ({ ...block }));
@@ -164,9 +164,9 @@ export class LogRanges {
     return line;
   }
 
-  /** @returns an error if the block is not as it was when the hub verified it */
+  /** @returns an error if the block has changed since the hub verified it */
   private faultIn(block: ReadBlock): HubError | undefined {
-    if (crc32(block.bytes) !== block.crc) this.noteDamage(block, 'its bytes have changed since the hub verified them');
+    if (crc32(block.bytes) !== block.crc) this.noteDamage(block, 'the data changed after the hub verified it');
     const fault = this.damaged.get(block.number);
     return fault && new HubError('store_failed', fault.what, { advice: ALERTS.log_damaged });
   }
@@ -175,19 +175,19 @@ export class LogRanges {
   private noteDamage({ number, first, end, offset, endOffset }: LineBlock, reason: string): void {
     if (this.damaged.has(number)) return;
     const where = `lines ${first + 1} to ${end} at bytes ${offset} to ${endOffset}`;
-    const what = `${this.log.path} is damaged (${where}: ${reason}); that part is not served.`;
+    const what = `${this.log.path} is corrupt (${where}: ${reason}). The hub is not serving those lines.`;
     this.damaged.set(number, { name: 'log_damaged', what });
     this.warn(formatAlert({ name: 'log_damaged', what }));
   }
 
-  /** After a start from the checkpoint, reads the lines that the start did not read, while the hub serves. */
+  /** Verifies the log in the background after a start from a checkpoint, which skips most lines. */
   protected async verifyAll(): Promise<void> {
     for (const block of [...this.tables.lines.blocks]) {
       if (this.isClosing) return;
       await this.readBlock(block)
         .then((read) => void this.faultIn(read))
         .catch(onHubError(({ message }) => this.noteDamage(block, message)));
-      // Other work gets its turn.
+      // Yield to the event loop.
       await setImmediate();
     }
   }
@@ -204,7 +204,7 @@ export class LogRanges {
     return found;
   }
 
-  /** Finds where the texts of these entries are or were, except in damaged parts of the log. */
+  /** Locates the content of these entries, including already blanked content. Skips corrupt blocks. */
   protected async textsOf(sequences: readonly number[]): Promise<readonly FoundText[]> {
     const { lines } = this.tables;
     const places: FoundText[] = [];
@@ -222,7 +222,7 @@ export class LogRanges {
     return places;
   }
 
-  /** Blanks the texts, and blocks reads meanwhile. @throws the disk's error, or HubError for a damaged block */
+  /** Blanks content, blocking reads until done. @throws a file system error, or HubError for a corrupt block */
   protected async blank(places: readonly TextLocation[]): Promise<void> {
     const { lines } = this.tables;
     const blocks = new Map<LineBlock, ReadBlock>();
@@ -247,7 +247,7 @@ export class LogRanges {
     await written;
   }
 
-  /** @throws HubError `store_failed` if it may be in a damaged part */
+  /** @throws HubError `store_failed` if the entry may be in a corrupt block */
   async find(key: string): Promise<StoredLine | undefined> {
     for (const ordinal of this.tables.ids.candidates(key) ?? []) {
       const line = await this.readOne(ordinal);
@@ -256,15 +256,15 @@ export class LogRanges {
     return undefined;
   }
 
-  /** Finds the entries with these keys, by key. */
+  /** Looks up several keys, and returns the entries that exist. */
   async known(keys: readonly string[]): Promise<ReadonlyMap<string, IndexedEntry | HubError>> {
     const found = new Map<string, IndexedEntry | HubError>();
     for (const key of keys) {
-      // Nearly every key is new, and then there is nothing to read or wait for.
+      // Fast path: almost every key is new, which needs no disk read.
       if (this.tables.ids.candidates(key) === undefined) continue;
       const entry = await this.find(key)
         .then((line) => line && toIndexedEntry(line))
-        .catch(onHubError((fault) => fault));
+        .catch(onHubError((error) => error));
       if (entry !== undefined) found.set(key, entry);
     }
     return found;

@@ -1,4 +1,4 @@
-/** How everybody reads the log: ranges of encoded lines, and a wake-up per committed batch. */
+/** The log's read interface: ranges of encoded lines, and a notification for each committed batch. */
 import { isMark, type LineType, type Mark, type StoredEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { type Cursor, LF, type LineParts, readEntryName, splitLine } from '../../core/protocol/log-line';
@@ -8,7 +8,7 @@ import { readDigest, readLineType } from './integrity/hash-chain';
 
 export type { LogLine };
 
-/** A line as it was read. Who reads a range needs only the parts of the last line, so they are found on demand. */
+/** A raw log line. It is parsed lazily, because range readers usually only inspect the last line. */
 export class StoredLine implements LogLine {
   private found: LineParts | undefined;
 
@@ -17,7 +17,7 @@ export class StoredLine implements LogLine {
   get parts(): LineParts {
     if (this.found !== undefined) return this.found;
     const parts = splitLine(this.bytes);
-    if (typeof parts === 'string') throw new HubError('store_failed', `A line of the hub's log is damaged: ${parts}.`);
+    if (typeof parts === 'string') throw new HubError('store_failed', `A line in the hub's log is corrupt: ${parts}.`);
     return (this.found = parts);
   }
 
@@ -44,13 +44,13 @@ export class StoredLine implements LogLine {
   }
 }
 
-/** The members of a line after its content. */
+/** Parses the fields that follow a line's content. */
 export function parseLineTail(line: LogLine): Pick<StoredEntry, 'client' | 'received_at' | 'supersedes'> {
   const { bytes, parts } = line instanceof StoredLine ? line : new StoredLine(line.bytes);
   return JSON.parse(`{${Buffer.from(bytes.subarray(parts.tailStart, parts.tailEnd)).toString('utf8')}}`) as StoredEntry;
 }
 
-/** In memory of its own, because the page hands it over to a thread. A small Buffer would share Node's pool. */
+/** Joins lines into an unpooled buffer, so the web UI can transfer it to a worker. Small Buffers share Node's pool. */
 export function concatLines(lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Array {
   const batch = new Uint8Array(lines.reduce((length, { bytes }) => length + bytes.length + 1, 0));
   let offset = 0;
@@ -65,40 +65,40 @@ export function concatLines(lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Arra
 export const parseMark = ({ bytes }: Pick<LogLine, 'bytes'>): Mark =>
   (JSON.parse(Buffer.from(bytes).toString('utf8')) as { readonly mark: Mark }).mark;
 
-/** Quotes within a content have a backslash before them, so only a mark has this. */
+/** A byte sequence that only marks contain, because quotes inside entry content are escaped. */
 const MARK = Buffer.from('","type":"mark",');
 
 export function parseMarks(lines: Buffer): readonly Mark[] {
   const found: Mark[] = [];
   for (let at = lines.indexOf(MARK); at !== -1; at = lines.indexOf(MARK, at + 1)) {
     const line = lines.toString('utf8', lines.lastIndexOf(LF, at) + 1, lines.indexOf(LF, at));
-    // The check of the line reports invalid JSON.
+    // Skip invalid JSON here. Line verification reports it.
     const { mark } = (tryParseJson(line) ?? {}) as { readonly mark?: unknown };
     if (isMark(mark)) found.push(mark);
   }
   return found;
 }
 
-/** What can still be read of a damaged part of the log. */
+/** The lines that are still readable in a corrupt part of the log. */
 export interface PartialRead {
   readonly lines: readonly LogLine[];
-  /** The last sequence of that part. */
+  /** The last sequence number in the corrupt part. */
   readonly last: number;
 }
 
 export interface LogReader {
   readonly head: () => Cursor;
   readonly hubId: string;
-  /** Committed lines after `sequence`: at least one, and at most about `maxBytes`. @throws HubError if damaged */
+  /** Reads at least one committed line after `sequence`, up to roughly `maxBytes`. @throws HubError if corrupt */
   readonly readAfter: (sequence: number, maxBytes: number) => Promise<readonly LogLine[]>;
   readonly isDamaged?: () => boolean;
-  /** @returns undefined if the log is not known to be damaged right after `sequence` */
+  /** @returns undefined if there is no known corruption directly after `sequence` */
   readonly readDamaged?: (sequence: number) => Promise<PartialRead | undefined>;
-  /** Whether the cursor belongs to this log's history, and not to its future. */
+  /** Whether the cursor is a position in this log, at or before its head. */
   readonly knows: (cursor: Cursor) => Promise<boolean>;
   readonly find: (entry: Pick<LogLine, 'origin' | 'id'>) => Promise<LogLine | undefined>;
   readonly marks: () => Promise<readonly LogLine[]>;
-  /** Called after each committed batch with its lines. @returns a function that ends the subscription */
+  /** Calls the listener with the lines of each committed batch. @returns a function that unsubscribes */
   readonly onCommit: (listener: (lines: readonly LogLine[]) => void) => () => void;
 }
 
@@ -111,7 +111,7 @@ interface PageRange {
   readonly onRead?: (sequence: number, last: number) => void;
 }
 
-/** Reads the log in order, by default all of it. */
+/** Reads the log in order, one page at a time. Reads the whole log by default. */
 export async function* readPages(
   log: Pick<LogReader, 'readAfter' | 'head'>,
   { after = 0, last = log.head().sequence, onRead }: PageRange = {},

@@ -1,4 +1,4 @@
-/** The part of a mark that a restore needs: which entries it redacts, hides or shows again. It has no text. */
+/** The part of a mark that a restore needs: which entries it redacts, hides or unhides. Contains no entry content. */
 import type { Mark } from '../../core/entry/entry';
 import { type LogLine, parseMark, parseLineTail } from './log-reader';
 

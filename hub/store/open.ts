@@ -1,4 +1,4 @@
-/** Opens a data directory: creates a new one, refuses files that do not belong together, and recovers the log. */
+/** Opens a data directory. Initializes it if it is new, rejects inconsistent files, and recovers the log. */
 import { crc32 } from 'node:zlib';
 import { readEntryKey, splitLine } from '../../core/protocol/log-line';
 import { openClients, describeActiveClients } from '../data-dir/clients-file';
@@ -35,14 +35,14 @@ export interface StoreOptions extends Pick<SurveyOptions, 'onProgress'> {
   readonly disk: Disk;
   readonly now: () => number;
   readonly warn: (message: string) => void;
-  /** A start reads a log up to this size completely, and a longer one from the checkpoint on. */
+  /** Startup verifies logs up to this size in full, and longer logs only from the checkpoint onward. */
   readonly fullVerifyBytes?: number;
-  /** Refuses a `clients.json` that was edited by hand, because in a cluster the Raft log decides who may connect. */
+  /** Whether to reject a manually edited `clients.json`. Set in a cluster, where the Raft log controls access. */
   readonly refuseClientEdits?: boolean | undefined;
   readonly reserve?: DiskReserve | undefined;
 }
 
-/** Takes about half a second to read. */
+/** A log of this size takes about half a second to verify. */
 const FULL_VERIFY_BYTES = 64 * 1024 * 1024;
 
 async function createFiles(disk: Disk, files: DataFiles, now: Date): Promise<Meta> {
@@ -54,7 +54,7 @@ async function createFiles(disk: Disk, files: DataFiles, now: Date): Promise<Met
   const watermark = toWatermark(emptyLogEnd(hubId));
   const created_at = now.toISOString();
   const meta: Meta = { format: DATA_FORMAT, hub_id: hubId, created_at, closed: true, watermark, gaps: [] };
-  // Written last: a directory with meta.json is complete, and one without it has never been used.
+  // Write meta.json last, so its presence means that the directory is fully initialized.
   await writeMeta(disk, files, meta);
   return meta;
 }
@@ -68,22 +68,26 @@ async function openMeta({ disk, now }: StoreOptions, files: DataFiles): Promise<
     }
     const what = `${files.folder} has been in use (entries.jsonl has ${entries?.size ?? 0} bytes)`;
     throw new RepairableError(
-      `${files.meta} is missing, but ${what}. Copy it back from a backup, or rebuild it with:`,
+      `${files.meta} is missing, but ${what}. Restore it from a backup, or rebuild it with:`,
       'rebuild-meta',
       files,
     );
   }
-  const fault = await findIdentityMismatch(disk, files, found.meta);
-  if (fault !== undefined) throw fault;
+  const mismatch = await findIdentityMismatch(disk, files, found.meta);
+  if (mismatch !== undefined) throw mismatch;
   if (entries === undefined) {
     const { sequence, length } = found.meta.watermark;
-    const what = `${files.entries} is missing: it is behind meta.json by ${sequence} entries (${length} bytes)`;
-    throw new RepairableError(`${what}. Copy it back from a backup. To go on without them:`, 'rebuild-meta', files);
+    const what = `${files.entries} is missing, but meta.json records ${sequence} entries (${length} bytes)`;
+    throw new RepairableError(
+      `${what}. Restore it from a backup. To continue without those entries, run:`,
+      'rebuild-meta',
+      files,
+    );
   }
   return found;
 }
 
-/** @returns undefined for a short log, and if there is no checkpoint that fits the log */
+/** @returns undefined if the log is short or no checkpoint matches it */
 async function usableCheckpoint(
   { disk, fullVerifyBytes = FULL_VERIFY_BYTES }: StoreOptions,
   files: DataFiles,
@@ -95,7 +99,7 @@ async function usableCheckpoint(
   const { lines, end } = checkpoint;
   const block = lines.blocks.at(-1);
   if (block === undefined) return checkpoint;
-  // The log must still have its last lines, byte for byte.
+  // The checkpoint's last block must still match the log byte for byte.
   const bytes = await closeAfter(await disk.open(files.entries, 'read'), (file) =>
     readFully(file, block.offset, block.endOffset - block.offset),
   );
@@ -104,12 +108,12 @@ async function usableCheckpoint(
   return fits ? checkpoint : undefined;
 }
 
-/** A copied directory also brings back rights that were removed after the copy was made. */
+/** Returns the warning for a copied data directory, which may restore permissions that were revoked after the copy. */
 function copyNotice({ entries }: DataFiles, clients: ClientTable): string {
   return (
-    `${entries} is a copy, such as from a backup. These can connect: ${describeActiveClients(clients)}. People who were removed since the copy was made ` +
-    'are back: remove them again (ctx hub remove <name>, ctx hub client revoke <id>). Also take back again what was taken back since. ' +
-    '"ctx hub restore" does this by itself.'
+    `${entries} is a copy, possibly from a backup. Users and clients with access: ${describeActiveClients(clients)}. Anyone removed after the copy was made ` +
+    'has access again, so remove them (ctx hub remove <name>, ctx hub client revoke <id>). Repeat any redactions made after the copy. ' +
+    '"ctx hub restore" does this automatically.'
   );
 }
 
@@ -141,10 +145,10 @@ export async function openStore(options: StoreOptions): Promise<Store> {
   });
   try {
     if (edited) {
-      warn(`${files.meta} was changed by others since the hub wrote it. It matches the log, so the hub uses it.`);
+      warn(`${files.meta} was modified outside the hub. It still matches the log, so the hub is using it.`);
     }
     const clients = await openClients(disk, files, refuseClientEdits ? 'raft' : (meta.clients ?? 0), warn);
-    // In a cluster the Raft log decides who may connect, so a copied folder does no harm.
+    // In a cluster, the Raft log controls access, so a copied directory is harmless.
     const logInode = refuseClientEdits ? meta.log_inode : (await disk.stat(files.entries))?.inode;
     if (meta.log_inode !== undefined && meta.log_inode !== logInode) warn(copyNotice(files, clients));
     const log = new LogFile(file, files.entries, end.length);

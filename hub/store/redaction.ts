@@ -1,8 +1,7 @@
 /**
- * Takes back the text of entries in the files of a data directory (PROTOCOL.md, section "Redaction").
- * `entries.redacting` lists the unfinished work, so that the next start can finish it. The order is: write that file;
- * remove the checkpoint, which would no longer fit; blank the copies of the texts in other files; and last, blank the
- * texts in the log.
+ * Erases entry content from the files in a data directory (PROTOCOL.md, section "Redaction"). `entries.redacting`
+ * journals the work so that the next start can finish it. The steps are: write the journal, delete the checkpoint
+ * (which would no longer match), blank copies of the content in other files, and finally blank the content in the log.
  */
 import path from 'node:path';
 import {
@@ -44,7 +43,7 @@ export function locateText(bytes: Uint8Array, parts: LineParts, offset: number):
   };
 }
 
-/** Records the places. This must be durable before a text in the log is changed. */
+/** Journals the locations to blank. The journal must be durable before the log is modified. */
 export async function beginRedaction(disk: Disk, files: DataFiles, places: readonly TextLocation[]): Promise<void> {
   const before = (await readPendingRedaction(disk, files)) ?? [];
   await replaceWholeFile(disk, files.redacting, Buffer.from(JSON.stringify([...before, ...places])));
@@ -54,7 +53,9 @@ export async function beginRedaction(disk: Disk, files: DataFiles, places: reado
 
 type Range = Pick<TextLocation, 'offset' | 'length'>;
 
-/** Blanks the texts. The caller has checked that each place holds its text, or is already half blank. */
+/**
+ * Overwrites content with spaces. The caller must have checked that each range holds the content or is partly blank.
+ */
 export async function blankTexts(log: DiskFile, places: readonly Range[]): Promise<void> {
   for (const { offset, length } of places) await writeFully(log, new Uint8Array(length).fill(SPACE), offset);
   await log.sync();
@@ -65,7 +66,7 @@ export async function endRedaction(disk: Disk, files: DataFiles): Promise<void> 
   await disk.syncFolder(files.folder);
 }
 
-/** Finishes what the last run began. Call it before anything else reads the log, because a text may be half blank. */
+/** Finishes an interrupted redaction. Call this before reading the log, because content may be partly blanked. */
 export async function resumeRedaction(disk: Disk, files: DataFiles): Promise<void> {
   const places = await readPendingRedaction(disk, files);
   if (places === undefined || (await disk.stat(files.entries)) === undefined) return;
@@ -90,14 +91,17 @@ export async function readRedactedSequences(disk: Disk, files: DataFiles): Promi
 
 const AFTER_TEXT = Buffer.from('","content_sha256":"');
 
-/** Blanks texts, even half blank ones, in a copy of the log. @param taken sequences of the entries */
+/**
+ * Blanks redacted content, including partly blanked content, in a copy of the log.
+ * @param taken the sequence numbers to redact
+ */
 export async function redactCopy(disk: Disk, to: DataFiles, taken: ReadonlySet<number>): Promise<void> {
   if (taken.size === 0) return;
   const places: Range[] = [];
   for await (const { bytes, offset } of readFileChunks(disk, to.entries)) {
     for (let start = 0, end = bytes.indexOf(LF); end !== -1; start = end + 1, end = bytes.indexOf(LF, start)) {
       const text = bytes.indexOf(CONTENT_PREFIX, start) + CONTENT_PREFIX.length;
-      // Quotes within a text are escaped, but the backslash may already be blank.
+      // Search for the next field, not the closing quote, because an escaping backslash may already be blanked.
       const textEnd = bytes.indexOf(AFTER_TEXT, text);
       if (textEnd === -1 || textEnd > end) continue;
       const sequence = /"sequence":(\d+)/.exec(bytes.toString('latin1', textEnd, end))?.[1];
@@ -111,7 +115,10 @@ export async function redactCopy(disk: Disk, to: DataFiles, taken: ReadonlySet<n
 const COPIES = /^entries\.jsonl\.(partial-.+|quarantine|rejected|restoring)$/;
 const DISCARDED = path.join('raft', 'discarded.jsonl');
 
-/** Call this while the log still has the texts, which help to find copies whose id is damaged. */
+/**
+ * Blanks copies of the content in other files. Call this before blanking the log, whose content is needed to find
+ * copies with a corrupt ID.
+ */
 export async function blankCopies(
   disk: Disk,
   files: DataFiles,
@@ -130,7 +137,7 @@ export async function blankCopies(
   }
 }
 
-/** Finds contents of lines with the same id, even if torn, and equal contents of lines whose id is damaged. */
+/** Finds copies by ID, even in torn lines, and by identical content in lines whose ID is corrupt. */
 function copiesIn(bytes: Buffer, { id, origin }: TextLocation, text: Uint8Array): readonly Range[] {
   const found: Range[] = [];
   const named = Buffer.from(`{"id":"${id}",`);

@@ -1,4 +1,4 @@
-/** Replaces a hub's log with a backup, but keeps the access changes that were made since. */
+/** Restores a hub's log from a backup, preserving access changes made after the backup. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
@@ -42,7 +42,7 @@ async function findBackupTime(folder: string, meta: Meta, { records, people }: C
 const NEW_ADMIN_TOKEN: RedoItem = {
   code: 'admin_token',
   message:
-    'Backups have no admin token. Unless the hub has a separate --secrets folder, its next start creates one: update scripts that use it.',
+    "Backups don't include the admin token. Unless the hub uses a separate --secrets directory, it creates a new token on its next start. Update any scripts that use the token.",
 };
 
 const REPLACED_KEY: RedoItem = {
@@ -67,7 +67,7 @@ export async function planRestore(
   const to = await prepareDataDirectory(disk, dataDir);
   const isSameHub = (await readHubId(disk, to)) === meta.hub_id;
   if (!isSameHub && ((await disk.stat(to.entries))?.size ?? 0) > 0) {
-    throw new HubError('config', `${dataDir} holds the entries of another hub. Name another --data-dir.`);
+    throw new HubError('config', `${dataDir} contains another hub's entries. Choose another --data-dir.`);
   }
   const clientsIn = async (file: string): Promise<ClientTable | undefined> => (await readClients(disk, file))?.table;
   const own = isSameHub ? ((await clientsIn(to.clients)) ?? (await clientsIn(to.knownClients))) : undefined;
@@ -109,7 +109,7 @@ export async function planRestore(
   };
 }
 
-/** @returns the folder with the replaced files, if there were any */
+/** @returns the directory that the replaced files were moved to, if there were any */
 export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Promise<string | undefined> {
   const { from, to, meta, end, key, clients } = plan;
   const copy = `${to.entries}.restoring`;
@@ -131,7 +131,7 @@ export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Pr
 async function setAside(disk: Disk, files: DataFiles, now: Date): Promise<string | undefined> {
   const { folder, meta, entries, index } = files;
   const there: string[] = [];
-  // meta.json goes first: without it, no hub starts on the remaining files.
+  // Move meta.json first, so that no hub can start from the remaining files.
   for (const file of [meta, entries, index, path.join(folder, 'raft')]) {
     if ((await disk.stat(file)) !== undefined) there.push(file);
   }

@@ -1,4 +1,4 @@
-/** The hub's store while it runs: makes batches durable and reads the log. The engine makes one append at a time. */
+/** The running hub's store. Writes batches durably and reads the log. The engine must not append concurrently. */
 import type { Cursor } from '../../core/protocol/log-line';
 import { HubError, onHubError } from '../../core/base/errors';
 import { assertClientsNotEdited, writeClients } from '../data-dir/clients-file';
@@ -21,14 +21,14 @@ interface StoreParts {
   readonly disk: Disk;
   readonly files: DataFiles;
   readonly meta: Meta;
-  /** Inode of the log's file; undefined if the disk has no inodes. */
+  /** The log file's inode. Undefined if the file system has no inodes. */
   readonly logInode: number | undefined;
   readonly log: LogFile;
   readonly tables: IndexTables;
   readonly end: LogEnd;
   readonly clients: ClientTable;
   readonly warn: (message: string) => void;
-  /** What the start did not read. */
+  /** The checkpoint that startup resumed from. The lines it covers haven't been verified yet. */
   readonly checkpoint: Checkpoint | undefined;
   readonly reserve: DiskReserve | undefined;
 }
@@ -39,7 +39,7 @@ export class Store extends LogRanges {
   readonly files: DataFiles;
   readonly hubId: string;
   private meta: Meta;
-  /** The last line, and the end of the log. Changes only after a batch is durable. */
+  /** The position of the last line in the log. Only advances after a batch is durable. */
   durableEnd: Watermark;
   private checkpointLength: number;
   private readonly verified: Promise<void> | undefined;
@@ -57,7 +57,7 @@ export class Store extends LogRanges {
     this.verified = checkpoint && this.verifyAll();
   }
 
-  /** The state at the end of the log. After a gap there, the lost sequences are never used again. */
+  /** Creates the hub state at the end of the log. Sequence numbers lost in a trailing gap are never reused. */
   newState(): HubState {
     const { sequence, digest } = this.durableEnd;
     const gap = this.meta.gaps.find(({ first }) => first === sequence + 1);
@@ -65,9 +65,12 @@ export class Store extends LogRanges {
     return new HubState({ head: { sequence, digest }, nextSequence, clients: this.initialClients });
   }
 
-  /** With `lazily`, only the next watermark makes it durable. @throws HubError see {@link LogFile.append} */
+  /**
+   * Appends lines. With `lazily`, they become durable at the next watermark.
+   * @throws HubError see {@link LogFile.append}
+   */
   async append(lines: readonly LogLine[], sync?: 'lazily'): Promise<void> {
-    // From now on, the log need not end at the watermark.
+    // Clear `closed` first, because the log is about to extend past the watermark.
     if (this.meta.closed && this.log.failure === undefined) await this.replaceMeta({ closed: false });
     const batch = concatLines(lines);
     await this.log.append(batch, sync);
@@ -84,7 +87,7 @@ export class Store extends LogRanges {
     });
   }
 
-  /** In a cluster, the Raft log decides, and an edit by hand is lost. Elsewhere, it must not be overwritten. */
+  /** Writes the client table. A cluster node overwrites manual edits, but a single hub must pass `unless edited`. */
   async replaceClients(table: ClientTable, when: 'always' | 'unless edited' = 'always'): Promise<void> {
     if (this.log.failure !== undefined) throw new HubError('store_failed', this.log.failure, { outcome: 'unknown' });
     await this.replacing('clients.json', async () => {
@@ -92,13 +95,13 @@ export class Store extends LogRanges {
       if (when === 'unless edited') await assertClientsNotEdited(this.parts.disk, this.files);
       const write = (): Promise<void> => writeClients(this.parts.disk, this.files, table);
       await write().catch(async (error: unknown) => {
-        // Somebody may have to be shut out now, although the disk is full.
+        // Revoking access must work even when the disk is full.
         if (!isDiskFull(error) || reserve === undefined) throw error;
         await reserve.lend(write);
       });
     });
     if (when !== 'unless edited') return;
-    // Only now: after a crash in between, the file is newer than this says, which is no fault.
+    // Record the version last. A crash in between leaves clients.json newer than meta.json expects, which is safe.
     await this.replaceMeta({ clients: table.version }).catch(onHubError(() => undefined, 'disk_full'));
   }
 
@@ -110,18 +113,18 @@ export class Store extends LogRanges {
       if (error.stage === 'after') throw this.log.fail(`${name} may or may not have been replaced`, error.cause);
       const [code, next] = isDiskFull(error)
         ? (['disk_full', "Free space on the hub's disk."] as const)
-        : (['store_failed', "Look at the hub's disk and its permissions."] as const);
+        : (['store_failed', "Check the hub's disk and file permissions."] as const);
       throw new HubError(code, `Nothing was changed: ${error.message}. ${next}`, { cause: error });
     }
   }
 
-  /** Notices a removed log even if nothing is written for a long time. */
+  /** Detects a deleted log file even when the hub is idle. */
   async checkStillThere(): Promise<void> {
     if (this.log.failure !== undefined) return;
     await this.log.checkPath().catch(onHubError(({ message }) => this.warn(message)));
   }
 
-  /** Removes the position in the Raft log, because this directory has no such log or begins a new one. */
+  /** Clears the stored Raft position, for a directory that has no Raft log or is starting a new one. */
   async forgetRaftLog(): Promise<void> {
     if (this.meta.raft !== undefined) await this.replaceMeta({ raft: undefined });
     const { appliedIndex, ...clients } = this.initialClients;
@@ -130,7 +133,7 @@ export class Store extends LogRanges {
     this.initialClients = clients;
   }
 
-  /** Recovery never cuts anything before the watermark. @param raft position in the Raft log, stored with it */
+  /** Advances the watermark, below which recovery never truncates. @param raft the Raft position to store with it */
   async writeWatermark(state: 'in use' | 'closed', raft: unknown = this.meta.raft): Promise<void> {
     const closed = state === 'closed';
     if (this.log.failure !== undefined) return;
@@ -146,12 +149,12 @@ export class Store extends LogRanges {
     if (grown >= CHECKPOINT_EVERY_BYTES || (closed && grown > 0) || this.isCorrupt) await this.writeCheckpoint();
   }
 
-  /** Writes the cache. A failure is only a warning: the next start is slower. */
+  /** Writes the checkpoint. A failure only logs a warning, because it merely slows down the next start. */
   private async writeCheckpoint(): Promise<void> {
     const { files, tables } = this;
     const { disk } = this.parts;
     try {
-      // The next start must read a damaged log completely, to find and name the damage.
+      // Force the next start to scan a corrupt log in full, so it can locate and report the corruption.
       if (this.isCorrupt) await removeIfExists(disk, files.index);
       else {
         const end = { ...this.durableEnd, lines: tables.lines.count };
@@ -160,11 +163,14 @@ export class Store extends LogRanges {
       this.checkpointLength = this.log.length;
     } catch (error) {
       if (!(error instanceof ReplaceError)) throw error;
-      this.warn(`${files.index} was not written, the next start will take longer: ${error.message}`);
+      this.warn(`Could not write ${files.index}, so the next start will be slower: ${error.message}`);
     }
   }
 
-  /** Call this when the log has the marks, and then {@link endRedaction}. @throws HubError `disk_full`: try again */
+  /**
+   * Erases entry content. Call this after the redaction marks are in the log, then call {@link endRedaction}.
+   * @throws HubError `disk_full`, which is retryable
+   */
   async redact(sequences: readonly number[]): Promise<void> {
     const texts = await this.textsOf(sequences);
     const all = texts.map(({ place }) => place);
@@ -180,23 +186,23 @@ export class Store extends LogRanges {
     }
     if (here.length === 0) return;
     await this.blank(here).catch((error: unknown) => {
-      throw this.log.fail('a text may be half blank', error);
+      throw this.log.fail('an entry may be only partly redacted', error);
     });
   }
 
-  /** Takes back texts that are marked but not yet blank, because the process was killed in between. */
+  /** Erases content that is marked as redacted but is still in the log because the process was killed. */
   async redactMarked(): Promise<void> {
     const texts = await this.textsOf(getRedactedSequences((await this.marks()).map(parseMark)));
     const left = texts.filter(({ isBlank }) => !isBlank).map(({ sequence }) => sequence);
     if (left.length > 0) await this.redact(left);
   }
 
-  /** Whether texts are blank in the log, but the engine may still have copies. */
+  /** Whether a redaction is unfinished: the log is blanked, but the engine may still have copies. */
   async isRedacting(): Promise<boolean> {
     return (await readPendingRedaction(this.parts.disk, this.files)) !== undefined;
   }
 
-  /** Call this when the engine has no copies left. @throws HubError like {@link redact} */
+  /** Completes a redaction once the engine has no copies left. @throws HubError the same errors as {@link redact} */
   async endRedaction(): Promise<void> {
     await endRedaction(this.parts.disk, this.files).catch((error: unknown) => {
       throw this.notRedacted(error);
@@ -204,8 +210,8 @@ export class Store extends LogRanges {
   }
 
   private notRedacted(error: unknown): HubError {
-    if (!isDiskFull(error)) return this.log.fail('texts that were taken back are still there', error);
-    const what = "The hub's disk is full: texts that were taken back are still there. Free space, then try again.";
+    if (!isDiskFull(error)) return this.log.fail('could not erase redacted content', error);
+    const what = "Could not erase redacted content because the hub's disk is full. Free some space, then try again.";
     return new HubError('disk_full', what, { cause: error, outcome: 'unknown' });
   }
 

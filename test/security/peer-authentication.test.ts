@@ -123,8 +123,8 @@ describe('peers of a cluster', function () {
       Array.from({ length: 7 }, () => undefined),
     );
     // Logged once, even after many attempts, so that refused peers cannot fill the log.
-    for (const why of ['wrong cluster secret', 'not understood']) {
-      await until('the log names it', () => said().includes(`A peer at 127.0.0.1 was refused: ${why}`));
+    for (const why of ['wrong cluster secret', 'invalid handshake']) {
+      await until('the log names it', () => said().includes(`Rejected a peer at 127.0.0.1: ${why}`));
       assert.equal(said().split(`was refused: ${why}`).length, 2);
     }
   });
@@ -139,7 +139,7 @@ describe('peers of a cluster', function () {
     // After the proof, a peer may send a frame of any length. Before it, the node does not wait for the end of a long
     // frame.
     ws.send(Buffer.alloc(1024 * 1024), { fin: false });
-    await until('the log names it', () => said().includes('it sends more than a proof'));
+    await until('the log names it', () => said().includes('too much data before authentication'));
     await hungUp;
 
     const server = https.createServer({ cert: TEST_KEY.cert, key: TEST_KEY.key }).listen(0, '127.0.0.1');
@@ -156,7 +156,7 @@ describe('peers of a cluster', function () {
     const link = new PeerLink({ ...common, address: `127.0.0.1:${port}` });
     try {
       await until('it was tried twice', () => closed > 1);
-      assert.equal(link.downReason, 'the server there is not a node of a cluster');
+      assert.equal(link.downReason, 'the server is not a cluster node');
     } finally {
       link.close();
       place.close();
@@ -169,7 +169,7 @@ describe('peers of a cluster', function () {
     const foreign = await ask({ ...other, cluster: '11111111-1111-4111-8111-111111111111' });
     assert.match(String(foreign?.['refused']), /another cluster/);
     const wiped = await ask({ ...other, uid: '11111111-1111-4111-8111-111111111111' });
-    assert.match(String(wiped?.['refused']), /has another data directory/);
+    assert.match(String(wiped?.['refused']), /has a different data directory/);
     assert.equal(foreign?.['mac'] ?? wiped?.['mac'], undefined);
   });
 
@@ -198,7 +198,7 @@ describe('peers of a cluster', function () {
     try {
       await until('the straight way works', () => direct.isOpen);
       await until('the other was tried and refused', () => tries > 2);
-      assert.match(said(), /A peer at 127\.0\.0\.1 was refused: wrong cluster secret/);
+      assert.match(said(), /Rejected a peer at 127\.0\.0\.1: wrong cluster secret/);
       assert.equal(cut.isOpen, false);
       assert.ok(open.size > 0);
     } finally {
@@ -225,7 +225,7 @@ describe('peers of a cluster', function () {
         entries: [{ kind: 'data', term, index: 2, data }],
       }),
     );
-    await until('it is named', () => said().includes(`What node ${other.node} sends is refused: Raft entry 2: `));
+    await until('it is named', () => said().includes(`Rejected a message from node ${other.node}: Raft entry 2: `));
     assert.match(said(), /origin: is not a valid name/);
     // Invalid requests, and messages in the name of another node.
     for (const name of ['lines', 'admin', 'propose', 'nothing']) {
@@ -234,14 +234,14 @@ describe('peers of a cluster', function () {
     const hungUp = new Promise((resolve) => ws.once('close', resolve));
     ws.send(encodeMessage({ kind: 'heartbeat', from: other.node + 1, to: 1, term, commit: 9 }));
     await hungUp;
-    await until('the log says so', () => said().includes('it speaks for node'));
+    await until('the log says so', () => said().includes('it sent a message as node'));
     await until('all see each other', allReachable, 30_000);
     assert.ok(!fs.readFileSync(path.join(node.dataDir, 'entries.jsonl'), 'utf8').includes('forged'));
     const stepped = await until('leadership still moves', async () => {
       const answered = await hubCommand(node.dataDir, 'stepdown');
       return answered.code === 0 ? answered : undefined;
     });
-    assert.match(stepped.stdout, /leads now/);
+    assert.match(stepped.stdout, /is now the leader/);
     await until('nothing is wrong any more', async () => (await statusOf(node)).status.problems.length === 0, 30_000);
   });
 });

@@ -67,7 +67,7 @@ describe('what lies on the disk', () => {
       fs.chmodSync(file, mode);
       const refused = await start();
       assert.deepEqual([refused.code, refused.stdout], [78, ''], name);
-      assert.match(refused.stderr, /open to other users.*chmod [67]00/);
+      assert.match(refused.stderr, /accessible to other users.*chmod [67]00/);
       fs.chmodSync(file, right);
     }
     await (await startHub({ dataDir })).stop();
@@ -85,7 +85,7 @@ describe('what lies on the disk', () => {
       fs.symlinkSync(victim, file);
       const refused = await start();
       assert.equal(refused.code, 78, name);
-      assert.match(refused.stderr, new RegExp(`${name.replace('.', '\\.')} is not a plain file`));
+      assert.match(refused.stderr, new RegExp(`${name.replace('.', '\\.')} is not a regular file`));
       assert.equal(fs.readFileSync(victim, 'utf8'), 'precious\n');
       fs.rmSync(file);
       if (kept !== undefined) fs.writeFileSync(file, kept, { mode: 0o600 });

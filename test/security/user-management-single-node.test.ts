@@ -229,7 +229,7 @@ describe('people on one node', function () {
     fs.rmSync(hub.dataDir, { recursive: true });
     fs.cpSync(path.join(home, 'kept'), hub.dataDir, { recursive: true });
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
-    assert.match(hub.process.stderr(), /is a copy.*These can connect: .*fay \(writer\)/);
+    assert.match(hub.process.stderr(), /is a copy.*with access: .*fay \(writer\)/);
   });
 
   describe('T16: a restore repeats what is true now', () => {

@@ -1,4 +1,4 @@
-/** A frame between peers: a JSON head and binary parts, each after its length. */
+/** The wire format between peers. A frame is a JSON header followed by binary parts, all length-prefixed. */
 import type { WebSocket } from 'ws';
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
@@ -26,7 +26,7 @@ export function encodeFrame(head: object, parts: readonly Uint8Array[] = []): Bu
   return bytes;
 }
 
-const broken = (): HubError => new HubError('invalid', 'A peer sent a frame that is not understood.');
+const broken = (): HubError => new HubError('invalid', 'A peer sent a malformed frame.');
 
 export function decodeFrame(bytes: Buffer): Frame {
   const pieces: Buffer[] = [];
@@ -44,14 +44,14 @@ export function decodeFrame(bytes: Buffer): Frame {
   return { head, parts };
 }
 
-/** For one Raft append or one range of the log. A single entry of 1 MiB may take twice that in JSON. */
+/** Large enough for one Raft append or one log range. A 1 MiB entry can double in size when JSON-encoded. */
 export const MAX_PEER_FRAME_BYTES = 64 * 1024 * 1024;
 export const PEER_HANDSHAKE_MS = 5_000;
-/** Either side closes a connection that was silent for this long. After a partition, a new one recovers faster. */
+/** The idle timeout on both sides. After a partition, reconnecting is faster than waiting for TCP to recover. */
 export const PEER_SILENCE_MS = 3_000;
 const PING_MS = 1_000;
 
-/** The dialling side pings, so that both sides hear each other while they have nothing to say. */
+/** Calls `silent` when the peer goes quiet. The dialing side sends pings to keep an idle connection alive. */
 export function watchPeerHeartbeat(ws: WebSocket, side: 'dial' | 'accept', silent: () => void): void {
   let heard = performance.now();
   const hear = (): void => void (heard = performance.now());
@@ -110,21 +110,21 @@ export function encodeMessage(message: Message): Buffer {
   return encodeFrame({ raft: { ...message, snapshot } }, [data]);
 }
 
-/** Nodes of ctx 0.1.0 may send it to a leader that took over from them while they handed over to another node. */
+/** A legacy message. A ctx 0.1.0 node may send it to the new leader if it was deposed during a leadership transfer. */
 const forwardedTransfer = z.object({ kind: z.literal('forward-transfer') });
 
-/** @returns undefined for a message that needs no answer @throws HubError `invalid` */
+/** @returns undefined if the message should be ignored @throws HubError `invalid` */
 export function decodeMessage(raft: unknown, parts: Frame['parts']): Message | undefined {
   if (forwardedTransfer.safeParse(raft).success) return undefined;
   const parsed = messageSchema.safeParse(raft);
-  if (!parsed.success) throw new HubError('invalid', 'A peer sent a Raft message that is not understood.');
+  if (!parsed.success) throw new HubError('invalid', 'A peer sent an invalid Raft message.');
   const message = parsed.data;
   if (message.kind === 'append') {
     const entries = parts.map(decodeEntry);
     const isRun = entries.every(
       ({ index, term }, at) => index === message.previous.index + 1 + at && term <= message.term,
     );
-    if (!isRun) throw new HubError('invalid', 'A peer sent Raft entries that do not follow each other.');
+    if (!isRun) throw new HubError('invalid', 'A peer sent nonconsecutive Raft entries.');
     return { ...message, entries };
   }
   if (message.kind === 'snapshot') {
@@ -133,5 +133,5 @@ export function decodeMessage(raft: unknown, parts: Frame['parts']): Message | u
   return message;
 }
 
-/** Empty appends wait behind entries too: they refer to them, and would be rejected if they arrived first. */
+/** Whether a message uses the bulk channel. Empty appends do too: they'd be rejected if they overtook their entries. */
 export const isBulk = (message: Message): boolean => message.kind === 'snapshot' || message.kind === 'append';

@@ -1,6 +1,6 @@
 /**
- * Two peers prove to each other that they know the cluster's secret, without sending it. Each proof covers both nonces, the
- * sender's identity and the hub's TLS key, so that nobody between the two can reuse it.
+ * Mutual peer authentication. Each side proves that it knows the cluster secret without sending it. A proof covers both
+ * nonces, the sender's identity and the hub's TLS key, so a man in the middle can't replay it.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Duplex } from 'node:stream';
@@ -14,11 +14,11 @@ export type PeerChannel = keyof typeof PEER_PATHS;
 const identitySchema = z.object({
   cluster: z.string(),
   node: z.int().min(0),
-  /** Created once for a data directory, so that a wiped node is not mistaken for the previous one. */
+  /** Generated once per data directory, so a wiped node isn't mistaken for its former self. */
   uid: z.string(),
   address: z.string(),
 });
-/** Which node this is. Before a cluster is formed, `cluster` is empty and `node` is 0. */
+/** A node's identity. Before the cluster forms, `cluster` is empty and `node` is 0. */
 export type PeerIdentity = Readonly<z.infer<typeof identitySchema>>;
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
@@ -27,7 +27,7 @@ const commandVersion = z.int().min(0).default(1);
 /** The accepting side sends the first message. */
 export const challengeSchema = z.object({ nonce: hash });
 export const dialSchema = z.object({ nonce: hash, mac: hash, identity: identitySchema, commandVersion });
-/** `refused` explains the reason to the operator, but only if the peer knows the secret. */
+/** The handshake result. `refused` gives the rejection reason, and is only sent to peers that know the secret. */
 export const acceptSchema = z.object({
   mac: hash.optional(),
   identity: identitySchema.optional(),
@@ -43,7 +43,7 @@ export interface ProofInput {
   readonly dialNonce: string;
   readonly acceptNonce: string;
   readonly identity: PeerIdentity;
-  /** The key that the accepting side has shown to the dialling side. */
+  /** The TLS key that the accepting side presented to the dialing side. */
   readonly trust: Trust;
 }
 
@@ -61,10 +61,10 @@ export function verifyProof(presented: string, secret: string, of: ProofInput): 
   return timingSafeEqual(Buffer.from(presented, 'hex'), Buffer.from(computeProof(secret, of), 'hex'));
 }
 
-/** Limit until a peer has proved that it knows the secret, for which it needs far less. */
+/** The maximum number of bytes that a peer may send before authenticating. A valid proof is far smaller. */
 const MAX_PROOF_BYTES = 16 * 1024;
 
-/** Limits how much a peer may send before its proof. @returns a function that ends the limit */
+/** Limits how much an unauthenticated peer may send. @returns a function that lifts the limit */
 export function limitUnauthenticatedBytes(stream: Duplex, tooMuch: () => void): () => void {
   let bytes = 0;
   const count = (chunk: Buffer): void => {

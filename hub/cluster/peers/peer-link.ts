@@ -1,4 +1,4 @@
-/** A connection to one peer, which reconnects until it is closed. */
+/** An outgoing connection to one peer. Reconnects automatically until closed. */
 import type { IncomingMessage } from 'node:http';
 import { WebSocket } from 'ws';
 import * as z from 'zod';
@@ -33,7 +33,7 @@ import {
 
 const RECONNECT_MIN_MS = 50;
 const RECONNECT_MAX_MS = 500;
-/** Above this number of unsent bytes, Raft messages are dropped. The consensus core sends them again. */
+/** Raft messages are dropped once this many bytes are buffered. The consensus core retransmits them. */
 const MAX_UNSENT_BYTES = 32 * 1024 * 1024;
 
 export interface PeerLinkOptions {
@@ -42,7 +42,7 @@ export interface PeerLinkOptions {
   readonly secret: string;
   readonly identity: PeerIdentity;
   readonly commandVersion?: number | undefined;
-  /** @returns why the answering node is not the expected peer; undefined if it is */
+  /** @returns the reason to reject the responding node, or undefined if it is the expected peer */
   readonly check: (peer: PeerIdentity, commandVersion: number) => string | undefined;
   readonly opened?: () => void;
   readonly closed?: () => void;
@@ -55,13 +55,13 @@ interface Waiting {
   readonly reject: (error: HubError) => void;
 }
 
-const NO_NODE = 'the server there is not a node of a cluster';
+const NO_NODE = 'the server is not a cluster node';
 
-/** A server without the peer path is a single hub or not a hub at all. */
+/** Describes a connection error. A server without the peer route is either a single hub or not a hub at all. */
 function whyNot(error: Error): string {
   const [, status] = /^Unexpected server response: (404|[1-3]\d\d)$/.exec(error.message) ?? [];
   if (status !== undefined) return `${NO_NODE} (HTTP ${status})`;
-  return error.message.includes('wrong version number') ? 'the server there does not use TLS' : error.message;
+  return error.message.includes('wrong version number') ? 'the server does not use TLS' : error.message;
 }
 
 export class PeerLink {
@@ -72,11 +72,11 @@ export class PeerLink {
   private retry: NodeJS.Timeout | undefined;
   private requests = 0;
   private readonly waiting = new Map<number, Waiting>();
-  /** Why the last attempt or connection ended. */
+  /** The reason the last connection or connection attempt ended. */
   private why = 'not connected yet';
-  /** Why the current one is about to end. */
+  /** The reason the current connection is closing. */
   private reason: string | undefined;
-  /** Newest version of commands that the peer understands; undefined before the first connection. */
+  /** The newest command version that the peer supports. Undefined until the first connection. */
   peerVersion: number | undefined;
 
   constructor(private readonly options: PeerLinkOptions) {
@@ -99,7 +99,7 @@ export class PeerLink {
     return true;
   }
 
-  /** @throws HubError of the peer, or `unreachable`, with outcome `refused` only if the request was not sent */
+  /** @throws HubError from the peer, or `unreachable`. The outcome is `refused` only if the request wasn't sent. */
   async request(name: string, body: unknown, parts: readonly Uint8Array[] = [], timeoutMs = 5_000): Promise<Frame> {
     const { ready, waiting } = this;
     const { address } = this.options;
@@ -107,7 +107,7 @@ export class PeerLink {
     const request = ++this.requests;
     const answer = new Promise<Frame>((resolve, reject) => waiting.set(request, { resolve, reject }));
     ready.send(encodeFrame({ request, name, body }, parts));
-    const late = (): HubError => new HubError('timeout', `${address} did not answer in time.`, { outcome: 'unknown' });
+    const late = (): HubError => new HubError('timeout', `${address} did not respond in time.`, { outcome: 'unknown' });
     return withTimeout(timeoutMs, late, undefined, (signal) => raceAbort(signal, answer)).finally(() => {
       waiting.delete(request);
     });
@@ -126,8 +126,7 @@ export class PeerLink {
       maxPayload: MAX_PEER_FRAME_BYTES,
       handshakeTimeout: PEER_HANDSHAKE_MS,
       followRedirects: false,
-      // Both proofs cover the key, so no certificate authority is needed. Asked for no name, the node shows its own
-      // key.
+      // Both proofs cover the key, so no CA is needed. Without SNI, the node presents the hub key.
       ...EMPTY_CA_OPTIONS,
       rejectUnauthorized: false,
       ...({ servername: '' } as object),
@@ -143,7 +142,7 @@ export class PeerLink {
       });
     });
     ws.on('error', (error) => (this.reason ??= whyNot(error)));
-    const late = setTimeout(() => this.giveUp(ws, 'it does not answer'), PEER_HANDSHAKE_MS);
+    const late = setTimeout(() => this.giveUp(ws, 'it is not responding'), PEER_HANDSHAKE_MS);
     ws.on('close', () => {
       clearTimeout(late);
       this.down();
@@ -176,7 +175,7 @@ export class PeerLink {
     const answer = acceptSchema.safeParse(tryParseJson(data.toString('utf8'))).data;
     if (answer === undefined) return this.giveUp(ws, NO_NODE);
     const { mac, identity, refused } = answer;
-    if (mac === undefined || identity === undefined) return this.giveUp(ws, refused ?? 'it refuses');
+    if (mac === undefined || identity === undefined) return this.giveUp(ws, refused ?? 'it rejected the connection');
     if (!verifyProof(mac, this.options.secret, { ...common, side: 'accept', identity })) {
       return this.giveUp(ws, 'it does not know the cluster secret');
     }
@@ -194,7 +193,7 @@ export class PeerLink {
   private up(ws: WebSocket): void {
     this.ready = ws;
     this.delayMs = RECONNECT_MIN_MS;
-    watchPeerHeartbeat(ws, 'dial', () => this.giveUp(ws, 'it stopped answering'));
+    watchPeerHeartbeat(ws, 'dial', () => this.giveUp(ws, 'it stopped responding'));
     ws.on('message', (data: Buffer) => this.takeAnswer(ws, data));
     this.options.opened?.();
   }
@@ -207,7 +206,7 @@ export class PeerLink {
       if (error === undefined) waiting?.resolve({ head: body, parts });
       else waiting?.reject(fromWireError(error as WireError));
     } catch {
-      this.giveUp(ws, 'it sent something that is not understood');
+      this.giveUp(ws, 'it sent an invalid response');
     }
   }
 
@@ -215,11 +214,11 @@ export class PeerLink {
     const wasReady = this.ready !== undefined;
     this.ready = undefined;
     const unnamed = wasReady
-      ? 'the connection broke'
-      : 'it closed the connection: does it have another cluster secret?';
+      ? 'the connection was lost'
+      : 'it closed the connection; check that it has the same cluster secret';
     this.why = this.reason ?? unnamed;
     for (const { reject } of this.waiting.values()) {
-      reject(new HubError('unreachable', `The connection to ${this.options.address} broke.`, { outcome: 'unknown' }));
+      reject(new HubError('unreachable', `Lost the connection to ${this.options.address}.`, { outcome: 'unknown' }));
     }
     if (wasReady) this.options.closed?.();
     if (this.closing) return;

@@ -39,12 +39,12 @@ export interface PeerServerDeps {
   readonly identity: PeerIdentity;
   readonly commandVersion?: number | undefined;
   readonly trust: () => Trust;
-  /** @returns why this peer may not connect, in words; undefined when it may */
+  /** @returns the reason to reject this peer, or undefined to accept it */
   readonly refusal: (peer: PeerIdentity, commandVersion: number) => string | undefined;
   readonly message: (message: Message, from: PeerIdentity) => void;
-  /** @throws HubError, which the peer gets */
+  /** @throws HubError, which is sent back to the peer */
   readonly request: (name: string, body: unknown, parts: Frame['parts']) => Promise<PeerResponse>;
-  /** Called when the control connection of a peer was closed or broke. */
+  /** Called when a peer's control connection closes or is lost. */
   readonly closed: (peer: PeerIdentity) => void;
   readonly warn: (message: string) => void;
   readonly crash: (error: unknown) => void;
@@ -70,7 +70,7 @@ export class PeerServer {
 
   constructor(private readonly parts: PeerServerDeps) {
     this.refusals = new RejectionLog(({ from, why, times }) =>
-      parts.warn(`A peer at ${from} was refused${times === 1 ? '' : ` ${times} more times`}: ${why}`),
+      parts.warn(`Rejected a peer at ${from}${times === 1 ? '' : ` ${times} more times`}: ${why}`),
     );
   }
 
@@ -80,7 +80,7 @@ export class PeerServer {
     this.refusals.close();
   }
 
-  /** @param admitted called when the peer has proved that it knows the secret */
+  /** @param admitted called once the peer has authenticated */
   upgrade(request: IncomingMessage, stream: Duplex, head: Buffer, admitted: () => void): void {
     const channel = channelOf(request.url);
     if (this.closing || channel === undefined) {
@@ -94,7 +94,7 @@ export class PeerServer {
         this.refusals.record(from, why);
         ws.terminate();
       };
-      const proved = limitUnauthenticatedBytes(stream, () => refuse('it sends more than a proof'));
+      const proved = limitUnauthenticatedBytes(stream, () => refuse('too much data before authentication'));
       const late = setTimeout(() => ws.terminate(), PEER_HANDSHAKE_MS);
       const given = { channel, acceptNonce: createNonce(), trust: this.parts.trust() };
       ws.once('message', (data: Buffer) => {
@@ -106,14 +106,14 @@ export class PeerServer {
           admitted();
           this.serve(ws, channel, peer);
         } catch (error) {
-          refuse(error instanceof HubError ? error.message : 'not understood');
+          refuse(error instanceof HubError ? error.message : 'invalid handshake');
         }
       });
       ws.send(JSON.stringify({ nonce: given.acceptNonce }));
     });
   }
 
-  /** @returns undefined for a peer that knows the secret, but is told why it may not connect */
+  /** @returns the peer's identity, or undefined if the peer authenticated but was rejected with a reason */
   private checkDial(ws: WebSocket, given: Challenge, data: Buffer, from: string): PeerIdentity | undefined {
     const { secret, identity, commandVersion, refusal } = this.parts;
     const dial = dialSchema.parse(JSON.parse(data.toString('utf8')));
@@ -144,11 +144,11 @@ export class PeerServer {
   private take(ws: WebSocket, data: Buffer, peer: PeerIdentity): void {
     try {
       const { head, parts } = decodeFrame(data);
-      if (typeof head !== 'object' || head === null) throw new HubError('invalid', 'no head');
+      if (typeof head !== 'object' || head === null) throw new HubError('invalid', 'missing frame header');
       if ('raft' in head) {
         const message = decodeMessage(head.raft, parts);
         if (message === undefined) return;
-        if (message.from !== peer.node) throw new HubError('invalid', `it speaks for node ${message.from}`);
+        if (message.from !== peer.node) throw new HubError('invalid', `it sent a message as node ${message.from}`);
         this.parts.message(message, peer);
       } else if ('request' in head && 'name' in head && typeof head.name === 'string') {
         const asked = this.parts.request(head.name, 'body' in head ? head.body : undefined, parts);

@@ -1,7 +1,7 @@
 /**
- * The Raft log and hard state of a node on disk, as numbered segments of records with checksums. A write is complete or
- * has no effect: the next start removes an incomplete last write, and refuses damage anywhere else. After a failed
- * fsync nobody knows what is on disk, so the node must end.
+ * Persists a node's Raft log and hard state as numbered segments of checksummed records. On startup, a torn last write
+ * is truncated, and corruption anywhere else is an error. After a failed fsync the on-disk state is unknown, so the
+ * node must exit.
  */
 import type { HubError } from '../../../core/base/errors';
 import { SerialQueue } from '../../../core/base/serial-queue';
@@ -24,22 +24,22 @@ import { recoverSegments, type RecoverSegmentsOptions } from './recover';
 
 export interface RaftWrite {
   readonly hardState?: HardState | undefined;
-  /** Position of an installed snapshot, which replaces the whole log. */
+  /** The position of an installed snapshot, which replaces the whole log. */
   readonly restore?: LogPosition | undefined;
-  /** These replace all entries from the index of the first one on. */
+  /** New entries. They overwrite any existing entries at or after the first one's index. */
   readonly entries: readonly RaftEntry[];
-  /** Whether to make it durable, and not only hand the bytes to the operating system. */
+  /** Whether to fsync the write. */
   readonly sync: boolean;
 }
 
 export interface RaftLogOptions extends Omit<RecoverSegmentsOptions, 'readOnly'> {
   readonly segmentBytes?: number;
-  /** The error to throw if there is no log. Without it, a new log is created. */
+  /** Creates the error to throw if the log is missing. By default, a new log is created. */
   readonly missing?: (() => HubError) | undefined;
 }
 
 const SEGMENT_BYTES = 16 * 1024 * 1024;
-/** The log is to be compacted when it has grown by this much, even with few entries. */
+/** Compaction is due once the log has grown by this many bytes, regardless of the entry count. */
 const COMPACT_BYTES = 32 * 1024 * 1024;
 
 export type OpenedRaftLog = Awaited<ReturnType<typeof RaftLog.open>>;
@@ -48,7 +48,7 @@ export class RaftLog {
   private readonly turns = new SerialQueue();
   private hardState: HardState;
   private base: LogPosition;
-  /** Number of durable bytes in the last segment. */
+  /** The number of durable bytes in the last segment. */
   private durable: number;
   private bytesSinceCompaction = 0;
   private lastSyncMs = 0;
@@ -65,7 +65,7 @@ export class RaftLog {
     this.durable = file.length;
   }
 
-  /** @throws HubError `bad_data` for a damaged log, or the error of `missing`; then nothing was changed */
+  /** @throws HubError `bad_data` for a corrupt log, or the error from `missing`. Nothing is changed in either case. */
   static async open(options: RaftLogOptions) {
     const { disk, folder, missing } = options;
     if (missing !== undefined && (await disk.stat(folder)) === undefined) throw missing();
@@ -81,14 +81,14 @@ export class RaftLog {
     const name = segmentPath(folder, last.number);
     const file = await disk.open(name, 'update');
     const end = await file.size();
-    // The last run may have ended after a failed fsync. Then the system's cache marks these pages as written, and another
-    // fsync would succeed without writing them.
+    // The previous run may have exited after a failed fsync, which leaves unwritten pages marked clean in the page
+    // cache. Rewrite them so that the next fsync really flushes them.
     if (end > durable) await writeFully(file, await readFully(file, durable, end - durable), durable);
     await file.sync();
     return { log: new RaftLog(options, segments, new LogFile(file, name, end), recovered), recovered };
   }
 
-  /** How long the last durable write took, or how long the current one has taken so far. */
+  /** The latency of the last durable write, or the elapsed time of the current one if that is longer. */
   get syncMs(): number {
     const { lastSyncMs, syncBegan } = this;
     return syncBegan === undefined ? lastSyncMs : Math.max(lastSyncMs, performance.now() - syncBegan);
@@ -98,7 +98,7 @@ export class RaftLog {
     return this.bytesSinceCompaction > COMPACT_BYTES;
   }
 
-  /** @throws HubError `disk_full`: nothing was written, try again; `store_failed`: the node must end */
+  /** @throws HubError `disk_full` (nothing was written, so retry) or `store_failed` (the node must exit) */
   write(write: RaftWrite): Promise<void> {
     return this.turns.run(async () => {
       if (this.file.length > (this.options.segmentBytes ?? SEGMENT_BYTES)) await this.rotate(this.base);
@@ -130,8 +130,9 @@ export class RaftLog {
   }
 
   /**
-   * Removes entries up to `base`, which the state machine has made durable. @returns the last index in the old segments
-   * that remain and still contain some of them; 0 if none do @throws HubError like {@link write}
+   * Removes entries up to `base`, which the state machine has made durable.
+   * @returns the last index in the old segments that couldn't be deleted yet, or 0 if none remain
+   * @throws HubError the same errors as {@link write}
    */
   compact(base: LogPosition): Promise<number> {
     return this.turns.run(async () => {
@@ -145,19 +146,19 @@ export class RaftLog {
         await disk.remove(segmentPath(folder, number));
         this.segments.shift();
       }
-      // After a power cut a deleted segment may reappear, which does no harm.
+      // A deleted segment may reappear after a power failure, which is harmless.
       if (kept > 0) await disk.syncFolder(folder);
       return Math.max(0, ...this.segments.slice(0, -1).map(({ lastIndex }) => lastIndex));
     });
   }
 
   private async rotate(base: LogPosition): Promise<void> {
-    // Only the last segment may end with an incomplete write.
+    // Flush first, because only the last segment may end in a torn write.
     await this.file.flush();
     const number = (this.segments.at(-1)?.number ?? 0) + 1;
     const made = createSegment(this.options, number, { hardState: this.hardState, base });
     const file = await made.catch((cause: unknown) => {
-      throw isDiskFull(cause) ? createDiskFullError(cause) : this.file.fail('a new segment cannot be made', cause);
+      throw isDiskFull(cause) ? createDiskFullError(cause) : this.file.fail('cannot create a new segment', cause);
     });
     await this.file.close();
     this.file = file;
@@ -172,8 +173,8 @@ export class RaftLog {
 }
 
 /**
- * Any prefix of these records must be a valid state, because a crash may cut the write. So the term comes before the
- * entries of that term, and a commit index comes after the entries that it includes.
+ * Orders the records of a write so that every prefix is a valid state, because a crash can tear the write. A term
+ * precedes its entries, and a commit index follows the entries that it covers.
  */
 function recordsOf({ hardState, restore, entries }: RaftWrite, onDisk: HardState): readonly LogRecord[] {
   const content: readonly LogRecord[] = [

@@ -1,7 +1,6 @@
 /**
- * Records of a log segment: `ctxr`, length, CRC-32 of the body, body. The body begins with the number of bytes of the
- * segment that were durable when the record was written. If something is missing before that point, it is damage and
- * not an incomplete write.
+ * The record format of Raft log segments: `ctxr`, length, CRC-32 of the body, body. The body starts with the segment's
+ * durable length at the time of the write. Bad data before that offset is corruption, not a torn write.
  */
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
@@ -64,7 +63,7 @@ export function findRecord(bytes: Buffer, from: number): ReadRecord | undefined 
 
 export interface Segment {
   readonly number: number;
-  /** Highest index of an entry in the segment; 0 without entries. */
+  /** The highest entry index in the segment, or 0 if it has no entries. */
   lastIndex: number;
 }
 
@@ -79,14 +78,14 @@ export const parseSegmentNumbers = (names: readonly string[]): readonly number[]
 
 export const encodeJsonPayload = (value: object): Uint8Array => Buffer.from(JSON.stringify(value));
 
-/** The checksum has shown that the record is as one of us wrote it. */
+/** Decodes a payload without validation, because the checksum has already verified it. */
 export const decodeJsonPayload = (payload: Uint8Array): unknown => JSON.parse(Buffer.from(payload).toString('utf8'));
 
 /** term (6 bytes), index (6 bytes), kind (1 byte), then the data */
 const HEAD_BYTES = 13;
 const KINDS = ['no-op', 'data', 'configuration'] as const;
 
-/** The form of ctx 0.1.0. It has room for a joint consensus (thesis §4.3), which no version proposes. */
+/** The ctx 0.1.0 format. It leaves room for joint consensus (thesis §4.3), which no version uses. */
 const changeSchema = z.object({
   transition: z.literal('auto'),
   changes: z.tuple([z.object({ kind: z.enum(['add-voter', 'add-learner', 'remove']), node: z.int().min(1) })]),
@@ -116,7 +115,7 @@ export function encodeEntry(entry: RaftEntry): Uint8Array {
 export function decodeEntry(bytes: Uint8Array): RaftEntry {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const kind = KINDS[buffer[12] ?? KINDS.length];
-  if (kind === undefined) throw new HubError('bad_data', 'This is not a Raft entry.');
+  if (kind === undefined) throw new HubError('bad_data', 'Invalid Raft entry.');
   const position = { term: buffer.readUIntBE(0, 6), index: buffer.readUIntBE(6, 6) };
   const data = buffer.subarray(HEAD_BYTES);
   if (kind === 'no-op') return { ...position, kind };
@@ -124,6 +123,6 @@ export function decodeEntry(bytes: Uint8Array): RaftEntry {
   try {
     return { ...position, kind, change: decodeChange(data) };
   } catch (cause) {
-    throw new HubError('bad_data', `Raft entry ${position.index} contains no change of a single member.`, { cause });
+    throw new HubError('bad_data', `Raft entry ${position.index} is not a valid single-member change.`, { cause });
   }
 }

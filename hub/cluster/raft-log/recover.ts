@@ -1,4 +1,4 @@
-/** Reads the segments of a Raft log at a start. Removes an incomplete last write, and refuses damage anywhere else. */
+/** Reads the Raft log segments on startup. Truncates a torn last write, and fails on corruption anywhere else. */
 import { HubError } from '../../../core/base/errors';
 import type { Disk } from '../../data-dir/disk';
 import { closeAfter, readWholeFile } from '../../data-dir/durable-file';
@@ -17,14 +17,14 @@ import {
   segmentPath,
 } from './record';
 
-/** A segment begins with header, base and hard state. */
+/** Every segment starts with three records: header, base and hard state. */
 const HEAD_RECORDS = 3;
 
 export interface RecoverSegmentsOptions {
   readonly disk: Disk;
   readonly folder: string;
   readonly warn: (message: string) => void;
-  /** Ignores an incomplete last write instead of removing it. */
+  /** Whether to ignore a torn last write instead of truncating it. */
   readonly readOnly?: boolean;
 }
 
@@ -33,7 +33,7 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
   const { disk, folder, readOnly = false } = options;
   const replay = new Replay();
   const segments: Segment[] = [];
-  /** Number of bytes in the last segment that are certainly durable. */
+  /** The number of bytes in the last segment that are known to be durable. */
   let durable = 0;
   const numbers = parseSegmentNumbers(await disk.list(folder));
   for (const number of numbers) {
@@ -42,7 +42,7 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
     const records = recordsIn(bytes);
     const end = records.at(-1)?.end ?? 0;
     if (number !== numbers.at(-1)) {
-      if (end < bytes.length) damaged(file, end);
+      if (end < bytes.length) throwCorrupt(file, end);
     } else if (records.length < HEAD_RECORDS && findRecord(bytes, end) === undefined) {
       // A crash interrupted the creation of this segment, so it has no entries.
       if (readOnly) break;
@@ -56,7 +56,7 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
     durable = records.at(-1)?.durable ?? 0;
     segments.push({ number, lastIndex: entries.reduce((a, b) => Math.max(a, b), 0) });
   }
-  // Entries that were replaced may have had a higher index.
+  // Overwritten entries may have had a higher index.
   for (const segment of segments) segment.lastIndex = Math.min(segment.lastIndex, replay.lastIndex);
   return { segments, durable, recovered: replay.result(folder) };
 }
@@ -68,33 +68,35 @@ function recordsIn(bytes: Buffer): readonly ReadRecord[] {
 }
 
 function checkFormat(file: string, first: ReadRecord | undefined): void {
-  if (first?.type !== 'header') return damaged(file, 0);
+  if (first?.type !== 'header') return throwCorrupt(file, 0);
   if ((decodeJsonPayload(first.payload) as { format?: unknown }).format === RAFT_LOG_FORMAT) return;
-  throw new HubError('unsupported_version', `${file} was written by a newer hub. Update ctx.`);
+  throw new HubError('unsupported_version', `${file} was written by a newer hub. Upgrade ctx.`);
 }
 
-/** Only bytes that were not yet durable may be incomplete. A later record may show that these were durable. */
+/** Truncates a torn write. If a later record shows that the bad bytes were durable, they are corruption instead. */
 async function cutTorn(options: RecoverSegmentsOptions, file: string, bytes: Buffer, end: number): Promise<void> {
   const { disk, readOnly = false, warn } = options;
   for (let next = findRecord(bytes, end); next !== undefined; next = findRecord(bytes, next.end)) {
-    if (next.durable > end) damaged(file, end);
+    if (next.durable > end) throwCorrupt(file, end);
   }
   if (end === bytes.length || readOnly) return;
   await closeAfter(await disk.open(file, 'update'), async (handle) => {
     await handle.truncate(end);
     await handle.sync();
   });
-  warn(`${file}: cut ${bytes.length - end} bytes at byte ${end}, the rest of a write that was never promised.`);
+  warn(
+    `${file}: truncated ${bytes.length - end} bytes at byte ${end} (an incomplete write that was never acknowledged).`,
+  );
 }
 
-function damaged(file: string, offset: number): never {
-  throw unreadable(`${file} is damaged at byte ${offset}`);
+function throwCorrupt(file: string, offset: number): never {
+  throw unreadable(`${file} is corrupt at byte ${offset}`);
 }
 
 const unreadable = (what: string): HubError =>
   new HubError(
     'bad_data',
-    `${what}: what was promised to the cluster is not readable any more. Nothing was changed. ` +
+    `${what}. Data that this node acknowledged is no longer readable. Nothing was changed. ` +
       'Remove this node (ctx hub peer remove), empty its data directory and add it again (ctx hub peer add).',
   );
 
@@ -110,7 +112,7 @@ class Replay {
   add({ type, payload }: LogRecord): void {
     if (type === 'hard-state') this.hardState = decodeJsonPayload(payload) as HardState;
     if (type === 'entry') {
-      // It replaces the one at its index and all later ones (thesis §3.5).
+      // An entry overwrites the existing entry at its index and all later ones (thesis §3.5).
       const entry = decodeEntry(payload);
       const first = this.entries[0]?.index ?? entry.index;
       this.entries.length = Math.max(0, Math.min(this.entries.length, entry.index - first));
@@ -118,18 +120,18 @@ class Replay {
     }
     if (type !== 'base' && type !== 'restore') return;
     this.base = decodeJsonPayload(payload) as LogPosition;
-    // Before a base, some earlier segments may have been deleted, so entries up to it may be missing.
+    // Segments before a base record may have been deleted, so entries up to the base may be missing.
     this.entries = type === 'restore' ? [] : this.entries.filter(({ index }) => index > this.base.index);
   }
 
-  /** @throws HubError `bad_data` if committed entries are missing, or entries that others follow */
+  /** @throws HubError `bad_data` if committed entries are missing or the log has a gap */
   result(folder: string): Recovered {
     const { base, entries } = this;
     const commit = Math.max(base.index, this.hardState.commit);
     const last = Math.max(commit, this.lastIndex);
     for (let index = base.index + 1; index <= last; index += 1) {
       if (entries[index - base.index - 1]?.index === index) continue;
-      throw unreadable(`The Raft log in ${folder} lacks entry ${index}`);
+      throw unreadable(`The Raft log in ${folder} is missing entry ${index}`);
     }
     return { hardState: { ...this.hardState, commit }, base, entries };
   }

@@ -1,24 +1,24 @@
-/** The members of a cluster, and how they change from one configuration to the next (thesis chapter 4). */
+/** Cluster configurations, membership changes and quorum calculations (thesis chapter 4). */
 
-/** From 1. */
+/** A node ID. IDs start at 1. */
 export type NodeId = number;
 
-/** All lists are sorted and have no duplicates. */
+/** The cluster membership. All lists are sorted and have no duplicates. */
 export interface Configuration {
   readonly voters: readonly NodeId[];
-  /** They receive the log, but do not vote (thesis §4.2.1). */
+  /** Nodes that receive the log but don't vote (thesis §4.2.1). */
   readonly learners: readonly NodeId[];
-  // We do not use joint consensus (thesis §4.3), but ctx 0.1.0 requires these members in `meta.json` and in snapshots.
+  // We don't use joint consensus (thesis §4.3), but ctx 0.1.0 requires these fields in `meta.json` and snapshots.
   readonly outgoing: readonly [];
   readonly learnersNext: readonly [];
   readonly autoLeave: false;
 }
 
-/** Changes one server at a time, so that any old majority overlaps with any new one (thesis §4.1, figure 4.3). */
+/** A single-server change, which guarantees that old and new majorities overlap (thesis §4.1, figure 4.3). */
 export interface ConfigurationChange {
   readonly kind: 'add-voter' | 'add-learner' | 'remove';
   readonly node: NodeId;
-  /** Data of the application, such as the address of the server. */
+  /** Application data, such as the server's address. */
   readonly context?: Uint8Array;
 }
 

@@ -1,25 +1,25 @@
 /**
- * The log in memory (thesis §3.5): the entries after the last snapshot. It is written to disk in one write at a time, and
- * never read from there.
+ * The in-memory Raft log (thesis §3.5), which holds the entries after the last snapshot. Only one disk write is in
+ * flight at a time, and entries are never read back from disk.
  *
  *     firstIndex                                 lastIndex
  *     ▼                                                  ▼
  *     ├─ applied ──┤                                     │   by the state machine
- *     ├─ applying ────────┤                              │   handed out to it
+ *     ├─ applying ────────┤                              │   passed to the state machine
  *     ├─ committed ──────────────┤                       │   held by a majority
  *     ├─ stable ──────────────────────────┤              │   on this server's disk
  *
- * Each is an index that only moves right, but for `stable`, which moves back when another leader's entries replace some.
- * applied ≤ applying ≤ committed. A majority may hold an entry before this server's disk does, so committed and stable
- * may stand in either order.
+ * These indexes only move right, except `stable`, which moves back when a new leader overwrites entries.
+ * applied ≤ applying ≤ committed. A majority may store an entry before this server's disk does, so `committed` and
+ * `stable` can be in either order.
  */
 import { type RaftEntry, type EntryContent, invariant, LOG_START, type LogPosition, type Snapshot } from './message';
 
-/** What is not on disk yet. The entries replace all entries there from the index of the first one on. */
+/** The part of the log that isn't on disk yet. Its entries overwrite stored entries from the first index onward. */
 export interface UnstablePart {
   readonly snapshot: Snapshot | undefined;
   readonly entries: readonly RaftEntry[];
-  /** What the disk may still have, and loses with this write. Nobody knows whether it was committed. */
+  /** Entries that this write may overwrite on disk. It is unknown whether they were committed. */
   readonly replaced: readonly RaftEntry[];
 }
 
@@ -31,7 +31,7 @@ export class MemoryLog {
   private entries: RaftEntry[];
   /** The last position that was compacted away. */
   private base: LogPosition;
-  /** Received, but not yet durable. */
+  /** A snapshot that was received but isn't durable yet. */
   private pendingSnapshot: Snapshot | undefined;
   private replaced: readonly RaftEntry[] = [];
 
@@ -70,12 +70,12 @@ export class MemoryLog {
     return index === this.base.index ? this.base.term : this.entries[index - this.firstIndex]?.term;
   }
 
-  /** Logs with the same term at an index are the same up to there (Log Matching Property, thesis §3.5). */
+  /** Whether the log contains `position`, and so matches up to that point (Log Matching Property, thesis §3.5). */
   matches(position: LogPosition): boolean {
     return this.termAt(position.index) === position.term;
   }
 
-  /** For a vote: the later term wins, then the longer log (thesis §3.6.1). */
+  /** Whether a candidate's log is at least as up to date: by last term, then by length (thesis §3.6.1). */
   allowsCandidate({ term, index }: LogPosition): boolean {
     const { last } = this;
     return term > last.term || (term === last.term && index >= last.index);
@@ -90,11 +90,11 @@ export class MemoryLog {
       bytes += payloadBytes(entry) + ENTRY_OVERHEAD_BYTES;
       return bytes > maxBytes;
     });
-    // At least one, so that a large entry cannot block the log.
+    // Return at least one entry, so an oversized entry can't block the log.
     return end === -1 ? found : found.slice(0, Math.max(1, end));
   }
 
-  /** A leader only appends to its own log (Leader Append-Only, thesis figure 3.2). */
+  /** Appends entries. A leader never overwrites its own log (Leader Append-Only, thesis figure 3.2). */
   append(entries: readonly RaftEntry[]): void {
     for (const entry of entries) {
       invariant(entry.index === this.lastIndex + 1, () => `entry ${entry.index} does not follow ${this.lastIndex}`);
@@ -102,10 +102,10 @@ export class MemoryLog {
     }
   }
 
-  /** @returns the last index known to match the leader's log; undefined if this one lacks `previous` (thesis §3.5) */
+  /** @returns the last index known to match the leader's log, or undefined if `previous` doesn't match (thesis §3.5) */
   tryAppend(previous: LogPosition, entries: readonly RaftEntry[]): number | undefined {
     if (!this.matches(previous)) return undefined;
-    // Only a conflict truncates the log: a late append must not remove the entries of a newer one (thesis §3.5).
+    // Truncate only on a conflict. A delayed append must not remove entries from a newer one (thesis §3.5).
     const firstNew = entries.findIndex((entry) => !this.matches(entry));
     if (firstNew !== -1) this.replaceFrom(previous.index + 1 + firstNew, entries.slice(firstNew));
     return previous.index + entries.length;
@@ -119,9 +119,9 @@ export class MemoryLog {
   }
 
   /**
-   * The highest position at or below `index` whose term is at most `term`. No position between can match a log that has
-   * `term` there, so a refused append can skip whole terms at once (thesis §3.5, end). Term 0: unknown, because the entry
-   * was compacted away.
+   * Returns the highest position at or below `index` whose term is at most `term`. No later position can match a log
+   * that has `term` at `index`, so a rejected append can skip whole terms (thesis §3.5, end). A returned term of 0
+   * means unknown, because the entry was compacted.
    */
   lastAtOrBelow(index: number, term: number): LogPosition {
     for (let at = index; at > 0; at -= 1) {
@@ -132,7 +132,7 @@ export class MemoryLog {
     return LOG_START;
   }
 
-  /** Never moves back. An index beyond the end is a bug of the caller. */
+  /** Advances the commit index, which never decreases. An index past the end of the log is a caller bug. */
   commitTo(index: number): boolean {
     if (index <= this.committed) return false;
     invariant(index <= this.lastIndex, () => `commit index ${index} is beyond the log's end ${this.lastIndex}`);
@@ -164,27 +164,30 @@ export class MemoryLog {
     return this.snapshotPending || this.stable < this.lastIndex;
   }
 
-  /** For the next write. */
+  /** Returns the data for the next disk write. */
   takeUnstable(): UnstablePart {
     const { pendingSnapshot: snapshot, replaced } = this;
     this.replaced = [];
     return { snapshot, replaced, entries: this.entries.slice(this.stable + 1 - this.firstIndex) };
   }
 
-  /** Entries that were replaced in the meantime stay unstable. @returns the snapshot that this write installed */
+  /**
+   * Marks a write as durable. Entries overwritten since it began stay unstable.
+   * @returns the installed snapshot, if any
+   */
   written({ snapshot, entries }: UnstablePart): Snapshot | undefined {
     const installed = snapshot === this.pendingSnapshot ? snapshot : undefined;
     if (installed !== undefined) {
       this.pendingSnapshot = undefined;
       this.appliedTo(installed.index);
     }
-    // With the same term at this index, the entries on disk are those in memory (Log Matching Property).
+    // If the term at this index matches, the entries on disk equal those in memory (Log Matching Property).
     const last = entries.at(-1);
     if (last !== undefined && last.index > this.stable && this.matches(last)) this.stable = last.index;
     return installed;
   }
 
-  /** Committed entries up to `through` that were not handed out yet. None while a snapshot is not durable. */
+  /** Returns the next committed entries to apply, up to `through`. Returns none until a pending snapshot is durable. */
   nextToApply(through: number, maxBytes?: number): readonly RaftEntry[] {
     const to = Math.min(this.committed, through);
     if (this.snapshotPending || to <= this.applying) return [];
@@ -210,11 +213,11 @@ export class MemoryLog {
   }
 }
 
-/** About how much an entry adds to its payload on the wire. Used only for limits. */
+/** The approximate per-entry overhead on the wire. Only used for limits. */
 const ENTRY_OVERHEAD_BYTES = 32;
 const CHANGE_BYTES = 16;
 
-/** A no-op has none, so that limits never prevent a leader from starting its term. */
+/** Returns an entry's payload size. A no-op counts as 0, so limits never stop a leader from starting its term. */
 function payloadBytes(entry: EntryContent): number {
   if (entry.kind === 'data') return entry.data.length;
   if (entry.kind === 'no-op') return 0;

@@ -1,6 +1,7 @@
 /**
- * What a leader knows about a follower's log, and how fast it may send. `probe`: one append at a time, until the follower
- * accepts one; `replicate`: pipelined; `snapshot`: nothing until the follower has answered the snapshot.
+ * The leader's replication progress and flow control for one follower. In `probe` mode, it sends one append at a time
+ * until one is accepted. In `replicate` mode, appends are pipelined. In `snapshot` mode, it sends nothing until the
+ * follower acknowledges the snapshot.
  */
 
 export type ProgressMode = 'probe' | 'replicate' | 'snapshot';
@@ -14,11 +15,11 @@ export class Progress {
   /** The highest index known to match ("matchIndex", thesis figure 3.1). It never decreases within a term. */
   match = 0;
   mode: ProgressMode = 'probe';
-  /** Whether the follower was heard since the last check of the quorum (thesis §6.2). */
+  /** Whether the follower has responded since the last quorum check (thesis §6.2). */
   recentlyActive = false;
-  /** Index of the snapshot that is being sent, or 0. */
+  /** The index of the snapshot in flight, or 0. */
   pendingSnapshot = 0;
-  /** Unanswered appends, each up to an index; limited in number and bytes (thesis §10.2.1, pipelining). */
+  /** Unacknowledged appends and their last indexes, limited by count and size (thesis §10.2.1, pipelining). */
   inflight: readonly { readonly through: number; readonly bytes: number }[] = [];
   flowPaused = false;
   /** The highest commit index sent so far that this follower could use. */
@@ -34,7 +35,7 @@ export class Progress {
     return this.mode === 'snapshot' || this.flowPaused;
   }
 
-  /** One message may exceed the byte limit. Otherwise an entry larger than the limit could never be sent. */
+  /** Whether the in-flight window is full. One message may exceed the byte limit, so oversized entries can be sent. */
   get isFull(): boolean {
     const { maxInflightMessages, maxInflightBytes } = this.limits;
     const bytes = this.inflight.reduce((sum, each) => sum + each.bytes, 0);
@@ -71,7 +72,7 @@ export class Progress {
       return;
     }
     if (count > 0) {
-      // Optimistic: the consistency check of the next append detects a loss (thesis §10.2.1).
+      // Advance optimistically. The next append's consistency check detects any loss (thesis §10.2.1).
       this.next += count;
       this.inflight = [...this.inflight, { through: this.next - 1, bytes }];
     }
@@ -90,13 +91,15 @@ export class Progress {
     if (index <= this.match) return false;
     this.match = index;
     this.next = Math.max(this.next, index + 1);
-    // The answer to an append also answers all earlier ones.
+    // Acknowledgments are cumulative.
     this.inflight = this.inflight.filter(({ through }) => through > index);
     this.flowPaused = false;
     return true;
   }
 
-  /** Refusals arrive late and out of order, and must never move `next` back to entries that match (thesis §3.5). */
+  /**
+   * Handles a rejection. Rejections can arrive out of order, so `next` never drops to `match` or below (thesis §3.5).
+   */
   reject(rejected: number, hint: number): boolean {
     if (this.mode === 'replicate') {
       if (rejected <= this.match) return false;

@@ -1,10 +1,10 @@
 /**
- * The interface of the consensus core: messages, ticks and proposals go in, `Output` values come out. It has no clock,
- * no randomness, no disk and no sockets. The driver carries out each output, in the given order.
+ * The consensus core's public interface. It takes messages, ticks and proposals, and produces `Output` values. The
+ * core has no clock, randomness or I/O of its own.
  *
- * The driver guarantees that `output.persist` is durable before it calls `persisted` and before it does anything in
- * `output.afterPersist`. It handles outputs in the order in which it took them. It reports applied entries with
- * `applied`, and passes committed configuration entries to `applyChange`.
+ * The driver must process outputs in order, and make `output.persist` durable before it calls `persisted` or acts on
+ * `output.afterPersist`. It reports applied entries with `applied`, and passes committed configuration entries to
+ * `applyChange`.
  */
 import { applyConfigurationChange, type Configuration, type ConfigurationChange, type NodeId } from './configuration';
 import { checkQuorum, propose, startTransfer, switchConfiguration } from './leader';
@@ -18,27 +18,27 @@ import { step } from './step';
 
 type SoftState = Readonly<Pick<RaftState, 'leader' | 'role'>>;
 
-/** The next write starts only after `persisted(number)`. A snapshot replaces the log and the state machine. */
+/** A disk write. The next one starts after `persisted(number)`. A snapshot replaces the log and the state machine. */
 export interface Persist extends UnstablePart {
   readonly number: number;
-  /** Must be written first: who has a configuration entry must know the commit index of that time. */
+  /** Must be written first: a server that stores a configuration entry must also know the commit index at that time. */
   readonly hardState: HardState | undefined;
-  /** If false, only the commit index moved, which a power failure may take back. */
+  /** False if only the commit index changed, which is safe to lose in a power failure. */
   readonly mustSync: boolean;
 }
 
 export interface Output {
-  /** Only when it changed. */
+  /** Only set when it has changed. */
   readonly softState: SoftState | undefined;
   readonly persist: Persist | undefined;
-  /** Allowed at once. */
+  /** Work that the driver can do immediately. */
   readonly now: {
     readonly messages: readonly Message[];
     /** Entries that are committed, and durable on this server. */
     readonly apply: readonly RaftEntry[];
     readonly reads: readonly ReadState[];
   };
-  /** Allowed only after `persist` is durable. Empty without a write. */
+  /** Work that must wait until `persist` is durable. Empty if there is no write. */
   readonly afterPersist: {
     readonly messages: readonly Message[];
     /** Committed entries, some of which are in this write. */
@@ -53,7 +53,7 @@ export class RawNode {
   private lastHardState: HardState;
   private lastSoftState: SoftState;
   private writes = 0;
-  /** The current write, and the messages of this server to itself that are due when it is durable. */
+  /** The write in progress, and the self-addressed messages to deliver once it is durable. */
   private underWay: { readonly persist: Persist; readonly own: readonly Message[] } | undefined;
 
   constructor(options: RaftOptions, restart: RestartState) {
@@ -85,7 +85,7 @@ export class RawNode {
     if (state.ticksSinceElection >= options.electionTicks) {
       state.ticksSinceElection = 0;
       if (options.checkQuorum) checkQuorum(state);
-      // The transfer did not finish in time. Clients must not wait any longer (thesis §3.10).
+      // Abort a transfer that timed out, so clients aren't blocked any longer (thesis §3.10).
       state.transferTarget = NO_NODE;
     }
     if (!this.isLeader || state.ticksSinceHeartbeat < options.heartbeatTicks) return;
@@ -113,7 +113,7 @@ export class RawNode {
     return propose(this.state, { kind: 'configuration', change });
   }
 
-  /** `now.reads` has the index that a current read needs, or never will. `read` must be unique. */
+  /** Requests a read index, which arrives in `now.reads` unless the request is lost. `read` must be unique. */
   askRead(read: string): void {
     const { leader, options } = this.state;
     if (this.isLeader) handleReadIndex(this.state, options.id, read);
@@ -124,13 +124,13 @@ export class RawNode {
     if (this.isLeader) startTransfer(this.state, target);
   }
 
-  /** Messages to `id` were lost: slows down to probing. Pipelining resumes when it answers. */
+  /** Reports that messages to `id` were lost. Falls back to probing until the follower responds. */
   reportUnreachable(id: NodeId): void {
     const progress = this.isLeader ? this.state.progress.get(id) : undefined;
     if (progress?.mode === 'replicate') progress.becomeProbe();
   }
 
-  /** The snapshot for `id` was sent some time ago. Only probing shows whether it arrived. */
+  /** Reports that the snapshot for `id` was sent a while ago. Resumes probing to find out whether it arrived. */
   reportSnapshot(id: NodeId): void {
     const progress = this.isLeader ? this.state.progress.get(id) : undefined;
     if (progress?.mode !== 'snapshot') return;
@@ -138,7 +138,7 @@ export class RawNode {
     progress.flowPaused = true;
   }
 
-  /** Its connection closed, so an election need not wait. The next message of the leader restores it. */
+  /** Forgets a disconnected leader so an election can start early. The leader's next message restores it. */
   forgetLeader(): void {
     if (this.state.role === 'follower') this.state.leader = NO_NODE;
   }
@@ -163,15 +163,14 @@ export class RawNode {
     return this.hardStateChanged || this.state.log.hasUnstable;
   }
 
-  /** All pending output. It is returned only once, except after a restart. */
+  /** Returns all pending output. Each output is returned only once, except after a restart. */
   takeOutput(): Output {
     const { outbox, log, options } = this.state;
     const softState = this.softStateChanged ? this.softState : undefined;
     this.lastSoftState = this.softState;
     const { stable } = log;
     const persist = this.underWay === undefined && this.needsWrite ? this.startWrite() : undefined;
-    // An output with a write may apply the entries of that write. Without one, only entries that are already durable can
-    // be applied.
+    // An output that includes a write may apply that write's entries. Otherwise, only durable entries can be applied.
     const apply = log.nextToApply(persist === undefined ? stable : log.lastIndex, options.limits.maxApplyBytes);
     log.handedOut(apply.at(-1)?.index ?? 0);
     const messages = outbox.now.splice(0);
@@ -194,7 +193,7 @@ export class RawNode {
     const hardState = this.hardStateChanged ? this.hardState : undefined;
     this.lastHardState = this.hardState;
     const part = this.state.log.takeUnstable();
-    // Term and vote are promises (thesis §3.8). The commit index can be learned again from the others.
+    // The term and vote must be durable (thesis §3.8). The commit index can be relearned from peers.
     const promised = before.term !== this.state.term || before.vote !== this.state.vote;
     const mustSync = promised || part.entries.length > 0 || part.snapshot !== undefined;
     const persist = { ...part, number: (this.writes += 1), hardState, mustSync };
@@ -204,7 +203,7 @@ export class RawNode {
 
   persisted(number: number): void {
     const { underWay } = this;
-    invariant(underWay?.persist.number === number, () => `write ${number} is not the one under way`);
+    invariant(underWay?.persist.number === number, () => `write ${number} is not the write in progress`);
     this.underWay = undefined;
     const snapshot = this.state.log.written(underWay.persist);
     if (snapshot !== undefined) {
@@ -214,7 +213,9 @@ export class RawNode {
     for (const own of underWay.own) this.step(own);
   }
 
-  /** Call this before the state machine gets the entry: a snapshot that is taken meanwhile must not include it. */
+  /**
+   * Call this before passing the entry to the state machine. A snapshot taken in between must not include the entry.
+   */
   applyChange(change: ConfigurationChange): Configuration {
     switchConfiguration(this.state, applyConfigurationChange(this.state.configuration, change));
     return this.state.configuration;

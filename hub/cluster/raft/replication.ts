@@ -5,12 +5,12 @@ import { type EntryContent, invariant } from './message';
 import type { Progress } from './progress';
 import { type RaftState, send } from './state';
 
-/** Appends to the leader's own log. @returns false when too much is uncommitted; then nothing was appended */
+/** Appends to the leader's own log. @returns false, without appending, if too many bytes are uncommitted */
 export function appendAsLeader(state: RaftState, content: EntryContent): boolean {
   const { log, term, options } = state;
   const bytes = sumPayloadBytes([content]);
   const isTooMuch = state.uncommittedBytes + bytes > options.limits.maxUncommittedBytes;
-  // If nothing is uncommitted, a proposal of any size is accepted. Otherwise a large one could never be made.
+  // Accept a proposal of any size if nothing is uncommitted. Otherwise an oversized proposal could never succeed.
   if (state.uncommittedBytes > 0 && bytes > 0 && isTooMuch) return false;
   state.uncommittedBytes += bytes;
   log.append([{ term, index: log.lastIndex + 1, ...content }]);
@@ -19,7 +19,7 @@ export function appendAsLeader(state: RaftState, content: EntryContent): boolean
   return true;
 }
 
-/** An entry is committed once a majority holds it and it is of this leader's term (thesis §3.6.2). */
+/** Advances the commit index to the highest current-term entry that a majority has stored (thesis §3.6.2). */
 export function advanceCommit(state: RaftState): boolean {
   const index = quorumIndex(state.configuration, (id) => state.progress.get(id)?.match ?? 0);
   if (state.log.termAt(index) !== state.term) return false;
@@ -47,7 +47,7 @@ export function sendAppend(state: RaftState, to: NodeId, evenIfEmpty = true): bo
   const index = progress.next - 1;
   const term = log.termAt(index);
   if (term === undefined) return sendSnapshot(state, to, progress);
-  // With a full window, only an empty append is sent. Its answer shows whether the messages in the window were lost.
+  // If the window is full, send an empty append. The response reveals whether the in-flight messages were lost.
   const throttled = progress.mode === 'replicate' && progress.isFull;
   const entries = throttled ? [] : (log.slice(progress.next, log.lastIndex, options.limits.maxAppendBytes) ?? []);
   if (entries.length === 0 && !evenIfEmpty) return false;
@@ -58,20 +58,20 @@ export function sendAppend(state: RaftState, to: NodeId, evenIfEmpty = true): bo
 }
 
 function sendSnapshot(state: RaftState, to: NodeId, progress: Progress): boolean {
-  // A snapshot is expensive, so it is not sent to a follower that does not answer.
+  // Snapshots are expensive, so don't send one to an unresponsive follower.
   const snapshot = progress.recentlyActive ? state.options.snapshot() : undefined;
   if (snapshot === undefined) return false;
   const { firstIndex, committed } = state.log;
   invariant(
     snapshot.index + 1 >= firstIndex && snapshot.index <= committed,
-    () => `snapshot at ${snapshot.index} does not fit a log from ${firstIndex} to ${committed}`,
+    () => `snapshot at ${snapshot.index} is outside the log range ${firstIndex} to ${committed}`,
   );
   progress.becomeSnapshot(snapshot.index);
   send(state, to, { kind: 'snapshot', snapshot });
   return true;
 }
 
-/** Maintains the leadership (thesis §3.4), and asks to confirm the newest read and with it all older ones. */
+/** Asserts leadership (thesis §3.4) and requests confirmation of the newest read, which covers all older reads. */
 export function broadcastHeartbeat(state: RaftState): void {
   const read = [...state.reads.keys()].at(-1);
   for (const [id, progress] of getFollowers(state)) {
@@ -82,20 +82,20 @@ export function broadcastHeartbeat(state: RaftState): void {
   }
 }
 
-// Reads that see everything acknowledged before them, without a log entry for each read (thesis §6.4).
+// ReadIndex: linearizable reads that don't need a log entry (thesis §6.4).
 
-/** @param from the leader itself, or the follower that asked it */
+/** @param from the leader itself, or the follower that forwarded the read */
 export function handleReadIndex(state: RaftState, from: NodeId, read: string): void {
   const { log } = state;
-  // Until a new leader has committed an entry of its term, it does not know what is committed (§6.4, step 1). It is
-  // certainly nothing beyond its log.
+  // A new leader doesn't know the commit index until it commits an entry in its own term (§6.4, step 1). Its last index
+  // is a safe upper bound.
   const index = log.termAt(log.committed) === state.term ? log.committed : log.lastIndex;
   state.reads.set(read, { from, index, confirmedBy: new Map() });
   confirmRead(state, state.options.id, read);
   if (state.reads.has(read)) broadcastHeartbeat(state);
 }
 
-/** A follower that answers a heartbeat had not voted for a later leader when the read was requested (§6.4, step 3). */
+/** Counts a heartbeat response as proof that the follower had no newer leader when the read began (§6.4, step 3). */
 export function confirmRead(state: RaftState, by: NodeId, read: string): void {
   const confirmedBy = state.reads.get(read)?.confirmedBy.set(by, true);
   if (confirmedBy === undefined || quorumVote(state.configuration, confirmedBy) !== 'won') return;

@@ -1,4 +1,4 @@
-/** How a server changes its role (thesis figure 3.3), and elections: who asks for votes, and who gets them. */
+/** Role transitions (thesis figure 3.3) and leader election. */
 import { type NodeId, quorumVote } from './configuration';
 import { sumPayloadBytes } from './log';
 import { invariant, type MessageOf, NO_NODE } from './message';
@@ -6,18 +6,18 @@ import { Progress } from './progress';
 import { appendAsLeader, broadcastAppend } from './replication';
 import { isLearner, isMember, type RaftState, send } from './state';
 
-/** Resets everything that belongs to a term, also what an earlier leader knew about the other logs (thesis §3.4, §3.5). */
+/** Resets all per-term state, including replication progress from an earlier term as leader (thesis §3.4, §3.5). */
 function enterTerm(state: RaftState, term: number): void {
   const { id, electionTicks, random, limits } = state.options;
   if (state.term !== term) {
-    invariant(term > state.term, () => `the term would go back from ${state.term} to ${term}`);
+    invariant(term > state.term, () => `the term would decrease from ${state.term} to ${term}`);
     state.term = term;
     state.vote = NO_NODE;
   }
   state.leader = NO_NODE;
   state.ticksSinceElection = 0;
   state.ticksSinceHeartbeat = 0;
-  // Random, so that servers rarely start elections at the same time (thesis §3.4).
+  // Randomize the timeout so that servers rarely campaign at the same time (thesis §3.4).
   state.electionTimeout = electionTicks + Math.floor(random() * electionTicks);
   state.transferTarget = NO_NODE;
   state.votes = new Map();
@@ -44,19 +44,19 @@ function becomeLeader(state: RaftState): void {
   const own = state.progress.get(state.options.id);
   own?.becomeReplicate();
   if (own !== undefined) own.recentlyActive = true;
-  // A change of an earlier leader may be anywhere among the uncommitted entries, so new ones wait until all are applied
-  // (§4.1).
+  // Any uncommitted entry could be a previous leader's configuration change, so block new changes until all of them are
+  // applied (§4.1).
   state.pendingConfigurationIndex = state.log.lastIndex;
   state.uncommittedBytes = sumPayloadBytes(state.log.uncommitted());
-  // Commits the entries of earlier terms (thesis §3.6.2).
+  // Committing this no-op also commits entries from earlier terms (thesis §3.6.2).
   appendAsLeader(state, { kind: 'no-op' });
   broadcastAppend(state);
 }
 
-/** `pre-vote`: ask whether the election could be won; `election`: start it; `transfer`: start it because the leader asked. */
+/** The kind of campaign: a trial election, a real one, or one that the leader requested for a leadership transfer. */
 export type Campaign = 'pre-vote' | 'election' | 'transfer';
 
-/** Only voters with a complete log can become leader. */
+/** Whether this server can become leader: it must be a voter with no pending snapshot. */
 export function isPromotable(state: RaftState): boolean {
   return isMember(state, state.options.id) && !isLearner(state, state.options.id) && !state.log.snapshotPending;
 }
@@ -66,8 +66,7 @@ export function startElection(
   campaign: Campaign = state.options.preVote ? 'pre-vote' : 'election',
 ): boolean {
   if (state.role === 'leader' || !isPromotable(state)) return false;
-  // A committed change must be applied first, because the old configuration may lack the majority that this server needs
-  // (§4.1).
+  // Apply committed configuration changes first, or this server would count votes against an outdated quorum (§4.1).
   if (state.log.unapplied().some((entry) => entry.kind === 'configuration')) return false;
   askForVotes(state, campaign);
   return true;
@@ -78,7 +77,7 @@ function askForVotes(state: RaftState, campaign: Campaign): void {
   const preVote = campaign === 'pre-vote';
   const term = state.term + 1;
   if (preVote) {
-    // Changes neither term nor vote, which is its purpose (thesis §9.6).
+    // A pre-vote deliberately leaves the term and vote unchanged (thesis §9.6).
     state.votes = new Map();
     state.role = 'pre-candidate';
     state.leader = NO_NODE;
@@ -89,12 +88,12 @@ function askForVotes(state: RaftState, campaign: Campaign): void {
   }
   const request = { kind: 'request-vote', preVote, last: state.log.last, transfer: campaign === 'transfer' } as const;
   for (const voter of state.configuration.voters) {
-    // Its own vote, like any other, counts only once it is durable.
+    // A candidate's own vote, like any other, only counts once it is durable.
     send(state, voter, voter === id ? { kind: 'vote', preVote, granted: true } : request, term);
   }
 }
 
-/** Counts an answer. Only the first answer of each voter counts. */
+/** Records a vote. Only each voter's first response counts. */
 export function countVote(state: RaftState, from: NodeId, granted: boolean): void {
   if (!state.votes.has(from)) state.votes.set(from, granted);
   const result = quorumVote(state.configuration, state.votes);
@@ -104,7 +103,7 @@ export function countVote(state: RaftState, from: NodeId, granted: boolean): voi
   else becomeLeader(state);
 }
 
-/** Whether this server heard a leader within the shortest election timeout. It then refuses to vote (§4.2.3, §6.2). */
+/** Whether this server heard from a leader within the minimum election timeout. If so, it won't vote (§4.2.3, §6.2). */
 export function hasRecentLeader(state: RaftState): boolean {
   const { checkQuorum, electionTicks } = state.options;
   return checkQuorum && state.leader !== NO_NODE && state.ticksSinceElection < electionTicks;

@@ -1,4 +1,4 @@
-/** The complete state of a server, which the functions in the neighbouring files read and change. */
+/** A Raft server's complete state, shared by the other modules in this directory. */
 import { allMembers, type Configuration, type NodeId } from './configuration';
 import { MemoryLog } from './log';
 import {
@@ -15,7 +15,7 @@ import { Progress } from './progress';
 export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
 export const DEFAULT_RAFT_LIMITS = {
-  /** Limit for the entries of one append. A larger entry is sent alone. */
+  /** The maximum size of the entries in one append. A larger entry is sent on its own. */
   maxAppendBytes: 1024 * 1024,
   maxInflightMessages: 64,
   maxInflightBytes: 16 * 1024 * 1024,
@@ -27,38 +27,44 @@ export type RaftLimits = Readonly<typeof DEFAULT_RAFT_LIMITS>;
 /** Times are in ticks. */
 export interface RaftOptions {
   readonly id: NodeId;
-  /** A server starts an election after a random number of ticks without a leader, in [electionTicks, 2 × electionTicks). */
+  /** The base election timeout. The actual timeout is randomized within [electionTicks, 2 × electionTicks). */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  /** Uniform in [0, 1). It spreads the election timeouts (thesis §3.4) and is the only source of randomness. */
+  /** Returns a uniform value in [0, 1) for election timeouts (thesis §3.4). The core's only source of randomness. */
   readonly random: () => number;
-  /** Ask first whether an election could be won (thesis §9.6). */
+  /** Whether to run a pre-vote before each election (thesis §9.6). */
   readonly preVote: boolean;
-  /** A leader without a majority steps down, and servers that hear a leader refuse to vote (thesis §6.2, §4.2.3). */
+  /**
+   * Whether a leader without a quorum steps down, and servers with a live leader withhold votes (thesis §6.2, §4.2.3).
+   */
   readonly checkQuorum: boolean;
-  /** A leader that is removed or demoted steps down at once, not only when its successor appears (thesis §4.2.2). */
+  /** Whether a removed or demoted leader steps down immediately instead of waiting for a successor (thesis §4.2.2). */
   readonly stepDownOnRemoval: boolean;
-  /** Of the state machine, at or after the log's first index. `undefined`: not ready; the leader asks again later. */
+  /**
+   * Returns a state machine snapshot at or after the log's first index, or undefined to make the leader retry later.
+   */
   readonly snapshot: () => Snapshot | undefined;
   readonly limits: RaftLimits;
 }
 
 export interface Recovered {
   readonly hardState: HardState;
-  /** Before the first entry on disk. Founders start with a snapshot, new members at 0, so that they always get one. */
+  /**
+   * The position before the first stored entry. Founders start from a snapshot, so new members, at 0, always get one.
+   */
   readonly base: LogPosition;
   readonly entries: readonly RaftEntry[];
 }
 
 export interface RestartState extends Recovered {
   readonly configuration: Configuration;
-  /** The last index that the state machine has applied; not before `base`. */
+  /** The last index that the state machine has applied. Never less than `base`. */
   readonly applied: number;
 }
 
 export interface ReadState {
   readonly read: string;
-  /** The read may be answered after this index is applied. */
+  /** The read can be served once this index is applied. */
   readonly index: number;
 }
 
@@ -67,7 +73,7 @@ export class RaftState {
   readonly outbox: {
     readonly now: Message[];
     readonly afterPersist: Message[];
-    /** To this server itself, which takes them once the current write is durable. */
+    /** Self-addressed messages, delivered once the current write is durable. */
     readonly own: Message[];
     readonly reads: ReadState[];
   } = { now: [], afterPersist: [], own: [], reads: [] };
@@ -78,17 +84,17 @@ export class RaftState {
   role: RaftRole = 'follower';
   configuration: Configuration;
   progress = new Map<NodeId, Progress>();
-  /** Answers in the current election. */
+  /** The votes received in the current election. */
   votes = new Map<NodeId, boolean>();
   ticksSinceElection = 0;
   ticksSinceHeartbeat = 0;
-  /** Ticks. Drawn again each time the server becomes a follower or starts an election. */
+  /** In ticks. Randomized again whenever the server becomes a follower or starts an election. */
   electionTimeout = 0;
   transferTarget = NO_NODE;
   /** No configuration change may be proposed before this index is applied (thesis §4.1). */
   pendingConfigurationIndex = 0;
   uncommittedBytes = 0;
-  /** They wait until a majority confirms that this leader still leads (thesis §6.4, steps 2 and 3). The oldest first. */
+  /** Reads waiting for a majority to confirm leadership, oldest first (thesis §6.4, steps 2 and 3). */
   reads = new Map<string, { from: NodeId; index: number; confirmedBy: Map<NodeId, boolean> }>();
 
   constructor(
@@ -111,17 +117,17 @@ export function syncProgressWithMembers(state: RaftState): void {
       const kept = known.get(id);
       if (kept !== undefined) return [id, kept];
       const fresh = new Progress(Math.max(state.log.lastIndex, 1), state.options.limits);
-      // It could not answer yet, so the next check of the quorum must not count it as silent.
+      // A new member hasn't had a chance to respond, so the next quorum check must not count it as inactive.
       fresh.recentlyActive = true;
       return [id, fresh];
     }),
   );
 }
 
-/** Whether the message makes a promise that must be durable before it is sent (thesis §3.8). */
+/** Whether the message depends on state that must be durable before it is sent (thesis §3.8). */
 function mustWaitForDisk(body: MessageBody): boolean {
-  // If a request for votes did not wait, a candidate could crash, lose the end of its log, start another election in the
-  // same term, and count votes that were granted to the longer log.
+  // If vote requests didn't wait, a candidate could crash, lose its log tail, campaign again in the same term, and
+  // count votes that were granted to the longer log.
   if (body.kind === 'request-vote') return !body.preVote;
   return body.kind === 'append-accepted' || body.kind === 'append-rejected' || body.kind === 'vote';
 }

@@ -1,4 +1,4 @@
-/** Handles a message: first its term, then its content, depending on the receiver's role (thesis §3.3, figure 3.1). */
+/** Dispatches incoming Raft messages by term, then by type and the receiver's role (thesis §3.3, figure 3.1). */
 import { allMembers } from './configuration';
 import { handleAppendAccepted, handleHeartbeatResponse, handleAppendRejected } from './leader';
 import { LostEntriesError, type Message, type MessageOf, NO_NODE } from './message';
@@ -8,13 +8,13 @@ import { isMember, type RaftState, send } from './state';
 
 type LeaderMessage = MessageOf<'append' | 'heartbeat' | 'snapshot'>;
 
-/** Each term has only one leader (Election Safety, thesis figure 3.2), and only that one sends these messages. */
+/** Whether this is a message type that only the term's single leader sends (Election Safety, thesis figure 3.2). */
 const isFromLeader = (message: Message): message is LeaderMessage =>
   message.kind === 'append' || message.kind === 'heartbeat' || message.kind === 'snapshot';
 
 const ANSWERS = ['append-accepted', 'append-rejected', 'heartbeat-response', 'vote', 'read-answer'];
 
-/** Answers from a server that is not a member do not count. */
+/** Processes one message. Responses from nonmembers are ignored. */
 export function step(state: RaftState, message: Message): void {
   const { from, term } = message;
   if (ANSWERS.includes(message.kind) && !isMember(state, from)) return;
@@ -31,12 +31,12 @@ export function step(state: RaftState, message: Message): void {
   else if (message.kind === 'vote') {
     if (state.role === (message.preVote ? 'pre-candidate' : 'candidate')) countVote(state, from, message.granted);
   } else if (message.kind === 'timeout-now') {
-    // The leader wants to be replaced. A pre-vote would only be refused (thesis §3.10).
+    // The leader requested this election, so skip the pre-vote, which would be rejected (thesis §3.10).
     if (state.role === 'follower') startElection(state, 'transfer');
   } else if (message.kind === 'read-answer') state.outbox.reads.push({ read: message.read, index: message.index });
 }
 
-/** A pre-vote and its grant name a term that has not started yet (thesis §9.6). */
+/** Whether a message's higher term should be adopted. Pre-votes and their grants carry a future term (thesis §9.6). */
 function raisesTerm(message: Message): boolean {
   if (message.kind === 'request-vote') return !message.preVote;
   return message.kind !== 'vote' || !message.preVote || !message.granted;
@@ -45,7 +45,7 @@ function raisesTerm(message: Message): boolean {
 function answerStale(state: RaftState, message: Message): void {
   const { checkQuorum, preVote } = state.options;
   if (message.kind === 'append' || message.kind === 'heartbeat') {
-    // This server has a later term, but has not asked for votes with it. Without an answer, the leader would never learn
+    // This server has a higher term but hasn't requested votes in it. Without a response, the leader would never learn
     // of that term, and this server could never rejoin (thesis §9.6, last paragraph; §6.2).
     if (checkQuorum || preVote) send(state, message.from, { kind: 'append-accepted', index: 0 });
   } else if (message.kind === 'request-vote' && message.preVote) {
@@ -81,7 +81,7 @@ function follow(state: RaftState, message: LeaderMessage): void {
 function takeAppend(state: RaftState, { from, previous, entries, commit }: MessageOf<'append'>): void {
   const { log } = state;
   if (previous.index < log.committed) {
-    // A late message: all committed entries already match.
+    // The message is stale. All committed entries already match.
     send(state, from, { kind: 'append-accepted', index: log.committed });
     return;
   }
@@ -108,7 +108,7 @@ function takeHeartbeat(state: RaftState, { from, commit, read }: MessageOf<'hear
 function restore({ log, options }: RaftState, { snapshot }: MessageOf<'snapshot'>): boolean {
   // Committed entries must never be removed, and an old snapshot lacks some.
   if (snapshot.index <= log.committed) return false;
-  // The sender made a mistake: with a configuration that lacks this server, it would receive no more messages.
+  // Ignore an invalid snapshot whose configuration excludes this server, which would stop receiving messages.
   if (!allMembers(snapshot.configuration).includes(options.id)) return false;
   if (log.matches(snapshot)) {
     // The log already holds everything in the snapshot. Keep the later entries (thesis §5.3) and only advance the commit
@@ -116,8 +116,8 @@ function restore({ log, options }: RaftState, { snapshot }: MessageOf<'snapshot'
     log.commitTo(snapshot.index);
     return false;
   }
-  // Its configuration takes effect when the snapshot is durable. Entries handed out earlier may contain changes that
-  // must be applied first.
+  // The snapshot's configuration takes effect once it is durable, because entries already passed to the state machine
+  // may contain changes that must be applied first.
   log.restore(snapshot);
   return true;
 }

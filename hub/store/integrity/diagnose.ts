@@ -1,4 +1,4 @@
-/** Says what is wrong with a log or a whole data directory. Changes nothing. */
+/** Read-only diagnosis of a log or a whole data directory. */
 import { HubError, onHubError } from '../../../core/base/errors';
 import { checkClients } from '../../data-dir/clients-file';
 import { dataFiles, type DataFiles } from '../../data-dir/data-directory';
@@ -10,10 +10,10 @@ import { type BadLine, type BadRegion, type Survey, surveyLog, type SurveyOption
 
 type LogState =
   | { readonly kind: 'sound' }
-  /** Everything from `bad` on was never acknowledged. */
+  /** The log ends in a torn write. Nothing from `bad` onward was acknowledged. */
   | { readonly kind: 'torn'; readonly bad: BadLine }
   | { readonly kind: 'damaged'; readonly bad: BadLine }
-  /** The log or meta.json comes from another time or another hub. `halfLine`: whether the log ends within a line. */
+  /** The log and meta.json are from different times or hubs. `halfLine` is true if the log ends mid-line. */
   | { readonly kind: 'mismatch'; readonly reason: string; readonly halfLine: boolean };
 
 export type LogExamination = Survey & { readonly state: LogState };
@@ -40,7 +40,7 @@ function stateOf({ firstBad: bad, end, fileBytes, overtaken, markSeen }: Survey,
   if (!markSeen) {
     const mark = `sequence ${watermark.sequence} with digest ${watermark.digest} at byte ${watermark.length}`;
     return mismatch(
-      `entries.jsonl and meta.json are of different histories: meta.json has ${mark}, entries.jsonl has not`,
+      `entries.jsonl and meta.json have different histories: meta.json records ${mark}, which is not in entries.jsonl`,
     );
   }
   if (closed && bytes > 0) return mismatch(`meta.json is behind entries.jsonl by ${entries} entries (${bytes} bytes)`);
@@ -52,15 +52,14 @@ export const formatSequenceRange = ({ first, last }: NonNullable<BadRegion['lost
 
 function regionText(files: DataFiles, { lineNumber, offset, length, lines, reason, lost }: BadRegion): string {
   const what = length === 0 ? 'lines are missing' : `${lines} bad ${lines === 1 ? 'line' : 'lines'} (${length} bytes)`;
-  const gone =
-    lost === undefined ? 'no sequence is' : `${formatSequenceRange(lost)} ${lost.first === lost.last ? 'is' : 'are'}`;
-  return `${files.entries}: line ${lineNumber} at byte ${offset}: ${reason}; ${what}, ${gone} lost`;
+  const loss = lost === undefined ? 'no entries' : formatSequenceRange(lost);
+  return `${files.entries}: line ${lineNumber} at byte ${offset}: ${reason}; ${what}, ${loss} lost`;
 }
 
 export type Inspection = Awaited<ReturnType<typeof inspectDataDirectory>>;
 type Inspected = { readonly disk: Disk; readonly folder: string } & Pick<SurveyOptions, 'onProgress'>;
 
-/** `faults` are sentences. A torn tail is none, but it is among the `regions`. */
+/** Checks a data directory. `faults` holds error messages. A torn tail isn't an error, but does appear in `regions`. */
 export async function inspectDataDirectory({ disk, folder, onProgress }: Inspected) {
   const files = dataFiles(folder);
   const meta = await requireMeta(disk, files);
@@ -68,7 +67,7 @@ export async function inspectDataDirectory({ disk, folder, onProgress }: Inspect
   const faults: string[] = identity === undefined ? [] : [identity.message];
   await checkClients(disk, files).catch(onHubError(({ message }) => void faults.push(message)));
   if ((await disk.stat(files.entries)) === undefined) {
-    throw new HubError('bad_data', `${files.entries} is missing. Copy it back from a backup.`);
+    throw new HubError('bad_data', `${files.entries} is missing. Restore it from a backup.`);
   }
   const examined = await examineLog(disk, files, meta, { onProgress });
   const { state, regions } = examined;
@@ -77,7 +76,7 @@ export async function inspectDataDirectory({ disk, folder, onProgress }: Inspect
   return { files, meta, examined, regions, faults };
 }
 
-/** @param notDone ends the error @returns where the good lines end: after a crash, the file may have more bytes */
+/** @param notDone the last sentence of the error @returns the end of the valid lines, which a torn tail may follow */
 export async function requireIntact(given: Inspected, notDone: string) {
   const { faults, meta, examined } = await inspectDataDirectory(given);
   if (faults.length > 0) throw new HubError('bad_data', `${faults.join('\nctx: ')}\n${notDone}`);

@@ -1,6 +1,6 @@
 /**
- * Reads a log and finds every bad region, and where good lines resume after it. A line after a bad region counts as good
- * only if the chain proves it: from the line before it or, if that line is gone, by the line after it. It changes nothing.
+ * Scans a log, read-only, for corrupt regions and the points where valid lines resume. A line after a corrupt region
+ * counts as valid only if the hash chain verifies it, using the previous line or, if that is lost, the next line.
  */
 import { type Cursor, LF, type LineParts, splitLine } from '../../../core/protocol/log-line';
 import { sha256Hex } from '../../../core/machine/files/sha256';
@@ -15,53 +15,55 @@ import { openRecoveredLog } from './interrupted-writes';
 
 export interface BadRegion {
   readonly offset: number;
-  /** 0 if lines are missing and nothing is in their place. */
+  /** The length in bytes. 0 if lines were deleted rather than corrupted. */
   readonly length: number;
-  /** Number of the region's first line, from 1, and how many lines it has. */
+  /** The 1-based number of the region's first line. `lines` is the region's line count. */
   readonly lineNumber: number;
   readonly lines: number;
   readonly reason: string;
-  /** Lost sequences; undefined if there is only a line too many. */
+  /** The lost sequence numbers. Undefined if the region only contains extra lines. */
   readonly lost: { readonly first: number; readonly last: number } | undefined;
-  /** SHA-256 of the first good line after the region. Without the region, that line has no predecessor in the chain. */
+  /**
+   * The SHA-256 of the first valid line after the region, which loses its chain predecessor if the region is removed.
+   */
   readonly nextSha256: string | undefined;
-  /** Whether the chain proves that line. If not, at least nothing contradicts it. */
+  /** Whether the hash chain verifies the next line. If false, the line is merely plausible. */
   readonly nextIsProven: boolean;
   readonly atEnd: boolean;
 }
 
 export interface BadLine {
-  /** From 1. */
+  /** 1-based. */
   readonly lineNumber: number;
   readonly offset: number;
   readonly reason: string;
   readonly expected: number;
 }
 
-/** `head`: the last good line of the whole file; `end`: that of the good lines before the first bad one */
+/** The scan result. `head` is the last valid line in the file, and `end` is the last one before any corruption. */
 export type Survey = ReturnType<Surveyor['finish']>;
 
 export interface SurveyOptions {
-  /** Where to begin: an end that is already verified, or else the empty log. */
+  /** A verified position to start from. Defaults to the start of the log. */
   readonly from?: LogEnd | undefined;
-  /** Called with runs of good lines before the first bad one, in order, and the parts of each line. */
+  /** Called in order with each run of valid lines before the first corrupt one, along with their parsed parts. */
   readonly onLines?: (bytes: Uint8Array, parts: readonly LineParts[]) => void;
   readonly onProgress?: ((doneBytes: number, allBytes: number) => void) | undefined;
 }
 
-/** A line that may be good but cannot be proven, because the line before it is gone. */
+/** A line that may be valid but can't be verified, because the previous line is lost. */
 interface Unproven extends Cursor, Pick<BadLine, 'offset' | 'lineNumber'> {
   readonly end: number;
-  /** Whether its batch is later than the one expected at the region's start. Then it is not the rest of a torn write. */
+  /** Whether the line is from a later batch than the region's start, which rules out a torn write. */
   readonly isLater: boolean;
   readonly sha256: string;
 }
 
 interface OpenRegion extends BadLine {
-  /** What the previous line says of itself, if it can be read. */
+  /** The sequence and digest that the previous line claims, if it is readable. */
   stated?: Cursor | undefined;
   unproven?: Unproven | undefined;
-  /** The highest sequence of later batches in the region. */
+  /** The highest sequence number from later batches in the region. */
   lastLater: number;
 }
 
@@ -75,7 +77,7 @@ class Surveyor {
   private firstBad: BadLine | undefined;
   /** Whether a later batch follows the first bad line. */
   private overtaken = false;
-  /** Whether a good line ends at the watermark, and is the one that it names. */
+  /** Whether a valid line ends at the watermark and matches its sequence and digest. */
   private markSeen: boolean;
 
   constructor(
@@ -115,7 +117,7 @@ class Surveyor {
     return length === this.mark?.length && sequence === this.mark.sequence && digest === this.mark.digest;
   }
 
-  /** @param fault why the bytes cannot be a line at all */
+  /** @param fault the reason the bytes aren't a complete line, if any */
   private line(line: Uint8Array, offset: number, fault?: string): void {
     this.lineNumber++;
     const { lineNumber, checker } = this;
@@ -135,7 +137,7 @@ class Surveyor {
     return (this.open ??= { offset, lineNumber, reason, expected, lastLater: 0 });
   }
 
-  /** If nothing contradicts the line before it, that line is kept, and a new region begins. */
+  /** Handles an unparsable line. If the previous line is plausible, keeps it and starts a new region. */
   private unreadable(offset: number, reason: string): void {
     this.keepUnproven();
     const open = this.openAt(offset, reason);
@@ -155,8 +157,7 @@ class Surveyor {
     }
     open.stated = at;
     if (parts.batchFirst > expected) open.lastLater = Math.max(open.lastLater, parts.sequence);
-    // The line stays bad if the previous line is readable and contradicts it, or if it claims to follow the last good
-    // line.
+    // The line is corrupt if a readable previous line contradicts it, or if it claims to follow the last valid line.
     const mayBeGood = stated === undefined && parts.sequence > expected && this.isPlausible(line, parts, offset);
     open.unproven = mayBeGood
       ? {
@@ -185,7 +186,7 @@ class Surveyor {
     return tryParseJson(Buffer.from(line).toString('utf8')) !== undefined;
   }
 
-  /** Ends the region before its unproven line, if that is certainly not the rest of a torn write. */
+  /** Ends the region before its unverified line, unless that line could be part of a torn write. */
   private keepUnproven(): void {
     const unproven = this.open?.unproven;
     if (unproven === undefined) return;
@@ -195,7 +196,10 @@ class Surveyor {
     this.close(unproven, false);
   }
 
-  /** Ends the region, if there is one. @param next where good lines resume; the sequences before its own are lost */
+  /**
+   * Ends the open region, if any.
+   * @param next the first valid line after it. Skipped sequence numbers count as lost.
+   */
   private close(
     next: Pick<Unproven, 'offset' | 'lineNumber'> & Partial<Unproven>,
     nextIsProven = true,
@@ -220,7 +224,7 @@ class Surveyor {
   }
 
   finish(fileBytes: number) {
-    // The last line has no successor that could prove it.
+    // The last line has no successor to verify it.
     if (this.open?.unproven?.end === fileBytes) this.keepUnproven();
     const last = Math.max(this.mark?.sequence ?? 0, this.open?.lastLater ?? 0);
     this.close({ offset: fileBytes, lineNumber: this.lineNumber + 1, sequence: last + 1 }, true, true);
@@ -229,7 +233,7 @@ class Surveyor {
   }
 }
 
-/** @param meta from the meta.json that belongs to the log, if there is one */
+/** @param meta the log's meta.json, if available */
 export async function surveyLog(
   disk: Disk,
   files: DataFiles,

@@ -1,4 +1,4 @@
-/** Checks the chain of a log: whether a line is the next one, by its shape, its sequence and its digest. */
+/** Verifies the log's hash chain by checking each line's format, sequence number and digest. */
 import { isEntryType, type LineType } from '../../../core/entry/entry';
 import {
   readAscii,
@@ -29,14 +29,14 @@ export function readLineType(bytes: Uint8Array, { typeStart, typeEnd }: LinePart
   return type === 'mark' || isEntryType(type) ? type : undefined;
 }
 
-/** The digest that a line states. */
+/** Returns the digest stored in a line, without verifying it. */
 export const readDigest = (bytes: Uint8Array, { digestStart, digestEnd }: LineParts): string =>
   readAscii(bytes, digestStart, digestEnd);
 
 export class ChainChecker {
   private readonly gaps: ReadonlyMap<number, Gap>;
 
-  /** @param head the line before the first checked one, or the empty log. Later the last good line. */
+  /** @param head the position before the first line to check. Advances with each valid line. */
   constructor(
     public head: Cursor,
     gaps: readonly Gap[],
@@ -49,13 +49,13 @@ export class ChainChecker {
     return (this.gaps.get(sequence + 1)?.last ?? sequence) + 1;
   }
 
-  /** @returns the parts of a good line, which is then the new head; or why it is bad, and then nothing has changed */
+  /** @returns the parts of a valid line, which becomes the new head, or the reason the line is invalid */
   check(bytes: Uint8Array, start: number, end: number): LineParts | string {
     const parts = splitLine(bytes, start, end);
     if (typeof parts === 'string') return parts;
     const { sequence, batchFirst } = parts;
     const { expected, head } = this;
-    if (sequence !== expected) return `its sequence is ${sequence} where ${expected} belongs`;
+    if (sequence !== expected) return `expected sequence ${expected} but found ${sequence}`;
     const anchor = this.gaps.get(head.sequence + 1)?.next_sha256;
     let digest: string;
     if (anchor === undefined) {
@@ -66,10 +66,10 @@ export class ChainChecker {
       ]);
       digest = formatDigest(batchFirst, sha256('base64url', chained));
       if (!hasBytesAt(bytes, parts.digestStart, Buffer.from(digest))) {
-        return 'its digest does not match its bytes and the line before';
+        return 'its digest does not match the hash chain';
       }
     } else {
-      // The recorded hash includes the text, which may have been taken back since.
+      // The recorded hash covers the content, which may have been redacted since.
       if (!isRedactedLine(bytes, parts) && sha256Hex(bytes.subarray(start, end)) !== anchor) {
         return 'it is not the line that followed the recorded gap';
       }
@@ -77,7 +77,7 @@ export class ChainChecker {
     }
     const contentHash = Buffer.from(sha256('base64url', bytes.subarray(parts.contentStart, parts.contentEnd)));
     if (!hasBytesAt(bytes, parts.contentHashStart, contentHash) && !isRedactedLine(bytes, parts)) {
-      return 'its text is not what its hash says';
+      return 'its content does not match its hash';
     }
     this.head = { sequence, digest };
     return parts;

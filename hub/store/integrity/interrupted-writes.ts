@@ -1,9 +1,9 @@
 /**
- * What a crash or an editor may have left unfinished in a log: texts that are being taken back, and a last line without
- * its line feed. Whoever checks the log sees it finished, so the digests tell whether it is whole.
+ * Handles two kinds of unfinished writes that a crash or an editor can leave in the log: a partial redaction and a
+ * missing final newline. Integrity checks read the log as if both were finished, so the digests can be verified.
  *
- * `entries.redacting` records where the texts are (PROTOCOL.md, section "Redaction"). Until the hub has
- * finished, each of them may be half blank.
+ * `entries.redacting` records the locations being redacted (PROTOCOL.md, section "Redaction"). Until the redaction
+ * finishes, any of them may be partly blanked.
  */
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
@@ -17,26 +17,28 @@ export const CONTENT_PREFIX = Buffer.from('"content":"');
 const placeSchema = z.object({
   id: z.string(),
   origin: z.string(),
-  /** Position of the content's first byte, after the quote. */
+  /** The offset of the content's first byte, after the opening quote. */
   offset: z.int().min(0),
   length: z.int().min(0),
   content_sha256: z.string(),
 });
 export type TextLocation = z.infer<typeof placeSchema>;
 
-/** @returns undefined if no text is being taken back */
+/** @returns undefined if no redaction is in progress */
 export async function readPendingRedaction(disk: Disk, files: DataFiles): Promise<readonly TextLocation[] | undefined> {
   const bytes = await readWholeFile(disk, files.redacting);
   if (bytes === undefined) return undefined;
   try {
     return z.array(placeSchema).parse(JSON.parse(bytes.toString()));
   } catch (error) {
-    const what = `${files.redacting} is damaged. Remove it, start the hub, and take the same entries back again.`;
+    const what = `${files.redacting} is corrupt. Delete it, start the hub, and redact the same entries again.`;
     throw new HubError('bad_data', what, { cause: error });
   }
 }
 
-/** Others may have moved: a cluster node cuts its log at a start, and an operator may have restored another log. */
+/**
+ * Drops stale locations. A cluster node truncates its log on startup, and an operator may have restored another log.
+ */
 export async function filterValidLocations(
   log: DiskFile,
   places: readonly TextLocation[],
@@ -54,7 +56,10 @@ export async function filterValidLocations(
   return found;
 }
 
-/** @param length that of the watermark: half a line after it was never acknowledged */
+/**
+ * Opens a view of the log with unfinished writes completed.
+ * @param length the watermark offset. A partial line after it was never acknowledged, and isn't completed.
+ */
 export async function openRecoveredLog(disk: Disk, files: DataFiles, length?: number): Promise<DiskFile> {
   const redacting = (await readPendingRedaction(disk, files)) ?? [];
   const log = await disk.open(files.entries, 'read');
@@ -75,7 +80,7 @@ export async function openRecoveredLog(disk: Disk, files: DataFiles, length?: nu
   };
 }
 
-/** Writes the last line feed. @param length that of the finished log @returns whether it was missing */
+/** Appends the final newline if it is missing. @param length the expected log length @returns whether it was missing */
 export async function appendMissingNewline(log: DiskFile, length: number): Promise<boolean> {
   if ((await log.size()) !== length - 1) return false;
   await writeFully(log, Uint8Array.of(LF), length - 1);

@@ -1,30 +1,31 @@
-/** Reads a log or a journal as runs of whole lines, in bounded memory. */
+/** Reads a log or journal in chunks of whole lines, using bounded memory. */
 import { LF } from '../../../core/protocol/log-line';
 import { MAX_FRAME_BYTES } from '../../../core/base/limits';
 import type { Disk, DiskFile } from '../../data-dir/disk';
 
-/** No hub writes a longer line: an entry arrives in one frame, and the hub adds only short fields. */
+/** The longest line that a hub can write. An entry fits in one frame, and the hub only adds short fields. */
 export const MAX_LINE_BYTES = MAX_FRAME_BYTES + 64 * 1024;
 const WINDOW_BYTES = 1024 * 1024;
 
 export interface LineChunk {
-  /** One or more whole lines, each with its line feed. The next stretch overwrites them. */
+  /** One or more whole lines, including newlines. The next chunk reuses this buffer. */
   readonly bytes: Buffer;
   readonly offset: number;
-  /** Why this is no line: it is too long, and `bytes` is empty; or the file ends within it. */
+  /** Set if the line is too long (`bytes` is then empty) or the file ends mid-line. */
   readonly fault?: string;
 }
 
-export const MISSING_NEWLINE = 'it does not end with a line feed';
-export const describeOversizedLine = (length: number): string => `it is ${length} bytes long, more than any entry`;
+export const MISSING_NEWLINE = 'it does not end with a newline';
+export const describeOversizedLine = (length: number): string =>
+  `it is ${length} bytes long, which exceeds the maximum entry size`;
 
-/** @param to offset where to stop; the last line may be incomplete there */
+/** @param to the offset to stop at, which may be mid-line */
 export async function* readChunks(file: DiskFile, from = 0, to = Infinity): AsyncGenerator<LineChunk> {
   let window = Buffer.alloc(WINDOW_BYTES);
   let filled = 0;
-  /** That of the window's first byte, or of a line that is too long. */
+  /** The file offset of the window's first byte, or of the oversized line being skipped. */
   let offset = from;
-  /** Bytes of that line so far. They are not kept. */
+  /** The number of bytes of the oversized line discarded so far. */
   let skipped = 0;
   const drop = (bytes: number): void => {
     window.copyWithin(0, bytes, filled);

@@ -1,4 +1,6 @@
-/** Repairs the data of a stopped hub. It plans first, for a dry run, deletes no byte, and records every gap. */
+/**
+ * Repairs a stopped hub's data. Planning is separate to allow dry runs. No data is deleted, and all gaps are recorded.
+ */
 import { HubError, onHubError } from '../../../core/base/errors';
 import { type DataFiles, readHubId, writeHubId } from '../../data-dir/data-directory';
 import type { Disk, DiskFile } from '../../data-dir/disk';
@@ -29,13 +31,13 @@ export type RepairPlan = Awaited<ReturnType<typeof planRepair>>;
 const bad = (what: string): HubError => new HubError('bad_data', what);
 
 async function oldMeta({ disk, files, rebuildMeta }: RepairOptions): Promise<Meta | undefined> {
-  // An unreadable one is rebuilt.
+  // With --rebuild-meta, treat an unreadable meta.json as missing.
   const found = await readMeta(disk, files).catch(rebuildMeta ? onHubError(() => undefined, 'bad_data') : undefined);
   if (found !== undefined || rebuildMeta) return found?.meta;
   throw bad(`${files.meta} is missing. Run: ctx hub repair --rebuild-meta --data-dir ${files.folder}`);
 }
 
-/** Whether it is a tail that was never acknowledged: the next start cuts it off. A clean stop leaves none. */
+/** Whether a region is an unacknowledged tail, which the next start truncates. A clean shutdown never leaves one. */
 function isTorn({ atEnd, lost, offset }: BadRegion, meta: Meta | undefined): boolean {
   const mayTear = meta === undefined || (!meta.closed && offset >= meta.watermark.length);
   return atEnd && lost === undefined && mayTear;
@@ -45,8 +47,9 @@ function checkAllowed({ files, quarantine, acceptGap }: RepairOptions, regions: 
   if (quarantine) return;
   for (const { lineNumber, offset, reason, length, lost } of regions) {
     const where = `${files.entries}: line ${lineNumber} at byte ${offset}: ${reason}.`;
-    if (length > 0) throw bad(`${where} Move it away with --quarantine.`);
-    if (lost !== undefined && !acceptGap) throw bad(`${where} Accept that entries are missing with --accept-gap.`);
+    if (length > 0) throw bad(`${where} Use --quarantine to move it out of the log.`);
+    if (lost !== undefined && !acceptGap)
+      throw bad(`${where} Use --accept-gap to continue without the missing entries.`);
   }
 }
 
@@ -55,7 +58,7 @@ type Found = Pick<Survey, 'regions' | 'head' | 'fileBytes'>;
 async function surveyOf(options: RepairOptions, hubId: string, meta: Meta | undefined): Promise<Found> {
   const { disk, files, rebuildMeta } = options;
   if ((await disk.stat(files.entries)) !== undefined) return surveyLog(disk, files, hubId, meta, options);
-  if (!rebuildMeta) throw bad(`${files.entries} is missing. Copy it back from a backup.`);
+  if (!rebuildMeta) throw bad(`${files.entries} is missing. Restore it from a backup.`);
   return { regions: [], head: emptyLogEnd(hubId), fileBytes: 0 };
 }
 
@@ -66,14 +69,14 @@ export async function planRepair(options: RepairOptions) {
   const hubId = ownId ?? meta?.hub_id;
   if (hubId === undefined) {
     throw bad(
-      `${files.hubId} is missing and nothing else says it. Copy it back from a backup, or bring the entries into a new ` +
-        `hub: ctx hub import ${files.entries} --data-dir <its folder>`,
+      `${files.hubId} is missing, and no other file records the hub ID. Restore it from a backup, or import the entries into a new ` +
+        `hub: ctx hub import ${files.entries} --data-dir <dir>`,
     );
   }
-  // The meta.json of another hub says nothing about this log.
+  // Ignore a meta.json that belongs to another hub.
   const own = meta?.hub_id === hubId ? meta : undefined;
   if (own === undefined && !rebuildMeta) {
-    throw bad(`${files.meta} is of another hub. Copy the right one back, or add --rebuild-meta.`);
+    throw bad(`${files.meta} belongs to another hub. Restore the correct file, or add --rebuild-meta.`);
   }
   const { regions, head, fileBytes } = await surveyOf(options, hubId, own);
   const { sequence, digest } = head;
@@ -87,10 +90,10 @@ export async function planRepair(options: RepairOptions) {
   );
   const known = own?.gaps ?? [];
   const last = own?.watermark.sequence ?? 0;
-  // Acknowledged entries that are missing at the end of the log.
+  // Check for acknowledged entries that are missing from the end of the log.
   if (last > sequence && !moved.some(({ atEnd }) => atEnd) && !known.some(({ first }) => first === sequence + 1)) {
     if (!acceptGap && !rebuildMeta && !quarantine) {
-      throw bad(`Entries are missing at the end of ${files.entries}. Accept that with --accept-gap.`);
+      throw bad(`Entries are missing at the end of ${files.entries}. Use --accept-gap to continue without them.`);
     }
     gaps.push({ first: sequence + 1, last, recorded_at });
   }
@@ -99,7 +102,7 @@ export async function planRepair(options: RepairOptions) {
     format: DATA_FORMAT,
     hub_id: hubId,
     created_at: own?.created_at ?? recorded_at,
-    // The torn tail remains for the next start, so the log does not end at the watermark.
+    // A torn tail is left for the next start to truncate, so the log doesn't end at the watermark.
     closed: tail === undefined,
     watermark: { sequence, digest, length: fileBytes - gone },
     gaps: joined([...known, ...gaps].sort((a, b) => a.first - b.first)),
@@ -127,15 +130,15 @@ export async function applyRepair(options: RepairOptions, plan: RepairPlan): Pro
     await createFile(disk, files.entries, () => Promise.resolve());
     await disk.syncFolder(files.folder);
   }
-  // The plan counts on it.
+  // The plan's offsets assume that the final newline is present.
   await closeAfter(await disk.open(files.entries, 'update'), (log) => appendMissingNewline(log, plan.fileBytes));
   if (plan.moved.some(({ length }) => length > 0)) await moveOut(options, plan);
   if (!plan.changesMeta) return;
-  // The log may be a new file now. Without its inode here, the next start would take it for a copied directory.
+  // The log may be a new file now. Record its inode, or the next start would mistake it for a copy.
   await writeMeta(disk, files, { ...plan.meta, log_inode: (await disk.stat(files.entries))?.inode });
 }
 
-/** Replaces the log with a copy without the regions, which are durable in the quarantine before that. */
+/** Rewrites the log without the corrupt regions, after saving them durably to the quarantine file. */
 async function moveOut(options: RepairOptions, { moved, fileBytes }: RepairPlan): Promise<void> {
   const { disk, files } = options;
   const temporary = `${files.entries}.new`;
@@ -156,7 +159,7 @@ async function moveOut(options: RepairOptions, { moved, fileBytes }: RepairPlan)
   await disk.syncFolder(files.folder);
 }
 
-/** Appends the regions to the quarantine. A header line before each one says where it was and why it was moved. */
+/** Appends the regions to the quarantine file, each with a header line that gives its location and the reason. */
 async function quarantine(
   { disk, files, now }: RepairOptions,
   log: DiskFile,
@@ -176,7 +179,7 @@ async function quarantine(
   });
 }
 
-/** If it fails, the file is as before. */
+/** Appends to a file, and rolls back on failure. */
 async function appendTo(
   disk: Disk,
   name: string,
@@ -189,17 +192,17 @@ async function appendTo(
       await write(file, end);
       await file.sync();
     } catch (error) {
-      await file.truncate(end).catch(() => undefined); // Report the first error; half a copy does no harm.
+      await file.truncate(end).catch(() => undefined); // Report the first error. A partial copy is harmless.
       throw error;
     }
   });
 }
 
-// An operator may also move damaged lines there by hand. The next start accepts the gap, as if a repair had moved them.
+// An operator can also move corrupt lines to the quarantine file manually. The next start then accepts the gap.
 
 const HEADER = /^\{"(quarantined|accepted)_at":"[^"]*"(?:,"offset":\d+,"length":(\d+))?/;
 
-/** Lines that no repair has moved there, and that no start has accepted yet. */
+/** Counts the manually quarantined lines that startup hasn't accepted yet. */
 function movedByHand(quarantined: Buffer): number {
   let count = 0;
   for (let at = 0; at < quarantined.length;) {
@@ -213,7 +216,10 @@ function movedByHand(quarantined: Buffer): number {
   return count;
 }
 
-/** @returns whether the log was refused only because of them, and can be opened now */
+/**
+ * Records a gap for manually quarantined lines.
+ * @returns whether they were the only problem, so the log can be opened
+ */
 export async function acceptMovedByHand(
   options: Pick<RepairOptions, 'disk' | 'files' | 'now'> & { readonly warn: (message: string) => void },
 ): Promise<boolean> {
@@ -222,7 +228,7 @@ export async function acceptMovedByHand(
   if (moved === 0) return false;
   const repair = { disk, files, now, quarantine: false, acceptGap: true, rebuildMeta: false };
   const plan = await planRepair(repair).catch(onHubError(() => undefined));
-  if (plan === undefined) return false; // The log is damaged elsewhere too, and the start says where.
+  if (plan === undefined) return false; // The log has other corruption, which startup reports.
   const lost = plan.gaps.reduce((sum, { first, last }) => sum + last - first + 1, 0);
   if (lost === 0 || lost > moved) return false;
   await applyRepair(repair, plan);
@@ -230,6 +236,8 @@ export async function acceptMovedByHand(
     writeFully(file, Buffer.from(`\n{"accepted_at":"${now.toISOString()}"}\n`), end),
   );
   const which = plan.gaps.map(({ first, last }) => (first === last ? String(first) : `${first} to ${last}`)).join(', ');
-  warn(`${files.entries} lacks ${which}, which somebody has moved to ${files.quarantine}. The gap is recorded.`);
+  warn(
+    `${files.entries} is missing entries that were manually moved to ${files.quarantine}. Recorded a gap at ${which}.`,
+  );
   return true;
 }

@@ -1,4 +1,4 @@
-/** Recovers the log at a start (PROTOCOL.md, section "Recovery"): cuts off a torn tail, and refuses other faults. */
+/** Recovers the log on startup (PROTOCOL.md, section "Recovery"). Truncates a torn tail, and fails on other damage. */
 import { HubError, getErrorMessage } from '../../../core/base/errors';
 import { type DataFiles, RepairableError } from '../../data-dir/data-directory';
 import { type Disk, type DiskFile, isDiskFull } from '../../data-dir/disk';
@@ -20,10 +20,10 @@ interface RecoverOptions extends SurveyOptions {
 function refuse(files: DataFiles, { state }: LogExamination): void {
   if (state.kind === 'damaged') {
     const { lineNumber, offset, reason } = state.bad;
-    const hint = lineNumber === 1 ? ' Is it the log of another hub than hub.id says?' : '';
+    const hint = lineNumber === 1 ? ' The log and hub.id may belong to different hubs.' : '';
     throw new RepairableError(
-      `${files.entries} is damaged: line ${lineNumber} at byte ${offset}: ${reason}.${hint}\n` +
-        'Nothing was changed. Copy the file back from a backup, or move the damaged lines away (add --dry-run to see first ' +
+      `${files.entries} is corrupt: line ${lineNumber} at byte ${offset}: ${reason}.${hint}\n` +
+        'Nothing was changed. Restore the file from a backup, or quarantine the corrupt lines (add --dry-run to preview ' +
         'what would be lost):\n ',
       'quarantine',
       files,
@@ -31,14 +31,14 @@ function refuse(files: DataFiles, { state }: LogExamination): void {
   }
   if (state.kind !== 'mismatch') return;
   throw new RepairableError(
-    `${files.folder} contains files that do not belong together: ${state.reason}.\n` +
-      'Nothing was changed. Restore both from the same backup, or accept entries.jsonl as it is with:\n ',
+    `${files.folder} contains inconsistent files: ${state.reason}.\n` +
+      'Nothing was changed. Restore both files from the same backup, or accept entries.jsonl as is:\n ',
     state.halfLine ? 'quarantine' : 'rebuild-meta',
     files,
   );
 }
 
-/** Cuts the tail only when its bytes are safe in a new file. */
+/** Truncates a torn tail after saving it to a separate file. */
 async function cutTail(options: RecoverOptions, file: DiskFile, found: LogExamination, bad: BadLine): Promise<void> {
   const { disk, files, now, warn } = options;
   const from = found.end.length;
@@ -52,15 +52,15 @@ async function cutTail(options: RecoverOptions, file: DiskFile, found: LogExamin
     await file.truncate(from);
     await file.sync();
     warn(
-      `${files.entries}: cut ${length} bytes at byte ${from} (line ${bad.lineNumber}: ${bad.reason}). ` +
-        `They were never acknowledged and are kept in ${saved}.`,
+      `${files.entries}: truncated ${length} bytes at byte ${from} (line ${bad.lineNumber}: ${bad.reason}). ` +
+        `They were never acknowledged, and have been saved to ${saved}.`,
     );
   } catch (error) {
     const full = isDiskFull(error);
     throw new HubError(
       full ? 'disk_full' : 'io_failed',
-      `${files.entries} ends with ${length} bytes that were never acknowledged, at byte ${from}, and they ` +
-        `cannot be saved: ${getErrorMessage(error)}. ${full ? `Free at least ${length} bytes` : 'Check the disk'} and start again.`,
+      `Cannot save the ${length} unacknowledged bytes at the end of ${files.entries} (from byte ${from}): ` +
+        `${getErrorMessage(error)}. ${full ? `Free at least ${length} bytes` : 'Check the disk'} and restart the hub.`,
       { cause: error },
     );
   }
@@ -75,12 +75,12 @@ export async function recoverLog(options: RecoverOptions): Promise<{ readonly fi
   const file = await disk.open(files.entries, 'update');
   try {
     if (await appendMissingNewline(file, fileBytes)) {
-      warn(`${files.entries}: the line feed of the last line was missing. It is there again.`);
+      warn(`${files.entries}: added a missing newline at the end of the file.`);
     }
     if (state.kind === 'torn') await cutTail(options, file, found, state.bad);
     if (!meta.closed) {
-      // After a failed fsync and a crash, what follows the watermark may never have reached the disk, although the system
-      // has marked these pages clean. Written again, the next fdatasync really covers them.
+      // After a failed fsync and a crash, data past the watermark may be marked clean in the page cache without ever
+      // reaching the disk. Rewrite it so that the next fdatasync really flushes it.
       const { length } = meta.watermark;
       await copyRange(file, length, end.length, file, length);
       await file.sync();

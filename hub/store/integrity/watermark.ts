@@ -1,4 +1,4 @@
-/** Cuts the log of a cluster node back to the watermark: the Raft log is applied again from there. */
+/** Truncates a cluster node's entry log to the watermark, from which the Raft log is replayed. */
 import { readEntryKey, LF, splitLine } from '../../../core/protocol/log-line';
 import { dataFiles } from '../../data-dir/data-directory';
 import type { Disk } from '../../data-dir/disk';
@@ -14,7 +14,7 @@ async function findBehind(disk: Disk, folder: string) {
   return { file: files.entries, from: found.meta.watermark.length, to };
 }
 
-/** @returns the entry of the last whole line after the watermark, which this node had applied; `key`: see `entryKey` */
+/** @returns the `entryKey` and sequence number of the last complete line after the watermark */
 export async function readLastAfterWatermark(disk: Disk, folder: string) {
   const behind = await findBehind(disk, folder);
   if (behind === undefined) return undefined;
@@ -24,7 +24,7 @@ export async function readLastAfterWatermark(disk: Disk, folder: string) {
       if (fault !== undefined) break;
       for (let start = 0; start < bytes.length; start = bytes.indexOf(LF, start) + 1) {
         const parts = splitLine(bytes, start, bytes.indexOf(LF, start));
-        // A power cut may leave anything after the watermark, so the first bad line ends the search.
+        // A power failure can leave garbage after the watermark, so stop at the first invalid line.
         if (typeof parts === 'string') return last;
         last = { key: readEntryKey(bytes, parts), sequence: parts.sequence };
       }

@@ -1,4 +1,4 @@
-/** Works out who may do what after a restore, from the backup, the surviving client table and the audit logs. */
+/** Reconstructs access after a restore from the backup, the surviving client table and the audit logs. */
 import { HubError } from '../../../core/base/errors';
 import type { AuditLine } from '../../../core/protocol/responses';
 import { ACCESS_EVENTS } from '../../monitoring/audit-log';
@@ -15,11 +15,11 @@ export interface AccessSources {
   readonly backup: ClientTable;
   /** The backup includes every change up to this time. */
   readonly backupTime: string;
-  /** The client table in the data directory. That of a cluster node may be behind the cluster's. */
+  /** The client table in the data directory. On a cluster node, it may lag behind the cluster. */
   readonly surviving: { readonly table: ClientTable; readonly isNode: boolean } | undefined;
-  /** The audit log in the data directory, together with those that the operator gave. */
+  /** The data directory's audit log, merged with any that the operator supplied. */
   readonly history: AuditHistory;
-  /** The lines that only the operator's audit logs have. */
+  /** The lines that appear only in the operator-supplied audit logs. */
   readonly otherLines: readonly AuditLine[];
   readonly now: string;
 }
@@ -52,7 +52,7 @@ function describeLog(
   }));
   // A service manager may have started a new hub in the emptied data directory.
   if (last === '' || isFromOtherHub(history.lines, hubId)) {
-    const message = `There is no audit log, so access is as it was in the backup. Restore again with --audit-file, or repeat all later ${CHANGES}.`;
+    const message = `No audit log was found, so access was restored from the backup. Restore again with --audit-file, or repeat all later ${CHANGES}.`;
     return [{ code: 'no_audit_log', message }, ...redo];
   }
   if (first > backupTime && !records.some(({ previous }) => previous === '')) {
@@ -61,10 +61,10 @@ function describeLog(
   }
   if (records.length === 0) {
     const message =
-      'This audit log has only the changes made through the node that wrote it. If the hub had several nodes, restore again with --audit-file for each.';
+      'This audit log only contains changes made through the node that wrote it. If the hub had several nodes, restore again with one --audit-file per node.';
     redo.push({ code: 'audit_log_legacy', message });
   }
-  // Nothing shows whether the copy was made before the last change.
+  // There is no way to tell whether changes were made after this audit log was copied.
   const message = `The audit log ends at ${last}. Repeat any later ${CHANGES}.`;
   return [...redo, { code: 'audit_log_ends', message }];
 }
@@ -73,7 +73,7 @@ function replayLog(base: ClientTable, sources: AccessSources, records: readonly 
   const { history, backupTime } = sources;
   const { table, time, redo } = replayRecords(base, backupTime, records, history);
   const isMissing = ({ event, at, recorded }: AuditLine): boolean => {
-    // These are final, so repeating one is always safe.
+    // Revocations and removals are final, so repeating them is always safe.
     if (event === 'revoke' || (event === 'remove' && recorded === undefined)) return true;
     return typeof recorded === 'number' ? recorded > table.version && at >= time : at > time;
   };
@@ -106,7 +106,7 @@ export function restoreAccess(sources: AccessSources): RestoredAccess {
   }
   const combined = combine(sources, records);
   const { table, redo } = dropUnusableTokens(combined.table, now);
-  // Later changes must sort after all that the audit log has.
+  // Later changes must sort after every change in the audit log.
   const version = records.reduce((highest, record) => Math.max(highest, record.version), table.version) + 1;
   return { table: { ...table, version }, key: records.at(-1)?.key, redo: [...combined.redo, ...redo] };
 }

@@ -10,9 +10,9 @@ import { LOG_FILES } from '../../monitoring/logger';
 interface CorruptLine {
   /** `file:line`. */
   readonly location: string;
-  /** Its own time if that is readable, else the time of the previous line. */
+  /** The line's timestamp, or the previous line's if it is unreadable. */
   readonly at: string;
-  /** Undefined if too little of the line is left. */
+  /** The event name, if enough of the line survives. */
   readonly event: string | undefined;
 }
 
@@ -43,7 +43,7 @@ export const listRotatedFiles = (file: string): readonly string[] =>
     fs.existsSync(name),
   );
 
-/** A line can start mid-line: after a log collector's prefix, or after a line that a crash cut short. */
+/** Matches the start of an event, which may follow a log collector's prefix or a line truncated by a crash. */
 const LINE_START = /(?=\{"at":")/;
 const HEADER = /^\{"at":"([^"]+)","event":"(\w+)"/;
 

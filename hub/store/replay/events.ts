@@ -1,6 +1,6 @@
 /**
- * Replays audit events that no `access_state` record covers, such as those that version 0.1.0 wrote. An event omits
- * details, so it disables whichever token it may have ended.
+ * Replays audit events that no `access_state` record covers, such as events from version 0.1.0. These events lack
+ * detail, so replay disables every token that an event might have invalidated.
  */
 import type { ReadLimits } from '../../../core/protocol/read-access';
 import { isEntryType } from '../../../core/entry/entry';
@@ -17,13 +17,13 @@ import { restrictReads } from '../../state/restrict-access';
 import { getTextField } from './audit-history';
 import type { RedoItem } from './redo';
 
-/** The id of a token that an event mentions but doesn't identify. */
+/** The placeholder ID for a token that an event mentions but doesn't identify. */
 const UNKNOWN_ID = '0'.repeat(16);
 
-/** An event is written a little after the request that it describes. */
+/** The maximum assumed delay between a request and its audit event. */
 const MAX_REQUEST_MS = 60_000;
 
-/** Parses the output of `formatReadLimits`. The audit log cuts long values, which can leave half a project name. */
+/** Parses the output of `formatReadLimits`. The audit log truncates long values, possibly within a project name. */
 function parseLimits(text: string): ReadLimits {
   const whole = text.length < MAX_VALUE_LENGTH ? text : text.slice(0, text.lastIndexOf(','));
   const list = (name: string): string[] | undefined => new RegExp(`${name}: ([^;]+)`).exec(whole)?.[1]?.split(', ');
@@ -46,7 +46,7 @@ export class EventReplay {
     if (line.event === 'join') this.join(line);
   }
 
-  /** A rejected change affects no client or user in the table. */
+  /** Applies a change. Errors are ignored: they mean that the table has no matching client or user. */
   private accept(change: ClientTable | HubError): void {
     if (!(change instanceof HubError)) this.table = change;
   }
@@ -62,7 +62,7 @@ export class EventReplay {
 
   private remove(name: string, machine: string | undefined, at: string): void {
     const person = this.findPerson(name);
-    // The name may belong to a user or machine that came later.
+    // The name may have been reused by a newer user or machine.
     if (person !== undefined && person.created_at > at) return;
     if (person?.machines.some((each) => each.name === machine && each.joined_at > at) === true) return;
     this.accept(withoutPerson(this.table, { name, machine, at }));
@@ -89,7 +89,7 @@ export class EventReplay {
     const { by, project = '', client, at } = line;
     const known = this.table.records.find((record) => record.id === id);
     const record = recordSchema.safeParse({
-      // The event doesn't say whether the user may read this project.
+      // The event doesn't record whether the user may read this project.
       ...(known ?? (by === 'admin' ? {} : { person: by, is_guest: true })),
       ...(client === repositoryClientName(String(project)) ? { access: { origins: [project] } } : {}),
       ...{ id, project, client, token_digest: DISABLED_DIGEST, created_at: at },
@@ -97,7 +97,7 @@ export class EventReplay {
     if (record !== undefined) this.table = withRegistered(this.table, record);
   }
 
-  /** A new user takes over the clients with that name, which then have the user's role. */
+  /** Replays an invitation. A new user adopts existing clients with the same name, which inherit the user's role. */
   private invite(name: string, line: AuditLine): void {
     const { at: created_at, expires_at } = line;
     const token = { id: UNKNOWN_ID, token_digest: DISABLED_DIGEST, created_at, expires_at };
@@ -116,7 +116,7 @@ export class EventReplay {
     this.table = { ...this.table, records };
   }
 
-  /** The event doesn't say which invitation was used, so it disables all that were open. */
+  /** Replays a join. The event doesn't record which invitation was used, so all open invitations are disabled. */
   private join(line: AuditLine): void {
     const { at } = line;
     const name = getTextField(line, 'machine') ?? '';

@@ -1,4 +1,4 @@
-/** What a restore couldn't replay, and the operator must redo or check. */
+/** Lists the changes that a restore couldn't replay, which the operator must redo or check. */
 import { getPersonName, repositoryClientName } from '../../../core/protocol/roles';
 import { DISABLED_DIGEST, isPlaceholderDigest } from '../../state/access-rows';
 import type { ClientTable } from '../../state/client-table';
@@ -23,7 +23,7 @@ export interface RedoItem {
     | 'mark'
     | 'admin_token'
     | 'hub_key';
-  /** The client, user, entry or file that it concerns. */
+  /** The affected client, user, entry or file. */
   readonly subject?: string;
   readonly message: string;
 }
@@ -53,8 +53,8 @@ function redoPerson({ name, machines, invitations }: PersonRecord, now: string):
 }
 
 /**
- * Removes the machines and invitations whose tokens are unusable, and lists the tokens to replace. Clients and people
- * stay, so that their read limits apply to the replacements.
+ * Removes machines and invitations whose tokens are unusable, and lists the tokens to replace. Clients and users are
+ * kept so that their read limits apply to the replacement tokens.
  */
 export function dropUnusableTokens(
   { version, records, people }: ClientTable,

@@ -14,7 +14,7 @@ const lineSchema = z.object({
   key: z.string(),
   version: z.int().min(0),
   state: z.string(),
-  /** The state that the rows change. Empty for a snapshot. */
+  /** The hash of the state that the rows apply to. Empty for a snapshot. */
   previous: z.string(),
   rows: z.int().min(0),
   id: z.string().optional(),
@@ -26,7 +26,7 @@ export interface StateRecord extends Omit<z.infer<typeof lineSchema>, 'id' | 'ro
   readonly changes: Map<string, AccessRow | undefined>;
 }
 
-/** @returns the records oldest first. One that several nodes wrote has the time of the first. */
+/** @returns the records, oldest first. A record written by several nodes gets the earliest timestamp. */
 export function collectRecords(history: AuditHistory, digests: ReadonlyMap<string, string>): readonly StateRecord[] {
   const records = new Map<string, StateRecord>();
   for (const line of history.lines) {
@@ -82,7 +82,7 @@ export interface StateReplay {
 
 function failClosed(table: ClientTable, verified: ReadonlySet<string>, reason: string): Omit<StateReplay, 'time'> {
   const message =
-    `${reason}, so all tokens that it could affect were disabled. To get them back, restore into an empty data ` +
+    `${reason}, so all tokens that it could affect were disabled. To recover them, restore into an empty data ` +
     'directory with a complete audit log. Otherwise, check roles and read limits before you replace the tokens.';
   return { table: disableUnverified(table, verified), redo: [{ code: 'tokens_disabled', message }] };
 }

@@ -120,7 +120,7 @@ describe('FM-29: backup', () => {
     fs.writeFileSync(logFile(dataDir), text);
     const target = backupTarget();
     const { code, stderr } = await hubCommand(dataDir, 'backup', target);
-    assert.deepEqual([code, stderr.includes('damaged, so no backup was made')], [65, true]);
+    assert.deepEqual([code, stderr.includes('corrupt, so no backup was made')], [65, true]);
     assert.deepEqual(fs.readdirSync(target), []);
     await hub.stop();
   });
@@ -138,7 +138,11 @@ describe('FM-29: backup', () => {
     const dataDir = await filledData(1);
     const parent = path.join(tempDir('ctx-backup'), 'mounted');
     const { code, stderr } = await hubCommand(dataDir, 'backup', path.join(parent, 'monday'));
-    assert.deepEqual([code, stderr.includes(`There is no folder ${parent}. Create it first`)], [73, true], stderr);
+    assert.deepEqual(
+      [code, stderr.includes(`The directory ${parent} does not exist. Create it first`)],
+      [73, true],
+      stderr,
+    );
     assert.equal(fs.existsSync(parent), false);
   });
 

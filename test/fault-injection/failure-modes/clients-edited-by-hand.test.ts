@@ -56,11 +56,11 @@ describe('FM-47: clients.json edited by hand', () => {
     const id = clients[1].clientId;
     assert.match(
       hub.process.stderr(),
-      new RegExp(`clients\\.json was edited by hand; the edit applies: beta tester@here \\(${id}\\) removed`),
+      new RegExp(`clients\\.json was edited manually; applying the edit: beta tester@here \\(${id}\\) removed`),
     );
     await hub.stop();
     const again = await startHub({ dataDir });
-    assert.doesNotMatch(again.process.stderr(), /edited by hand/);
+    assert.doesNotMatch(again.process.stderr(), /edited manually/);
     assert.deepEqual(await Promise.all(clients.map((each) => works(again, each))), [true, false, true]);
     await again.stop();
   });
@@ -96,8 +96,8 @@ describe('FM-47: clients.json edited by hand', () => {
   });
 
   const losses: readonly [string, (file: string) => void, RegExp][] = [
-    ['lost', (file) => fs.rmSync(file), /is missing, and with it 3 registered clients\. Copy \S+clients\.known\.json/],
-    ['damaged', (file) => fs.truncateSync(file, 300), /is damaged: .* Or replace it with \S+clients\.known\.json,/],
+    ['lost', (file) => fs.rmSync(file), /is missing\. It had 3 registered clients\. .*clients\.known\.json/],
+    ['damaged', (file) => fs.truncateSync(file, 300), /is corrupt: .* replace it with \S+clients\.known\.json,/],
   ];
   for (const [what, lose, wayBack] of losses) {
     it(`a ${what} clients.json revokes nobody: start, verify and backup refuse, with the way back`, async () => {
@@ -134,7 +134,7 @@ describe('FM-47: clients.json edited by hand', () => {
     edit(dataDir, (file) => (file.clients = file.clients.filter((each) => each.project !== 'beta')));
     const { code, stderr } = await hubCommand(dataDir, 'client', 'revoke', clients[2].clientId);
     assert.notEqual(code, 0);
-    assert.match(stderr, /clients\.json was edited by hand while the hub runs.*restart the hub/);
+    assert.match(stderr, /clients\.json was edited manually while the hub was running.*Restart the hub/);
     await hub.stop();
     const again = await startHub({ dataDir });
     assert.deepEqual(await Promise.all(clients.map((each) => works(again, each))), [true, false, true]);
@@ -165,7 +165,7 @@ describe('FM-47: clients.json edited by hand', () => {
     for (const command of [['start', '--port', '0'], ['verify']]) {
       const { code, stdout, stderr } = await hubCommand(dataDir, ...command);
       assert.equal(code, 65);
-      assert.match(stderr, /clients\.json is damaged: .*is not valid JSON/);
+      assert.match(stderr, /clients\.json is corrupt: .*is not valid JSON/);
       assert.doesNotMatch(stdout + stderr, /SECRET|ctx hub repair/);
     }
   });
@@ -177,6 +177,6 @@ describe('FM-47: clients.json edited by hand', () => {
     });
     const { code, stderr } = await hubCommand(dataDir, 'start', '--port', '0');
     assert.equal(code, 65);
-    assert.match(stderr, /clients\.json is damaged: [\s\S]*clients\[0\]\.token_digest/);
+    assert.match(stderr, /clients\.json is corrupt: [\s\S]*clients\[0\]\.token_digest/);
   });
 });

@@ -22,7 +22,7 @@ const DAMAGES: readonly Damage[] = [
   [
     'a changed word, still valid JSON',
     3,
-    /its text is not what its hash says/,
+    /its content does not match its hash/,
     (lines) => (lines[2] = lines[2]?.replace('Body', 'Bode') ?? ''),
   ],
   ['a changed origin', 4, /digest does not match/, (lines) => (lines[3] = lines[3]?.replace('alpha', 'gamma') ?? '')],
@@ -32,14 +32,14 @@ const DAMAGES: readonly Damage[] = [
     /no digest at its end/,
     (lines) => (lines[1] = lines[1]?.replace(/\..([^.]*)$/, '.+$1') ?? ''),
   ],
-  ['a missing line', 3, /sequence is 4 where 3 belongs/, (lines) => lines.splice(2, 1)],
+  ['a missing line', 3, /expected sequence 3 but found 4/, (lines) => lines.splice(2, 1)],
   [
     'two swapped lines',
     2,
-    /sequence is 3 where 2 belongs/,
+    /expected sequence 2 but found 3/,
     (lines) => lines.splice(1, 2, lines[2] ?? '', lines[1] ?? ''),
   ],
-  ['a line twice', 3, /sequence is 2 where 3 belongs/, (lines) => lines.splice(1, 0, lines[1] ?? '')],
+  ['a line twice', 3, /expected sequence 3 but found 2/, (lines) => lines.splice(1, 0, lines[1] ?? '')],
   ['an empty line', 4, /no digest at its end/, (lines) => lines.splice(3, 0, '')],
   ['a foreign line', 5, /digest does not match/, (lines) => lines.splice(4, 0, lines[4]?.replace('e-5', 'evil') ?? '')],
 ];
@@ -93,6 +93,6 @@ describe('FM-23: damaged log', () => {
     fs.copyFileSync(logFile(other), logFile(ours));
     const { code, stderr } = await refusedStart(ours);
     assert.equal(code, 65);
-    assert.match(stderr, /line 1 at byte 0: .*log of another hub/);
+    assert.match(stderr, /line 1 at byte 0: .*different hubs/);
   });
 });

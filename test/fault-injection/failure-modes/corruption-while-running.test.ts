@@ -69,7 +69,7 @@ describe('FM-23: damage while the hub runs', () => {
     assert.deepEqual(await health(hub.port), { status: 200, degraded: true });
     const status = await hubCommand(dataDir, 'status', '--exit-code');
     assert.equal(status.code, 1);
-    assert.match(status.stdout, /Problem: +.*entries\.jsonl is damaged \(lines \d+ to \d+ at bytes.*ctx hub repair/);
+    assert.match(status.stdout, /Problem: +.*entries\.jsonl is corrupt \(lines \d+ to \d+ at bytes.*ctx hub repair/);
     await session.close();
     assert.equal((await hub.stop()).code, 0);
     const refused = await hubCommand(dataDir, 'start', '--port', '0');

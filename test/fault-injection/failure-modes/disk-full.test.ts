@@ -145,7 +145,7 @@ describe('FM-20: disk full', () => {
     const wrap = ['bash', '-c', 'ulimit -f 100; exec "$@"', 'bash'];
     const refused = await ctx(args, { cwd: home, env: userEnv(home), wrap });
     assert.equal(refused.code, 74, refused.stderr);
-    assert.match(refused.stderr, /200000 bytes that were never acknowledged.*Free at least 200000 bytes/);
+    assert.match(refused.stderr, /200000 unacknowledged bytes.*Free at least 200000 bytes/);
     assert.deepEqual(fs.readFileSync(logFile(dataDir)), before);
     assert.deepEqual(
       fs.readdirSync(dataDir).filter((name) => name.includes('partial')),

@@ -123,7 +123,7 @@ describe('FM-37: import', () => {
     const { code, stdout, stderr } = await hubCommand(dataDir, 'import', journal, '--json');
     assert.deepEqual([code, counts(stdout)], [65, [2, 0, 3]]);
     assert.match(stderr, /line 2 was not imported: it is not valid UTF-8/);
-    assert.match(stderr, /line 3 was not imported: it is 9437184 bytes long, more than any entry/);
+    assert.match(stderr, /line 3 was not imported: it is 9437184 bytes long, which exceeds the maximum/);
     assert.match(stderr, /line 4 was not imported: \S/);
     assert.ok(!stderr.includes('\u001b'), 'what would steer a terminal is shown instead');
     assert.deepEqual(

@@ -21,7 +21,7 @@ describe('FM-26: data directories that are no longer whole', () => {
       execFileSync('mkfifo', ['-m', '600', file]);
       const isOfData = !name.startsWith('hub.') || name === 'hub.id';
       const { code, stderr } = await hubCommand(dataDir, 'verify');
-      assert.deepEqual([code, stderr.includes('is not a plain file')], isOfData ? [74, true] : [0, false], stderr);
+      assert.deepEqual([code, stderr.includes('is not a regular file')], isOfData ? [74, true] : [0, false], stderr);
       assert.equal((await refusedStart(dataDir)).code, 78);
       assert.equal((await hubCommand(dataDir, 'stop')).code, 0);
       for (const args of [

@@ -28,7 +28,7 @@ async function publishUntilRefused(session: HubSession): Promise<{ code: unknown
 }
 
 const CASES: readonly (readonly [string, (log: string) => void, RegExp])[] = [
-  ['removed', (log) => fs.rmSync(log), /was removed, moved or replaced while the hub has it open/],
+  ['removed', (log) => fs.rmSync(log), /was removed, moved or replaced while the hub had it open/],
   [
     'replaced by an older copy',
     (log) => {
@@ -36,9 +36,9 @@ const CASES: readonly (readonly [string, (log: string) => void, RegExp])[] = [
       fs.rmSync(log);
       fs.writeFileSync(log, older, { mode: 0o600 });
     },
-    /was removed, moved or replaced while the hub has it open/,
+    /was removed, moved or replaced while the hub had it open/,
   ],
-  ['cut', (log) => fs.truncateSync(log, 100), /was cut to 100 bytes where \d+ were written/],
+  ['cut', (log) => fs.truncateSync(log, 100), /was truncated from \d+ to 100 bytes/],
 ];
 
 describe('FM-02: the log is taken away while the hub runs', () => {
@@ -70,10 +70,7 @@ describe('FM-02: the log is taken away while the hub runs', () => {
     const { code, acknowledged } = await publishUntilRefused(session);
     assert.deepEqual([code, acknowledged], ['store_failed', []]);
     assert.deepEqual(fs.readFileSync(log), both);
-    assert.match(
-      (await hubCommand(hub.dataDir, 'status')).stdout,
-      /another process writes to it, .*Writing has stopped/,
-    );
+    assert.match((await hubCommand(hub.dataDir, 'status')).stdout, /another process is writing .*Writing has stopped/);
     await session.close();
     await hub.stop();
   });

@@ -74,7 +74,7 @@ describe('FM-26: files that do not match', () => {
 
   it('entries.jsonl or meta.json or hub.id is missing', async () => {
     for (const [name, message] of [
-      ['entries.jsonl', /entries\.jsonl is missing: it is behind meta\.json by 2 entries/],
+      ['entries.jsonl', /entries\.jsonl is missing, but meta\.json records 2 entries/],
       ['meta.json', /meta\.json is missing/],
       ['hub.id', /hub\.id is missing/],
     ] as const) {
@@ -89,7 +89,7 @@ describe('FM-26: files that do not match', () => {
     const [dataDir, other] = [await filledData(2), await filledData(2)];
     copy(other, dataDir, 'meta.json');
     const id = readJson(path.join(other, 'meta.json'))['hub_id'];
-    await refusedWith(dataDir, new RegExp(`of another hub: it says ${String(id)}`));
+    await refusedWith(dataDir, new RegExp(`belongs to another hub: it has the ID ${String(id)}`));
   });
 
   it('another history of the same hub', async () => {
@@ -99,7 +99,7 @@ describe('FM-26: files that do not match', () => {
     await publishEach(hub, token, [published('x-4'), published('x-5')]);
     await hub.stop();
     copy(backup, dataDir, 'entries.jsonl');
-    await refusedWith(dataDir, /of different histories/);
+    await refusedWith(dataDir, /different histories/);
   });
 
   it('an older clients.json lets nobody in who was revoked since; all files of the older time together start', async () => {
@@ -116,7 +116,7 @@ describe('FM-26: files that do not match', () => {
       await running[end]();
       const newest = fs.readFileSync(path.join(dataDir, 'clients.json'));
       copy(target, dataDir, 'clients.json');
-      const refusal = await refusedWith(dataDir, /clients\.json is older than the version that the hub wrote last/);
+      const refusal = await refusedWith(dataDir, /clients\.json is older than the last version/);
       assert.match(refusal, /gamma tester@here \([0-9a-f]{16}\) no longer revoked/);
       fs.writeFileSync(path.join(dataDir, 'clients.json'), newest);
     }
@@ -131,7 +131,7 @@ describe('FM-26: files that do not match', () => {
     const dataDir = await filledData(2);
     const file = path.join(dataDir, 'meta.json');
     fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('"sequence": 2', '"sequence": 9'));
-    await refusedWith(dataDir, /meta\.json has sequence 9/);
+    await refusedWith(dataDir, /meta\.json records sequence 9/);
   });
 
   it('a meta.json or clients.json that is no JSON', async () => {
@@ -151,7 +151,7 @@ describe('FM-26: files that do not match', () => {
       const clients = '{"format": 2, "version": 1, "clients": []}\n';
       if (name === 'clients.json') fs.writeFileSync(file, clients, { mode: 0o600 });
       for (const [format, says] of [
-        [3, 'a newer hub \\(format 3; this version reads 2\\)\\. Update ctx\\.'],
+        [3, 'a newer hub \\(format 3; this version reads 2\\)\\. Upgrade ctx\\.'],
         [1, 'a preview of ctx Hub \\(format 1; this version reads 2\\)\\. .*ctx hub import \\S+entries\\.jsonl'],
       ] as const) {
         fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/"format": \d/, `"format": ${format}`));

@@ -78,7 +78,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.deepEqual([second.code, second.stdout], [73, '']);
     assert.match(
       second.stderr,
-      /copy is a copy of .*data, made while a hub ran there.*ctx hub backup <dir> --data-dir .*data\./,
+      /copy was copied from .*data while a hub was running.*ctx hub backup <dir> --data-dir .*data\./,
     );
     assert.doesNotMatch(second.stderr, /ctx hub stop/);
     assert.equal((await hub('status', '--exit-code', '--data-dir', copy)).code, 3);
@@ -203,7 +203,7 @@ describe('FM-28: one hub per data directory', () => {
     fs.writeFileSync(lock, taken);
     const ended = await first.process.finished;
     assert.equal(ended.code, 73);
-    assert.match(ended.stderr, /^ctx: .*hub\.lock was taken over by another process.*stopped writing/m);
+    assert.match(ended.stderr, /^ctx: Another process took over .*hub\.lock.*stopped writing/m);
     assert.equal(fs.readFileSync(lock, 'utf8'), taken);
   });
 

@@ -70,7 +70,7 @@ describe('FM-25: quarantine', () => {
     ] as const) {
       moveOut(line);
       const hub = await startHub({ dataDir });
-      assert.match(hub.process.stderr(), /which somebody has moved to/);
+      assert.match(hub.process.stderr(), /manually moved to/);
       assert.equal((await hub.stop()).code, 0);
       assert.deepEqual(sequences(dataDir), left);
     }

@@ -56,7 +56,7 @@ describe('FM-22: torn tail', () => {
       assert.equal(fs.statSync(`${dataDir}/${partial}`).mode & 0o077, 0);
       assert.deepEqual(fs.readFileSync(logFile(dataDir)), good);
       const told = hub.process.stderr();
-      assert.match(told, new RegExp(`entries\\.jsonl: cut ${torn.length} bytes at byte ${good.length} `));
+      assert.match(told, new RegExp(`entries\\.jsonl: truncated ${torn.length} bytes at byte ${good.length} `));
       assert.ok(told.includes(partial));
       const { token } = await registerClient(hub, 'alpha');
       await publishEach(hub, token, [published('e-4')]);

@@ -84,7 +84,7 @@ export const mutants = [
   {
     name: 'takes damage for a torn end',
     tests: ['test/unit/hub/cluster/raft-log'],
-    edits: [['cutTorn', 'if (next.durable > end) damaged(file, end);', '']],
+    edits: [['cutTorn', 'if (next.durable > end) throwCorrupt(file, end);', '']],
   },
   {
     name: 'I2 commits by a torn write what that write was to replace',

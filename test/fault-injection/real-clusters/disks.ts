@@ -18,7 +18,7 @@ const HOUR_S = 3_600;
 async function damaged(
   lab: Lab,
   damage: (dataDir: string) => void,
-  says = /is damaged/,
+  says = /is corrupt/,
   end: 'stop' | 'kill' = 'stop',
 ): Promise<void> {
   const victim = await lab.follower();
@@ -44,7 +44,7 @@ async function shortened(lab: Lab): Promise<void> {
   const { process } = await lab.process(victim.number);
   const { code, stderr } = await process.finished;
   assert.equal(code, 65, stderr);
-  assert.match(stderr, /this node had acknowledged entry \d+: this node lost acknowledged data.*ctx hub peer remove/);
+  assert.match(stderr, /this node had acknowledged entry \d+\. This node lost acknowledged data.*ctx hub peer remove/);
   assert.doesNotMatch(stderr, /^\s+at /m);
   await replace(lab, victim);
 }

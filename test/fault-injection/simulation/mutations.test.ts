@@ -43,7 +43,7 @@ function checkNamed(message: string, before: Uint8Array, after: Uint8Array, kind
   } else if (behind !== null) assert.equal(Number(behind[1]), before.length - after.length);
   else {
     assert.equal(kind, 'rechained', `no place is named: ${message}`);
-    assert.match(message, /of different histories/);
+    assert.match(message, /different histories/);
   }
 }
 

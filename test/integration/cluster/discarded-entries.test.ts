@@ -54,7 +54,9 @@ describe('discarded entries and a disk that fails', function () {
     await until(
       'it says what is wrong',
       async () =>
-        (await statusOf(node)).problems.some((each) => /could not be saved yet: .*rejected: no space/.test(each)),
+        (await statusOf(node)).problems.some((each) =>
+          /Could not save rejected entries yet: .*rejected: no space/.test(each),
+        ),
       60_000,
     );
     assert.equal(fs.readFileSync(rejectedFile(node), 'utf8'), '');

@@ -20,7 +20,7 @@ import { connect, DECISION_FIELDS, mirroredIds, newProject, succeeded, type CliP
 
 const MAX_AUTH_AGE_S = 8;
 /** Matches a closed connection, not only a late answer. */
-const GIVEN_UP = /stopped answering|does not answer|broke/;
+const GIVEN_UP = /stopped responding|not responding|connection was lost/;
 const HOUR_MS = 3_600_000;
 const CLOCK = path.resolve('test/support/faults/clock-jump.cjs');
 
@@ -343,7 +343,7 @@ describe('failure modes of a cluster', function () {
     );
     for (const row of table) {
       if (row.reachable) assert.ok(row.role === 'follower' && row.term !== undefined && row.sequence !== undefined);
-      else assert.match(row.why ?? '', /ECONNREFUSED|silent|broke|connect/);
+      else assert.match(row.why ?? '', /ECONNREFUSED|silent|connect/);
     }
     const why = await until('the session is ended', () => ended, 30_000);
     assert.equal(why.code, 'no_leader');

@@ -43,7 +43,7 @@ describe('the first start of a cluster', function () {
     alone.process.kill('SIGINT');
     const { code, stderr } = await alone.finished;
     assert.equal(code, 69);
-    assert.match(stderr, /The start was cancelled before the cluster was complete/);
+    assert.match(stderr, /canceled before the cluster formed/);
     const lock = path.join(dirs[0] ?? '', 'hub.lock');
     await until('its process has ended', () => !fs.existsSync(lock), 60_000);
   });
@@ -101,7 +101,7 @@ describe('the first start of a cluster', function () {
     const others = [1, 2, 3, 4, 5, 6, 7].map((host) => `10.0.0.${host}:9900`).join(',');
     const refused = await ctx(startArgs(0, '--advertise', '10.0.0.8:9900', '--peers', others), options);
     assert.equal(refused.code, 64);
-    assert.match(refused.stderr, /at most 7 nodes/);
+    assert.match(refused.stderr, /maximum of 7 nodes/);
   });
 
   it('on loopback, for a cluster of several machines, warns and names --host', async () => {
@@ -142,7 +142,7 @@ describe('the first start of a cluster', function () {
       const { code, stderr } = await ctx(startArgs(0), options);
       assert.equal(code, 65);
       assert.ok(stderr.includes(file), stderr);
-      assert.match(stderr, /is damaged.*ctx hub peer remove.*ctx hub peer add/);
+      assert.match(stderr, /is corrupt.*ctx hub peer remove.*ctx hub peer add/);
       assert.doesNotMatch(stderr, / at .*\.js:/);
     }
   });

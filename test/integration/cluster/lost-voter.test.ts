@@ -39,7 +39,7 @@ describe('a voter whose data directory is put back as it was', function () {
     fs.cpSync(old, voter.dataDir, { recursive: true });
     // The node may serve for a moment, until the leader's first message.
     const ended = await startOf(voter, /lost acknowledged data/);
-    assert.match(ended.stderr, /this node had acknowledged entry \d+: this node lost acknowledged data/);
+    assert.match(ended.stderr, /this node had acknowledged entry \d+\. This node lost acknowledged data/);
     assert.match(String(readJson(path.join(voter.dataDir, 'raft', 'node.json'))['lost']), /had acknowledged entry/);
 
     // Otherwise this voter and the other node would be a majority, and could lead without the acknowledged entries.
@@ -49,7 +49,7 @@ describe('a voter whose data directory is put back as it was', function () {
       assert.equal(code, 65, `${time}: ${stdout}${stderr}`);
       assert.match(
         stderr,
-        /acknowledged entry \d+: this node lost acknowledged data.*ctx hub peer remove.*ctx hub peer add/,
+        /acknowledged entry \d+\. This node lost acknowledged data.*ctx hub peer remove.*ctx hub peer add/,
       );
     }
     await leader.restart();

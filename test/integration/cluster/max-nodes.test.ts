@@ -53,7 +53,7 @@ describe('the most nodes of a cluster', function () {
     );
     const refused = answers.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []));
     assert.equal(refused.length, 1);
-    assert.match(refused[0]?.message ?? '', /at most 7 nodes.*ctx hub peer remove/);
+    assert.match(refused[0]?.message ?? '', /maximum of 7 nodes.*ctx hub peer remove/);
     const now = await until('they are members', async () => {
       const all = await members();
       return all.length === MOST ? all : undefined;
@@ -69,7 +69,7 @@ describe('the most nodes of a cluster', function () {
     const known = await members();
     const eighth = nodes.find(({ address }) => !known.some((each) => each.address === address));
     for (const address of [eighth?.address ?? '', '127.0.0.1:1']) {
-      await assert.rejects(add(1, address), { code: 'invalid', message: /at most 7 nodes/ });
+      await assert.rejects(add(1, address), { code: 'invalid', message: /maximum of 7 nodes/ });
     }
     assert.match(await add(1, known[6]?.address ?? ''), /is already node 7/);
     assert.equal((await members()).length, MOST);

@@ -77,7 +77,7 @@ describe('a hub that grows into a cluster', function () {
       },
       30_000,
     );
-    assert.match(added.stdout, /is node \d+/);
+    assert.match(added.stdout, /as node \d+/);
     const joined = { address, dataDir, hub: await serving };
     await votes(address);
     return joined;
@@ -176,7 +176,7 @@ describe('a hub that grows into a cluster', function () {
     assert.equal(code, 0);
     const after = await until('there is a leader', async () => (await rows(0)).find(({ role }) => role === 'leader'));
     assert.notEqual(after.node, before?.node);
-    assert.equal(stdout, `Node ${after.node} (${after.address}) leads now.\n`);
+    assert.equal(stdout, `Node ${after.node} (${after.address}) is now the leader.\n`);
   });
 
   it('a publisher at another node sees no failed write while the leader is stopped (FM-30)', async () => {
@@ -223,7 +223,7 @@ describe('a hub that grows into a cluster', function () {
     assert.equal((await hubCommand(node(0).dataDir, 'peer', 'remove', '3')).code, 0);
     const again = await hubCommand(node(0).dataDir, 'peer', 'add', address);
     assert.equal(again.code, 0, again.stderr);
-    assert.match(again.stdout, /is node 4/);
+    assert.match(again.stdout, /as node 4/);
     nodes.push({ address, dataDir, hub: await serving });
     await votes(address);
     await publishOne();
@@ -256,7 +256,7 @@ describe('a hub that grows into a cluster', function () {
     await lost.hub.kill9();
     nodes.length = 1;
     const session = await openSession({ address: kept.address, token });
-    const names = new RegExp(`not reached: ${lost.address} \\(connect ECONNREFUSED`);
+    const names = new RegExp(`unreachable: ${lost.address} \\(connect ECONNREFUSED`);
     await until(
       'the node is missed',
       async () => (await hubCommand(kept.dataDir, 'status')).stdout.match(names) !== null,
@@ -267,10 +267,10 @@ describe('a hub that grows into a cluster', function () {
     session.terminate();
     const refused = await hubCommand(kept.dataDir, 'peer', 'remove', lost.address);
     assert.equal(refused.code, 69);
-    assert.match(refused.stderr, /no leader, not reached: 127.* ctx hub recover --force/);
+    assert.match(refused.stderr, /no leader, unreachable: 127.* ctx hub recover --force/);
     const status = await hubCommand(kept.dataDir, 'status', '--exit-code');
     assert.equal(status.code, 1);
-    assert.match(status.stdout, /^Problem: +There is no leader: .* Now not reached: 127.*$/m);
-    assert.match(status.stdout, /unreachable: /);
+    assert.match(status.stdout, /^Problem: +There is no leader: .* Currently unreachable: 127.*$/m);
+    assert.match(status.stdout, /^(?!Problem:).*unreachable: /m);
   });
 });

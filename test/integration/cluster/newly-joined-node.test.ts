@@ -56,7 +56,7 @@ describe('a node that has just joined', function () {
     );
     assert.match(shown, /^1 +127\S+ +- .*unreachable: connect ECONNREFUSED/m);
     assert.match(shown, /^2 +127\S+ +learner .* ok *$/m);
-    assert.match(shown, /Problem: +This node has just joined, and waits/);
+    assert.match(shown, /Problem: +This node has just joined and is waiting/);
     assert.equal((await hubCommand(dataDir, 'status', '--exit-code')).code, 1);
   });
 

@@ -192,7 +192,7 @@ describe('a node that finds less in its data directory than it had', function ()
 
   it('without raft/: whatever it is started as', async () => {
     fs.rmSync(at('raft'), { recursive: true });
-    await refusedAlways(/raft is gone, but entry \d+ of its log was applied here/, [
+    await refusedAlways(/raft is missing, but this node had applied Raft entry \d+/, [
       clusterStart,
       firstStart,
       singleStart,
@@ -211,7 +211,7 @@ describe('a node that finds less in its data directory than it had', function ()
 
   it('without raft/node.json: which node it was is not guessed', async () => {
     fs.rmSync(at('raft', 'node.json'));
-    await refusedAlways(/node\.json is missing beside .*raft.log: ctx no longer knows which node this is/, [
+    await refusedAlways(/node\.json is missing, but .*raft.log exists\. Cannot determine this node's identity/, [
       clusterStart,
       firstStart,
       singleStart,
@@ -226,29 +226,30 @@ describe('a node that finds less in its data directory than it had', function ()
       writeJson({ ...meta, raft: { ...(meta['raft'] as object), snapshot } }, at('meta.json'));
       for (const name of fs.readdirSync(at('raft', 'log'))) fs.truncateSync(at('raft', 'log', name));
       for (let i = 0; i < 2; i++)
-        refused(await clusterStart(), /raft.log is gone, but entry \d+ of it was applied here/);
+        refused(await clusterStart(), /raft.log is missing, but this node had applied entry \d+/);
       fs.rmSync(at('raft', 'log'), { recursive: true });
-      await refusedAlways(/raft.log is gone, but entry \d+ of it was applied here/, [clusterStart]);
+      await refusedAlways(/raft.log is missing, but this node had applied entry \d+/, [clusterStart]);
     }
   });
 
   it('without clients.json, or with an older one: nobody comes back in who was revoked', async () => {
     const names = ['clients.json', 'clients.known.json'] as const;
     fs.rmSync(at('clients.json'));
-    refused(await clusterStart(), /clients\.json is missing, and with it 2 registered clients\. Copy .*clients\.known/);
+    refused(await clusterStart(), /clients\.json is missing\. It had 2 registered clients\. .*clients\.known/);
     fs.copyFileSync(path.join(cluster.folder, 'older.json'), at('clients.json'));
     refused(
       await clusterStart(),
-      /clients\.json is older than the version that the hub wrote last: beta bob@desk .* removed/,
+      /clients\.json is older than the last version that the hub wrote: beta bob@desk .* removed/,
       78,
     );
     const { version } = json(at('clients.json'));
     for (const name of names) fs.copyFileSync(path.join(cluster.folder, 'older.json'), at(name));
-    await refusedAlways(new RegExp(`clients\\.json is of version ${String(version)}, but 2 was applied here`), [
-      clusterStart,
-    ]);
+    await refusedAlways(
+      new RegExp(`clients\\.json is at version ${String(version)}, but this node had applied version 2`),
+      [clusterStart],
+    );
     for (const name of names) fs.rmSync(at(name));
-    await refusedAlways(/clients\.json is of version 0, but 2 was applied here/, [clusterStart]);
+    await refusedAlways(/clients\.json is at version 0, but this node had applied version 2/, [clusterStart]);
     for (const name of names) fs.copyFileSync(path.join(whole, 'clients.json'), at(name));
     await (await node.restart()).stop();
   });
@@ -257,7 +258,7 @@ describe('a node that finds less in its data directory than it had', function ()
     const { raft, checksum, ...meta } = json(whole, 'meta.json');
     assert.ok(raft !== undefined && checksum !== undefined);
     writeJson(meta, at('meta.json'));
-    await refusedAlways(/meta\.json does not say how far .*raft.log was applied/, [clusterStart]);
+    await refusedAlways(/meta\.json does not record the applied index of .*raft.log/, [clusterStart]);
     fs.rmSync(at('meta.json'));
     await refusedAlways(/meta\.json is missing: /, [clusterStart]);
   });
@@ -268,11 +269,11 @@ describe('a node that finds less in its data directory than it had', function ()
     for (const way of ['--quarantine', '--accept-gap', '--rebuild-meta']) {
       const end = await hubCommand(node.dataDir, 'repair', way);
       refused(end, WAY_OUT, 78);
-      assert.match(end.stderr, /belongs to a node of a cluster.*ctx hub import/);
+      assert.match(end.stderr, /belongs to a cluster node.*ctx hub import/);
     }
     assert.equal((await hubCommand(node.dataDir, 'verify')).code, 65);
     succeeded(await hubCommand(node.dataDir, 'repair', '--quarantine', '--dry-run'));
-    refused(await clusterStart(), /line 3 [^]*a node of a cluster, which you cannot repair.*ctx hub peer add/);
+    refused(await clusterStart(), /line 3 [^]*a cluster node cannot be repaired.*ctx hub peer add/);
     assert.deepEqual(data(), before);
     fs.rmSync(at('raft'), { recursive: true });
     refused(await hubCommand(node.dataDir, 'repair', '--quarantine'), /raft is gone/);
@@ -283,11 +284,7 @@ describe('a node that finds less in its data directory than it had', function ()
     const line = fs.readFileSync(logFile(whole), 'utf8').split('\n')[0] ?? '';
     fs.writeFileSync(journal, `${line.replace('"e-1"', '"new-1"')}\n`);
     const before = data();
-    refused(
-      await hubCommand(node.dataDir, 'import', journal),
-      /belongs to a node of a cluster. Start it, then import/,
-      78,
-    );
+    refused(await hubCommand(node.dataDir, 'import', journal), /belongs to a cluster node. Start it, then import/, 78);
     assert.deepEqual(data(), before);
     const hub = await node.restart();
     assert.match(succeeded(await hubCommand(node.dataDir, 'import', journal)).stdout, /^Imported 1 entry/);
@@ -300,7 +297,7 @@ describe('a node that finds less in its data directory than it had', function ()
     const before = data();
     refused(
       await hubCommand(node.dataDir, 'restore', backup, '--yes'),
-      /belongs to a node of a cluster\..*ctx hub peer remove.*whole cluster is gone.*--force/,
+      /belongs to a cluster node\..*ctx hub peer remove.*whole cluster is gone.*--force/,
       78,
     );
     assert.deepEqual(data(), before);
@@ -330,7 +327,7 @@ describe('a directory that is to become a node', function () {
     const before = dataIn(dataDir);
     const refused = await started(own, `127.0.0.1:${other}`);
     assert.equal(refused.code, 78, refused.stderr);
-    assert.match(refused.stderr, /already contains the log of a hub.*only --peers 127\S+, then.*ctx hub peer add/);
+    assert.match(refused.stderr, /already contains a hub's log.*only --peers 127\S+, then.*ctx hub peer add/);
     assert.deepEqual(dataIn(dataDir), before);
     // A damaged log does not make it half a node either.
     const log = fs.readFileSync(logFile(dataDir));

@@ -180,7 +180,7 @@ describe('a cluster of three', function () {
     }
     for (const [each, other] of swapped) {
       const told = new RegExp(
-        `${each.address} .*unreachable: node \\d answers there: were data directories .*mixed up`,
+        `${each.address} .*unreachable: node \\d is running at that address.*swapped data directories`,
       );
       await until(
         `${other.address} is told apart`,

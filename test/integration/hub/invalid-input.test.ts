@@ -81,7 +81,7 @@ describe('what leads nowhere', function () {
       await fails(['hub', ...args, '--data-dir', hub.dataDir, '--json'], 65, /not part of a cluster/);
     }
     await fails(['hub', 'recover', '--force', '--data-dir', hub.dataDir], 73, /ctx hub stop/);
-    await fails(['hub', 'rejected', '--data-dir', 'nowhere'], 64, /no data directory/);
+    await fails(['hub', 'rejected', '--data-dir', 'nowhere'], 64, /Data directory .* not found/);
     const [port = 0] = await freePorts(1);
     const secretFile = secretFileIn(project.dir);
     fs.chmodSync(secretFile, 0o644);
@@ -89,12 +89,8 @@ describe('what leads nowhere', function () {
     const node = await startNode({ dataDir, port, peers: [`127.0.0.1:${port}`], secretFile });
     try {
       assert.match(node.process.stderr(), /warning: other users.*cluster\.secret.*chmod 600/);
-      await fails(
-        ['hub', 'peer', 'add', hub.address, '--data-dir', dataDir],
-        69,
-        /not a node of a cluster \(HTTP 404\)/,
-      );
-      await fails(['hub', 'stepdown', '--data-dir', dataDir], 69, /No other node could take over/);
+      await fails(['hub', 'peer', 'add', hub.address, '--data-dir', dataDir], 69, /not a cluster node \(HTTP 404\)/);
+      await fails(['hub', 'stepdown', '--data-dir', dataDir], 69, /Cannot transfer leadership/);
     } finally {
       await node.stop();
     }

@@ -47,7 +47,7 @@ describe('file → PostgreSQL → file (not run where there is none: install the
     // The old data directory must not start as a second hub.
     const alone = await hubCommand(dataDir, 'start', '--port', '0');
     assert.equal(alone.code, 78);
-    assert.match(alone.stderr, /are in the database at 127\.0\.0\.1.*--engine postgres/);
+    assert.match(alone.stderr, /in the database at 127\.0\.0\.1.*--engine postgres/);
 
     const over = await startHub({ dataDir, args: ['--engine', 'postgres', '--engine-url-file', urlFile] });
     const again = await openSession({ address: over.address, token });

@@ -144,7 +144,7 @@ describe('line', () => {
     assert.notEqual(typeof check(), 'string');
     assert.equal(recompute(line, previous), digestOf(line));
     line[parts.contentStart] = 0x78;
-    assert.equal(check(), 'its text is not what its hash says');
+    assert.equal(check(), 'its content does not match its hash');
   });
 
   it('names what a line lacks', () => {

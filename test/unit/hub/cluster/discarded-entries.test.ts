@@ -70,7 +70,7 @@ describe('entries that a node discards', () => {
     await judged(rejected);
     assert.deepEqual(idsIn(rejectedPath(folder)), ['two', 'three']);
     assert.ok(!fs.existsSync(pendingPath(folder)));
-    assert.match(warned.join('\n'), /^2 entries that were never committed .*ctx hub rejected$/);
+    assert.match(warned.join('\n'), /^Saved 2 entries that were never committed .*ctx hub rejected$/);
   });
 
   it('are kept whole behind half a line that a crash left among those that wait', async () => {

@@ -101,7 +101,7 @@ describe('a Raft log that lost its end', function () {
     const lines = node.log().split('\n').length - 1;
     assert.ok(watermark(node) < lines, 'there are lines behind the watermark');
     cutLastEntry(node);
-    await refusedTwice(node, new RegExp(`lacks "alpha/e-${lines}"`));
+    await refusedTwice(node, new RegExp(`does not contain "alpha/e-${lines}"`));
     assert.equal(node.log().split('\n').length - 1, lines, 'nothing was changed');
   });
 
@@ -110,7 +110,7 @@ describe('a Raft log that lost its end', function () {
     const node = await follower();
     await node.close();
     cutLastEntry(node);
-    await refusedTwice(node, /but \d+ was applied here/);
+    await refusedTwice(node, /but this node had applied entry \d+/);
   });
 
   it('is told by the clients', async () => {
@@ -127,7 +127,7 @@ describe('a Raft log that lost its end', function () {
     const file = segments(node).at(-1) ?? '';
     // Removes only the registration.
     fs.truncateSync(file, fs.readFileSync(file).lastIndexOf('"register"'));
-    await refusedTwice(node, /clients\.json was written at \d+/);
+    await refusedTwice(node, /clients\.json was written at entry \d+/);
   });
 
   it('is told although a snapshot had been taken in, once the Raft log knew of that', async () => {

@@ -19,7 +19,7 @@ describe('FM-65: a follower that lags', () => {
 
   it('has a slow disk, a slow network, both, or neither', () => {
     assert.equal(why(200, { sync_ms: 812 }, 4), '100 entries behind; its disk is slow: 812 ms for a durable write');
-    assert.equal(why(200, {}, 301), '100 entries behind; the network is slow: 301 ms for an answer');
+    assert.equal(why(200, {}, 301), '100 entries behind; the network is slow: 301 ms round trip');
     assert.match(why(200, { sync_ms: 812 }, 301) ?? '', /disk is slow.*network is slow/);
     assert.equal(why(200, {}, 4), '100 entries behind; neither its disk nor the network is slow');
   });

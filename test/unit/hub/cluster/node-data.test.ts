@@ -8,7 +8,7 @@ import { LostEntriesError } from '../../../../hub/cluster/raft/message';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 const error = new LostEntriesError(9, 4);
-const VERDICT = 'ends at entry 4, but this node had acknowledged entry 9: this node lost acknowledged data';
+const VERDICT = 'ends at entry 4, but this node had acknowledged entry 9. This node lost acknowledged data';
 
 describe('a node that the leader found to have lost its log', () => {
   after(removeTempDirs);
@@ -37,6 +37,9 @@ describe('a node that the leader found to have lost its log', () => {
     const told = await recordLostEntries({ ...nodeDisk, open }, folder, error);
     assert.equal(refused, 1);
     assert.deepEqual([told.code, told.message.includes(VERDICT)], ['bad_data', true], told.message);
-    assert.match(told.message, /could not record this \(.*node\.json.*ENOSPC.*\): do not start it again/);
+    assert.match(
+      told.message,
+      /Could not record the data loss \(.*node\.json.*ENOSPC.*\), so do not restart this node/,
+    );
   });
 });

@@ -75,17 +75,17 @@ describe('what another node sends', () => {
       append(data(6, batch({ kind: 'register', record: { ...record('1'), token_digest: 'short' } }))),
       /token_digest: must be 64 hex digits/,
     ],
-    ['a newer version', append(data(6, { v: 99, at: AT, commands: [] })), /newer ctx\. Update this node/],
+    ['a newer version', append(data(6, { v: 99, at: AT, commands: [] })), /newer version of ctx\. Upgrade this node/],
     [
       'a change that names no member',
       append({
         ...{ kind: 'configuration', term: 1, index: 6 },
         change: { kind: 'add-voter', node: 4, context: bytes('{}') },
       }),
-      /Raft entry 6: .*names no member/,
+      /Raft entry 6: .*has no valid member/,
     ],
     ['a snapshot that is none', snapshot('{'), /A snapshot is not valid JSON/],
-    ['a snapshot of something else', snapshot({ members: [] }), /A snapshot is not understood/],
+    ['a snapshot of something else', snapshot({ members: [] }), /Invalid snapshot/],
   ];
   for (const [what, message, why] of bad) {
     it(`is refused by name, once, and kept out: ${what}`, () => {
@@ -94,7 +94,7 @@ describe('what another node sends', () => {
       assert.equal(check.accepts(message, LEADER), false);
       assert.equal(warned.length, 1);
       assert.match(warned[0] ?? '', why);
-      assert.match(check.findError(LEADER) ?? '', /^What node 2 sends is refused: /);
+      assert.match(check.findError(LEADER) ?? '', /^Rejected a message from node 2: /);
       assert.equal(check.findError(3), undefined, 'another one leads');
       assert.ok(check.accepts(append(data(6, good(publish(entry('e-1'))))), LEADER));
       assert.equal(check.findError(LEADER), undefined);

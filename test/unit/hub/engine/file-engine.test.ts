@@ -69,7 +69,7 @@ describe('file engine', () => {
     const whole = fs.readFileSync(file);
     fs.appendFileSync(file, whole.subarray(0, 100));
     const again = await open(folder);
-    assert.match(warnings.join(), /cut 100 bytes at byte \d+/);
+    assert.match(warnings.join(), /truncated 100 bytes at byte \d+/);
     assert.deepEqual(fs.readFileSync(file), whole);
     await again.close();
     whole[60] = (whole[60] ?? 0) ^ 1;

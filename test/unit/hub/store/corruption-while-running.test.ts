@@ -84,7 +84,7 @@ async function damagedRange(work: Promise<unknown>): Promise<void> {
   assert.equal(error.code, 'store_failed');
   assert.match(
     error.message,
-    /entries\.jsonl is damaged \(lines \d+ to \d+ at bytes \d+ to \d+.*ctx hub repair --quarantine/,
+    /entries\.jsonl is corrupt \(lines \d+ to \d+ at bytes \d+ to \d+.*ctx hub repair --quarantine/,
   );
 }
 
@@ -123,7 +123,7 @@ describe('a start from the checkpoint', () => {
     await until('the damage is found', () => opened.alerts().length > 0);
     assert.match(
       opened.alerts().map(formatAlert).join(),
-      /lines \d+ to \d+ .*its bytes have changed since the hub verified them/,
+      /lines \d+ to \d+ .*the data changed after the hub verified it/,
     );
     assert.deepEqual(warnings, opened.alerts().map(formatAlert));
     await damagedRange(opened.readAfter(1200, 100));
@@ -136,7 +136,7 @@ describe('a start from the checkpoint', () => {
   it('whose tail is bad is refused like any other', async () => {
     const disk = await filled();
     await damage(disk, `e-${ENTRIES - 1}`);
-    await assert.rejects(open(disk), /line 3000 at byte \d+: its text is not what its hash says/);
+    await assert.rejects(open(disk), /line 3000 at byte \d+: its content does not match its hash/);
   });
 
   it('believes no checkpoint of a longer, another or a changed log', async () => {
@@ -182,7 +182,7 @@ describe('damage under a running hub', () => {
     assert.equal(unsure.entries[0].error.code, 'store_failed');
     await opened.close();
     assert.equal(disk.peek(`${FOLDER}/entries.index`), undefined, 'the checkpoint is gone');
-    await assert.rejects(open(disk), /line 641 at byte \d+: its text is not what its hash says/);
+    await assert.rejects(open(disk), /line 641 at byte \d+: its content does not match its hash/);
   });
 
   it('a log that was cut under the hub is damage, not an end', async () => {

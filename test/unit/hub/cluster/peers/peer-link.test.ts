@@ -55,7 +55,7 @@ describe('a link to a peer', function () {
     try {
       await says(/ECONNREFUSED/);
       const stranger = await peerAt(port, 'x'.repeat(40));
-      await says(/closed the connection: does it have another cluster secret/);
+      await says(/closed the connection; check that it has the same cluster secret/);
       await stranger();
       await says(/ECONNREFUSED/);
       const peer = await peerAt(port, SECRET);
@@ -63,7 +63,7 @@ describe('a link to a peer', function () {
       assert.equal(link.downReason, undefined);
       await peer();
       await until('it is down', () => !link.isOpen, DEADLINE_MS);
-      assert.equal(link.downReason, 'the connection broke');
+      assert.equal(link.downReason, 'the connection was lost');
       await says(/ECONNREFUSED/);
     } finally {
       link.close();
@@ -86,7 +86,7 @@ describe('a link to a peer', function () {
     });
     try {
       await until('it has dialled again and again', () => dials >= 5, DEADLINE_MS);
-      assert.deepEqual(said, ['A peer at 127.0.0.1 was refused: wrong cluster secret']);
+      assert.deepEqual(said, ['Rejected a peer at 127.0.0.1: wrong cluster secret']);
     } finally {
       link.close();
       await stop();

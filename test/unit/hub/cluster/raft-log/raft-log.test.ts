@@ -172,7 +172,7 @@ describe('the Raft log on disk', () => {
         { transition: 'explicit', changes: [two] },
       ]) {
         const entry = Buffer.concat([head, Buffer.from(JSON.stringify(change))]);
-        assert.throws(() => decodeEntry(entry), { code: 'bad_data', message: /no change of a single member/ });
+        assert.throws(() => decodeEntry(entry), { code: 'bad_data', message: /not a valid single-member change/ });
       }
     });
   });
@@ -225,14 +225,14 @@ describe('the Raft log on disk', () => {
     await assert.rejects(open(disk), (error: unknown) => {
       assert.ok(error instanceof HubError);
       assert.equal(error.code, 'bad_data');
-      assert.match(error.message, /damaged at byte \d+/);
+      assert.match(error.message, /corrupt at byte \d+/);
       return true;
     });
     disk.poke(file, bytes.subarray(0, bytes.length - 5));
     warnings.length = 0;
     const { recovered } = await open(disk);
     assert.equal(recovered.entries.length, 19);
-    assert.match(warnings.join(), /cut \d+ bytes/);
+    assert.match(warnings.join(), /truncated \d+ bytes/);
   });
 
   it('a full disk: refused as a whole, the next try succeeds and cuts what it must', async () => {
@@ -300,7 +300,10 @@ describe('the Raft log on disk', () => {
     await log.write({ entries: [entry(1, 1)], sync: true });
     await log.write({ hardState: { term: 1, vote: 1, commit: 2 }, entries: [], sync: true });
     await log.close();
-    await assert.rejects(open(disk), { code: 'bad_data', message: /lacks entry 2: what was promised .* peer remove/ });
+    await assert.rejects(open(disk), {
+      code: 'bad_data',
+      message: /is missing entry 2\. .* acknowledged .* peer remove/,
+    });
   });
 
   it('what a full disk refuses does not count as written', async () => {
