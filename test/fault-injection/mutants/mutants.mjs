@@ -171,7 +171,7 @@ export const mutants = [
   {
     name: 'T16 a backup copies a text that is taken back meanwhile',
     tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
-    grep: 'backup: a text',
+    grep: 'backup: omits',
     edits: [['redactCopy', 'if (taken.size === 0) return;', 'if (taken.size >= 0) return;']],
   },
   {

@@ -1,6 +1,5 @@
 /**
- * Crash points of a node's first start: if the founding is interrupted at any point, the next start completes it and
- * loses nothing.
+ * Crash-point tests for a node's first start. After a crash at any point, the next start finishes without data loss.
  */
 import assert from 'node:assert/strict';
 import { joinCluster } from '../../../hub/cluster/join';
@@ -31,7 +30,7 @@ const join = (disk: SimulatedDisk): Promise<JoinedNode> =>
     signal: new AbortController().signal,
   });
 
-/** Checks that the node has joined, and that the cluster has the node's earlier data. */
+/** Checks that the node has joined and that the cluster has the node's existing data. */
 async function isFounded(disk: SimulatedDisk, lines: readonly string[], clients: number): Promise<void> {
   const { cluster, node, uid, address } = (await join(disk)).identity;
   assert.deepEqual([node, address], [1, ADDRESS]);
@@ -55,7 +54,7 @@ const story = (files: Files, clients: number): Parameters<typeof atEachOperation
   check: (disk) => isFounded(disk, linesOf(files), clients),
 });
 
-describe('every crash point of a founding', function () {
+describe('cluster bootstrap recovers from a crash at any point', function () {
   this.timeout(MAX_MS);
 
   it('in an empty directory', async () => {
@@ -63,12 +62,12 @@ describe('every crash point of a founding', function () {
     assert.ok(happened >= 100, `${happened} faults`);
   });
 
-  it('of a single hub that grows', async () => {
+  it('when converting a single hub', async () => {
     const happened = await atEachOperation(story(await stoppedStore(5), 1));
     assert.ok(happened >= 100, `${happened} faults`);
   });
 
-  it('of a backup that says how far the Raft log of another cluster was applied', async () => {
+  it("when starting from a backup that records another cluster's applied index", async () => {
     const files = new Map(await stoppedStore(5));
     const change = (name: string, more: object): void => {
       const { checksum, ...value } = JSON.parse(textOf(files.get(name))) as Record<string, unknown>;

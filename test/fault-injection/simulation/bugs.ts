@@ -1,10 +1,10 @@
 /**
- * Bugs that can be switched on in the simulated driver and disk. The simulator must find each of them; otherwise its
- * checks are worthless.
+ * Bugs that can be injected into the simulated driver and disk. The simulator must detect each one, which proves that
+ * its checks work.
  */
 
 export const DRIVER_BUGS = [
-  /** Messages that promise something are sent before the write that they depend on. */
+  /** Acknowledgments and votes are sent before the write that they depend on. */
   'sends-before-persisting',
   /** Writes are reported as durable while they are only in the cache. */
   'never-syncs',
@@ -14,7 +14,7 @@ export const DRIVER_BUGS = [
   'stamps-late-replies-anew',
   /** Writes of term and vote finish in a random order. */
   'reorders-hard-states',
-  /** After a full disk, the write is repeated without its truncation of the log. */
+  /** After a full disk, the write is retried without truncating the log. */
   'full-disk-forgets-truncation',
   /** A commit index is written before the entries that it covers, so other entries may still be there. */
   'commits-before-writing',
@@ -22,7 +22,7 @@ export const DRIVER_BUGS = [
   'term-written-later',
   /** Data that a killed process left in the cache is treated as durable. */
   'no-sync-on-recovery',
-  /** A compacted log is renamed into place without syncing the folder. */
+  /** A compacted log is renamed into place without syncing the directory. */
   'no-folder-sync',
   /** New records are appended after a torn one. */
   'keeps-torn-tail',
@@ -32,11 +32,11 @@ export const DRIVER_BUGS = [
   'acknowledges-at-append',
   /** Publishes are acknowledged when any entry was applied at their index. */
   'acknowledges-by-index',
-  /** A leader that steps down reports its pending publishes as refused. */
+  /** A leader that steps down reports its pending publishes as rejected. */
   'refuses-what-it-does-not-know',
-  /** The same publish applied twice gets two sequences. */
+  /** A publish that is applied twice gets two sequence numbers. */
   'no-dedup',
-  /** Reads are answered from the local state without asking the others. */
+  /** Reads are served from local state without confirming leadership. */
   'reads-without-asking',
   /** A snapshot replaces the log but not the state. */
   'snapshot-without-state',
@@ -48,7 +48,7 @@ export const DRIVER_BUGS = [
   'keeps-without-sync',
   /** Entries that a snapshot replaces are not saved. */
   'snapshot-discards-unkept',
-  /** A server decides about discarded entries without knowing what was committed meanwhile. */
+  /** A server settles discarded entries without first catching up on commits. */
   'judges-without-asking',
 ] as const;
 

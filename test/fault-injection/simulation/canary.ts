@@ -1,4 +1,4 @@
-/** Looks for a failure with a bug switched on: first with directed scenarios, then with random seeds. */
+/** Checks that the simulator detects an injected bug, using directed scenarios first and then random seeds. */
 import type { DriverBug } from './bugs';
 import { playScenario, SCENARIOS } from './scenarios';
 import { failureOf, simulate } from './simulate';

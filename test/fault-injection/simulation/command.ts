@@ -1,6 +1,6 @@
 /**
- * `npm run sim`: runs seeds of the simulation. `--seed N` runs one seed (`--trace` shows all events),
- * `--from N --seeds M` a range, and `--bug NAME` switches a bug on. Ends with `N passed, N failed`.
+ * The `npm run sim` command. `--seed N` runs one seed (`--trace` prints every event), `--from N --seeds M` runs a
+ * range, and `--bug NAME` injects a bug. The last line of output is `N passed, N failed`.
  */
 import { DRIVER_BUGS, type DriverBug } from './bugs';
 import { simulate, type SeedResult } from './simulate';

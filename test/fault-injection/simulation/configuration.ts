@@ -1,4 +1,4 @@
-/** The choices of a seed: the cluster, its limits, and the classes of faults that happen. */
+/** The parameters derived from a seed: the cluster, its limits and the enabled fault classes. */
 import type { Random } from './random';
 
 export interface Faults {
@@ -27,7 +27,7 @@ export interface SimulationSetup {
   readonly stepDownOnRemoval: boolean;
   readonly maxAppendBytes: number;
   readonly maxInflightMessages: number;
-  /** Number of applied entries after which the log is compacted. A small number makes snapshots frequent. */
+  /** The number of applied entries between compactions. Small values make snapshots frequent. */
   readonly compactEvery: number;
   readonly publishEveryMs: number;
   readonly readEveryMs: number;

@@ -1,4 +1,4 @@
-/** Every crash point of a fixed workload, with the production code: P1, P5, P8, FM-02, FM-20, FM-21, FM-22, FM-26. */
+/** Crashes the production store at every point of a fixed workload (P1, P5, P8, FM-02, FM-20, FM-21, FM-22, FM-26). */
 import assert from 'node:assert/strict';
 import type { ClientRecord } from '../../../hub/state/records';
 import { checkHistory } from '../../support/history';
@@ -11,10 +11,10 @@ const LOG = `${FOLDER}/entries.jsonl`;
 const CRASHES: readonly Crash[] = ['kill', 'lost', 'torn', 'nul', 'kept'];
 const FAULTS: readonly Fault[] = ['eio', 'enospc', 'short'];
 
-/** The facts about clients that must hold after any crash. */
+/** The expected client state after any crash. */
 interface Expected {
   readonly clients: Map<string, ClientRecord>;
-  /** Clients whose change got no answer, so either state is correct. */
+  /** Clients whose change got no response, so either state is correct. */
   readonly uncertain: Set<string>;
 }
 
@@ -32,7 +32,7 @@ async function revoke(hub: SimulatedHub, expected: Expected, id: string): Promis
   } else expected.uncertain.add(clientId);
 }
 
-/** Restarts the hub after a fault that stopped the store, and continues after space was freed. */
+/** Acts as the operator: restarts the hub if the store failed, and frees space if the disk is full. */
 async function attend(hub: SimulatedHub): Promise<void> {
   if (hub.disk.isFull) hub.disk.freeSpace();
   if (hub.opened.status().writeFault === undefined) return;
@@ -57,7 +57,7 @@ async function openAgain(hub: SimulatedHub): Promise<void> {
   try {
     await hub.open();
   } catch (error) {
-    // A start may fail while the disk fails. Then start again.
+    // Startup can fail because of an injected disk fault. If so, retry.
     if (hub.disk.isDead || hub.disk.happened.length === 0) throw error;
     hub.disk.freeSpace();
     await hub.open();
@@ -84,7 +84,7 @@ async function workload(hub: SimulatedHub, expected: Expected): Promise<void> {
   }
 }
 
-/** Checks that no acknowledged entry is missing, and no refused one is present. */
+/** Checks that every acknowledged entry is present and every rejected entry is absent. */
 async function verify(hub: SimulatedHub, expected: Expected): Promise<void> {
   const lines = await hub.log();
   assert.deepEqual(checkHistory({ operations: hub.operations, logs: [{ node: 'hub', lines }] }), []);
@@ -93,7 +93,7 @@ async function verify(hub: SimulatedHub, expected: Expected): Promise<void> {
   }
 }
 
-/** Retries everything that was not acknowledged, like a client. Then each entry must be stored once. */
+/** Retries all unacknowledged entries like a client would, then checks that each is stored exactly once. */
 async function carryOn(hub: SimulatedHub, expected: Expected): Promise<void> {
   const ids = [...new Set(hub.operations.map(({ id }) => id))];
   const told = await hub.publish('ada@laptop', ...ids);
@@ -130,7 +130,7 @@ async function countOperations(): Promise<SimulatedDisk> {
   return disk;
 }
 
-describe('every crash point of the store', () => {
+describe('store crash points', () => {
   let operations = 0;
   let allRecoveries = 0;
   before(async () => {
@@ -141,11 +141,11 @@ describe('every crash point of the store', () => {
   after(() => noteFigures('crash-points', { disk_operations: operations, recoveries: allRecoveries }));
 
   for (const what of [...CRASHES, ...FAULTS]) {
-    it(`${what} at each operation: nothing acknowledged is lost, nothing refused appears, every start succeeds`, async function () {
+    it(`${what} at each operation: keeps acknowledged entries, omits rejected ones, and always restarts`, async function () {
       this.timeout(120_000);
       let happened = 0;
-      // At a small scale, tests every fourth point, with a different offset for each kind, so that together they cover
-      // every operation.
+      // At small scale, test every fourth point. Each fault kind uses a different offset, so together they cover every
+      // operation.
       const step = scaled(4, 1);
       const first = [...CRASHES, ...FAULTS].indexOf(what) % step;
       let recoveries = 0;
@@ -165,7 +165,7 @@ describe('every crash point of the store', () => {
     });
   }
 
-  it('a batch that is refused because the disk is full never appears, even when the power goes right after', async () => {
+  it('never stores a batch rejected for a full disk, even if power fails right afterward', async () => {
     let halfWritten = 0;
     for (let seed = 0; seed < scaled(60, 400); seed++) {
       const disk = new SimulatedDisk(undefined, seeded(seed));

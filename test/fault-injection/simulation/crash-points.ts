@@ -1,4 +1,4 @@
-/** Operations on a data directory in memory, with every kind of fault at every disk operation. */
+/** Runs an operation on an in-memory data directory, injecting every kind of fault at every disk operation. */
 import { scaled } from '../../support/scale';
 import { seeded, SimulatedDisk, type Crash, type Fault } from '../../support/simulated-disk';
 import { diskWith, FOLDER, type Files } from './stopped-stores';
@@ -22,10 +22,7 @@ async function finishes(disk: SimulatedDisk, work: Story['work']): Promise<boole
   }
 }
 
-/**
- * Repeats the work, each time with another fault at another disk operation.
- * @returns how many of the faults happened
- */
+/** Repeats the work once for each combination of fault and disk operation. @returns the number of faults injected */
 export async function atEachOperation(story: Story): Promise<number> {
   const whole = diskWith(story.files);
   await story.work(whole);

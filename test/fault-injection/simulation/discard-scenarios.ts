@@ -1,9 +1,9 @@
-/** Directed scenarios in which a leader was cut off with entries that no other server has (I9). */
+/** Directed scenarios in which a leader is partitioned with entries that no other server has (I9). */
 import { acknowledged, assertThat, BY_HAND, elect, isolate, type Scenario } from './scenario-steps';
 import type { SimulatedServer } from './server';
 import type { World } from './world';
 
-/** Server 1 leads, is cut off, and accepts three publishes. Server 2 then leads the others and commits another one. */
+/** Partitions leader 1, which accepts three publishes. Server 2 then becomes leader and commits a different one. */
 function takenInVain(world: World): { cutOff: SimulatedServer; next: SimulatedServer; ids: readonly string[] } {
   const cutOff = elect(world, 1);
   world.run(300);

@@ -1,7 +1,7 @@
 /**
- * How a simulated server handles entries that it has to discard, like the hub's driver (I9): they are durable before
- * they are removed, and judged when the server has caught up. The two files survive the process. A power failure loses
- * unsynced data, and may restore a removed file.
+ * Simulates how the hub's driver handles discarded entries (I9). They are saved durably before removal and settled once
+ * the server has caught up. Both files survive a process crash. A power failure loses unsynced data and may bring back
+ * a deleted file.
  */
 import type { DriverBug } from './bugs';
 import type { History } from './history';
@@ -22,7 +22,7 @@ class IdFile {
     this.durable = [...this.ids];
   }
 
-  /** Removes the file without syncing its folder. */
+  /** Deletes the file without syncing its directory. */
   remove(): void {
     this.ids = [];
   }
@@ -61,15 +61,15 @@ export interface DiscardHost {
   readonly random: Random;
   readonly bugs: ReadonlySet<DriverBug>;
   readonly isFull: () => boolean;
-  /** Ids in this server's log. */
+  /** Returns the IDs in this server's log. */
   readonly known: () => readonly string[];
-  /** Calls back when this server has applied everything that was committed at the time of the call; perhaps never. */
+  /** Calls back once this server has applied everything committed before the call. May never call back. */
   readonly whenCaughtUp: (then: () => void) => void;
   readonly history: History;
   readonly counted: (what: string) => void;
 }
 
-/** The discards of one run of a server. */
+/** Tracks discarded entries for one run of a server. */
 export class Discards {
   private readonly turns: ((done: () => void) => void)[] = [];
   private busy = false;
@@ -105,7 +105,7 @@ export class Discards {
   private settle(): void {
     const { files, bugs, history, whenCaughtUp } = this.host;
     if (files.pending.ids.length === 0) return;
-    // Ask again if there is no answer.
+    // Retry in case there is no response.
     this.settleLater();
     const { kept } = this;
     const asked = history.appliedSoFar;

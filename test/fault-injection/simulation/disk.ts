@@ -1,6 +1,6 @@
 /**
- * A simulated disk with one journal per server. Records are durable, cached or in flight. A kill keeps the cache. A
- * power failure loses, tears or keeps unsynced data, and undoes a rename unless the folder was synced.
+ * A simulated disk with one journal per server. Records are durable, cached or in flight. A kill preserves the cache. A
+ * power failure loses, tears or keeps unsynced data, and undoes a rename unless the directory was synced.
  */
 import { EMPTY_CONFIGURATION } from '../../../hub/cluster/raft/configuration';
 import { LOG_START, type RaftEntry, type HardState, type Snapshot } from '../../../hub/cluster/raft/message';
@@ -24,7 +24,7 @@ export interface DiskState {
 
 export const NO_SNAPSHOT: Snapshot = { ...LOG_START, configuration: EMPTY_CONFIGURATION, data: new Uint8Array() };
 
-/** The state that a restarted server finds: everything before the first incomplete record. */
+/** Returns the state that a restarted server finds, which is everything before the first incomplete record. */
 export function replay(records: readonly DiskRecord[], count = records.length): DiskState {
   let hardState: HardState = { term: 0, vote: 0, commit: 0 };
   let snapshot = NO_SNAPSHOT;
@@ -45,9 +45,9 @@ export function replay(records: readonly DiskRecord[], count = records.length): 
 }
 
 class JournalFile {
-  /** Number of records, from the first on, that survive a power failure. */
+  /** The number of leading records that survive a power failure. */
   durable = 0;
-  /** The state of the durable records read so far. Computing it again each time would take most of a long run. */
+  /** The cached state of the durable records read so far. Recomputing it would dominate a long run. */
   private state: DiskState | undefined;
   private read = 0;
   constructor(readonly records: DiskRecord[]) {}
@@ -58,7 +58,7 @@ class JournalFile {
     return this.state;
   }
 
-  /** Removes records. New ones may replace them. */
+  /** Truncates the file to `length` records. */
   cut(length: number): void {
     this.records.length = Math.min(length, this.records.length);
     this.durable = Math.min(this.durable, this.records.length);
@@ -68,7 +68,7 @@ class JournalFile {
 
 export class SimulatedDisk {
   private current = new JournalFile([]);
-  /** The folder's content after a power failure. */
+  /** The file that the directory points to after a power failure. */
   private linked = this.current;
 
   get records(): readonly DiskRecord[] {
@@ -79,7 +79,7 @@ export class SimulatedDisk {
     return this.current.records.length;
   }
 
-  /** The minimum that survives a power failure. */
+  /** Returns the state that is guaranteed to survive a power failure. */
   durableState(): DiskState {
     return this.linked.durableState();
   }
@@ -88,7 +88,7 @@ export class SimulatedDisk {
     this.current.records.push(...records);
   }
 
-  /** Simulates a process that ended during a write: some of it is in the cache, and its last record may be torn. */
+  /** Simulates a process that dies mid-write. Part of the write is cached, and its last record may be torn. */
   writePart(records: readonly DiskRecord[], random: Random): void {
     const whole = random.between(0, records.length);
     this.write(records.slice(0, whole));
@@ -100,7 +100,7 @@ export class SimulatedDisk {
     this.current.durable = Math.max(this.current.durable, length);
   }
 
-  /** Loses all unsynced data, as after a failed sync. A process that continues does not notice. */
+  /** Silently drops all unsynced data, as a failed fsync can. */
   loseUnsynced(goesOn: boolean): void {
     const { records, durable } = this.current;
     if (goesOn) for (let at = durable; at < records.length; at += 1) records[at] = { kind: 'garbage' };

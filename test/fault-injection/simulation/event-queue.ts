@@ -1,4 +1,4 @@
-/** Virtual time: runs events in order of their time, and events of the same time in order of their arrival. */
+/** A virtual-time event queue. Events run in time order, with ties broken by insertion order. */
 
 interface Event {
   readonly at: number;

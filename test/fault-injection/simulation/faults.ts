@@ -1,4 +1,4 @@
-/** The faults of the safety phase: from time to time, one of the classes that the seed turned on. */
+/** Periodically injects faults during the safety phase, from the classes that the seed enabled. */
 import { allMembers, type ConfigurationChange } from '../../../hub/cluster/raft/configuration';
 import type { World } from './world';
 
@@ -40,9 +40,9 @@ function changeMembers(world: World): void {
 }
 
 /**
- * The hub's own rule: remove only one voter at a time, and none of the last two. Otherwise the remaining voters may
- * need votes of removed servers, which know of their removal and have a longer log, so they neither vote nor start an
- * election.
+ * Applies the hub's rule: remove one voter at a time, and never either of the last two. Otherwise the remaining voters
+ * may need votes from removed servers, which know they were removed and have longer logs, so they neither vote nor
+ * campaign.
  */
 function survives(voters: readonly number[], { kind, node }: ConfigurationChange): boolean {
   return kind === 'add-voter' || !voters.includes(node) || voters.length >= 3;

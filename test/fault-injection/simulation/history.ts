@@ -33,7 +33,7 @@ export class History {
   private readonly committed = new Map<number, string>();
   private readonly votes = new Map<string, number>();
   private readonly promised = new Map<number, HardState>();
-  /** The order in which the ids were first applied on any server. */
+  /** The order in which IDs were first applied on any server. */
   private readonly appliedAt = new Map<string, number>();
   /** Entries that a server removed from its log before it knew whether they were committed. */
   private readonly cutOff = new Map<number, Set<string>>();
@@ -83,15 +83,13 @@ export class History {
     }
   }
 
-  /**
-   * I9: an entry is not reported as rejected if it was committed when the server last asked for the committed entries.
-   */
+  /** I9: an entry is never reported as rejected if it was committed when the server last caught up. */
   rejects(server: number, id: string, asked: number): void {
     if ((this.appliedAt.get(id) ?? Infinity) <= asked)
       fail('I9', `server ${server} rejects ${id}, which was committed`);
   }
 
-  /** I6: each id has one sequence. Entries that were acknowledged before a publish was sent have lower sequences. */
+  /** I6: each ID has one sequence number, which is higher than those acknowledged before the publish was sent. */
   acknowledges(publish: Publish, sequence: number): void {
     if (publish.sequence !== undefined && publish.sequence !== sequence) {
       fail('I6', `${publish.id} was acknowledged at ${publish.sequence} and at ${sequence}`);
@@ -103,7 +101,7 @@ export class History {
     this.highestAcknowledged = Math.max(this.highestAcknowledged, sequence);
   }
 
-  /** I8: when an entry is acknowledged, the durable logs of a majority have it. */
+  /** I8: an acknowledged entry is durable on a majority. */
   isDurable(entry: RaftEntry, either: readonly Configuration[], holders: ReadonlyMap<number, boolean>): void {
     if (either.some((configuration) => quorumVote(configuration, holders) === 'won')) return;
     const on = [...holders].filter(([, holds]) => holds).map(([id]) => id);
@@ -122,7 +120,7 @@ export class History {
     if (!kept) fail('I7', `server ${message.from} votes for ${message.to} in ${message.term} without remembering it`);
   }
 
-  /** I7: the durable term and vote never go back. */
+  /** I7: the durable term and vote never regress. */
   remembers(server: number, { term, vote, commit }: HardState): void {
     const known = this.promised.get(server);
     const back =
@@ -131,13 +129,13 @@ export class History {
     this.promised.set(server, { term, vote, commit });
   }
 
-  /** I16: a current read sees everything acknowledged before it was asked. */
+  /** I16: a linearizable read sees everything acknowledged before it began. */
   answersRead(server: number, floor: number, sequence: number): void {
     this.reads += 1;
     if (sequence < floor) fail('I16', `server ${server} reads up to ${sequence}, but ${floor} was acknowledged before`);
   }
 
-  /** I3, I4, I9, I11 on one server that has caught up. */
+  /** Checks I3, I4, I9 and I11 on a server that has caught up. */
   checkFinal(server: number, ids: readonly string[], rejected: readonly string[]): void {
     if (new Set(rejected).size !== rejected.length) fail('I9', `server ${server} rejects an id twice`);
     const found = new Set([...ids, ...rejected]);

@@ -1,4 +1,4 @@
-/** The writing part of the simulated driver: one write at a time into the journal, with possible disk faults. */
+/** The simulated driver's write path. Writes to the journal one at a time, with injected disk faults. */
 import type { RaftEntry, HardState, Snapshot } from '../../../hub/cluster/raft/message';
 import type { Persist } from '../../../hub/cluster/raft/raw-node';
 import type { DriverBug } from './bugs';
@@ -52,7 +52,7 @@ export class Journal {
     });
   }
 
-  /** Called when the process is killed: the current write is only partly done. */
+  /** Called when the process is killed. Leaves the current write incomplete. */
   abandon(): void {
     const { inFlight } = this;
     if (inFlight !== undefined) this.watched(inFlight, () => this.disk.writePart(inFlight, this.host.random));
@@ -142,7 +142,7 @@ export class Journal {
     this.host.cut(before.filter(({ index, term }) => after.get(index) !== term));
   }
 
-  /** Writes a part, and then fails. The part is cut off again, and the whole write is repeated. */
+  /** Simulates a full disk: writes part of the data, fails, truncates that part, and retries the whole write. */
   private fillDisk(records: DiskRecord[], sync: boolean, done: () => void): void {
     this.host.counted('full disk');
     const before = this.disk.length;

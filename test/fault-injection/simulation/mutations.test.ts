@@ -1,4 +1,4 @@
-/** Changes to cleanly stopped stores (P6, P7, FM-23, FM-26, FM-47): each is found and named, and never served. */
+/** Corrupts stopped stores and checks that every change is reported and never served (P6, P7, FM-23, FM-26, FM-47). */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { HubError } from '../../../core/base/errors';
@@ -25,14 +25,14 @@ import {
 } from './stopped-stores';
 
 const MAX_MS = 600_000;
-/** `ctx hub verify` also has to find one in this many mutations. */
+/** One in this many mutations is also checked with `ctx hub verify`. */
 const VERIFY_EVERY = 8;
 const OF_BYTES = MUTATION_KINDS.filter((kind) => kind !== 'json' && kind !== 'rechained');
 
-/** Random numbers for one mutation, so that it can be repeated separately. */
+/** Creates a random generator per mutation, so each can be reproduced on its own. */
 const randomOf = (number: number): (() => number) => seeded(number * 2654435761);
 
-/** Checks that the message names the first changed byte, or the number of missing bytes if only the end is missing. */
+/** Checks that the message locates the first change, or gives the number of missing bytes for a truncation. */
 function checkNamed(message: string, before: Uint8Array, after: Uint8Array, kind: MutationKind): void {
   const told = /line (\d+) at byte (\d+): \S.*/.exec(message);
   const behind = /entries\.jsonl is behind meta\.json by \d+ entries \((\d+) bytes\)/.exec(message);
@@ -63,7 +63,7 @@ describe('mutations of cleanly stopped stores', () => {
   let single: Files, small: Files, large: Files, long: Files, repaired: Files;
   before(async () => {
     [single, small, large] = [await stoppedStore(1), await stoppedStore(14), await stoppedStore(40)];
-    // Has several blocks, because a start checks the last one before it trusts the checkpoint.
+    // This store needs several blocks, because startup verifies the last one before it trusts the checkpoint.
     long = await stoppedStore(200);
     repaired = await repairedStore();
   });
@@ -82,7 +82,7 @@ describe('mutations of cleanly stopped stores', () => {
 
   const each = scaled(300, 11_000);
   for (const kind of MUTATION_KINDS) {
-    it(`${each} × ${kind} in entries.jsonl: the start refuses, names the place, and changes nothing`, async function () {
+    it(`${each} × ${kind} in entries.jsonl: refuses to start, reports the location, and changes nothing`, async function () {
       this.timeout(MAX_MS);
       // This kind needs stores in which every line has a predecessor.
       const stores = kind === 'rechained' ? [small, large] : [single, small, large, repaired];
@@ -97,7 +97,7 @@ describe('mutations of cleanly stopped stores', () => {
   }
 
   const killed = scaled(300, 4_000);
-  it(`${killed} × in the log of a killed hub: cut and kept only where nothing good follows, refused elsewhere`, async function () {
+  it(`${killed} × in the log of a killed hub: truncates and saves a torn tail, and rejects other corruption`, async function () {
     this.timeout(MAX_MS);
     const files = await killedStore(12);
     const lines = linesOf(files);
@@ -132,7 +132,7 @@ describe('mutations of cleanly stopped stores', () => {
   });
 
   const served = scaled(300, 4_000);
-  it(`${served} × behind a checkpoint: refused, or found while running; no changed line is ever served`, async function () {
+  it(`${served} × before a checkpoint: detects it at startup or while running, and never serves a changed line`, async function () {
     this.timeout(MAX_MS);
     const good = new Set(linesOf(long));
     let started = 0;
@@ -153,7 +153,7 @@ describe('mutations of cleanly stopped stores', () => {
   });
 
   const others = scaled(300, 4_000);
-  it(`${others} × in meta.json, hub.id, clients.json: refused or told, unless the meaning is the same`, async function () {
+  it(`${others} × in meta.json, hub.id, clients.json: fails or warns unless the change is cosmetic`, async function () {
     this.timeout(MAX_MS);
     for (let number = 0; number < others; number++) {
       const name = [FILES.meta, FILES.hubId, FILES.clients][number % 3] ?? '';
@@ -173,7 +173,7 @@ describe('mutations of cleanly stopped stores', () => {
     }
   });
 
-  it(`${others} × in entries.index: a cache, whose loss or change costs nothing but time`, async function () {
+  it(`${others} × in entries.index: loses no data, because the file is only a cache`, async function () {
     this.timeout(MAX_MS);
     const before = small.get(FILES.index) ?? NO_BYTES;
     assert.ok(before.length > 0, 'there is a checkpoint');
@@ -190,7 +190,7 @@ describe('mutations of cleanly stopped stores', () => {
   });
 
   const repairs = scaled(300, 4_000);
-  it(`${repairs} × repair --quarantine: it starts, no byte is dropped, every missing sequence is on record`, async function () {
+  it(`${repairs} × repair --quarantine: the hub starts, no bytes are dropped, and every gap is recorded`, async function () {
     this.timeout(MAX_MS);
     const kinds = MUTATION_KINDS.filter((kind) => kind !== 'rechained');
     for (let number = 0; number < repairs; number++) {

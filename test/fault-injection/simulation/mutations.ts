@@ -1,6 +1,6 @@
 /**
- * Changes to a file as accidents, other programs and people cause them: to bytes and whole lines, some of which stay
- * valid JSON.
+ * Simulates file corruption by accidents, other programs and people. Changes affect bytes or whole lines, and some
+ * leave valid JSON.
  */
 import type { StoredEntry } from '../../../core/entry/entry';
 import { sha256 } from '../../../core/machine/files/sha256';
@@ -15,7 +15,7 @@ const LF = 0x0a;
 
 const below = (random: Random, limit: number): number => Math.floor(random() * limit);
 
-/** A random range of bytes; half of the time, of whole lines. */
+/** Picks a random byte range, aligned to whole lines half of the time. */
 function stretch(bytes: Uint8Array, random: Random): { from: number; to: number } {
   const from = below(random, bytes.length);
   if (random() < 0.5) return { from, to: Math.min(bytes.length, from + 1 + below(random, 300)) };
@@ -37,7 +37,7 @@ function flip(bytes: Uint8Array, random: Random): Uint8Array {
   return result;
 }
 
-/** Removes a range in the middle, or everything from some byte on. */
+/** Removes a range from the middle, or truncates the file. */
 function cut(bytes: Uint8Array, random: Random): Uint8Array {
   const { from, to } = stretch(bytes, random);
   return random() < 0.3 ? bytes.slice(0, from) : Buffer.concat([bytes.subarray(0, from), bytes.subarray(to)]);
@@ -154,7 +154,7 @@ export function mutated(bytes: Uint8Array, kind: MutationKind, random: Random): 
   throw new Error(`${kind} finds nothing to change`);
 }
 
-/** The first difference between two texts: its line, from 1, and the offset of the line's first byte. */
+/** Finds the first differing line. Returns its 1-based number and the offset of its first byte. */
 export function firstDifference(before: Uint8Array, after: Uint8Array): { line: number; offset: number } {
   let at = 0;
   while (at < before.length && before[at] === after[at]) at++;

@@ -1,4 +1,4 @@
-/** A simulated network: delay, loss, duplicates, reordering, and cuts between any pair in either direction. */
+/** A simulated network with delays, loss, duplication, reordering and one-way or two-way partitions. */
 import type { Message } from '../../../hub/cluster/raft/message';
 import type { Faults } from './configuration';
 import type { Random } from './random';
@@ -35,7 +35,7 @@ export class SimulatedNetwork {
     return this.cut.has(`${from} ${to}`);
   }
 
-  /** Delays in ms after which the message arrives: once, twice or never. */
+  /** Returns the delay in ms for each delivery of a message, which arrives once, twice or never. */
   arrivals(message: Message): number[] {
     const { random, faults } = this;
     const delay = (): number => random.between(...DELAY_MS);

@@ -1,6 +1,6 @@
 /**
- * Crash points of operations that change a data directory while the hub is stopped: repair, backup, and the cut of a
- * torn tail (FM-22, FM-25, FM-29).
+ * Crash-point tests for offline operations on a data directory: repair, backup and truncating a torn tail (FM-22,
+ * FM-25, FM-29).
  */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../core/base/errors';
@@ -26,7 +26,7 @@ import {
 
 const MAX_MS = 120_000;
 
-/** Starts the store once, to read its content. */
+/** Opens the store and returns its content. */
 async function served(disk: SimulatedDisk): Promise<readonly string[]> {
   const opened = await openOn(disk);
   const lines = await opened.readAfter(0, Infinity);
@@ -37,8 +37,8 @@ async function served(disk: SimulatedDisk): Promise<readonly string[]> {
 const saved = (disk: SimulatedDisk, part: string): string =>
   disk.files.map((name) => (name.includes(part) ? textOf(disk.peek(name)) : '')).join('');
 
-describe('every crash point of repair, backup and start', () => {
-  it('repair --quarantine: what is good stays, what is moved is kept, the same repair finishes it', async function () {
+describe('repair, backup and startup crash points', () => {
+  it('repair --quarantine: keeps valid and quarantined lines, and finishes when run again', async function () {
     this.timeout(MAX_MS);
     const files = await stoppedStore(12);
     const lines = linesOf(files);
@@ -70,7 +70,7 @@ describe('every crash point of repair, backup and start', () => {
     assert.ok(happened >= 100, `${happened} faults`);
   });
 
-  it('redact: the text is gone from every file, or nobody was told so; the next start finishes it', async function () {
+  it('redact: succeeds only once the content is erased from every file, and resumes on restart', async function () {
     this.timeout(MAX_MS);
     const secret = entry('e-4', { content: `Title of 4\n\n${'A long secret. '.repeat(90)}end` });
     const running = diskWith(new Map());
@@ -109,7 +109,7 @@ describe('every crash point of repair, backup and start', () => {
     assert.ok(happened >= 50, `${happened} faults`);
   });
 
-  it('backup: complete and verified, or no data directory; the original stays as it is', async function () {
+  it('backup: is either complete and verified or unusable, and never changes the original', async function () {
     this.timeout(MAX_MS);
     const files = await stoppedStore(12);
     const target = '/srv/copy';
@@ -134,7 +134,7 @@ describe('every crash point of repair, backup and start', () => {
     assert.ok(happened >= 50, `${happened} faults`);
   });
 
-  it('backup: a text that is taken back meanwhile is not in it', async function () {
+  it('backup: omits content that is redacted during the copy', async function () {
     this.timeout(MAX_MS);
     const files = await stoppedStore(5);
     const target = '/srv/copy';
@@ -145,7 +145,7 @@ describe('every crash point of repair, backup and start', () => {
       const disk = diskWith(files);
       const engine = await openOn(disk);
       let opened = 0;
-      // The text is taken back just before the backup opens its next file.
+      // Redact the entry just before the backup opens its next file.
       const open = async (file: string, mode: OpenMode): Promise<DiskFile> => {
         if (opened++ === at) assert.equal((await engine.propose({ kind: 'mark', mark })).kind, 'marked');
         return disk.open(file, mode);
@@ -164,7 +164,7 @@ describe('every crash point of repair, backup and start', () => {
     }
   });
 
-  it('backup of a database: a text that is taken back after it was read is not in it', async () => {
+  it('database backup: omits content that is redacted after it was read', async () => {
     const disk = diskWith(await stoppedStore(5));
     const engine = await openOn(disk);
     const { origin, client, timestamp, type, id } = entry('e-3');
@@ -183,7 +183,7 @@ describe('every crash point of repair, backup and start', () => {
     await engine.close();
   });
 
-  it('backup: a fault that leaves the process alive leaves nothing of half a backup', async () => {
+  it('backup: deletes the partial copy after a nonfatal disk error', async () => {
     const files = await stoppedStore(3);
     const { watermark } = JSON.parse(textOf(files.get(FILES.meta))) as {
       watermark: { sequence: number; length: number; digest: string };
@@ -205,7 +205,7 @@ describe('every crash point of repair, backup and start', () => {
     }
   });
 
-  it('start on a torn tail: it is cut only when its bytes are safe elsewhere', async function () {
+  it('startup: truncates a torn tail only after saving it', async function () {
     this.timeout(MAX_MS);
     const running = diskWith(new Map());
     const engine = await openOn(running);

@@ -1,6 +1,6 @@
 /**
- * The simulation at a small size. `CTX_SIM_SEEDS` sets the number of seeds, `CTX_SIM_FROM` the first. To replay a
- * failing seed: `npm run sim -- --seed N --trace`.
+ * Runs the Raft simulation at small scale. `CTX_SIM_SEEDS` sets the number of seeds, and `CTX_SIM_FROM` sets the first
+ * seed. To replay a failing seed, run `npm run sim -- --seed N --trace`.
  */
 import assert from 'node:assert/strict';
 import { failureOf, simulate } from './simulate';
@@ -10,7 +10,7 @@ const SEEDS = Number(process.env['CTX_SIM_SEEDS'] ?? 100);
 const FROM = Number(process.env['CTX_SIM_FROM'] ?? 1);
 const MS_PER_SEED = 2_000;
 
-/** Seeds that once failed, with the reason; they run every time. */
+/** Regression seeds, with the reason each one failed. They always run. */
 const ONCE_FAILED: readonly [seed: number, why: string][] = [
   [4, 'the checker counted an acknowledgement by the wrong configuration'],
   [2282, 'a restarted single server answered reads before its commit index was current'],
@@ -20,7 +20,7 @@ const ONCE_FAILED: readonly [seed: number, why: string][] = [
 ];
 
 describe('raft simulation', () => {
-  it(`${SEEDS} seeds from ${FROM}: no invariant is broken, and after healing all agree`, function () {
+  it(`${SEEDS} seeds from ${FROM}: maintains every invariant and converges after healing`, function () {
     this.timeout(SEEDS * MS_PER_SEED);
     const injected = new Map<string, number>();
     let acknowledged = 0;
@@ -48,10 +48,10 @@ describe('raft simulation', () => {
   });
 
   for (const [seed, why] of ONCE_FAILED) {
-    it(`seed ${seed} once failed: ${why}`, () => assert.equal(simulate(seed).failure, undefined));
+    it(`regression seed ${seed}: ${why}`, () => assert.equal(simulate(seed).failure, undefined));
   }
 
-  it('the same seed gives the same run', () => {
+  it('is deterministic for a given seed', () => {
     const [first, second] = [simulate(7, { trace: true }), simulate(7, { trace: true })];
     assert.ok(first.lines.length > 100);
     assert.deepEqual(first.lines, second.lines);
@@ -62,7 +62,7 @@ describe('raft simulation', () => {
       playScenario(scenario);
     });
     for (const bug of scenario.catches) {
-      it(`  … and it catches the bug ${bug}`, () => {
+      it(`  … and detects the injected bug ${bug}`, () => {
         const failure = failureOf(() => playScenario(scenario, [bug]));
         assert.notEqual(failure, undefined);
         assert.doesNotMatch(failure ?? '', /did not come to where it should/);

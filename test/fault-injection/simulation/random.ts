@@ -1,4 +1,4 @@
-/** Random numbers from a seed: the same seed gives the same run on every machine. */
+/** A seeded random number generator that produces the same run on every machine. */
 
 export class Random {
   private state: number;
@@ -8,7 +8,7 @@ export class Random {
     for (let at = 0; at < 4; at += 1) this.next();
   }
 
-  /** Uniform in [0, 1). */
+  /** Returns a uniform value in [0, 1). */
   next(): number {
     this.state = (this.state + 0x6d2b79f5) >>> 0;
     let mixed = Math.imul(this.state ^ (this.state >>> 15), this.state | 1);
@@ -20,7 +20,7 @@ export class Random {
     return this.next() < probability;
   }
 
-  /** A whole number, both ends included. */
+  /** Returns an integer between `low` and `high`, inclusive. */
   between(low: number, high: number): number {
     return low + Math.floor(this.next() * (high - low + 1));
   }
@@ -29,7 +29,7 @@ export class Random {
     return items[this.between(0, items.length - 1)] ?? items[0];
   }
 
-  /** `undefined` for an empty list. */
+  /** Returns a random item, or undefined if the list is empty. */
   oneOf<T>(items: readonly T[]): T | undefined {
     return items[this.between(0, items.length - 1)];
   }

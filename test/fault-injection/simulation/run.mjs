@@ -19,7 +19,7 @@ async function bundle() {
   });
 }
 
-/** Runs one range of seeds in a separate process. @returns its counts; a process that ends without counts has failed */
+/** Runs a range of seeds in a child process. @returns its counts. Exiting without counts is a failure. */
 function work(from, seeds, rest) {
   return new Promise((resolve) => {
     const args = [process.argv[1], '--bundled', '--from', String(from), '--seeds', String(seeds), ...rest];

@@ -1,4 +1,4 @@
-/** A directed scenario, and the steps for building one. */
+/** The directed scenario type, and helpers for writing scenarios. */
 import type { DriverBug } from './bugs';
 import type { SimulationSetup } from './configuration';
 import type { SimulatedServer } from './server';
@@ -35,5 +35,5 @@ export const isolate = (world: World, ...ids: number[]): void => {
   for (const id of ids) for (const other of world.servers.keys()) if (other !== id) world.network.blockBoth(id, other);
 };
 
-/** Only elections that the scenario starts. */
+/** Settings for scenarios that start elections manually. */
 export const BY_HAND: Partial<SimulationSetup> = { preVote: false, checkQuorum: false };

@@ -1,6 +1,4 @@
-/**
- * Directed scenarios: specific sequences of events that random seeds rarely produce. They assert what must not happen.
- */
+/** Directed scenarios that check safety in specific event sequences that random seeds rarely produce. */
 import type { Message } from '../../../hub/cluster/raft/message';
 import type { DriverBug } from './bugs';
 import { CALM } from './configuration';
@@ -82,7 +80,7 @@ export const SCENARIOS: readonly Scenario[] = [
       if (slow.journal !== undefined) slow.journal.delaySyncMs = 400;
       world.publish(first);
       world.run(20);
-      // ... and the answer is still pending when server 2 becomes leader with another entry at the same index.
+      // ... and the response is still pending when server 2 becomes leader with another entry at the same index.
       const answers: Message[] = [];
       world.network.heal();
       isolate(world, 1);
@@ -150,7 +148,7 @@ export const SCENARIOS: readonly Scenario[] = [
       assertThat(logOf(first).length >= 4, 'server 1 holds entries that nobody else has');
       const second = elect(world, 2);
       acknowledged(world, second);
-      // It first learns of the new term. Then it has to remove the entries that no other server has.
+      // The old leader first learns of the new term, and then has to discard its unreplicated entries.
       world.network.heal();
       world.network.passes = ({ kind, to }) => kind !== 'append' || to !== 1;
       world.run(300);
@@ -269,12 +267,12 @@ export const SCENARIOS: readonly Scenario[] = [
       acknowledged(world, second);
       assertThat(logOf(first).length > logOf(second).length, 'the older log is longer');
       second.stop(false);
-      // Restart it, because it could not start an election while it leads a term of its own.
+      // Restart the server, because it can't start an election while it still considers itself leader.
       first.stop(false);
       world.network.heal();
       first.start();
       assertThat(logOf(first).length > 4, 'it finds its longer log again');
-      // It is refused in every term.
+      // The server loses the election in every term.
       for (let at = 0; at < 3; at += 1) {
         first.act((core) => core.campaign());
         world.run(50);

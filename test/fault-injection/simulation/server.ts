@@ -1,4 +1,4 @@
-/** One simulated server: the real core, driven as in the hub, on a simulated disk and network. */
+/** A simulated server that drives the real consensus core as the hub does, on a simulated disk and network. */
 import type { Configuration, ConfigurationChange } from '../../../hub/cluster/raft/configuration';
 import type { RaftEntry, Message, Snapshot } from '../../../hub/cluster/raft/message';
 import { DEFAULT_RAFT_LIMITS } from '../../../hub/cluster/raft/state';
@@ -31,7 +31,7 @@ export interface ServerHost {
 
 interface Waiter {
   readonly publish: Publish;
-  /** Position at which the leader appended it; unknown if it was forwarded. */
+  /** The log position at which the leader appended the publish. Undefined if it was forwarded. */
   readonly at: { readonly term: number; readonly index: number } | undefined;
 }
 
@@ -53,7 +53,7 @@ export class SimulatedServer {
   private discards: Discards | undefined;
   private caughtUp: { readonly key: string; readonly then: () => void } | undefined;
   private asked = 0;
-  /** Separate, so that discards do not change the rest of a seed's run. */
+  /** A separate generator, so that discards don't affect the rest of a seed's run. */
   private readonly discardRandom: Random;
   private compacting = false;
   private leading = false;
@@ -86,7 +86,7 @@ export class SimulatedServer {
     return this.host.bugs.has(bug);
   }
 
-  /** Runs the function later, unless the process has ended by then. */
+  /** Runs the function after a delay, unless the process has stopped by then. */
   private later(ms: number, run: () => void): void {
     const { life } = this;
     this.host.after(ms, () => {
@@ -167,7 +167,7 @@ export class SimulatedServer {
     return { term, index, configuration: this.configuration, data: this.machine.encode() };
   }
 
-  /** Ends the process. A power failure also loses its cache. */
+  /** Stops the process. A power failure also loses the disk cache. */
   stop(powerCut: boolean): void {
     if (!this.up) return;
     this.host.trace(() => `${this.id} ${powerCut ? 'loses power' : 'is killed'}`);

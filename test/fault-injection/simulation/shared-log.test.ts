@@ -1,7 +1,7 @@
 /**
- * Three hub processes over one shared log, with every fault that a database and the connection to it can have.
- * Acknowledged entries are stored once, in one order, and every listener sees them. `CTX_SHARED_SEEDS` sets the number
- * of seeds, `CTX_SHARED_FROM` the first.
+ * Simulates three hub processes on one shared log, with database and connection faults. Acknowledged entries must be
+ * stored once, in one order, and reach every listener. `CTX_SHARED_SEEDS` sets the number of seeds, and
+ * `CTX_SHARED_FROM` sets the first seed.
  */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../core/base/errors';
@@ -22,7 +22,7 @@ const FROM = Number(process.env['CTX_SHARED_FROM'] ?? 1);
 const PROCESSES = 3;
 const PUBLISHERS = 4;
 const ENTRIES_EACH = 12;
-/** More than any simulated run needs. */
+/** A safety limit that no healthy run reaches. */
 const MAX_EVENTS = 200_000;
 const SECRET = 'secret';
 
@@ -53,7 +53,7 @@ class World {
     this.database = new SimulatedDatabase(this.queue, this.random);
   }
 
-  /** Lets virtual time pass until the work is done. */
+  /** Advances virtual time until the work is done. */
   async until<T>(work: Promise<T>): Promise<T> {
     const state = { isOver: false };
     const over = (): void => void (state.isOver = true);
@@ -70,7 +70,7 @@ class World {
     return new Promise((resolve) => this.queue.after(ms, resolve));
   }
 
-  /** @param through replaces parts of the connection to the database */
+  /** @param through overrides methods of the database connection */
   async start(place: number, through: Partial<LogStatements> = {}): Promise<void> {
     const log = new SimulatedLog(this.database);
     const name = `hub-${place}.${this.opened++}`;
@@ -109,7 +109,7 @@ class World {
     });
   }
 
-  /** Kills the process and starts it again at once, like a service manager. */
+  /** Kills the process and restarts it immediately, like a service manager. */
   kill(place: number): void {
     const hub = this.processes[place];
     if (hub === undefined || isDead(hub)) return;
@@ -129,7 +129,7 @@ class World {
     }
   }
 
-  /** Answers from a dead process do not arrive. */
+  /** Sends a command. Responses from a dead process never arrive. */
   async ask(command: Command): Promise<readonly Told[]> {
     const hub = this.random.oneOf(this.processes);
     if (hub === undefined || isDead(hub)) return [];
@@ -154,7 +154,7 @@ class World {
   }
 
   /**
-   * Publishes until the entry is acknowledged, like a client with an outbox, or gives up after a refusal. A refused
+   * Retries a publish until it is acknowledged, like a client with an outbox, or gives up on a rejection. A rejected
    * entry must never appear.
    */
   async publisher(
@@ -168,7 +168,7 @@ class World {
         const invoked = this.clock++;
         const before = this.restores;
         [told] = await this.ask(commandOf(id));
-        // If there was a restore meanwhile, the answer may be from before it.
+        // After a restore, the response may be stale.
         if (this.restores !== before) told = undefined;
         this.operations.push({ client, id, invoked, completed: this.clock++, told: told ?? { kind: 'unknown' } });
         await this.rest(this.random.between(1, 400));
@@ -176,7 +176,7 @@ class World {
     }
   }
 
-  /** Publishes an entry and takes its text back. */
+  /** Publishes an entry and then redacts it. */
   async redactor(): Promise<void> {
     const { id, origin, type, client, timestamp } = entry(SECRET);
     const mark = { kind: 'redacted', origin, type, ids: [id] } as const;
@@ -206,7 +206,7 @@ class World {
     }
   }
 
-  /** Entries acknowledged since the backup are lost, and their clients publish them again. */
+  /** Restores a backup. Entries acknowledged since then are lost, and their clients publish them again. */
   private restore(backup: SimulatedDatabase['contents']): void {
     this.restores++;
     this.database.restore(backup);
@@ -223,13 +223,13 @@ async function run(seed: number): Promise<World> {
   const mayRestore = random.chance(0.3);
   await world.until(Promise.all(Array.from({ length: PROCESSES }, (_, place) => world.start(place))));
   const work = Array.from({ length: PUBLISHERS }, (_, publisher) => {
-    // Neighbouring publishers share most ids.
+    // Neighboring publishers share most IDs.
     const ids = Array.from({ length: ENTRIES_EACH }, (_, i) => `p-${i % 3 === 0 ? publisher : 'both'}-${i}`);
     return world.publisher(`publisher-${publisher}`, ids);
   });
   await world.until(Promise.all([...work, world.redactor(), world.registrar(5), world.adversary(mayRestore)]));
   database.trouble = 0;
-  // Pending writes of dead processes may still take effect. Wait until the last of them has reached everybody.
+  // Pending writes from dead processes may still take effect. Wait until all of them have reached every process.
   await world.until(world.rest(20_000));
   const texts = database.contents.lines.map(({ bytes }) => Buffer.from(bytes).toString('utf8'));
   const isMarked = texts.some((text) => text.includes('"type":"mark"'));
@@ -259,7 +259,7 @@ async function run(seed: number): Promise<World> {
 }
 
 describe('shared log simulation', () => {
-  it('after 10 s without the log, a publish that may have been written is unknown, and another one refused', async () => {
+  it('after a 10 s outage, reports a possibly written publish as unknown and rejects an unsent one', async () => {
     for (const isMaybeDone of [true, false]) {
       const world = new World(1);
       world.database.trouble = 0;
@@ -278,7 +278,7 @@ describe('shared log simulation', () => {
     }
   });
 
-  it('a publish and a stop get their turn, however often other processes write', async () => {
+  it('does not starve a publish or a shutdown while other processes keep writing', async () => {
     const world = new World(1);
     world.database.trouble = 0;
     await world.until(world.start(0));
@@ -296,7 +296,7 @@ describe('shared log simulation', () => {
     await world.until(engine.close());
   });
 
-  it(`${SEEDS} seeds from ${FROM}: three processes keep one log through every fault`, async function () {
+  it(`${SEEDS} seeds from ${FROM}: keeps one consistent log across three processes under every fault`, async function () {
     this.timeout(SEEDS * 1_000);
     const injected = new Map<Fault, number>();
     let diverged = 0;

@@ -1,7 +1,4 @@
-/**
- * Runs one seed from beginning to end: a safety phase with all its faults, then a phase without faults in which all
- * servers must reach the same state.
- */
+/** Runs one seed: a safety phase with faults, then a fault-free phase in which all servers must converge. */
 import type { DriverBug } from './bugs';
 import { chooseSetup, type SimulationSetup } from './configuration';
 import { injectFault } from './faults';
@@ -27,7 +24,7 @@ export interface SimulateOptions {
 }
 
 export function simulate(seed: number, { bugs = [], trace = false }: SimulateOptions = {}): SeedResult {
-  // Uses its own random numbers, so that a change of the run does not change the setup.
+  // Use a separate generator, so that changes to the run don't change the setup.
   const setup = chooseSetup(new Random(seed ^ 0x5f3759df));
   const world = new World(seed, setup, new Set(bugs), trace);
   const failure = failureOf(() => live(world));
@@ -35,7 +32,7 @@ export function simulate(seed: number, { bugs = [], trace = false }: SimulateOpt
   return { seed, setup, failure, acknowledged, reads, counts: world.counts, lines: world.lines };
 }
 
-/** Any exception counts as a failure, from an invariant of the checkers or of the core. */
+/** Returns the failure message, if any. Every exception counts, whether from a checker or from the core. */
 export function failureOf(run: () => void): string | undefined {
   try {
     run();
@@ -76,7 +73,7 @@ export function recover(world: World): void {
     return world.converged(id);
   }, LIVENESS_MS);
   if (!healed) throw new InvariantViolation(`I10: not in agreement ${LIVENESS_MS / 1000} s after healing`);
-  // Lets all pending requests end. Unknown results then stay unknown.
+  // Let all pending requests finish. Any outcome that is still unknown stays unknown.
   world.run(3_000);
   const together = world.runUntil(() => world.converged(id), LIVENESS_MS);
   if (!together) throw new InvariantViolation('I10: agreement was lost again without any fault');

@@ -1,6 +1,6 @@
 /**
- * A shared log in memory, in virtual time. It simulates connections that are lost before, during and after a write,
- * statements that take effect after their client is gone, times without contact, and a restore of an older state.
+ * An in-memory shared log in virtual time. Simulates connection loss before, during and after a write, statements that
+ * take effect after their client disconnects, outages, and restores from a backup.
  */
 import { type Cursor, computeEmptyLogDigest, SPACE, splitLine } from '../../../core/protocol/log-line';
 import { entryKey } from '../../../core/entry/entry';
@@ -43,11 +43,11 @@ export type Fault = 'moved' | 'known' | 'lost before' | 'lost after' | 'late' | 
 export class SimulatedDatabase {
   contents: Contents = { lines: [], clientVersion: 0, clients: [] };
   readonly counts = new Map<Fault, number>();
-  /** How often a connection fails; 0 means never. */
+  /** The probability that a connection fails. */
   trouble = 0.1;
-  /** Time until which there is no contact. */
+  /** The time at which the current outage ends. */
   private silentUntil = 0;
-  /** The process that has the turn, and those that wait for it. */
+  /** The process that holds the write lock. Other processes queue behind it. */
   private holder: SimulatedLog | undefined;
   private waiting: (() => void)[] = [];
 
@@ -78,7 +78,7 @@ export class SimulatedDatabase {
     this.contents = backup;
   }
 
-  /** Runs the work as soon as no other process has the turn. */
+  /** Runs the work as soon as no other process holds the write lock. */
   async whenFree<T>(caller: SimulatedLog, run: () => T): Promise<T> {
     while (this.holder !== undefined && this.holder !== caller) await new Promise<void>((go) => this.waiting.push(go));
     return run();
@@ -86,7 +86,7 @@ export class SimulatedDatabase {
 
   take(caller: SimulatedLog): Promise<void> {
     return this.whenFree(caller, () => {
-      // A caller that is gone does not get the turn.
+      // A disconnected caller doesn't acquire the lock.
       if (!caller.isClosed) this.holder = caller;
     });
   }
@@ -98,7 +98,7 @@ export class SimulatedDatabase {
   }
 }
 
-/** The connection of one hub process to the database. */
+/** One hub process's database connection. */
 export class SimulatedLog implements SharedLog, LogStatements {
   readonly hubId = HUB_ID;
   readonly statements = this;
@@ -109,7 +109,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
     this.poll();
   }
 
-  /** Ends the process: it sends no more requests and loses its turn. */
+  /** Kills the process, which stops sending requests and releases its lock. */
   die(): void {
     this.isClosed = true;
     this.database.release(this);
@@ -128,7 +128,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
 
   private fail(fault: Fault, isMaybeDone: boolean): never {
     this.database.note(fault);
-    // A process that loses its connection also loses its turn.
+    // A process that loses its connection also loses its lock.
     this.database.release(this);
     throw new LogUnreachableError(`simulated: ${fault}.`, isMaybeDone);
   }
@@ -145,7 +145,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
     return found;
   }
 
-  /** @param change returns the new contents, or the reason why there are none */
+  /** @param change returns the new contents, or the reason that nothing changed */
   private async write(change: (contents: Contents) => Contents | 'moved' | 'known'): Promise<boolean> {
     const { database } = this;
     const { random, queue } = database;
@@ -154,7 +154,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
     if (database.isSilent) throw new LogUnreachableError('simulated: no contact.');
     if (random.chance(database.trouble)) this.fail('lost before', random.chance(0.5));
     if (random.chance(database.trouble)) {
-      // The server continues a statement even if its client is gone.
+      // The server finishes a statement even if its client has disconnected.
       queue.after(random.between(1, 3_000), () => void database.whenFree(this, () => this.apply(change)));
       this.fail('late', true);
     }

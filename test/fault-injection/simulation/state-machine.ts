@@ -1,4 +1,4 @@
-/** The replicated state of the simulation: the published ids in order, each once. */
+/** The simulation's replicated state: an ordered list of unique published IDs. */
 import { idOf } from './history';
 import type { RaftEntry, Snapshot } from '../../../hub/cluster/raft/message';
 
@@ -33,7 +33,7 @@ export class StateMachine {
     if (!this.sequences.has(id)) this.sequences.set(id, this.ids.length);
   }
 
-  /** Returns the sequence of the entry's id. A repeated id keeps its first sequence. */
+  /** Returns the sequence number for the entry's ID. A repeated ID keeps its first sequence number. */
   apply(entry: RaftEntry): number | undefined {
     this.index = entry.index;
     this.term = entry.term;

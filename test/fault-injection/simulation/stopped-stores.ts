@@ -1,4 +1,4 @@
-/** Cleanly stopped stores as files in memory, and the operations on a changed copy: start, verify, repair. */
+/** In-memory fixtures of stopped stores, and helpers that start, verify and repair a corrupted copy. */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../core/base/errors';
 import { openFileEngine } from '../../../hub/engine/file-engine';
@@ -75,7 +75,7 @@ export async function quarantine(disk: SimulatedDisk): Promise<void> {
   await applyRepair(options, await planRepair(options));
 }
 
-/** A store with a recorded gap. The line after the gap cannot be proven from the line before it. */
+/** A store with a recorded gap, so the hash chain can't verify the line after the gap. */
 export async function repairedStore(): Promise<Files> {
   const files = await stoppedStore(9);
   const damaged = Buffer.from(`${linesOf(files).with(3, 'garbage').join('\n')}\n`);
@@ -85,7 +85,7 @@ export async function repairedStore(): Promise<Files> {
   return filesOf(disk);
 }
 
-/** @returns the refusal; undefined if the store started */
+/** @returns the startup error, or undefined if the store started */
 export async function refusal(disk: SimulatedDisk): Promise<HubError | undefined> {
   try {
     await (await openOn(disk)).close();
@@ -96,10 +96,10 @@ export async function refusal(disk: SimulatedDisk): Promise<HubError | undefined
   }
 }
 
-/** About this many lines are read at once. */
+/** The approximate number of lines per read. */
 const STEP = 5;
 
-/** Reads everything that is served during the background check, and again afterwards. */
+/** Checks that only intact lines are served, both during and after background verification. */
 export async function serveOnlyGood(opened: LogEngine, good: ReadonlySet<string>, where: string): Promise<void> {
   for (let round = 0; round < 2; round++) {
     let refusals = 0;
@@ -123,8 +123,8 @@ interface StoredMeta {
 }
 
 /**
- * Repairs a damaged copy. It must then start, with no bytes lost, and each sequence must be present or recorded as
- * lost.
+ * Repairs a corrupt copy, then checks that it starts, no bytes were lost, and each sequence number is either present or
+ * recorded as lost.
  */
 export async function checkRepair(files: Files, damaged: Uint8Array, where: string): Promise<void> {
   const disk = diskWith(new Map([...files, [FILES.entries, damaged]]));
@@ -155,8 +155,8 @@ export async function checkRepair(files: Files, damaged: Uint8Array, where: stri
 }
 
 /**
- * Checks that each region in the quarantine file is unchanged from the position in its header.
- * @returns the number of their bytes
+ * Checks that each quarantined region matches the bytes at the offset in its header.
+ * @returns the total number of quarantined bytes
  */
 function movedBytes(quarantined: Uint8Array | undefined, damaged: Uint8Array): number {
   let sum = 0;

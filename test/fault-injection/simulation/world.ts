@@ -1,4 +1,4 @@
-/** Servers, network, clients and faults in one virtual time, all from one seed. */
+/** The simulated world: servers, network, clients and faults, driven by one virtual clock and one seed. */
 import { allMembers, EMPTY_CONFIGURATION, type Configuration } from '../../../hub/cluster/raft/configuration';
 import type { RaftEntry, Message, Snapshot } from '../../../hub/cluster/raft/message';
 import type { DriverBug } from './bugs';
@@ -68,7 +68,7 @@ export class World {
     this.events.runUntil(this.now + ms);
   }
 
-  /** Runs until the condition is true, or the time is over. @returns whether the condition became true */
+  /** Runs until the condition is true or the timeout expires. @returns whether the condition became true */
   runUntil(condition: () => boolean, maxMs: number): boolean {
     const end = this.now + maxMs;
     while (!condition()) {
@@ -95,7 +95,7 @@ export class World {
     return [...this.servers.values()];
   }
 
-  /** Among the servers that believe they lead, the one with the highest term. */
+  /** Returns the self-declared leader with the highest term. */
   leader(): SimulatedServer | undefined {
     const term = (server: SimulatedServer): number => server.core?.status().term ?? 0;
     return this.everyone.filter(({ isLeader }) => isLeader).sort((a, b) => term(b) - term(a))[0];
@@ -122,7 +122,7 @@ export class World {
     );
   }
 
-  /** A client publishes at a server. From time to time it retries a publish with an unknown result. */
+  /** Publishes to a server as a client would, occasionally retrying a publish whose outcome is unknown. */
   publish(server = this.random.oneOf(this.everyone), named?: string): string {
     const unsure = [...this.history.publishes.values()].filter(
       ({ maybe, sequence, open }) => maybe && sequence === undefined && open === 0,
@@ -139,7 +139,7 @@ export class World {
     if (server?.up === true) server.read(`r${(this.named += 1)}`);
   }
 
-  /** Ends all faults. */
+  /** Clears all faults. */
   heal(): void {
     this.trace(() => 'everything heals');
     this.network.heal();
@@ -151,7 +151,7 @@ export class World {
     }
   }
 
-  /** I10: after healing, all members agree and a publish succeeds. @returns whether that is the case now */
+  /** I10: after healing, all members agree and a publish succeeds. @returns whether the cluster has converged */
   converged(publishId: string): boolean {
     const leader = this.leader();
     const status = leader?.core?.status();

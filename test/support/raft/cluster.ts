@@ -1,4 +1,4 @@
-/** Servers of the consensus core, connected by a list of messages that the test controls. Their disks write at once. */
+/** An in-memory Raft cluster for unit tests. The test controls message delivery, and disk writes are instant. */
 import { EMPTY_CONFIGURATION, type Configuration } from '../../../hub/cluster/raft/configuration';
 import {
   type RaftEntry,
@@ -44,10 +44,10 @@ export const optionsFor = (id: number, { limits, ...setup }: Setup = {}): RaftOp
   limits: { ...DEFAULT_RAFT_LIMITS, ...limits },
 });
 
-/** The state that a core keeps to itself. */
+/** Returns a core's private state. */
 export const stateOf = (core: RawNode): RaftState => Reflect.get(core, 'state') as RaftState;
 
-/** Ticks until the server starts an election, if it hears nothing. */
+/** Returns the number of ticks until the server starts an election, assuming that it receives no messages. */
 export const electionTicksLeft = (core: RawNode): number =>
   stateOf(core).electionTimeout - stateOf(core).ticksSinceElection;
 
@@ -76,7 +76,7 @@ export function restartState(start: Start, configuration: Configuration): Restar
 
 export class TestServer {
   core: RawNode;
-  /** The content of the disk. */
+  /** The persisted state. */
   hardState: HardState;
   base: LogPosition;
   entries: RaftEntry[];
@@ -114,7 +114,7 @@ export class TestServer {
     return this.entries.map(({ term, index }) => `${term}/${index}`);
   }
 
-  /** The texts of the data entries applied so far. */
+  /** The payloads of the data entries applied so far. */
   get texts(): string[] {
     return this.applied.flatMap((entry) => (entry.kind === 'data' ? [text(entry.data)] : []));
   }
@@ -168,7 +168,7 @@ export class TestServer {
     this.base = { term, index };
   }
 
-  /** Restarts from the content of the disk. */
+  /** Restarts from the persisted state. */
   restart(): void {
     const { hardState, configuration, base, entries } = this;
     const applied = Math.max(base.index, this.applied.at(-1)?.index ?? 0);
@@ -192,7 +192,7 @@ export class Cluster {
   readonly servers = new Map<number, TestServer>();
   wire: Message[] = [];
   private readonly cut = new Set<number>();
-  /** Messages that it rejects are lost. */
+  /** A message filter. Messages that it rejects are dropped. */
   passes: Filter = () => true;
 
   constructor(
@@ -228,10 +228,7 @@ export class Cluster {
     this.passes = () => true;
   }
 
-  /**
-   * Handles and delivers messages until none are left. Messages of isolated servers, and those that the filter rejects,
-   * are lost.
-   */
+  /** Delivers messages until none are left. Drops filtered messages and those to or from isolated servers. */
   settle(): void {
     for (let round = 0; round < 1000; round += 1) {
       const sent = [...this.servers.values()].flatMap((server) => server.work());
@@ -257,7 +254,7 @@ export class Cluster {
     this.settle();
   }
 
-  /** Advances the time of all servers. */
+  /** Advances the clock on all servers. */
   tick(ticks: number): void {
     for (let at = 0; at < ticks; at += 1) {
       for (const server of this.servers.values()) server.core.tick();

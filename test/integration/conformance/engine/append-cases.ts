@@ -1,4 +1,4 @@
-/** The results of a publish, and the log afterwards. */
+/** Conformance cases for publishing: the results, and the state of the log afterward. */
 import assert from 'node:assert/strict';
 import type { Mark, StampedEntry } from '../../../../core/entry/entry';
 import { HubError } from '../../../../core/base/errors';
@@ -28,7 +28,7 @@ async function sameIdAgain(opened: LogEngine): Promise<void> {
     ['stored', 1],
     ['duplicate', 1],
   ]);
-  // The second publish has another timestamp, metadata and client. The first values stay.
+  // The second publish has a different timestamp, metadata and client. The original values are kept.
   const again = entry('e-1', { content: 'The first', client: 'bob@server', timestamp: '2027-01-01T00:00:00Z' });
   assert.deepEqual(await told(opened, entry('e-2'), again), [
     ['stored', 2],
@@ -54,7 +54,7 @@ async function mark(engine: LogEngine, kind: Mark['kind'], ...ids: readonly stri
 
 export function appendCases(inLab: InLab): void {
   it(
-    'a text that a mark takes back is blank everywhere, at once and after a restart; its id stays taken (T16)',
+    'blanks redacted content everywhere, immediately and after a restart, and keeps its ID reserved (T16)',
     inLab(async (lab, opened) => {
       const secret = entry('e-2', { content: 'Secret "quoted" \\u{1F600}' });
       await told(opened, entry('e-1'), secret, entry('e-3'));
@@ -89,7 +89,7 @@ export function appendCases(inLab: InLab): void {
   );
 
   it(
-    'ids are unique within a project: what another one publishes under the same id has its own place (T14)',
+    'scopes IDs to a project, so another project can publish the same ID (T14)',
     inLab(async (lab, opened) => {
       const [first, other] = [entry('e-1'), entry('e-1', { origin: 'beta', content: 'Of another project' })];
       assert.deepEqual(await told(opened, first, other), [
@@ -107,7 +107,7 @@ export function appendCases(inLab: InLab): void {
   );
 
   it(
-    'numbers what it stores 1, 2, 3, … and answers each entry in its place',
+    'assigns consecutive sequence numbers and returns results in entry order',
     inLab(async (lab, opened) => {
       assert.equal(opened.head().sequence, 0);
       assert.deepEqual(await told(opened, entry('e-1')), [['stored', 1]]);
@@ -127,7 +127,7 @@ export function appendCases(inLab: InLab): void {
   );
 
   it(
-    'the same id again is a duplicate or a conflict, in one command, later, and after a restart',
+    'reports a repeated ID as a duplicate or a conflict: in the same command, later, and after a restart',
     inLab(async (lab, opened) => {
       await sameIdAgain(opened);
       await opened.close();
@@ -140,7 +140,7 @@ export function appendCases(inLab: InLab): void {
   );
 
   it(
-    'an entry that breaks a rule is refused alone and takes no sequence',
+    'rejects only the invalid entry, without using up a sequence number',
     inLab(async (lab, opened) => {
       const answers = await told(
         opened,
@@ -167,13 +167,13 @@ export function appendCases(inLab: InLab): void {
   );
 
   it(
-    `${PUBLISHERS} publishers at once, each id sent by two of them: one order, once each, heard by all in that order`,
+    `stores each ID once and notifies all listeners in the same order when ${PUBLISHERS} publishers race in pairs`,
     inLab(async (lab, opened) => {
       const recorder = new Recorder();
       recorder.listen(opened, 'early');
       const one = async (publisher: number): Promise<void> => {
         for (let i = 0; i < EACH; i++) {
-          // Pairs of neighbouring publishers use the same ids. The number of entries per command differs.
+          // Pairs of neighboring publishers use the same IDs. The number of entries per command varies.
           const ids = Array.from({ length: 1 + (i % 3) }, (_, n) => `p-${publisher >> 1}-${i}-${n}`);
           await recorder.publish(opened, `publisher-${publisher}`, ...ids);
         }
@@ -187,7 +187,7 @@ export function appendCases(inLab: InLab): void {
   );
 
   it(
-    'commands of one turn, up to a thousand, are answered in their order',
+    'completes up to 1,000 commands from one event loop turn in order',
     inLab(async (lab, opened) => {
       const answers = await Promise.all(Array.from({ length: 1000 }, (_, i) => told(opened, entry(`t-${i}`))));
       assert.deepEqual(
@@ -200,7 +200,7 @@ export function appendCases(inLab: InLab): void {
   );
 
   it(
-    'contents of 1 MiB, and what JSON escapes, come back as they were',
+    'round-trips 1 MiB content and characters that JSON escapes',
     inLab(async (lab, opened) => {
       const contents = ['x'.repeat(1024 * 1024), `a${'\u0001'.repeat(100_000)}b`, 'Quotes " \\ \u{1F600}\n\n\ttab'];
       for (const [i, content] of contents.entries()) {
@@ -219,7 +219,7 @@ export function appendCases(inLab: InLab): void {
   );
 
   it(
-    'every line is chained to the one before, from the hub id on; a batch never reaches back',
+    'chains every line to the previous one, starting from the hub ID, with batches that never overlap',
     inLab(async (lab, opened) => {
       const bursts = [1, 5, 2, 9];
       let next = 0;
@@ -247,7 +247,7 @@ export function appendCases(inLab: InLab): void {
   );
 
   it(
-    'a stop finishes what is under way, then refuses with going_away, certainly without effect',
+    'finishes in-flight commands on shutdown, then rejects new ones with going_away and no effect',
     inLab(async (lab, opened) => {
       const recorder = new Recorder();
       const under = Array.from({ length: 20 }, (_, i) => recorder.publish(opened, 'ada@laptop', `s-${i}`));

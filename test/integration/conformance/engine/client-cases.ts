@@ -1,4 +1,6 @@
-/** Registered clients: durable when acknowledged, one active client per project and name, and revoked permanently. */
+/**
+ * Conformance cases for clients: durable registration, one active client per project and name, permanent revocation.
+ */
 import assert from 'node:assert/strict';
 import type { CommandResult } from '../../../../hub/state/commands';
 import { entry, publish, record } from '../../../support/entries';
@@ -8,7 +10,7 @@ const AT = '2026-02-01T00:00:00.000Z';
 
 export function clientCases(inLab: InLab): void {
   it(
-    'a registered client is found at once and after a crash; registering again replaces it',
+    'finds a registered client immediately and after a crash, and replaces it on re-registration',
     inLab(async (lab, opened) => {
       const [first, second] = [record('1'), record('2', { client: 'bob@server' })];
       assert.deepEqual(await opened.propose({ kind: 'register', record: first }), {
@@ -34,7 +36,7 @@ export function clientCases(inLab: InLab): void {
   );
 
   it(
-    'a revoked client stays revoked from its first time on; an unknown one is refused',
+    'keeps the first revocation time of a client, and rejects revoking an unknown client',
     inLab(async (lab, opened) => {
       const one = record('1');
       await opened.propose({ kind: 'register', record: one });
@@ -54,7 +56,7 @@ export function clientCases(inLab: InLab): void {
   );
 
   it(
-    'client changes and publishes that come together all take effect',
+    'applies concurrent client changes and publishes',
     inLab(async (lab, opened) => {
       const work = Array.from({ length: 12 }, (_, i) =>
         i % 3 === 0
@@ -74,7 +76,7 @@ export function clientCases(inLab: InLab): void {
   );
 
   it(
-    'an invitation adds one machine, and a person who was removed stays out',
+    'adds one machine per invitation, and keeps a removed user out',
     inLab(async (lab, opened) => {
       const day = '2026-02-01';
       const invitation = {

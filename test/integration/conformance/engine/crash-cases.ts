@@ -1,6 +1,6 @@
 /**
- * Power failures at any moment: acknowledged entries are present, refused ones are absent, and a retry stores an entry
- * only once.
+ * Conformance cases for power failures: acknowledged entries survive, rejected entries never appear, and retries are
+ * idempotent.
  */
 import assert from 'node:assert/strict';
 import { scaled } from '../../../support/scale';
@@ -11,7 +11,7 @@ import { Recorder } from './recorder';
 
 const PUBLISHERS = 5;
 
-/** Publishers continue until one of them has seen enough acknowledgements. Then the power fails. */
+/** Publishes until one publisher has enough acknowledgments, and then cuts the power. */
 async function publishUntil(lab: EngineLab, opened: LogEngine, recorder: Recorder, round: number): Promise<void> {
   const enough = recorder.acknowledged + 3 + ((round * 7) % 23);
   const world = { ended: false };
@@ -20,7 +20,7 @@ async function publishUntil(lab: EngineLab, opened: LogEngine, recorder: Recorde
   const one = async (publisher: number): Promise<void> => {
     for (let i = 0; !world.ended; i++) {
       const ids = Array.from({ length: 1 + ((i + publisher) % 3) }, (_, n) => `k-${round}-${publisher}-${i}-${n}`);
-      // A publish that the crash interrupts is never answered.
+      // A publish that the crash interrupts never gets a response.
       const asked = recorder.publish(opened, `publisher-${publisher}`, ...ids).catch(() => undefined);
       await Promise.race([asked, ending]);
       if (recorder.acknowledged >= enough) world.ended = true;
@@ -28,7 +28,7 @@ async function publishUntil(lab: EngineLab, opened: LogEngine, recorder: Recorde
     end();
   };
   const publishers = Array.from({ length: PUBLISHERS }, (_, publisher) => one(publisher));
-  // The first publisher that has seen enough ends the run for all, while the others still publish.
+  // The first publisher to finish ends the round while the others are still publishing.
   await ending;
   await lab.crash();
   await Promise.all(publishers);
@@ -37,7 +37,7 @@ async function publishUntil(lab: EngineLab, opened: LogEngine, recorder: Recorde
 export function crashCases(inLab: InLab): void {
   const rounds = scaled(6, 60);
   it(
-    `${rounds} power cuts under ${PUBLISHERS} publishers: nothing acknowledged is lost, retries end as one entry`,
+    `loses no acknowledged entry and deduplicates retries across ${rounds} power failures with ${PUBLISHERS} publishers`,
     inLab(async (lab, first) => {
       const recorder = new Recorder();
       let opened = first;
@@ -54,7 +54,7 @@ export function crashCases(inLab: InLab): void {
   );
 
   it(
-    'a crash right after the first start, and one after a clean stop, leave all as it was',
+    'is unaffected by a crash right after the first start or after a clean shutdown',
     inLab(async (lab, opened) => {
       const { hubId } = opened;
       await lab.crash();

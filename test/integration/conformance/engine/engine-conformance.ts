@@ -1,6 +1,6 @@
 /**
- * The one suite for every engine: the promises of `propose`, the reader and the clients, for every way of ordering and
- * storing commands. The test file of each engine calls {@link engineConformance} with its own lab.
+ * The conformance suite that every engine must pass. It covers the guarantees for `propose`, the log reader and
+ * clients. Each engine's test file calls {@link engineConformance} with its own lab.
  */
 import type { EngineLab, MakeLab } from './engine-lab';
 import type { LogEngine } from '../../../../hub/engine/log-engine';

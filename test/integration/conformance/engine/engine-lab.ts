@@ -1,8 +1,8 @@
-/** What the conformance suite needs from an engine: to open it, crash it, make it fail, and read its log. */
+/** The harness that an engine provides to the conformance suite: open, crash, inject faults and read the log. */
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import type { NodeLog } from '../../../support/history';
 
-/** Faults of the engine's disk; in a cluster, of the disks of a majority. */
+/** Injects disk faults. In a cluster, they affect a majority of the nodes. */
 export interface LabFaults {
   readonly fillDisk: () => unknown;
   readonly freeSpace: () => unknown;
@@ -10,13 +10,13 @@ export interface LabFaults {
   readonly failNextSync?: () => void;
 }
 
-/** The data of one hub or one cluster. */
+/** A test harness around the data of one hub or cluster. */
 export interface EngineLab {
-  /** Opens the existing data: new, cleanly closed, or after a crash. */
+  /** Opens the engine on its data, which may be new, cleanly closed or left by a crash. */
   readonly open: () => Promise<LogEngine>;
   /** Simulates a power failure: everything that is not on disk is lost, and pending promises never settle. */
   readonly crash: () => Promise<void>;
-  /** The log of each node as in its file, while the engine is closed. */
+  /** Reads each node's log file. The engine must be closed. */
   readonly logs: () => Promise<readonly NodeLog[]>;
   /** Absent if the disk cannot be made to fail. */
   readonly faults?: LabFaults;

@@ -1,4 +1,6 @@
-/** Disks that are full or fail: a write is either certainly refused, or reported as unknown. Reads continue. */
+/**
+ * Conformance cases for full or failing disks: writes are either rejected or reported as unknown, and reads continue.
+ */
 import assert from 'node:assert/strict';
 import { HubError, type ErrorCode } from '../../../../core/base/errors';
 import { entry, publish } from '../../../support/entries';
@@ -20,7 +22,7 @@ async function refusedWith(engine: LogEngine, id: string, code: ErrorCode, outco
 
 export function faultCases(inLab: InLab): void {
   it(
-    'a full disk refuses whole commands, for certain; reads go on; with space again it goes on by itself',
+    'rejects whole commands on a full disk, keeps serving reads, and resumes once space is available',
     inLab(async (lab, opened) => {
       const faults = faultsOf(lab);
       if (faults === undefined) return;
@@ -40,7 +42,7 @@ export function faultCases(inLab: InLab): void {
       assert.equal(opened.head().sequence, 1);
       await faults.freeSpace();
       assert.deepEqual(await recorder.publish(opened, 'ada@laptop', 'after'), [{ kind: 'ok', sequence: 2 }]);
-      // It was certainly refused, so its id can be used for other content.
+      // The entry was definitely rejected, so its ID is free for other content.
       const [stored] = await recorder.publishEntries(opened, 'ada@laptop', entry('f-1', { content: 'Other' }));
       assert.deepEqual(stored, { kind: 'ok', sequence: 3 });
       await opened.close();
@@ -49,7 +51,7 @@ export function faultCases(inLab: InLab): void {
   );
 
   it(
-    'after a failed fsync the outcome is unknown, nothing more is written, and the status says why; a restart ends it',
+    'reports an unknown outcome after a failed fsync, and stops writing and shows the reason until restarted',
     inLab(async (lab, opened) => {
       const failNextSync = faultsOf(lab)?.failNextSync;
       if (failNextSync === undefined) return;

@@ -1,11 +1,11 @@
-/** Wraps a disk that can be made to fail: full, one failed sync, or completely gone. */
+/** Wraps a disk to inject faults: a full disk, one failed sync, or total failure. */
 import type { Disk, DiskFile } from '../../../../hub/data-dir/disk';
 import { errno } from '../../../support/simulated-disk';
 import type { LabFaults } from './engine-lab';
 
 export interface FaultyDisk extends LabFaults {
   readonly disk: Disk;
-  /** From now on, every change of the disk fails. */
+  /** Makes all subsequent writes fail. */
   readonly die: () => void;
   readonly revive: () => void;
 }
@@ -25,7 +25,7 @@ function faultyFile(file: DiskFile, on: Switches): DiskFile {
     write: async (bytes, position) => {
       alive();
       if (!on.full) return file.write(bytes, position);
-      // A full disk first writes a part.
+      // A full disk causes a short write first.
       const half = bytes.subarray(0, Math.floor(bytes.length / 2));
       if (half.length < 100) throw errno('ENOSPC');
       return file.write(half, position);

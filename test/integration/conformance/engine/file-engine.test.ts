@@ -1,4 +1,4 @@
-/** The file engine in the conformance suite: on a simulated disk that fails on demand, and on the real disk. */
+/** Runs the conformance suite against the file engine, on a fault-injecting simulated disk and on the real disk. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { openFileEngine } from '../../../../hub/engine/file-engine';
@@ -35,7 +35,7 @@ function simulated(): EngineLab {
     open: () => openFileEngine({ folder, disk: faults.disk, warn, later: never }),
     crash: async () => {
       disk.crash(kinds[crashes++ % kinds.length] ?? 'lost');
-      // Let pending work fail on the dead disk before the disk returns.
+      // Let pending work fail on the dead disk before reviving it.
       await new Promise((resolve) => setImmediate(resolve));
       disk.restart();
     },

@@ -1,7 +1,4 @@
-/**
- * How three nodes handle special commands: a command that one of them is too old for, and more commands than can be
- * committed.
- */
+/** Tests edge cases in a three-node cluster: commands that one node is too old for, and overload. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -13,7 +10,7 @@ import { MAX_QUEUED_BYTES } from '../../../../hub/engine/batch';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
 
 const MIB = 1024 * 1024;
-/** Entries of one MiB each: more than may wait. */
+/** Enough 1 MiB entries to overflow the queue. */
 const ENTRIES = MAX_QUEUED_BYTES / MIB + 15;
 
 describe('three nodes in one process', function () {
@@ -40,7 +37,7 @@ describe('three nodes in one process', function () {
     }
   };
 
-  it('a client that registered at another node is known as soon as somebody asks for it', async () => {
+  it('finds a client that has just registered at another node', async () => {
     const [slow, ...others] = nodes;
     assert.ok(slow !== undefined);
     let mayWrite = Promise.resolve();
@@ -70,7 +67,7 @@ describe('three nodes in one process', function () {
     assert.ok(slow.engine.clients.active(client.id));
   });
 
-  it('a command that one node is too old for is refused, naming that node, until it is updated', async () => {
+  it('rejects a command that one node is too old for, and identifies that node, until it is upgraded', async () => {
     const [old, ...others] = nodes;
     assert.ok(old !== undefined);
     await Promise.all([old.open(peers, { commandVersion: 0 }), ...others.map((node) => node.open(peers))]);
@@ -83,10 +80,10 @@ describe('three nodes in one process', function () {
       assert.match(outcome, /^unsupported_version refused: The node at 127\S+ runs an older ctx/);
       assert.ok(outcome.includes(old.address));
     }
-    // If the old one founded the cluster first, only it can lead until the others have its snapshot.
+    // If the old node founded the cluster first, only it can lead until the others have its snapshot.
     const hasJoined = ({ engine }: LabNode): boolean => engine.alerts().every(({ name }) => name !== 'membership');
     await until('all have joined', () => nodes.every(hasJoined), 60_000);
-    // A node that is down counts with its old version, and a majority cannot outvote it.
+    // An offline node still counts with its last known version, and a majority can't override that.
     await old.close();
     await until(
       'the others lead',
@@ -98,7 +95,7 @@ describe('three nodes in one process', function () {
     for (const node of nodes) assert.doesNotMatch(node.log(), /too-new|still/);
   });
 
-  it('a node that has been down since the others started holds back no command', async () => {
+  it('does not block commands for a node that has been offline since the others started', async () => {
     await Promise.all(nodes.map((node) => node.open(peers)));
     assert.equal(await outcomeOf(await leader(), 'first'), 'published');
     await until('all have joined', () => nodes.every(({ opened }) => opened?.engine.head().sequence === 1), 60_000);
@@ -108,7 +105,7 @@ describe('three nodes in one process', function () {
     assert.notEqual((await (await leader()).engine.propose(seen)).kind, 'refused');
   });
 
-  it('what comes while no majority takes part is refused clearly, and does not pile up on the leader’s disk', async () => {
+  it('rejects commands without a quorum instead of piling them up on the leader’s disk', async () => {
     await Promise.all(nodes.map((node) => node.open(peers)));
     const first = await leader();
     await Promise.all(nodes.filter((node) => node !== first).map((node) => node.close()));
@@ -125,7 +122,7 @@ describe('three nodes in one process', function () {
     const folder = path.join(first.folder, 'raft', 'log');
     const kept = fs.readdirSync(folder).reduce((sum, name) => sum + fs.statSync(path.join(folder, name)).size, 0);
     assert.ok(kept < 40 * MIB, `${kept} bytes in the Raft log`);
-    // Commands that may have been accepted are reported as unknown. The others certainly never appear.
+    // Commands that may have been accepted are reported as unknown. The rest must never appear.
     await Promise.all(nodes.filter((node) => node !== first).map((node) => node.open(peers)));
     await until('writes go on', async () => (await outcomeOf(await leader(), 'after')) === 'published', 60_000);
     outcomes.forEach((outcome, i) => {

@@ -1,6 +1,6 @@
 /**
- * The Raft engine in the conformance suite: one node, and the leader of three nodes. The raft-log tests cover failing
- * disks.
+ * Runs the conformance suite against the Raft engine, as a single node and as the leader of three nodes. The raft-log
+ * tests cover disk failures.
  */
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** The guarantees for readers of the log. The feed depends only on these. */
+/** Conformance cases for log readers. The feed relies only on these guarantees. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { computeEmptyLogDigest } from '../../../../core/protocol/log-line';
@@ -24,7 +24,7 @@ const textOf = (lines: readonly LogLine[]): string[] => lines.map(({ bytes }) =>
 
 export function readCases(inLab: InLab): void {
   it(
-    'reads whole lines after any sequence, in order, at least one, about as many bytes as asked for',
+    'reads at least one whole line after any sequence, in order, up to roughly the requested size',
     inLab(async (_lab, opened) => {
       await fill(opened, ENTRIES);
       const all = await opened.readAfter(0, Infinity);
@@ -45,7 +45,7 @@ export function readCases(inLab: InLab): void {
   );
 
   it(
-    'gives each line with the sequence, type and digest that its bytes say',
+    'returns each line with a sequence, type and digest that match its bytes',
     inLab(async (_lab, opened) => {
       const types = ['decision', 'learning', 'convention', 'task'] as const;
       await opened.propose(publish(...types.map((type) => entry(`y-${type}`, { type }))));
@@ -58,7 +58,7 @@ export function readCases(inLab: InLab): void {
   );
 
   it(
-    'knows every cursor of its history and no other',
+    'recognizes only cursors from its own history',
     inLab(async (lab, opened) => {
       const empty = { sequence: 0, digest: computeEmptyLogDigest(opened.hubId, sha256) };
       assert.deepEqual(opened.head(), empty);
@@ -77,7 +77,7 @@ export function readCases(inLab: InLab): void {
   );
 
   it(
-    'finds where the entries after a time begin',
+    'finds the first entry after a given time',
     inLab(async (_lab, opened) => {
       for (let from = 0; from < 12; from += 3) await fill(opened, 3, from);
       const lines = await opened.readAfter(0, Infinity);
@@ -91,7 +91,7 @@ export function readCases(inLab: InLab): void {
   );
 
   it(
-    'tells of each commit once, in order, byte for byte as the log has it, and never of what was not stored',
+    'notifies listeners of each commit once, in order and byte for byte, and never of unstored entries',
     inLab(async (_lab, opened) => {
       const heard: LogLine[] = [];
       opened.onCommit((lines) => heard.push(...lines));
@@ -110,7 +110,7 @@ export function readCases(inLab: InLab): void {
   );
 
   it(
-    'an ended subscription hears no more',
+    'stops notifying a listener after it unsubscribes',
     inLab(async (_lab, opened) => {
       let heard = 0;
       const stop = opened.onCommit((lines) => (heard += lines.length));

@@ -1,6 +1,4 @@
-/**
- * Publishers and listeners that record their requests, the answers and the entries they saw, for the history checker.
- */
+/** Publishers and listeners that record their requests, responses and received entries for the history checker. */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import type { StampedEntry } from '../../../../core/entry/entry';
@@ -17,7 +15,7 @@ export class Recorder {
     return this.operations.filter(({ told }) => told.kind === 'ok').length;
   }
 
-  /** Ids that were sent but not acknowledged. */
+  /** The IDs that were sent but not acknowledged. */
   get open(): readonly string[] {
     const ok = new Set(this.operations.filter(({ told }) => told.kind === 'ok').map(({ id }) => id));
     return [...new Set(this.operations.map(({ id }) => id))].filter((id) => !ok.has(id));
@@ -27,7 +25,7 @@ export class Recorder {
     return this.publishEntries(lab, client, ...ids.map((id) => entry(id, { client })));
   }
 
-  /** An operation without an answer stays in the history as unknown. */
+  /** Publishes entries. An operation that gets no response is recorded as unknown. */
   async publishEntries(lab: LogEngine, client: string, ...entries: readonly StampedEntry[]): Promise<readonly Told[]> {
     const invoked = this.clock++;
     const places = entries.map(
@@ -55,7 +53,7 @@ export class Recorder {
     }
   }
 
-  /** Records all entries committed from now on. @returns a function that stops it */
+  /** Records all entries committed from now on. @returns a function that stops recording */
   listen(engine: LogEngine, client: string): () => void {
     const seen: { sequence: number; id: string }[] = [];
     this.listeners.push({ client, after: engine.head().sequence, seen });

@@ -1,4 +1,4 @@
-/** T24 for a single hub. The same table for a cluster and for PostgreSQL is in their suites. */
+/** Runs the permissions table (T24) against a single hub. The cluster and PostgreSQL suites run the same table. */
 import { onLayout } from '../../../support/deployments';
 import { rightsTable } from '../../../support/permissions-table';
 

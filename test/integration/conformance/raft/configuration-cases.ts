@@ -1,4 +1,4 @@
-/** Cases of the `confchange` folder: one configuration, changed by one command after the other. */
+/** Runs the `confchange` cases, which apply a series of commands to one configuration. */
 import {
   allMembers,
   applyConfigurationChange,

@@ -11,7 +11,7 @@ export interface Command {
 }
 
 export interface Case {
-  /** Line of the command in its file, from 1. */
+  /** The command's 1-based line number in its file. */
   readonly line: number;
   readonly command: Command;
   readonly input: readonly string[];
@@ -69,7 +69,7 @@ function outputEnd(lines: readonly string[], from: number): { output: string[]; 
 
 const LOG_WORDING = /^\s*(DEBUG|INFO|WARN|ERROR|FATAL)\b/;
 
-/** The part of the output that must be equal: everything except log messages. An empty answer reads `ok`. */
+/** Returns the output to compare, which is everything except log messages. Empty output becomes `ok`. */
 export function meaning(lines: readonly string[]): string[] {
   const kept = lines.map((line) => line.trimEnd()).filter((line) => !LOG_WORDING.test(line) && line !== '');
   return kept.length === 0 ? ['ok'] : kept;

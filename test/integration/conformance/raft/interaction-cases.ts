@@ -1,4 +1,4 @@
-/** Cases of the `interaction` folder: whole clusters whose messages are delivered or dropped one by one. */
+/** Runs the `interaction` cases, which deliver or drop a cluster's messages one by one. */
 import { allMembers, EMPTY_CONFIGURATION, type ConfigurationChange } from '../../../../hub/cluster/raft/configuration';
 import type { EntryContent, LogPosition, Message, Snapshot } from '../../../../hub/cluster/raft/message';
 import type { RaftLimits } from '../../../../hub/cluster/raft/state';
@@ -46,7 +46,7 @@ export class InteractionCluster {
       if (command.name === 'propose-conf-change') lines.push(...this.proposeChange(command, input));
       else for (const each of [command, ...input.map(parseCommand)]) lines.push(...this.runOne(each));
     } catch (error) {
-      // If a node violates an invariant, only this case ends. Its message shows the difference.
+      // An invariant violation fails only this case, and its message appears in the diff.
       return [...lines, error instanceof Error ? `${error.name}: ${error.message}` : String(error)];
     }
     return this.quiet ? lines.filter((line) => line === DROPPED) : lines;
@@ -248,7 +248,7 @@ function setupOf(command: Command): NodeSetup {
   return {
     electionTicks: ELECTION_TICKS,
     heartbeatTicks: HEARTBEAT_TICKS,
-    // The longest election timeout, so that a node does not start an election by itself after the shortest one.
+    // Use the longest election timeout, so a node doesn't campaign on its own after the shortest one.
     random: () => 0.99,
     preVote: on('prevote'),
     checkQuorum: on('checkquorum'),

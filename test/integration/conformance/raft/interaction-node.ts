@@ -1,4 +1,4 @@
-/** One server of an interaction file: the core, a disk in memory, and a state machine that only counts. */
+/** A server for the `interaction` cases: the consensus core, an in-memory disk and a state machine that only counts. */
 import { EMPTY_CONFIGURATION, type Configuration } from '../../../../hub/cluster/raft/configuration';
 import {
   type RaftEntry,
@@ -115,7 +115,7 @@ export class InteractionNode {
     return [`Ready MustSync=${persist !== undefined && this.mustSync(persist)}:`, ...lines];
   }
 
-  /** The files do not count a received snapshot as data to sync. */
+  /** Whether a write needs a sync according to the test files, which don't count a received snapshot. */
   private mustSync({ mustSync, snapshot, entries, hardState = this.hardState }: Persist): boolean {
     const promised = hardState.term !== this.hardState.term || hardState.vote !== this.hardState.vote;
     return mustSync && (snapshot === undefined || entries.length > 0 || promised);
@@ -127,7 +127,7 @@ export class InteractionNode {
   }
 }
 
-/** Puts answers about votes and appends last, as the files do. */
+/** Sorts vote and append responses last, to match the test files. */
 function inOrder(messages: readonly Message[]): Message[] {
   const late = ({ kind }: Message): boolean =>
     kind === 'append-accepted' || kind === 'append-rejected' || kind === 'vote';

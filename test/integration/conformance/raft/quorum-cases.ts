@@ -1,10 +1,10 @@
-/** Cases of the `quorum` folder: commands `committed` and `vote` for a set of voters. */
+/** Runs the `quorum` cases, which evaluate the `committed` and `vote` commands for a set of voters. */
 import { EMPTY_CONFIGURATION, quorumIndex, quorumVote } from '../../../../hub/cluster/raft/configuration';
 import { type Case, valuesOf } from './data-driven';
 
 const RESULTS = { won: 'VoteWon', lost: 'VoteLost', pending: 'VotePending' } as const;
 
-/** Values are listed in the order in which the voters are first named; `_` means unknown. */
+/** Maps values to voters in order of first appearance. `_` means unknown. */
 function byVoter(ids: readonly number[], values: readonly string[]): Map<number, string> {
   const named = [...new Set(ids)];
   return new Map(

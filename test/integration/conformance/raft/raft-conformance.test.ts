@@ -22,7 +22,7 @@ function runnerFor(kind: string): (one: Case) => string[] {
 
 const KINDS = ['quorum', 'confchange', 'interaction'] as const;
 
-/** All files below a folder, with any name. */
+/** Lists all files in a directory, recursively. */
 function filesOf(kind: string): string[] {
   const under = path.join(folder, kind);
   if (!fs.existsSync(under)) return [];
