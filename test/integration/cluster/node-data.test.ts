@@ -260,7 +260,7 @@ describe('a node that finds less in its data directory than it had', function ()
     writeJson(meta, at('meta.json'));
     await refusedAlways(/meta\.json does not record the applied index of .*raft.log/, [clusterStart]);
     fs.rmSync(at('meta.json'));
-    await refusedAlways(/meta\.json is missing: /, [clusterStart]);
+    await refusedAlways(/meta\.json is missing\. /, [clusterStart]);
   });
 
   it('is not repaired: its log must stay that of the others; looking at it is allowed', async () => {
@@ -276,7 +276,7 @@ describe('a node that finds less in its data directory than it had', function ()
     refused(await clusterStart(), /line 3 [^]*a cluster node cannot be repaired.*ctx hub peer add/);
     assert.deepEqual(data(), before);
     fs.rmSync(at('raft'), { recursive: true });
-    refused(await hubCommand(node.dataDir, 'repair', '--quarantine'), /raft is gone/);
+    refused(await hubCommand(node.dataDir, 'repair', '--quarantine'), /raft is missing/);
   });
 
   it('is not imported into while it is stopped: all nodes must agree on what comes into the log', async () => {
