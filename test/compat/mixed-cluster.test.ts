@@ -76,7 +76,7 @@ describe('a cluster with nodes of release 21d5981', function () {
     removeTempDirs();
   });
 
-  it('issues no agent or repository token, names every node to upgrade, and stores nothing', async () => {
+  it('issues no agent or repository token, lists every node to upgrade, and stores nothing', async () => {
     assertRejected(await operator('invite', 'helper', '--agent'), [second, third]);
     assertRejected(await operator('invite', '--repository', 'shop'), [second, third]);
     const { stdout } = succeeded(await operator('invite', 'ada'));
@@ -84,7 +84,7 @@ describe('a cluster with nodes of release 21d5981', function () {
     assert.doesNotMatch(clientsFile(first), /helper|shop/);
   });
 
-  it('does not register a guest, whom an old node would let read the project', async () => {
+  it('does not register a guest, because an old node would let the guest read the project', async () => {
     await registerClient(first.hub, 'payroll');
     const invited = succeeded(await operator('invite', 'bob', '--address', first.address, '--json'));
     const { line } = JSON.parse(invited.stdout) as { line: string };
@@ -96,7 +96,7 @@ describe('a cluster with nodes of release 21d5981', function () {
     assert.doesNotMatch(clientsFile(first), /"person": "bob"/);
   });
 
-  it('rejects a grant that an old node would take as approval of another client', async () => {
+  it('rejects a grant that an old node would treat as approval of another client', async () => {
     const { clientId } = await registerClient(first.hub, 'web', 'eve@one');
     await registerClient(first.hub, 'web', 'eve@two');
     succeeded(await operator('invite', 'eve'));

@@ -1,4 +1,4 @@
-/** A released version and this one used in turn in the same projects of one machine. */
+/** Tests alternating between a released version and the current one in the same projects on one machine. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -13,7 +13,7 @@ for (const release of RELEASES)
     this.timeout(120_000);
     after(removeTempDirs);
 
-    it('a day of work with both in turn: nothing is lost, nothing is doubled', async () => {
+    it('loses and duplicates nothing when the two versions alternate', async () => {
       const program = unpackReleasedProgram(release);
       const programs = {
         released: (args: readonly string[], options: RunOptions) => ctx(args, { ...options, program }),

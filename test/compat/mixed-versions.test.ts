@@ -1,4 +1,4 @@
-/** Programs of a released version and of this one work together: hubs, clients, operators, and nodes of a cluster. */
+/** Tests that hubs, clients and operator commands of a released version interoperate with the current version. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -19,7 +19,7 @@ for (const release of RELEASES)
     after(removeTempDirs);
 
     for (const version of ['released', 'current'] as const) {
-      it(`clients and operators of both share the ${version} hub`, async () => {
+      it(`clients and operators of both versions can use the ${version} hub`, async () => {
         const hub = await startHub({ program: programs[version] });
         const home = tempDir('ctx-both');
         /** Runs a command that must succeed without a warning. */

@@ -1,6 +1,6 @@
 /**
- * Every later version opens what users of a released version have, as it is: hubs, a cluster, joined machines, and
- * projects with entries that wait. The database is in test/integration/postgres.
+ * The current version opens the data of release `21d5981` unchanged: hubs, a cluster, joined machines, and projects
+ * with pending entries. PostgreSQL is covered in test/integration/postgres.
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
@@ -20,11 +20,11 @@ import {
   type Released,
 } from '../support/released';
 
-/** When the invitation in the release expires. */
+/** The expiration time of the invitation in the released data. */
 const ROB_EXPIRES = '2027-03-23T23:48:19.049Z';
 const CLOCK = path.resolve('test/support/faults/clock-jump.cjs');
 
-/** What these tests read from JSON answers. */
+/** The fields that these tests read from JSON output. */
 interface Answer {
   readonly people: readonly { readonly name: string; readonly role: string }[];
   readonly clients: readonly { readonly project: string; readonly access?: object }[];
@@ -37,14 +37,14 @@ interface Answer {
   readonly peers: readonly { readonly reachable: boolean }[];
 }
 
-/** Sends what a client and an operator of the release sent. @returns the members of what the hub says */
+/** Replays the messages that a released client and operator sent. @returns the fields of the hub's responses */
 async function messagesOf(hub: HubProcess, recorded: string): Promise<readonly string[]> {
   const admin = await rawSession(hub.address, hub.adminToken);
   let client: RawSession | undefined;
   let id = '';
   for (const line of recorded.split('\n').filter((each) => each.includes('"from":"client"'))) {
     const { who, frame } = JSON.parse(line) as { who: 'admin' | 'client'; frame: string };
-    // The hub of the release knows the entries and the person of the recording.
+    // The released hub data already contains the recording's entries and user, so use new names.
     const text = frame.replaceAll(/"w(?=-|endy")/g, '"another-w').replace(/"client_id":"\w+"/, `"client_id":"${id}"`);
     const { request } = JSON.parse(text) as Message;
     const session = who === 'admin' ? admin : client;
@@ -84,12 +84,12 @@ describe('data of release 21d5981', function () {
     return released.as('rob', '.', 'join', released.read('open-invitation-of-rob.txt').trim());
   };
 
-  it('the log of a hub and a backup are sound', async () => {
+  it('the hub log and a backup are intact', async () => {
     const checked = await Promise.all(['hub', 'backup'].map((dataDir) => released.hub(dataDir, 'verify')));
     checked.forEach(succeeded);
   });
 
-  it('an open invitation is refused once it has expired', async () => {
+  it('an unused invitation is rejected after it expires', async () => {
     const clock = released.path('clock');
     fs.writeFileSync(clock, String(Date.parse(ROB_EXPIRES) + 60_000 - Date.now()));
     fs.cpSync(released.path('hub'), released.path('later'), { recursive: true });
@@ -111,7 +111,7 @@ describe('data of release 21d5981', function () {
     });
     after(() => hub.stop());
 
-    it('knows its people, and what each client may read', async () => {
+    it("the hub knows its users and each client's read permissions", async () => {
       const roles = ({ people }: Answer): readonly string[] =>
         people.map(({ name, role }) => `${name}: ${role}`).sort();
       const { stdout } = succeeded(await released.hub('hub', 'people', '--json'));
@@ -125,23 +125,23 @@ describe('data of release 21d5981', function () {
       assert.deepEqual(ofCi?.access, { types: ['decision', 'learning'], origins: ['shop'] });
     });
 
-    it('every message of the release is answered with the same members', async () => {
+    it('every released request gets a response with the same fields', async () => {
       assertKept('messages', await messagesOf(hub, released.read('wire.jsonl')));
     });
 
-    it(`an open invitation lets a machine join until ${ROB_EXPIRES}`, async () => {
+    it(`an unused invitation lets a machine join until ${ROB_EXPIRES}`, async () => {
       const { code, stderr } = await joinAsRob();
       if (Date.now() < Date.parse(ROB_EXPIRES)) assert.equal(code, 0, stderr);
       else assert.match(`${String(code)} ${stderr}`, /^77 .*expired/s);
     });
 
-    it('projects go on after `ctx connection move` in another folder', async () => {
+    it('projects work in a new folder after `ctx connection move`', async () => {
       const projects = { shop: 'ada', billing: 'olga', shop2: 'olga', ci: 'ci' };
       for (const [project, user] of Object.entries(projects))
         succeeded(await released.as(user, project, 'connection', 'move'));
     });
 
-    it('entries that waited are sent', async () => {
+    it('pending entries are sent', async () => {
       const waiting = succeeded(await released.as('ada', 'shop', 'connection', 'status', '--json'));
       assert.equal(answer(waiting.stdout).outbox, 2);
       succeeded(await released.as('ada', 'shop', 'connection', 'publish'));
@@ -149,7 +149,7 @@ describe('data of release 21d5981', function () {
       assert.equal(answer(sent.stdout).outbox, 0);
     });
 
-    it('a mirror with an archive is read on from where the released version ended', async () => {
+    it("a legacy mirror with an archive resumes from the released version's cursor", async () => {
       const before = unpackReleasedProgram();
       succeeded(await released.with(before, 'olga', 'billing', 'connection', 'sync'));
       const found = succeeded(await released.as('olga', 'billing', 'search', '--json', 'Task 77', '--limit', '100'));
@@ -160,7 +160,7 @@ describe('data of release 21d5981', function () {
       assert.equal(answer(status.stdout).lag, 0);
     });
 
-    it('a refused entry is remembered', async () => {
+    it('a rejected entry is remembered', async () => {
       assert.match((await released.as('olga', 'shop2', 'connection', 'status')).stdout, /id_conflict/);
     });
 
@@ -170,7 +170,7 @@ describe('data of release 21d5981', function () {
       succeeded(await released.as('ada', 'new', 'connection', 'register', `127.0.0.1:${RELEASED_PORT}`));
     });
 
-    it('the log keeps its bytes, and a text that was taken back stays away', () => {
+    it('the log keeps its bytes, and retracted text does not come back', () => {
       const log = fs.readFileSync(released.path('hub/entries.jsonl'));
       assert.ok(log.length > written.length);
       assert.equal(sha256(log.subarray(0, written.length)), sha256(written));
@@ -186,7 +186,7 @@ describe('data of release 21d5981', function () {
     await hub.stop();
   });
 
-  it('a cluster of which two nodes were killed goes on', async () => {
+  it('a cluster recovers after two of its nodes were killed', async () => {
     const args = ['--cluster-secret-file', released.path('cluster.secret')];
     const nodes = await Promise.all(
       RELEASED_CLUSTER_PORTS.map((port, at) => released.startHub(`n${at + 1}`, port, { args })),
@@ -202,7 +202,7 @@ describe('data of release 21d5981', function () {
       const { stdout } = succeeded(await released.hub(node, ...words, '--json'));
       return JSON.parse(stdout) as { kind: string };
     };
-    // Any of them may lead, so all are asked.
+    // Any node may be the leader, so query all three.
     const states = await Promise.all(['n1', 'n2', 'n3'].map((node) => ask(node, 'status')));
     const answers = [await ask('n1', 'peer', 'list'), ...states, await ask('n1', 'stepdown')];
     assertAnswersKept('json-answers-of-clusters', answers);

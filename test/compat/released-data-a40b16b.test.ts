@@ -55,7 +55,10 @@ describe('data of release a40b16b', function () {
   const gitIn = (folder: string, ...args: readonly string[]): string =>
     git({ dir: released.path(folder), env: released.optionsOf('none', folder).env }, ...args);
 
-  /** Fails if the output lacks a field of the released sample. The values may differ, because the data has moved on. */
+  /**
+   * Fails if the output lacks a field of the released sample. The values may differ, because the data has changed
+   * since.
+   */
   function assertFieldsOf(name: string, output: Output): void {
     const fields = (value: Output): string[] => membersOf(value, name).map((line) => line.split(': ')[0] ?? '');
     const current = new Set(fields(output));

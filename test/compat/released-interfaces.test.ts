@@ -1,7 +1,6 @@
 /**
- * Commands, flags, exit codes, routes, metrics, tools of agents, and settings: what was there in a released version is
- * there in every later one. The members of JSON answers are checked where all commands run, in
- * `test/integration/cli/json-output.test.ts`.
+ * Released commands, flags, exit codes, routes, metrics, MCP tools and settings exist in every later version. JSON
+ * output fields are checked in `test/integration/cli/json-output.test.ts`, which runs every command.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -17,13 +16,13 @@ import { ctx, removeTempDirs, tempDir, userEnv } from '../support/processes';
 import { newProject, succeeded } from '../support/projects';
 import { runCommand } from '../support/run-command';
 
-/** All commands and groups, from the completion script. */
+/** Lists all commands and command groups in the completion script. */
 async function commandNames(home: string): Promise<readonly string[]> {
   const { stdout } = succeeded(await ctx(['completion', 'bash'], { cwd: home, env: userEnv(home) }));
   return [...stdout.matchAll(/^ {8}'([^']*)'\) words='[^']*--help[^']*' ;;$/gm)].map(([, name = '']) => name);
 }
 
-/** The forms that a command accepts, from its help: arguments, flags with their defaults, and exit codes. */
+/** Extracts a command's interface from its help: arguments, flags with their defaults, and exit codes. */
 function formsOf(name: string, help: string): readonly string[] {
   const command = `ctx ${name}`.trim();
   const [, usage = ''] = /^Usage: (.*(?:\n .*)*)/.exec(help) ?? [];
@@ -50,7 +49,7 @@ function formsOf(name: string, help: string): readonly string[] {
   return [...counts, ...(isOpen ? [`${command}: more words`] : []), ...flags, ...codes];
 }
 
-/** The arguments of MCP tools as lines: their types, their allowed values, and whether they are optional. */
+/** Lists the MCP tool arguments, one per line, with their types, allowed values, and whether they are optional. */
 async function toolArguments(agent: AgentClient): Promise<readonly string[]> {
   const tools = await agent.tools();
   await agent.close();
@@ -76,11 +75,11 @@ async function acceptsHiddenFlag(line: string, home: string): Promise<boolean> {
   return stderr.includes("'--no-such-flag'");
 }
 
-describe('what was released', function () {
+describe('released interfaces', function () {
   this.timeout(120_000);
   after(removeTempDirs);
 
-  it('every command takes the same arguments and flags, and ends with the same codes', async () => {
+  it('every command has the same arguments, flags and exit codes', async () => {
     const home = tempDir();
     const names = await commandNames(home);
     assert.ok(names.length > 50, `only ${names.length} commands`);
@@ -103,7 +102,7 @@ describe('what was released', function () {
     assertKept('commands', forms);
   });
 
-  it('a hub answers the same requests over HTTP, with the same metrics', async () => {
+  it('a hub serves the same HTTP routes and metrics', async () => {
     const folder = tempDir('ctx-node');
     const pair = await makePair(folder, 'hub', { authority: await makeAuthority(folder, 'ours') });
     const [port = 0] = await freePorts(1);
@@ -131,11 +130,11 @@ describe('what was released', function () {
     assertKept('hub', found);
   });
 
-  it('agents find the same tools, with the same arguments', async () => {
+  it('the MCP server has the same tools and arguments', async () => {
     assertKept('agent-tools', await toolArguments(await startAgent(await newProject('shop'))));
   });
 
-  it('agents without ctx find the same tools on the hub', async () => {
+  it("the hub's MCP endpoint has the same tools", async () => {
     const hub = await startHub();
     const home = tempDir();
     const invite = ['hub', 'invite', 'helper', '--agent', '--json', '--data-dir', hub.dataDir];
@@ -146,7 +145,7 @@ describe('what was released', function () {
     assertKept('agent-tools-of-hub', tools);
   });
 
-  it('the editor has the same commands, settings and views', () => {
+  it('the extension has the same commands, settings and views', () => {
     const setting = z.looseObject({ type: z.unknown(), default: z.unknown(), scope: z.string() });
     const named = z.array(z.looseObject({ id: z.string() }));
     const manifest = z
