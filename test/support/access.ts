@@ -1,4 +1,4 @@
-/** What a token may read, as the protocol and the operator's commands show it. */
+/** Helpers to change and observe a token's read access, through operator commands and the protocol. */
 import assert from 'node:assert/strict';
 import type { ClientAccess } from '../../core/protocol/read-access';
 import { hubCommand } from './hub-log';
@@ -32,7 +32,7 @@ export const errorOf = (answer: Message): { readonly code?: string; readonly mes
 export const idsIn = (message: Message): readonly string[] =>
   (message['entries'] as readonly { id: string }[]).map(({ id }) => id);
 
-/** The ids of all entries that a `sync` with this token returns. */
+/** Returns the IDs of all entries that this token receives from `sync`. */
 export async function readable(address: string, token: string): Promise<readonly string[]> {
   const session = await rawSession(address, token);
   try {
@@ -44,7 +44,7 @@ export async function readable(address: string, token: string): Promise<readonly
   }
 }
 
-/** Opens a session that listens. */
+/** Opens a session that listens for new entries. */
 export async function listening(address: string, token: string): Promise<RawSession> {
   const session = await rawSession(address, token);
   assert.equal((await session.ask({ kind: 'listen', request: 1 }))['kind'], 'listening');
@@ -58,6 +58,6 @@ export async function closeCode(session: RawSession): Promise<number> {
   return until('the session is closed', () => code, 20_000);
 }
 
-/** The ids of the entries that a listening session received. */
+/** Returns the IDs of the entries pushed to a listening session. */
 export const pushedIds = ({ messages }: RawSession): readonly string[] =>
   messages.filter(({ kind }) => kind === 'entries').flatMap(idsIn);

@@ -1,4 +1,4 @@
-/** An AI agent from the server's point of view: the official client of the Model Context Protocol, connected to `ctx mcp`. */
+/** A stand-in for an AI agent: the official Model Context Protocol client, connected to `ctx mcp`. */
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import https from 'node:https';
@@ -8,21 +8,22 @@ import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { CTX } from './processes';
 import type { CliProject } from './projects';
 
-/** The revision of the protocol that the client speaks: with a handshake (2025) or without one (2026). */
+/** The MCP revision that the client uses: with a handshake (2025) or without one (2026). */
 export type Revision = '2025-11-25' | '2026-07-28';
 
 export interface AgentClient {
   readonly tools: () => Promise<readonly { readonly name: string; readonly inputSchema: object }[]>;
-  /** @returns the text of the answer */
+  /** Calls a tool and returns the result text. */
   readonly call: (tool: string, args: Record<string, unknown>) => Promise<string>;
-  /** @returns the text of an answer that reports an error */
+  /** Calls a tool that is expected to fail and returns the error text. */
   readonly refusal: (tool: string, args: Record<string, unknown>) => Promise<string>;
   readonly close: () => Promise<void>;
 }
 
 /**
- * @param roots folders that the agent has open; `undefined` if it tells nobody
- * @param command what the agent starts, if it is not the built ctx
+ * Starts an MCP server and connects a client to it.
+ * @param roots the agent's workspace folders, or `undefined` if it doesn't report any
+ * @param command the server command, if not the built ctx
  */
 export async function startAgent(
   project: Pick<CliProject, 'dir' | 'env'>,
@@ -72,7 +73,7 @@ function asAgent(client: Client): AgentClient {
   };
 }
 
-/** `fetch` for a hub whose certificate no authority has signed. */
+/** A `fetch` that accepts a hub's self-signed certificate. */
 const fetchFromHub = async (url: string | URL, { method, headers, body }: RequestInit = {}): Promise<Response> => {
   const request = https.request(url, {
     ...(method && { method }),
@@ -86,7 +87,7 @@ const fetchFromHub = async (url: string | URL, { method, headers, body }: Reques
   return new Response(text === '' ? null : text, { status: answer.statusCode ?? 0, headers: { 'content-type': type } });
 };
 
-/** An agent that has only the address of a hub and a token. */
+/** Connects an agent directly to a hub, using only an address and a token. */
 export async function connectAgent(
   address: string,
   token: string,

@@ -1,6 +1,6 @@
 /**
- * The plugins for agents, from one source: the table of agents, the product's manifest and the skill. One folder has the
- * layouts of Agent Plugins 1.0, Claude Code, Codex and Copilot; Antigravity refuses their manifests, so it has its own.
+ * Generates the agent plugins from the agent table, the product manifest and the skill. Agent Plugins 1.0, Claude Code,
+ * Codex and Copilot share one folder. Antigravity rejects their manifests, so it has its own.
  */
 import fs from 'node:fs';
 import { AGENTS } from '../../cli/agent-setup/agent-configs';
@@ -18,14 +18,14 @@ interface Product {
 
 const text = (value: object): string => `${JSON.stringify(value, null, 2)}\n`;
 
-/** What `ctx agent --install` writes. */
+/** Returns the file content that `ctx agent install` writes. */
 function installed(agent: 'claude' | 'codex' | 'antigravity', file: string): string {
   const config = AGENTS[agent].files[file];
   if (config === undefined) throw new Error(`${agent} has no ${file}`);
   return renderJsonConfig(config);
 }
 
-/** Every file, by its name in the repository. */
+/** Returns the content of every plugin file, keyed by repository path. */
 export function agentPlugins(): Readonly<Record<string, string>> {
   const { name, displayName, version, license } = JSON.parse(fs.readFileSync('package.json', 'utf8')) as Product;
   const description = 'Search and record decisions and learnings across the projects on your team.';
@@ -36,7 +36,7 @@ export function agentPlugins(): Readonly<Record<string, string>> {
     return { type: 'command', command, timeoutSec: 10 };
   };
   const author = { name: displayName };
-  /** Codex lists no plugin without it. */
+  /** Display metadata, without which Codex doesn't list the plugin. */
   const shown = {
     displayName,
     shortDescription: description,
@@ -56,7 +56,7 @@ export function agentPlugins(): Readonly<Record<string, string>> {
     'agent-plugin/com.github.copilot/hooks/hooks.json': text({ version: 1, hooks: { sessionStart: [start()] } }),
     'agent-plugin/.claude-plugin/plugin.json': text(about),
     'agent-plugin/.mcp.json': installed('claude', '.mcp.json'),
-    // Claude Code and Codex look for hooks here. Only Codex needs, and reads, the commands for Windows.
+    // Claude Code and Codex look for hooks here. Only Codex needs and reads the Windows commands.
     'agent-plugin/hooks/hooks.json': installed('codex', '.codex/hooks.json'),
     'agent-plugin/.codex-plugin/plugin.json': text({
       ...{ ...about, author, skills: './skills/', mcpServers: './.mcp.json', interface: shown },

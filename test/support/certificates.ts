@@ -1,17 +1,17 @@
-/** Certificates for TLS tests, as files: an authority and the certificates that it signs. */
+/** Creates certificate files for TLS tests: a certificate authority (CA) and the certificates it signs. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { generate } from 'selfsigned';
 import { parseHubKey, generateHubKey } from '../../hub/network/tls-certificate';
 
-/** The key of all hubs and nodes that tests run in their own process. */
+/** The hub key for all hubs and nodes that run inside the test process. */
 export const TEST_KEY = parseHubKey(generateHubKey());
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 
 type KeyType = 'ec' | 'rsa';
 
-/** Its own key and those of its certificates have the same type. */
+/** A test CA. The certificates it issues use the same key type as the CA. */
 export interface Authority {
   readonly file: string;
   readonly pem: string;

@@ -1,8 +1,8 @@
-/** The browser of this machine, for tests of the hub's page. */
+/** Locates the installed Chrome for web UI tests. */
 import fs from 'node:fs';
 import { type Browser, chromium } from 'playwright-core';
 
-/** Undefined where there is none. */
+/** The path to Chrome, or undefined if it isn't installed. */
 export const CHROME = [
   process.env['CTX_CHROME'] ?? '',
   ...['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'].map((name) => `/usr/bin/${name}`),

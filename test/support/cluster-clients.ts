@@ -1,6 +1,5 @@
 /**
- * Clients of a test cluster: they publish to any node that accepts entries, find the leader, and wait until all nodes
- * have the same log.
+ * Client helpers for test clusters: publish to any available node, find the leader, and wait for the logs to converge.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -40,8 +39,8 @@ export function whoLeads<N extends Pick<ClusterNode, 'address' | 'hub'>>(
 }
 
 /**
- * Publishes an entry to one node after the other until it is acknowledged, like a client with an outbox.
- * @returns its sequence
+ * Tries each node in order until one acknowledges the entry, like a client with an outbox.
+ * @returns the entry's sequence number
  */
 export async function publishAnywhere(
   nodes: readonly Pick<ClusterNode, 'address'>[],
@@ -86,9 +85,9 @@ export async function sameLogs(nodes: readonly Pick<ClusterNode, 'dataDir'>[], d
 }
 
 /**
- * The leader accepts an entry that no other node receives, and is killed. The others continue without it, so it has to
- * discard the entry.
- * @returns that node, which is not running
+ * Makes the leader accept an entry that no other node receives, then kills it. The other nodes continue, so the old
+ * leader must discard the entry when it restarts.
+ * @returns the old leader, which is not running
  */
 export async function takenInVain(nodes: readonly ClusterNode[], token: string, id: string): Promise<ClusterNode> {
   const leader = await whoLeads(nodes);
@@ -106,7 +105,7 @@ export async function takenInVain(nodes: readonly ClusterNode[], token: string, 
 export const rejectedFile = ({ dataDir }: Pick<ClusterNode, 'dataDir'>): string =>
   path.join(dataDir, 'entries.jsonl.rejected');
 
-/** The ids in a node's file of discarded entries. An incomplete line is an error. */
+/** Returns the IDs in a node's discarded entries file. Throws on an incomplete line. */
 export function rejectedIds(node: Pick<ClusterNode, 'dataDir'>): readonly string[] {
   const file = rejectedFile(node);
   const text = fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';

@@ -1,4 +1,4 @@
-/** Real clusters of the built `ctx` for black-box tests: several node processes on free ports of this machine. */
+/** Starts real clusters of the built `ctx` for black-box tests, with one process per node on free local ports. */
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
@@ -10,7 +10,7 @@ export interface ClusterNode {
   readonly dataDir: string;
   /** The current process. */
   hub: HubProcess;
-  /** Starts the node again with its data directory. */
+  /** Restarts the node with the same data directory. */
   readonly restart: () => Promise<HubProcess>;
 }
 
@@ -42,7 +42,7 @@ export function secretFileIn(folder: string): string {
 export interface NodeOptions {
   readonly dataDir: string;
   readonly port: number;
-  /** The addresses of all nodes of the new cluster. Absent on later starts. */
+  /** The addresses of all nodes in a new cluster. Omitted on restart. */
   readonly peers?: readonly string[];
   readonly advertise?: string;
   readonly secretFile: string;
@@ -73,7 +73,7 @@ export function startNode({
   });
 }
 
-/** @param env returns the environment of a node for its folder */
+/** Starts a cluster. @param env returns a node's environment, given its folder */
 export async function startCluster(
   count: number,
   args: readonly string[] = [],
@@ -101,7 +101,7 @@ export async function startCluster(
   return { nodes, secretFile, folder };
 }
 
-/** For a `describe`: a cluster that its tests share, and that ends after them. */
+/** Starts a cluster that the tests in a `describe` block share, and stops it afterward. */
 export function sharedCluster(count: number): TestCluster {
   let started: TestCluster | undefined;
   const cluster = (): TestCluster => {

@@ -1,22 +1,22 @@
-// Loaded first into processes of the built `ctx` that tests start (`NODE_OPTIONS=--require`). ctx keeps the compiled
-// code of its short commands, but tests also start thousands of hubs and servers. This keeps what V8 compiled for those,
-// in dist-test/code-cache or $CTX_CODE_CACHE. The code that runs is the same.
+// Preloaded into the `ctx` processes that tests start (`NODE_OPTIONS=--require`). ctx caches compiled code for its
+// short commands, but tests also start thousands of hubs and servers. This caches their V8 code too, in
+// dist-test/code-cache or $CTX_CODE_CACHE. It doesn't change which code runs.
 const fs = require('node:fs');
 const Module = require('node:module');
 const path = require('node:path');
 const vm = require('node:vm');
 
 const FOLDER = process.env.CTX_CODE_CACHE ?? path.join(__dirname, '../../dist-test/code-cache');
-/** Smaller files compile faster than their cache is found. */
+/** The minimum source length to cache. Smaller files compile faster than a cache lookup. */
 const MIN_LENGTH = 100_000;
 
-/** Commands use different functions: `hub-start`, `add-decision`. */
+/** Part of the cache key, because each command uses different functions: `hub-start`, `add-decision`. */
 const command = process.argv
   .slice(2, 4)
   .filter((word) => /^[a-z-]+$/.test(word))
   .join('-');
 
-/** V8 compares only the length of a source, so the name has to tell one build from the next. */
+/** Returns the cache path. V8 only checks the source length, so the file name must identify the build. */
 function cacheFile(filename) {
   const { mtimeMs, size, ino } = fs.statSync(filename);
   return path.join(FOLDER, `${path.basename(filename)}-${size}-${ino}-${mtimeMs}-${command}`);
@@ -30,7 +30,7 @@ function read(file) {
   }
 }
 
-/** Another process may write the same file at the same time, and a process of another user may not write it at all. */
+/** Writes a cache file, tolerating concurrent writers and processes that lack write permission. */
 function write(file, data) {
   try {
     fs.mkdirSync(FOLDER, { recursive: true });
@@ -45,7 +45,7 @@ Module.prototype._compile = function (content, filename, ...more) {
   const file = cacheFile(filename);
   const cachedData = read(file);
   const script = new vm.Script(Module.wrap(content.replace(/^#!/, '//')), { filename, cachedData });
-  // At the end it contains the functions that were needed.
+  // Write on exit, when the cache includes every function that was used.
   if (cachedData === undefined) process.once('exit', () => write(file, script.createCachedData()));
   const require = Module.createRequire(filename);
   return script.runInThisContext().call(this.exports, this.exports, require, this, filename, path.dirname(filename));

@@ -1,4 +1,4 @@
-/** Reads and changes the sealed connection of a project that was registered on the command line. */
+/** Reads and modifies the signed connection file of a project that was registered with the CLI. */
 import { readConnection, writeConnection, type Connection } from '../../core/client/state/connection-file';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { TEST_KEY } from './certificates';

@@ -1,4 +1,6 @@
-/** The processor time of a process, as it reports it at its end. Other load on the machine hardly changes it. */
+/**
+ * Measures a process's CPU time, which it reports on exit. CPU time is barely affected by other load on the machine.
+ */
 import type { Finished } from './processes';
 
 const TELL = `
@@ -8,11 +10,11 @@ const TELL = `
     fs.writeSync(2, '\\nprocessor time: ' + (user + system) + ' µs\\n');
   });`;
 
-/** Environment variables for the process. */
+/** Environment variables that make a process report its CPU time. */
 export const TELLS_CPU_TIME = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(TELL)}` };
 
 export function cpuMsOf({ code, stderr }: Finished): number {
-  // Its worker threads report their time too, but end before it.
+  // Use the last report: worker threads also report, but they exit before the main thread.
   const told = [...stderr.matchAll(/^processor time: (\d+) µs$/gm)].at(-1)?.[1];
   if (told === undefined) throw new Error(`the process did not come to its end (${String(code)}): ${stderr}`);
   return Number(told) / 1_000;

@@ -1,6 +1,5 @@
 /**
- * Clients that publish concurrently to a real hub, even when it ends and starts again, and record the answers for the
- * history checker.
+ * Clients that publish concurrently to a real hub, across restarts, and record the responses for the history checker.
  */
 import fs from 'node:fs';
 import assert from 'node:assert/strict';
@@ -12,7 +11,7 @@ import { logFile, published } from './hub-log';
 
 export interface CrowdOptions {
   readonly publishers: number;
-  /** Maximum number of entries in a publish. */
+  /** The maximum number of entries per publish request. */
   readonly mostEntries: number;
 }
 
@@ -66,7 +65,7 @@ export class Crowd {
     }
   }
 
-  /** @returns whether the hub still answers */
+  /** Sends one publish request. @returns whether the hub is still responding */
   private async publishOnce(session: HubSession, client: string): Promise<boolean> {
     const size = 1 + (this.next % this.options.mostEntries);
     const ids = Array.from({ length: size }, () => `k-${this.next++}`);
@@ -98,7 +97,7 @@ export class Crowd {
     }
   }
 
-  /** Checks the recorded answers against the log of the data directory. @returns the number of lines in the log */
+  /** Checks the recorded responses against the log in the data directory. @returns the number of log lines */
   check(dataDir: string): number {
     const lines = fs
       .readFileSync(logFile(dataDir), 'utf8')

@@ -1,4 +1,4 @@
-/** The three forms of a hub, for what must hold in each of them: one node, three nodes, and two processes over PostgreSQL. */
+/** Runs tests against the three hub deployments: one node, three nodes, and two processes on PostgreSQL. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -9,15 +9,15 @@ import { isPostgresHere, PostgresServer } from './postgres-server';
 import { removeTempDirs, tempDir, until } from './processes';
 
 export interface Layout {
-  /** The processes of the hub. Each of them serves everybody. */
+  /** The hub processes. Any of them can serve any client. */
   readonly hubs: readonly [HubProcess, ...HubProcess[]];
-  /** Stops all processes, and starts them again at the same addresses. */
+  /** Stops all processes and restarts them at the same addresses. */
   readonly restart: (args?: readonly string[]) => Promise<void>;
-  /** To be called before clients connect that are to follow a `move`. */
+  /** Announces the new address. Call this before connecting clients that should follow a `move`. */
   readonly announce: () => Promise<void>;
-  /** Replaces each process by one at a new address. */
+  /** Replaces each process with one at a new address. */
   readonly move: (args: readonly string[]) => Promise<void>;
-  /** What `ctx hub backup` needs to find the entries. */
+  /** The flags that `ctx hub backup` needs to find the entries. */
   readonly backupFlags: readonly string[];
   readonly end: () => Promise<void>;
 }
@@ -28,9 +28,12 @@ const nothing = (): Promise<void> => Promise.resolve();
 
 interface LayoutParts extends Pick<Layout, 'move'>, Partial<Pick<Layout, 'backupFlags'>> {
   readonly hubs: readonly HubProcess[];
-  /** Starts the process again that used this port before. */
+  /** Restarts the process that previously used this port. */
   readonly start: Start;
-  /** Arguments by which the hub names the address to which it will move. Other hubs tell clients about a new process themselves. */
+  /**
+   * Arguments that make the hub advertise its future address. The other deployments advertise new processes
+   * automatically.
+   */
   readonly announcement?: readonly string[];
   readonly end?: () => Promise<void>;
 }
@@ -132,7 +135,7 @@ const LAYOUTS = {
   [OVER_POSTGRES]: twoOverPostgres,
 };
 
-/** Describes cases for one form of a hub, which they share. */
+/** Defines a suite whose tests share one deployment. */
 export function onLayout(title: string, name: keyof typeof LAYOUTS, cases: (hub: () => Layout) => void): void {
   const begin = LAYOUTS[name];
   describe(`${title}: ${name}`, function () {
@@ -153,7 +156,7 @@ export function onLayout(title: string, name: keyof typeof LAYOUTS, cases: (hub:
   });
 }
 
-/** Describes the same cases for each form of a hub. */
+/** Defines the same suite for each deployment. */
 export function onEachLayout(title: string, cases: (hub: () => Layout) => void): void {
   for (const name of Object.keys(LAYOUTS) as (keyof typeof LAYOUTS)[]) onLayout(title, name, cases);
 }

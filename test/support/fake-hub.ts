@@ -1,7 +1,7 @@
 /**
- * A small hub in this process with faults on demand: it can cut connections, stall, refuse requests, lose entries (like
- * an older backup) and send entries twice. It speaks the real wire protocol and keeps its log in memory. It accepts any
- * token; a token is `project` or `project:client`.
+ * A small in-process hub with fault injection. It can drop connections, stall, reject requests, lose entries (like an
+ * older backup) and send duplicates. It uses the real wire protocol and an in-memory log, and accepts any token of the
+ * form `project` or `project:client`.
  */
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -26,29 +26,29 @@ export class FakeHub {
   id: string;
   log: StoredEntry[] = [];
   heartbeatMs = 15_000;
-  /** Entries in a message `entries` and in a page. */
+  /** The number of entries per `entries` message and per page. */
   pageEntries = 3;
   /** The session is cut after this many bytes. */
   cutAfterBytes: number | undefined;
   /** Accepts connections, but sends nothing. */
   mute = false;
-  /** Reads requests, but never answers. */
+  /** Reads requests, but never responds. */
   deaf = false;
-  /** Sends each batch twice, the second time with earlier entries before it. */
+  /** Sends each batch twice, the second time preceded by earlier entries. */
   repeats = false;
-  /** Error codes for the next publishes; `undefined` accepts one. */
+  /** Errors for the next publish requests, in order. `undefined` accepts a request. */
   refusals: ({ code: WireCode; retryAfterMs?: number; message?: string } | undefined)[] = [];
   /** The supported protocol versions. */
   versions = [1];
-  /** How far its clock is ahead of this machine's. */
+  /** How far the hub's clock is ahead of the system clock. */
   clockAheadMs = 0;
-  /** The addresses in the cluster to which it claims to belong. */
+  /** The cluster addresses that the hub advertises. */
   cluster: string[] = [];
-  /** Sends no entries after this sequence, and its hello does not mention them. */
+  /** Entries after this sequence number are withheld, and the hello message doesn't count them. */
   heldAt = Infinity;
-  /** The HTTP status that it sends instead of an upgrade. */
+  /** The HTTP status to return instead of upgrading the connection. */
   refuseUpgrade: number | undefined;
-  /** When each publish arrived, in ms of `performance.now()`. */
+  /** The arrival time of each publish request, from `performance.now()`. */
   readonly published: number[] = [];
   private readonly server = https.createServer({ cert: TEST_KEY.cert, key: TEST_KEY.key });
   private readonly sockets = new WebSocketServer({ noServer: true, perMessageDeflate: false });
@@ -70,7 +70,7 @@ export class FakeHub {
     });
   }
 
-  /** @param port the port of an earlier hub, or 0 for a free one */
+  /** Starts listening. @param port the port of a previous hub, or 0 for any free port */
   async listen(port = 0): Promise<string> {
     await new Promise<void>((resolve) => this.server.listen(port, '127.0.0.1', resolve));
     return this.address;
@@ -96,7 +96,7 @@ export class FakeHub {
     return this.at(this.log.length);
   }
 
-  /** Continues to send entries, up to this sequence. */
+  /** Releases withheld entries up to this sequence number. */
   holdAt(sequence: number): void {
     this.heldAt = sequence;
     this.feed();
@@ -106,7 +106,7 @@ export class FakeHub {
     for (const { ws } of this.openSessions) ws.terminate();
   }
 
-  /** Stops the current sessions in both directions, like half-open connections. */
+  /** Stalls the current sessions in both directions, like half-open connections. */
   freeze(): void {
     for (const session of this.openSessions) {
       session.listen = undefined;
@@ -137,7 +137,7 @@ export class FakeHub {
     this.feed();
   }
 
-  /** Appends a mark, as if an operator or a colleague had marked entries. */
+  /** Appends a mark, as if an operator or another user had marked the entries. */
   mark(kind: Mark['kind'], ...of: readonly [StoredEntry, ...StoredEntry[]]): void {
     const [{ origin, type }] = of;
     const mark = { kind, origin, type, ids: of.map(({ id }) => id) };

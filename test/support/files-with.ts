@@ -1,8 +1,8 @@
-/** Looks for a text in everything below a folder. */
+/** Searches a folder recursively for a string. */
 import fs from 'node:fs';
 import path from 'node:path';
 
-/** Files whose bytes hold the text, relative to the folder. Those that vanish meanwhile hold nothing. */
+/** Returns the relative paths of the files that contain the text. Files deleted during the search are skipped. */
 export function filesWith(dir: string, text: string): string[] {
   const files = fs
     .readdirSync(dir, { recursive: true, withFileTypes: true })

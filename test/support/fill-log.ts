@@ -1,6 +1,6 @@
 /**
- * Fills a data directory with entries. It uses the hub's own engine on a disk that does not sync, so that a million
- * entries take only seconds. The files are synced once at the end. No hub may run on the data directory.
+ * Fills a data directory with entries. Uses the hub's engine with syncing disabled, so a million entries take only
+ * seconds, then syncs once at the end. The data directory must not be in use by a hub.
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

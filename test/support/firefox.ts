@@ -1,21 +1,21 @@
-/** Firefox of this machine, through its own protocol (WebDriver BiDi): Playwright needs commands that Debian's lacks. */
+/** Drives the installed Firefox over WebDriver BiDi, because Playwright needs commands that Debian's build lacks. */
 import fs from 'node:fs';
 import WebSocket from 'ws';
 import { run, tempDir, until } from './processes';
 
-/** Undefined where there is none. */
+/** The path to Firefox, or undefined if it isn't installed. */
 export const FIREFOX = ['/usr/bin/firefox-esr', '/usr/bin/firefox'].find((file) => fs.existsSync(file));
 
 export interface Firefox {
   readonly goTo: (url: string) => Promise<void>;
-  /** The value of an expression in the page. */
+  /** Evaluates an expression in the page. */
   readonly value: <T>(expression: string) => Promise<T>;
   /** Waits until the expression is true. */
   readonly until: (expression: string) => Promise<unknown>;
-  /** Presses the keys of the text, one after the other. */
+  /** Types the text one key at a time. */
   readonly type: (text: string) => Promise<void>;
   readonly resize: (width: number, height: number) => Promise<void>;
-  /** @returns a PNG */
+  /** Takes a PNG screenshot. */
   readonly picture: () => Promise<Buffer>;
   /** Errors that any page has reported. */
   readonly errors: readonly string[];
@@ -32,7 +32,7 @@ interface Message {
 
 export async function startFirefox(program: string): Promise<Firefox> {
   const home = tempDir('ctx-firefox');
-  // It would ask the hosts of its maker at every start.
+  // Disable DNS, or Firefox would contact Mozilla's servers on every start.
   fs.writeFileSync(`${home}/user.js`, 'user_pref("network.dns.disabled", true);\n');
   const args = ['--headless', '--no-remote', '--remote-debugging-port', '0', '--profile', home];
   const browser = run([program, ...args], { cwd: home, env: { ...process.env, HOME: home } });

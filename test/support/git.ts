@@ -1,4 +1,4 @@
-/** What a person does with git in a project. */
+/** Runs Git commands in a test project. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -8,11 +8,11 @@ import { type CliProject, projectAt } from './projects';
 
 const PERSON = [
   ...['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'init.defaultBranch=main'],
-  // Submodules and clones of a folder.
+  // Allow submodules and clones from local folders.
   ...['-c', 'protocol.file.allow=always', '-c', 'advice.detachedHead=false'],
 ];
 
-/** Fails the test if git fails. */
+/** Runs Git and fails the test if it fails. */
 export function git(project: Pick<CliProject, 'dir' | 'env'>, ...words: readonly string[]): string {
   const done = spawnSync('git', [...PERSON, ...words], { cwd: project.dir, env: project.env, encoding: 'utf8' });
   assert.equal(done.status, 0, `git ${words.join(' ')}\n${done.stdout}${done.stderr}`);
@@ -24,7 +24,7 @@ export function commit(project: Pick<CliProject, 'dir' | 'env'>, message = 'work
   git(project, 'commit', '-qm', message);
 }
 
-/** A clone of another person, or with `home` of the same one. */
+/** Clones a project as a new user, or as an existing user if `home` is set. */
 export function clone(
   project: CliProject,
   { name = path.basename(project.dir), home, words = [] }: { name?: string; home?: string; words?: string[] } = {},

@@ -1,20 +1,22 @@
 /**
- * Records the requests of clients and their answers, and checks that the invariants hold (I3–I6, I9, I11, I14), in
- * simulations, single hubs and clusters. O(n log n).
+ * Records client requests and responses and checks invariants I3–I6, I9, I11 and I14 for simulations, single hubs and
+ * clusters. Runs in O(n log n).
  */
 
 export type Told =
   | { readonly kind: 'ok'; readonly sequence: number }
   | { readonly kind: 'refused'; readonly code: string }
-  /** There was no answer, or it said that the outcome is unknown. The entry may be in the log. */
+  /** There was no response, or the response reported an unknown outcome. The entry may be in the log. */
   | { readonly kind: 'unknown' };
 
-/** One publish of one entry. All times are from the same clock, in any unit. Equal times count as concurrent. */
+/**
+ * One attempt to publish one entry. All times come from the same clock, in any unit. Equal times count as concurrent.
+ */
 export interface Operation {
   readonly client: string;
   readonly id: string;
   readonly invoked: number;
-  /** Absent if there was no answer. */
+  /** The response time. Absent if there was no response. */
   readonly completed?: number;
   readonly told: Told;
   /** The node that received the request. */
@@ -38,7 +40,7 @@ export interface Listening {
   readonly client: string;
   readonly after: number;
   readonly seen: readonly { readonly sequence: number; readonly id: string }[];
-  /** Whether its filter accepts an id; absent if it accepts all. */
+  /** Whether the listener's filter accepts an ID. Absent if there is no filter. */
   readonly wants?: (id: string) => boolean;
 }
 
@@ -46,7 +48,7 @@ export interface History {
   readonly operations: readonly Operation[];
   readonly logs: readonly NodeLog[];
   readonly listeners?: readonly Listening[];
-  /** Ids that were in the log before the history started. */
+  /** IDs that were in the log before the history started. */
   readonly before?: ReadonlySet<string>;
   /** Entries that nodes recorded as discarded and never committed. */
   readonly rejected?: readonly { readonly node: string; readonly ids: readonly string[] }[];
@@ -61,7 +63,7 @@ class Violations {
   }
 }
 
-/** Sequences increase by one. Each id occurs once and was published. */
+/** Checks that sequence numbers increase by one, and that each ID was published and appears once. */
 function checkLog(log: NodeLog, asked: ReadonlySet<string>, violations: Violations): void {
   const ids = new Set<string>();
   log.lines.forEach((line, i) => {
@@ -83,7 +85,7 @@ function checkAcknowledged(history: History, log: NodeLog, violations: Violation
   }
 }
 
-/** An id that was only ever refused is in no log. */
+/** Checks that an ID that was always rejected is not in any log. */
 function checkRefused(history: History, violations: Violations): void {
   const possible = new Set(history.before);
   for (const { id, told } of history.operations) if (told.kind !== 'refused') possible.add(id);
@@ -118,7 +120,10 @@ function spansOf(operations: readonly Operation[], violations: Violations): Span
   return [...spans.values()];
 }
 
-/** Each id has one sequence. An entry that was acknowledged before another was sent has a lower sequence. */
+/**
+ * Checks that each ID has one sequence number, and that an entry acknowledged before another was sent has the lower
+ * one.
+ */
 function checkOrder(history: History, violations: Violations): void {
   const spans = spansOf(history.operations, violations).filter((span) => span.sequence !== undefined);
   const byInvoked = spans.toSorted((a, b) => a.firstInvoked - b.firstInvoked);
@@ -136,7 +141,7 @@ function checkOrder(history: History, violations: Violations): void {
   }
 }
 
-/** A listener has received exactly the entries of the log after its start, up to its last one. */
+/** Checks that a listener received exactly the log entries between its starting point and its last entry. */
 function checkListener(listening: Listening, log: NodeLog, violations: Violations): void {
   const { client, after, seen, wants = () => true } = listening;
   const expected = log.lines.filter((line) => line.sequence > after && wants(line.id));
@@ -150,8 +155,7 @@ function checkListener(listening: Listening, log: NodeLog, violations: Violation
 }
 
 /**
- * Each discarded id is recorded once and was published. If a publisher retries late, the entry may be committed after it
- * was recorded.
+ * Checks that each discarded ID was published and is recorded once. A late retry may still commit the entry afterward.
  */
 function checkRejected({ rejected = [] }: History, asked: ReadonlySet<string>, violations: Violations): void {
   for (const { node, ids } of rejected) {
@@ -160,7 +164,7 @@ function checkRejected({ rejected = [] }: History, asked: ReadonlySet<string>, v
   }
 }
 
-/** The logs of all nodes are prefixes of the longest one. */
+/** Checks that every node's log is a prefix of the longest log. */
 function checkPrefixes(logs: readonly NodeLog[], longest: NodeLog, violations: Violations): void {
   for (const { node, lines } of logs) {
     const at = lines.findIndex((line, i) => longest.lines[i]?.text !== line.text);
@@ -168,7 +172,7 @@ function checkPrefixes(logs: readonly NodeLog[], longest: NodeLog, violations: V
   }
 }
 
-/** @returns the broken rules, in words; empty if there are none */
+/** Returns a description of each violated invariant, or an empty array. */
 export function checkHistory(history: History): readonly string[] {
   const violations = new Violations();
   const asked = new Set([...(history.before ?? []), ...history.operations.map(({ id }) => id)]);

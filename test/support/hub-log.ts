@@ -1,4 +1,7 @@
-/** The files of a hub in tests: fill them through a real hub, read them, damage them, and run offline commands on them. */
+/**
+ * Helpers for a hub's data files: fill them through a real hub, read them, corrupt them, and run offline commands on
+ * them.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession, type HubSession } from '../../core/client/transport/hub-session';
@@ -31,7 +34,7 @@ export function saveLog(dataDir: string, lines: readonly string[]): void {
   fs.writeFileSync(logFile(dataDir), lines.map((line) => `${line}\n`).join(''));
 }
 
-/** The path for a backup. Its parent folder exists, but the path itself does not. */
+/** Returns a backup path that doesn't exist yet, in a folder that does. */
 export const backupTarget = (): string => path.join(tempDir('ctx-backup'), 'copy');
 
 export interface OpenHub {
@@ -40,7 +43,7 @@ export interface OpenHub {
   readonly session: HubSession;
 }
 
-/** Starts a hub with this data, and opens a session of a registered client. */
+/** Starts a hub on the data directory and opens a session for a registered client. */
 export async function openHub(project: string, dataDir?: string): Promise<OpenHub> {
   const hub = await startHub(dataDir === undefined ? {} : { dataDir });
   const { token } = await registerClient(hub, project);
@@ -51,20 +54,19 @@ export function readJson(file: string): Record<string, unknown> {
   return JSON.parse(fs.readFileSync(file, 'utf8')) as Record<string, unknown>;
 }
 
-/** Runs `ctx hub …` on the data directory to its end. */
+/** Runs `ctx hub …` on the data directory and waits for it to exit. */
 export function hubCommand(dataDir: string, ...args: readonly string[]): Promise<Finished> {
   const home = path.dirname(dataDir);
   return runCommand(['hub', ...args, '--data-dir', dataDir], { cwd: home, env: userEnv(home) });
 }
 
-/** Starts a hub that is expected to refuse. */
+/** Runs a hub that is expected to refuse to start. */
 export function refusedStart(dataDir: string): Promise<Finished> {
   return hubCommand(dataDir, 'start', '--port', '0');
 }
 
 /**
- * Runs a start that is expected to be refused or to end. If the hub starts after all, it is ended once it has printed
- * `done`.
+ * Runs a hub that is expected to refuse to start or to exit. If it starts anyway, it is stopped after it prints `done`.
  */
 export async function endedStart(
   dataDir: string,
@@ -85,7 +87,7 @@ export async function endedStart(
   return running.finished;
 }
 
-/** Publishes entries one by one, each after the previous one was acknowledged. */
+/** Publishes entries one at a time, waiting for each acknowledgment. */
 export async function publishEach(hub: HubProcess, token: string, entries: readonly PublishedEntry[]): Promise<void> {
   const session = await openSession({ address: hub.address, token });
   try {
@@ -99,7 +101,7 @@ export async function publishEach(hub: HubProcess, token: string, entries: reado
   }
 }
 
-/** The data directory of an engine that has stored the entries `e-1` … `e-<count>`, and was then stopped or killed. */
+/** Creates a data directory whose engine stored entries `e-1` … `e-<count>` and was then stopped or killed. */
 export async function filledData(count: number, end: 'stop' | 'kill9' = 'stop'): Promise<string> {
   const folder = path.join(tempDir('ctx-data'), 'data');
   const engine = await openFileEngine({ folder, warn: () => undefined, later: () => () => undefined });
@@ -108,7 +110,7 @@ export async function filledData(count: number, end: 'stop' | 'kill9' = 'stop'):
   return folder;
 }
 
-/** The content of all files in a folder, to check that nothing was changed. */
+/** Returns the content of every file in a folder, for checking that nothing changed. */
 export function snapshot(folder: string): Record<string, string> {
   const names = fs.readdirSync(folder).filter((name) => fs.statSync(path.join(folder, name)).isFile());
   return Object.fromEntries(names.sort().map((name) => [name, fs.readFileSync(path.join(folder, name), 'base64')]));

@@ -1,4 +1,4 @@
-/** A real hub process of the built `ctx` for black-box tests, and clients that are registered with it. */
+/** Starts a real hub process from the built `ctx` for black-box tests, and registers clients with it. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';
@@ -9,21 +9,21 @@ export interface HubProcess {
   /** `127.0.0.1:PORT`. */
   readonly address: string;
   readonly port: number;
-  /** With the trust, as in admin.token. */
+  /** The admin token, including the trust information, as stored in admin.token. */
   readonly adminToken: string;
   readonly adminTokenFile: string;
   readonly dataDir: string;
   readonly process: Running;
-  /** Asks it to stop, and waits until it has ended. */
+  /** Stops the hub gracefully and waits for it to exit. */
   readonly stop: () => Promise<Finished>;
-  /** Sends SIGKILL, and waits until it has ended. */
+  /** Sends SIGKILL and waits for the hub to exit. */
   readonly kill9: () => Promise<Finished>;
 }
 
 export interface HubProcessOptions {
-  /** By default a new one in a temporary folder. */
+  /** Defaults to a new temporary folder. */
   readonly dataDir?: string;
-  /** More arguments for `ctx hub start`. */
+  /** Extra arguments for `ctx hub start`. */
   readonly args?: readonly string[];
   readonly env?: Record<string, string>;
   readonly deadlineMs?: number;
@@ -32,7 +32,10 @@ export interface HubProcessOptions {
   readonly program?: string;
 }
 
-/** With `$CTX_TEST_DATABASE`, a URL, every data directory has a schema of its own in that database instead of a log. */
+/**
+ * Returns the database settings. If `$CTX_TEST_DATABASE` is set to a URL, each data directory uses its own schema there
+ * instead of a log file.
+ */
 function databaseOf(dataDir: string): Record<string, string> {
   const url = process.env['CTX_TEST_DATABASE'];
   if (url === undefined) return {};
@@ -61,7 +64,7 @@ export async function startHub(options: HubProcessOptions = {}): Promise<HubProc
     running.process.kill(signal);
     return running.finished;
   };
-  /** Windows has no SIGTERM that a process could handle. */
+  /** Stops the hub on Windows, where a process can't handle SIGTERM. */
   const stopOnWindows = async (): Promise<Finished> => {
     await ctx(['hub', 'stop', '--data-dir', dataDir], { cwd: home, env: userEnv(home, options.env) });
     return running.finished;
@@ -79,13 +82,13 @@ export async function startHub(options: HubProcessOptions = {}): Promise<HubProc
 }
 
 export interface RegisteredClient {
-  /** With the trust, so that `openSession` needs nothing else. */
+  /** The client token, including the trust information that `openSession` needs. */
   readonly token: string;
   readonly clientId: string;
   readonly hub: string;
 }
 
-/** Registers a client of a project with the hub's admin token. */
+/** Registers a project client using the hub's admin token. */
 export async function registerClient(
   hub: Pick<HubProcess, 'address' | 'adminToken'>,
   project: string,

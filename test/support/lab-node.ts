@@ -1,4 +1,4 @@
-/** A node of a cluster in this process, with the port for its peers. Its disk can fail on command. */
+/** An in-process cluster node with a peer port and a disk that can fail on demand. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';
@@ -43,8 +43,9 @@ export class LabNode {
   }
 
   /**
-   * @param more `commandVersion`: the newest version of commands that it claims to understand; `signal`: cancels a first
-   * start; `disk`: replaces its disk
+   * Starts the node.
+   * @param more `commandVersion` is the newest command version that the node claims to support, `signal` cancels a
+   * first start, and `disk` replaces the disk
    */
   async open(
     peers: readonly string[],
@@ -56,7 +57,7 @@ export class LabNode {
       key: () => TEST_KEY,
       takeKey: () => Promise.resolve(),
       warn: () => undefined,
-      // A real process would end. Here the test notices it by missing answers.
+      // A real process would exit. Here, the test only sees that the node stops responding.
       crash: () => undefined,
       signal: new AbortController().signal,
       ...more,

@@ -1,4 +1,4 @@
-/** A line of the log as text, from an entry whose content is text. */
+/** Serializes an entry with string content as a log line. */
 import {
   encodeLine,
   encodeJsonString,

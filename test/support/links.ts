@@ -1,4 +1,4 @@
-/** The relative links and pictures of a Markdown page that lead to none of the given files. */
+/** Finds broken relative links and images in a Markdown page, given a list of files. */
 import fs from 'node:fs';
 import path from 'node:path';
 

@@ -1,4 +1,4 @@
-/** The structure of a text according to a CommonMark parser that is not ours. */
+/** Parses Markdown with a third-party CommonMark parser, as an independent reference. */
 import { fromMarkdown } from 'mdast-util-from-markdown';
 
 export interface MarkdownNode {
@@ -9,19 +9,19 @@ export interface MarkdownNode {
   readonly children?: readonly MarkdownNode[];
 }
 
-/** The top-level blocks of a text. */
+/** Returns the top-level blocks. */
 export const blocksOf = (markdown: string): readonly MarkdownNode[] =>
   (fromMarkdown(markdown) as unknown as MarkdownNode).children ?? [];
 
 export const textOf = (node: MarkdownNode): string => node.value ?? (node.children ?? []).map(textOf).join('');
 
-/** The type of a node, and the types of all nodes in it. */
+/** Returns the types of a node and all its descendants. */
 export const typesIn = (node: MarkdownNode): readonly string[] => [
   node.type,
   ...(node.children ?? []).flatMap(typesIn),
 ];
 
-/** All nodes of a type, in the order of the text. */
+/** Returns all nodes of a type, in document order. */
 export function nodesOf(markdown: string, type: string): readonly MarkdownNode[] {
   const within = (node: MarkdownNode): readonly MarkdownNode[] => [
     ...(node.type === type ? [node] : []),

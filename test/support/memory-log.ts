@@ -1,4 +1,4 @@
-/** A log in memory and sockets without a network, so that a test controls everything that the feed uses. */
+/** An in-memory log and fake sockets, which give a test control over all of the feed's dependencies. */
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { type Cursor, computeEmptyLogDigest } from '../../core/protocol/log-line';
 import type { FeedSocket } from '../../hub/server/feed';
@@ -80,7 +80,7 @@ export class MemoryLog implements LogReader {
     return this.cursorAt(cursor.sequence).digest === cursor.digest;
   };
 
-  /** Every other answer waits for a turn of the event loop. The rest are returned at once. */
+  /** Delays every other response by one event loop turn. The rest return immediately. */
   private async pause(): Promise<void> {
     if (this.asked++ % 2 === 1) await new Promise((resolve) => setImmediate(resolve));
   }
@@ -91,7 +91,7 @@ export class MemoryLog implements LogReader {
   };
 }
 
-/** The payload of an unmasked text frame (RFC 6455, 5.2), whose length must be exact. */
+/** Returns the payload of an unmasked text frame (RFC 6455, 5.2). The frame length must be exact. */
 export function payloadOf(frame: Uint8Array): string {
   const buffer = Buffer.from(frame);
   const short = buffer.readUInt8(1);
@@ -101,7 +101,7 @@ export function payloadOf(frame: Uint8Array): string {
   return buffer.toString('utf8', at);
 }
 
-/** A connection whose other side reads only when the test says so. */
+/** A socket whose peer reads only when the test calls `read`. */
 export class FakeSocket implements FeedSocket {
   readonly received: unknown[] = [];
   private waiting: Uint8Array[] = [];
@@ -131,7 +131,7 @@ export class FakeSocket implements FeedSocket {
     this.wake();
   };
 
-  /** The other side reads this many frames. */
+  /** Makes the peer read this many frames. */
   read(frames = Infinity): void {
     for (const frame of this.waiting.splice(0, frames)) this.received.push(JSON.parse(payloadOf(frame)));
     this.wake();

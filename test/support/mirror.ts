@@ -1,4 +1,4 @@
-/** Stores received entries exactly as ctx does, for tests that need no hub. */
+/** Fills a project's local cache the way ctx does, for tests that don't need a hub. */
 import { ENTRY_TYPES, type StoredEntry } from '../../core/entry/entry';
 import { readConnection, writeConnection } from '../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../core/client/state/hub-folder';
@@ -11,7 +11,7 @@ type MirroredEntry = Omit<StoredEntry, 'received_at' | 'digest'>;
 
 const DIGEST = `1.${'A'.repeat(22)}`;
 
-/** Connects the project to a hub that does not exist, unless it is connected already. */
+/** Caches the entries. If the project isn't connected, connects it to a nonexistent hub first. */
 export async function mirrorEntries(
   projectDir: string,
   env: NodeJS.ProcessEnv,

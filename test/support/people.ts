@@ -1,4 +1,4 @@
-/** People on their own machines, and operators on the hub's. */
+/** Simulates users on their own machines and operators on the hub's machine. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,7 @@ import type { HubProcess } from './hub-process';
 import { type Finished, tempDir, userEnv } from './processes';
 import { runCommand } from './run-command';
 
-/** A machine of its own: a home folder, in which projects are folders. */
+/** A simulated machine: a home folder with project folders inside it. */
 export interface Machine {
   readonly env: NodeJS.ProcessEnv;
   readonly run: (folder: string, ...args: readonly string[]) => Promise<Finished>;
@@ -29,7 +29,7 @@ export function newMachine(): Machine {
   };
 }
 
-/** Runs an operator's command on the machine of a hub. */
+/** Runs an operator command on the hub's machine. */
 export async function operate<T>(hub: HubProcess, ...args: readonly string[]): Promise<T> {
   const home = path.dirname(hub.dataDir);
   const done = await runCommand(['hub', ...args, '--data-dir', hub.dataDir, '--json'], {

@@ -1,6 +1,6 @@
 /**
- * Engines on one PostgreSQL server, each behind a proxy. A hub process that is cut off from the database is as good as
- * dead.
+ * Engines that share one PostgreSQL server, each through its own proxy. Cutting an engine off from the database
+ * simulates a dead hub process.
  */
 import { parseDatabaseUrl } from '../../hub/config/database-url';
 import type { LogEngine } from '../../hub/engine/log-engine';
@@ -12,12 +12,12 @@ import { TcpProxy } from './tcp-proxy';
 export interface LabHub {
   readonly engine: LogEngine;
   readonly proxy: TcpProxy;
-  /** Errors that would have ended the process. */
+  /** Errors that would have crashed a real process. */
   readonly crashes: readonly unknown[];
   readonly warnings: readonly string[];
 }
 
-/** @param url replaces the one that goes through the proxy */
+/** Opens an engine. @param url overrides the database URL, which goes through the proxy by default */
 export async function openLabHub(server: PostgresServer, schema: string, url?: string): Promise<LabHub> {
   const proxy = await TcpProxy.listen(server.port);
   const crashes: unknown[] = [];
@@ -33,7 +33,7 @@ export async function openLabHub(server: PostgresServer, schema: string, url?: s
   return { engine, proxy, crashes, warnings };
 }
 
-/** The lines of the log in the database. */
+/** Returns the log lines stored in the database. */
 export async function linesIn(server: PostgresServer, schema: string): Promise<readonly LoggedLine[]> {
   const rows = await server.ask<{ sequence: string; id: string; line: string }>(
     `select sequence, id, line from ${schema}.entries order by sequence`,

@@ -1,4 +1,4 @@
-/** A separate PostgreSQL server for tests, in a temporary folder and on a free port of this machine. */
+/** A private PostgreSQL server for tests, in a temporary folder and on a free local port. */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -6,7 +6,7 @@ import { Client } from 'pg';
 import { freePorts } from './cluster-processes';
 import { run, tempDir, type ProcessOwner, type Running } from './processes';
 
-/** Debian does not add the server's programs to PATH. */
+/** Debian's install location, which is not on PATH. */
 const DEBIAN = '/usr/lib/postgresql';
 const USER = 'ctx';
 
@@ -19,7 +19,7 @@ function programs(): string | undefined {
   return folders.find((folder) => ['initdb', 'postgres'].every((name) => fs.existsSync(path.join(folder, name))));
 }
 
-/** The server refuses to run as root. */
+/** Returns the user to run the server as, because PostgreSQL refuses to run as root. */
 function owner(): ProcessOwner | undefined {
   if (process.getuid?.() !== 0) return undefined;
   const id = (flag: string): number => Number(execFileSync('id', [flag, 'postgres'], { encoding: 'utf8' }));
@@ -53,7 +53,7 @@ export class PostgresServer {
     return server;
   }
 
-  /** Starts another server as a copy of this one, which follows it. */
+  /** Starts a standby that replicates this server. */
   async addStandby(): Promise<PostgresServer> {
     const standby = await PostgresServer.place();
     await standby.toEnd(
@@ -67,7 +67,7 @@ export class PostgresServer {
     return standby;
   }
 
-  /** Lets a standby accept writes. */
+  /** Promotes a standby to primary. */
   async promote(): Promise<void> {
     await this.ask('select pg_promote()');
   }
@@ -92,7 +92,7 @@ export class PostgresServer {
     return run(command, { cwd: this.folder, owner: this.owner });
   }
 
-  /** @param settings such as `synchronous_standby_names=nobody` */
+  /** Restarts the server. @param settings for example, `synchronous_standby_names=nobody` */
   async restart(...settings: readonly string[]): Promise<void> {
     const flags = [
       `port=${this.port}`,
@@ -104,11 +104,11 @@ export class PostgresServer {
     await this.running.says(/database system is ready to accept (?:read-only )?connections/, 60_000);
   }
 
-  /** Sends SIGKILL. This is like a power failure, except that the data in the machine's memory survives. */
+  /** Sends SIGKILL. This is like a power failure, except that the OS page cache survives. */
   async kill9(): Promise<void> {
     this.running?.process.kill('SIGKILL');
     await this.running?.finished;
-    // Its child processes end by themselves. The next start does not wait for them.
+    // The child processes exit on their own. Remove the PID file so that the next start doesn't wait for them.
     fs.rmSync(path.join(this.folder, 'data', 'postmaster.pid'), { force: true });
   }
 
@@ -117,12 +117,12 @@ export class PostgresServer {
     await this.running?.finished;
   }
 
-  /** @param port the port of a proxy, instead of the server's own */
+  /** Returns the connection URL. @param port a proxy port to use instead of the server's */
   url(schema: string, port = this.port): string {
     return `postgres://${USER}@127.0.0.1:${port}/postgres?schema=${schema}`;
   }
 
-  /** Runs a dump of `pg_dump`. */
+  /** Loads a `pg_dump` file. */
   async load(file: string): Promise<void> {
     const command = [
       path.join(this.bin, 'psql'),

@@ -1,25 +1,25 @@
-/** Real processes of the built `ctx` for black-box tests: short commands, hubs, and folders to run them in. */
+/** Runs the built `ctx` as real processes for black-box tests, and creates temporary folders for them. */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 
-/** The built command. $CTX_DIST can name another build, which the mutants' runner uses. */
+/** The path to the built CLI. The mutation test runner sets $CTX_DIST to select another build. */
 export const CTX = path.resolve(process.env['CTX_DIST'] ?? 'dist', 'ctx.js');
 
 const CODE_CACHE = path.resolve('test/support/code-cache.cjs');
-/** Tests inside VS Code run in another folder, and with another `http` than Node's. */
+/** Whether the tests run inside VS Code, which has a different working directory and a patched `http` module. */
 export const IN_EDITOR = !fs.existsSync(CODE_CACHE);
 
 /**
- * For the environment of processes of the built `ctx`: they start faster. Left out where a test loads a file of its own or
- * limits what a process may use.
+ * Environment variables that make `ctx` processes start faster. Omit them when a test preloads its own file or sets
+ * resource limits.
  */
 export const CACHED_CODE: Readonly<Record<string, string>> = IN_EDITOR
   ? {}
   : {
       NODE_OPTIONS: `--require ${JSON.stringify(CODE_CACHE)}`,
-      // Nearly every test has a new user folder.
+      // Share one cache, because nearly every test has a new home folder.
       CTX_CODE_CACHE: process.env['CTX_CODE_CACHE'] ?? path.resolve('dist-test/code-cache'),
     };
 
@@ -30,10 +30,10 @@ process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
 });
 
-/** The exit code of `ctx` after SIGTERM. Windows ends a process without notifying it. */
+/** The exit code of `ctx` after SIGTERM. Windows terminates a process without notifying it. */
 export const CODE_AFTER_SIGTERM = process.platform === 'win32' ? null : 0;
 
-/** Creates a temporary folder, which {@link removeTempDirs} deletes in an `after` hook. */
+/** The temporary folders created so far, which {@link removeTempDirs} deletes. */
 const made: string[] = [];
 export function tempDir(name = 'ctx'): string {
   const dir = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), `${name}-`)));
@@ -42,15 +42,15 @@ export function tempDir(name = 'ctx'): string {
 }
 
 /**
- * For an `after` hook. It first ends the processes that a failed test has left running, because they would prevent the
- * run from ending.
+ * Removes the temporary folders. Call it in an `after` hook. It first kills any processes that a failed test left
+ * running, because they would keep the test run from exiting.
  */
 export function removeTempDirs(): void {
   for (const child of running) child.kill('SIGKILL');
   for (const dir of made.splice(0)) fs.rmSync(dir, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
 }
 
-/** The environment of a separate user, without settings of this machine's user. */
+/** Returns the environment for an isolated user, without the real user's settings. */
 export function userEnv(home: string, more: Record<string, string> = {}): NodeJS.ProcessEnv {
   const env: NodeJS.ProcessEnv = { ...process.env, HOME: home, USERPROFILE: home, NO_COLOR: '1', ...more };
   delete env['CTX_ADMIN_TOKEN'];
@@ -61,7 +61,7 @@ export function userEnv(home: string, more: Record<string, string> = {}): NodeJS
   return Object.assign(env, more);
 }
 
-/** Replaces the path separators of an answer with slashes, which only Windows needs. */
+/** Converts Windows path separators in output to forward slashes. */
 export const withSlashes = (text: string): string => text.replaceAll(path.sep, '/');
 
 export const hasGit = spawnSync('git', ['--version']).status === 0;
@@ -77,7 +77,7 @@ export interface RunOptions {
   readonly cwd: string;
   readonly env?: NodeJS.ProcessEnv;
   readonly stdin?: string;
-  /** Words to put before the command: `['sh', '-c', 'ulimit …; exec "$@"', 'sh']`. */
+  /** A command prefix, such as `['sh', '-c', 'ulimit …; exec "$@"', 'sh']`. */
   readonly wrap?: readonly string[];
   /** The `ctx.js` of another build. */
   readonly program?: string;
@@ -88,7 +88,7 @@ export interface Running {
   readonly stdout: () => string;
   readonly stderr: () => string;
   readonly finished: Promise<Finished>;
-  /** Resolves with the first match in the past or future output, standard output or error, within the deadline. */
+  /** Waits for stdout or stderr to match, including earlier output, and resolves with the first match. */
   readonly says: (pattern: RegExp, deadlineMs?: number) => Promise<RegExpExecArray>;
 }
 
@@ -168,7 +168,7 @@ export function run(
   return { process: child, stdout: () => stdout, stderr: () => stderr, finished, says };
 }
 
-/** Runs `ctx` to its end. */
+/** Runs `ctx` and waits for it to exit. */
 export function ctx(args: readonly string[], options: RunOptions): Promise<Finished> {
   return start(args, options).finished;
 }

@@ -1,4 +1,4 @@
-/** Projects of separate users, created, registered and examined through the command line. */
+/** Creates, registers and inspects projects through the CLI, each with its own user. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { StoredEntry } from '../../core/entry/entry';
@@ -20,12 +20,15 @@ export interface CliProject {
   readonly env: NodeJS.ProcessEnv;
   readonly ctx: (args: readonly string[], stdin?: string) => Promise<Finished>;
   readonly start: (args: readonly string[]) => Running;
-  /** The path of a file in `.context`. `hub/…` is a copy of received entries, or in this user's own folder there. */
+  /**
+   * Returns the path of a file in `.context`. A `hub/…` name resolves to the Markdown export or to this user's folder
+   * under `hub`.
+   */
   readonly file: (name: string) => string;
   readonly read: (name: string) => string;
 }
 
-/** A project folder as a user sees it. By default, the user has a new home. */
+/** Wraps a project folder for one user. By default, the user has a new home folder. */
 export function projectAt(dir: string, home = tempDir('ctx-user')): CliProject {
   const env = userEnv(home);
   const own = (): string => findHubFolder(projectPaths(dir), env)?.dir ?? path.join(dir, '.context/hub/nobody');
@@ -59,25 +62,25 @@ export async function newProject(name: string): Promise<CliProject> {
   return projectAt(dir);
 }
 
-/** Registers with the operator's token file, as a user on the hub's machine would. */
+/** Registers the project with the admin token file, as a user on the hub's machine would. */
 export async function connect(project: CliProject, hub: HubProcess, more: readonly string[] = []): Promise<void> {
   succeeded(await project.ctx(['connection', 'register', hub.address, '--token-file', hub.adminTokenFile, ...more]));
 }
 
-/** The ids of received entries, in the order of the file. */
+/** Returns the IDs of the received entries, in file order. */
 export function mirroredIds(project: CliProject, file = 'hub/decisions.jsonl'): string[] {
   let text: string;
   try {
     text = project.read(file);
   } catch (error) {
-    // It does not exist yet, or was just removed to be written again.
+    // The file doesn't exist yet, or is being rewritten.
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
     throw error;
   }
   return [...text.matchAll(/^\{"id":"([^"]+)".*\}$/gm)].map(([, id]) => id ?? '');
 }
 
-/** The parsed lines of the hub's log. */
+/** Returns the parsed lines of the hub's log. */
 export function logOf(hub: Pick<HubProcess, 'dataDir'>): StoredEntry[] {
   return fs
     .readFileSync(path.join(hub.dataDir, 'entries.jsonl'), 'utf8')

@@ -1,6 +1,6 @@
 import type { ProgramIo } from '../../core/base/program-io';
 
-/** Without input or output. */
+/** A `ProgramIo` that has no input and discards all output. */
 export const QUIET_IO: ProgramIo = {
   stdout: () => undefined,
   stderr: () => undefined,

@@ -1,4 +1,4 @@
-/** A WebSocket to a hub, for tests that send what no correct client would send. */
+/** A raw WebSocket connection to a hub, for tests that send invalid or unusual messages. */
 import { WebSocket, type ClientOptions } from 'ws';
 import { splitTrust } from '../../core/protocol/token';
 import { SUBPROTOCOL } from '../../core/protocol/responses';
@@ -11,9 +11,9 @@ export interface RawSession {
   readonly messages: readonly Message[];
   readonly send: (message: unknown) => void;
   readonly sendText: (text: string) => void;
-  /** The first past or future message that matches. */
+  /** Waits for the first matching message, including messages already received. */
   readonly next: (fits: (message: Message) => boolean, deadlineMs?: number) => Promise<Message>;
-  /** The answer to a request, whatever its kind. */
+  /** Sends a request and returns the response, even if it is an error. */
   readonly ask: (request: Message & { readonly request: number }) => Promise<Message>;
   readonly closed: Promise<{ readonly code: number; readonly reason: string }>;
 }
@@ -34,7 +34,7 @@ function socketOf(address: string, options: RawOptions): WebSocket {
   });
 }
 
-/** The HTTP status of a refused upgrade, or 101. */
+/** Returns the HTTP status of an upgrade request: 101 if it was accepted. */
 export function upgradeStatus(address: string, options: RawOptions): Promise<number> {
   const ws = socketOf(address, options);
   return new Promise((resolve, reject) => {

@@ -1,13 +1,13 @@
 /**
- * What people and programs have written against released versions, one thing a line, in `test/support/fixtures/released/kept`:
- * these lists only grow.
+ * Checks the interfaces that users and programs rely on against the append-only lists in
+ * `test/support/fixtures/released/kept`, which have one item per line.
  */
 import fs from 'node:fs';
 import path from 'node:path';
 
 const FOLDER = 'test/support/fixtures/released/kept';
 
-/** A line is `<what>: <form>`. Several forms of the same thing may be allowed. */
+/** Returns the subject of a `<subject>: <form>` line. A subject may have several allowed forms. */
 const whatOf = (line: string): string => line.replace(/(?:: [^:]*| <value>)$/, '');
 
 function explain(name: string, gone: readonly string[], now: readonly string[]): string {
@@ -21,13 +21,13 @@ function explain(name: string, gone: readonly string[], now: readonly string[]):
   ].join('\n');
 }
 
-/** The lines of a list. */
+/** Reads a list's lines. */
 export function readKept(name: string): readonly string[] {
   const file = path.join(FOLDER, `${name}.txt`);
   return fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
 }
 
-/** With `$CTX_KEEP=1`, which is for a release, the list first gets what is new. */
+/** Returns a list. When `$CTX_KEEP=1` is set for a release, adds any new items to it first. */
 function listed(name: string, now: ReadonlySet<string>): readonly string[] {
   const file = path.join(FOLDER, `${name}.txt`);
   const before = readKept(name);
@@ -38,11 +38,7 @@ function listed(name: string, now: ReadonlySet<string>): readonly string[] {
   return all;
 }
 
-/**
- * Fails when something of a list is missing.
- *
- * @param now what this version has
- */
+/** Fails if a released item is missing. @param now the items in the current version */
 export function assertKept(name: string, now: Iterable<string>): void {
   const have = new Set(now);
   const asked = listed(name, have);
@@ -51,10 +47,10 @@ export function assertKept(name: string, now: Iterable<string>): void {
   if (gone.length > 0) throw new Error(explain(name, gone, [...have]));
 }
 
-/** Members whose values are words that programs compare. */
+/** Matches fields with enumerated values that programs depend on. */
 const WORDS = /\.(?:state|status|standing|role|source|engine|flag|flag\.kind|mark|shared|error\.code)$/;
 
-/** The members of a JSON value as lines: `added.share.state: string`. */
+/** Lists the fields of a JSON value, one per line: `added.share.state: string`. */
 export function membersOf(value: unknown, at: string): string[] {
   if (Array.isArray(value)) return [`${at}: list`, ...value.flatMap((each) => membersOf(each, `${at}[]`))];
   if (value === null) return [`${at}: null`];
@@ -64,7 +60,7 @@ export function membersOf(value: unknown, at: string): string[] {
   return [`${at}: ${typeof value}`, ...word];
 }
 
-/** Fails when a member of answers with `--json` is gone or has another type. */
+/** Fails if a field in `--json` output was removed or changed type. */
 export function assertAnswersKept(name: string, answers: readonly { readonly kind: string }[]): void {
   const members = new Set(answers.flatMap((answer) => membersOf(answer, answer.kind)));
   assertKept(name, members);

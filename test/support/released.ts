@@ -1,6 +1,6 @@
 /**
- * What the users of a released version have: hubs, a cluster, a database, machines and projects, from
- * `test/support/fixtures/released`. Its README in the archive says how each part was made.
+ * Unpacks data created by released versions from `test/support/fixtures/released`: hubs, a cluster, a database,
+ * machines and projects. The README in each archive explains how the data was created.
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -9,12 +9,12 @@ import path from 'node:path';
 import { startHub, type HubProcess, type HubProcessOptions } from './hub-process';
 import { ctx, tempDir, until, userEnv, type Finished } from './processes';
 
-/** The projects know their hubs by these addresses. */
+/** The base port of the hubs that the `21d5981` projects are connected to. */
 export const RELEASED_PORT = 10160;
 export const RELEASED_CLUSTER_PORTS = [10161, 10162, 10163] as const;
-/** The projects of `a40b16b` know their hub by this port. */
+/** The port of the hub that the `a40b16b` projects are connected to. */
 export const A40B16B_PORT = 10260;
-/** Whoever listens here may use the ports above. */
+/** A port used as a lock: the process listening on it may use the ports above. */
 const TURN_PORT = 10159;
 
 /** The released commits, oldest first. */
@@ -22,16 +22,16 @@ export const RELEASES = ['21d5981', 'a40b16b'] as const;
 export type Release = (typeof RELEASES)[number];
 
 export interface Released {
-  /** The path of a file of the release. */
+  /** Returns the path of a file in the released data. */
   readonly path: (name: string) => string;
   readonly read: (name: string) => string;
-  /** The working directory and environment of a user of the release, in one of its folders. */
+  /** Returns the working directory and environment for a user and folder in the released data. */
   readonly optionsOf: (user: string, folder: string) => { readonly cwd: string; readonly env: NodeJS.ProcessEnv };
-  /** Runs `ctx` as a user of the release, in one of its folders. */
+  /** Runs `ctx` as a user in a folder of the released data. */
   readonly as: (user: string, folder: string, ...args: readonly string[]) => Promise<Finished>;
-  /** The same, with another build of `ctx`. */
+  /** Like `as`, but with another build of `ctx`. */
   readonly with: (program: string, user: string, folder: string, ...args: readonly string[]) => Promise<Finished>;
-  /** Runs `ctx hub …` on a data directory of the release. */
+  /** Runs `ctx hub …` on a released data directory. */
   readonly hub: (dataDir: string, ...args: readonly string[]) => Promise<Finished>;
   readonly startHub: (dataDir: string, port: number, options?: HubProcessOptions) => Promise<HubProcess>;
 }
@@ -43,7 +43,7 @@ function unpack(name: string): string {
   return folder;
 }
 
-/** Unpacks the program of a release. @returns its `ctx.js` */
+/** Unpacks a released build. @returns the path to its `ctx.js` */
 export const unpackReleasedProgram = (commit: Release = '21d5981'): string =>
   path.join(unpack(`${commit}-program`), 'dist', 'ctx.js');
 
@@ -56,7 +56,7 @@ export function unpackReleased(commit: Release = '21d5981'): Released {
   fs.mkdirSync(home);
   const optionsOf: Released['optionsOf'] = (user, project) => ({
     cwd: own(project),
-    // The first archive holds each user's `.ctx` folder; later ones hold the whole home directory.
+    // The first archive contains each user's `.ctx` folder. Later archives contain the whole home directory.
     env: isFirst ? userEnv(home, { CTX_HOME: own(`home-${user}`) }) : userEnv(own(`home-${user}`)),
   });
   return {
@@ -76,7 +76,7 @@ export function unpackReleased(commit: Release = '21d5981'): Released {
   };
 }
 
-/** Waits until no other run of these tests on this machine uses the ports of the release. @returns gives them back */
+/** Waits for exclusive use of the released data's ports on this machine. @returns a function that releases them */
 export async function takeReleasedPorts(): Promise<() => void> {
   const listen = (): Promise<net.Server | false> =>
     new Promise((resolve) => {

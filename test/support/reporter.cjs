@@ -1,14 +1,14 @@
-// Mocha's spec reporter. It also writes the counts as JSON to $CTX_TEST_RESULT, and lists at the end the tests that were
-// skipped or needed a second try on a busy machine, and the files that took long.
+// Extends Mocha's spec reporter. Writes the counts as JSON to $CTX_TEST_RESULT, and ends with a list of skipped tests,
+// retried tests and slow files.
 const fs = require('node:fs');
 const path = require('node:path');
 const Mocha = require('mocha');
 
 const TICKS_PER_SECOND = 100;
-/** A file that takes longer is listed. */
+/** Files that take longer than this are listed as slow. */
 const SLOW_SECONDS = 5;
 
-/** Processor seconds of this process and of its children that have ended; only Linux tells about children. */
+/** Returns the CPU seconds used by this process and its exited children. Only Linux reports the children's time. */
 function processorSeconds() {
   const { user, system } = process.cpuUsage();
   const own = (user + system) / 1e6;
@@ -17,12 +17,12 @@ function processorSeconds() {
   return own + (Number(fields[13]) + Number(fields[14])) / TICKS_PER_SECOND;
 }
 
-/** Adds up the seconds of each test file. Mocha runs the files one after the other. */
+/** Tracks the time spent in each test file. Mocha runs the files sequentially. */
 class Stopwatch {
   sums = new Map();
   last = { seconds: performance.now() / 1_000, processor: processorSeconds() };
 
-  /** Everything since the last call belongs to this file. */
+  /** Attributes the time since the last call to this file. */
   lap(file) {
     const now = { seconds: performance.now() / 1_000, processor: processorSeconds() };
     const { seconds, processor } = this.sums.get(file) ?? { seconds: 0, processor: 0 };
@@ -33,7 +33,7 @@ class Stopwatch {
     this.last = now;
   }
 
-  /** `scripts/suites.mjs` collects these lines. */
+  /** Returns the lines about slow files, which `scripts/suites.mjs` collects. */
   slowFiles() {
     return [...this.sums]
       .filter(([, { seconds }]) => seconds >= SLOW_SECONDS)

@@ -1,4 +1,7 @@
-/** After random access changes, a backup, more changes, a loss and a restore, no token can do more than before. */
+/**
+ * Property test: after random access changes, a backup, more changes, data loss and a restore, no token has gained
+ * permissions.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -22,7 +25,7 @@ import { scaled } from './scale';
 
 const PROJECTS = ['shop', 'hr'] as const;
 
-/** What a change acts on. Each run has its own names, because a removed user's name can't be reused. */
+/** The target of a change. Each run uses new names, because a removed user's name can't be reused. */
 interface Target {
   readonly scenario: Scenario;
   readonly user: string;
@@ -64,7 +67,7 @@ const step = fc.record({
 });
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
-/** What is left after the loss. */
+/** The files that survive the data loss. */
 const REMAINS = ['audit log', 'audit log with a corrupt line', 'legacy audit logs', 'data directory'] as const;
 type Remains = (typeof REMAINS)[number];
 
@@ -96,7 +99,7 @@ async function populate(scenario: Scenario): Promise<void> {
   await scenario.inviteRepository('shop');
 }
 
-/** The lines as a hub without recovery records writes them. */
+/** Converts audit log lines to the legacy format, which has no recovery records. */
 const toLegacy = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => !/"event":"\w+_state"/.test(line)).map((line) => line.replace(/,"recorded":\d+/, ''));
 
@@ -109,7 +112,7 @@ function saveAuditLogs(remains: Remains, hubs: Layout['hubs'], hub: HubProcess, 
   return [saveAuditLines(lines.map((line) => (line === corrupt ? line.slice(0, 80) : line)))];
 }
 
-/** Starts a restored hub. The backup of a database goes back into a database. */
+/** Starts a restored hub. A database backup is restored into a database. */
 async function startRestored(dataDir: string, { backupFlags: [, urlFile] }: Layout): Promise<HubProcess> {
   if (urlFile === undefined) return startHub({ dataDir });
   const url = new URL(fs.readFileSync(urlFile, 'utf8').trim());

@@ -1,4 +1,4 @@
-/** Access changes on a real hub, and what each token that they created can do. */
+/** Makes access changes on a real hub and probes the permissions of the resulting tokens. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -71,7 +71,7 @@ export class Scenario {
     return this.keep('client', `repository ${project}`, parseAccessString(line)?.token ?? '');
   }
 
-  /** @param by a machine; without it, the admin token registers `client` */
+  /** Registers a client. @param by a machine token; defaults to the admin token, which registers `client` */
   async register(project: string, options: { client?: string; client_id?: string }, by?: Token): Promise<Token> {
     const admin = fs.readFileSync(this.hub.adminTokenFile, 'utf8').trim();
     const made = await inSession(this.hub, by?.text ?? admin, (session) => session.register(project, options));
@@ -100,7 +100,7 @@ export class Scenario {
   }
 }
 
-/** Everything that the token can do, such as `role writer` or `read shop/first`. It uses up an invitation. */
+/** Lists the token's permissions, such as `role writer` or `read shop/first`. Probing an invitation consumes it. */
 export function probeToken(hub: HubProcess, { kind, text }: Token): Promise<readonly string[]> {
   const probe = async (session: HubSession): Promise<readonly string[]> => {
     if (kind === 'admin') return ['administer'];
@@ -119,7 +119,7 @@ export function probeToken(hub: HubProcess, { kind, text }: Token): Promise<read
   return inSession(hub, text, probe).catch(onHubError(() => [], 'unauthenticated', 'forbidden'));
 }
 
-/** For a random change, which may not fit the hub's state. */
+/** Ignores a rejection, because a random change may be invalid in the hub's current state. */
 export function ignoreRejection(error: unknown): void {
   if (!(error instanceof HubError) || !['invalid', 'forbidden', 'unauthenticated'].includes(error.code)) throw error;
 }

@@ -5,7 +5,7 @@ import type { Rule } from '../../core/rules/model';
 import { parseRuleFile } from '../../core/rules/rule-file';
 import { createRuleSet, type RuleSet } from '../../core/rules/rule-set';
 
-/** @param id `name` or `source/name` */
+/** Builds a rule. @param id `name` or `source/name` */
 export function makeRule(id: string, frontMatter = ''): Rule {
   const [name = '', source] = id.split('/').reverse();
   const { rule, problems } = parseRuleFile(`---\n${frontMatter}\n---\n# Title`, { file: `${name}.md`, name, source });

@@ -1,15 +1,15 @@
 /**
- * Runs commands of the built `ctx` for tests in which they are steps. Where a process of its own would add nothing but
- * its start, a command runs inside the test's process: with the same bundle, the same arguments and the same answers.
- * `test/integration/cli/json-output.test.ts` runs each command in a process.
+ * Runs commands of the built `ctx` as test steps. To save startup time, a command runs inside the test process when
+ * possible, with the same bundle, arguments and output. `test/integration/cli/json-output.test.ts` runs every command
+ * in a real process.
  */
 import { createRequire } from 'node:module';
 import type { Program } from '../../core/base/program-io';
 import { ctx, CTX, IN_EDITOR, type Finished, type RunOptions } from './processes';
 
-/** The process itself reads these variables, not only the command. */
+/** Environment variables that affect the whole process, so changing one requires a real process. */
 const OF_THE_PROCESS = ['NODE_OPTIONS', 'PATH', 'TZ'] as const;
-/** These go on until they are ended. */
+/** Long-running commands, which continue until they are stopped. */
 const LASTING: ReadonlySet<string | undefined> = new Set(['start', 'listen', 'mcp', 'lsp', 'open']);
 
 export async function runCommand(
@@ -22,7 +22,7 @@ export async function runCommand(
   const { run } = createRequire(CTX)(CTX) as { run: Program };
   let stdout = '';
   let stderr = '';
-  // Commands that write private files change it for their whole process.
+  // Save the umask, because commands that write private files change it for the whole process.
   const mask = process.umask(0o022);
   try {
     const code = await run(args, {

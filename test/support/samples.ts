@@ -1,6 +1,6 @@
 /**
- * Real `.context` files from a folder next to the repository, if this machine has them, and our own fixtures with the
- * same formats.
+ * Loads real `.context` files from a folder next to the repository, if available, and our own fixtures in the same
+ * formats.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ export interface SampleFile {
   readonly text: string;
 }
 
-/** The folder of the shared samples: `$CTX_SAMPLES`, or else `../shared/samples/real-context` next to the repository. */
+/** The samples folder: `$CTX_SAMPLES`, or `../shared/samples/real-context` by default. */
 const SAMPLES_DIR = process.env['CTX_SAMPLES'] ?? path.resolve('..', 'shared', 'samples', 'real-context');
 const FIXTURES_DIR = path.resolve('test/support/fixtures/context');
 
@@ -33,10 +33,10 @@ function readAll(dir: string): SampleFile[] {
 
 export const fixtures = (): SampleFile[] => readAll(FIXTURES_DIR);
 
-/** `undefined` when this machine does not have the samples. */
+/** Returns the samples, or `undefined` if this machine doesn't have them. */
 const samples = (): SampleFile[] | undefined => (fs.existsSync(SAMPLES_DIR) ? readAll(SAMPLES_DIR) : undefined);
 
-/** Tests with the real files. If they are missing, the tests are skipped with a clear message. */
+/** Defines a test that uses the real files. If they are missing, the test is skipped with a clear message. */
 export function withSamples(what: string, test: (files: readonly SampleFile[]) => void): void {
   const files = samples();
   if (files !== undefined) it(`${what} (real files)`, () => test(files));

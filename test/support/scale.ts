@@ -1,4 +1,4 @@
-/** The size of tests: small in `npm test`, or full with CTX_TEST_SCALE=full (`npm run campaign`). */
+/** The test scale: small in `npm test`, or full with CTX_TEST_SCALE=full (`npm run campaign`). */
 
 export const fullScale = process.env['CTX_TEST_SCALE'] === 'full';
 

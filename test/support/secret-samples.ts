@@ -1,6 +1,6 @@
 /**
- * Texts that contain a secret, generated from a seed. This file has only their forms, so that secret scanners do not
- * report it as a leak. `{a36}` is 36 letters and digits; the letters are those of {@link ALPHABETS}.
+ * Generates text containing fake secrets from a seed. This file has only templates, so that secret scanners don't
+ * report a leak. `{a36}` means 36 letters and digits; the letter selects one of the {@link ALPHABETS}.
  */
 const LOWER = 'abcdefghijklmnopqrstuvwxyz';
 const UPPER = LOWER.toUpperCase();
@@ -86,7 +86,7 @@ const FORMS: readonly string[] = [
   ],
 ];
 
-/** Deterministic, and sufficiently uniform for texts (mulberry32). */
+/** A seeded random number generator (mulberry32), uniform enough for test text. */
 function randomFrom(seed: number): () => number {
   let state = seed;
   return () => {
@@ -104,7 +104,7 @@ export interface SecretSample {
   readonly values: readonly string[];
 }
 
-/** One text for each form. */
+/** Generates one sample per template. */
 export function secretSamples(seed: number): readonly SecretSample[] {
   const random = randomFrom(seed);
   return FORMS.map((form) => {
@@ -121,7 +121,7 @@ export function secretSamples(seed: number): readonly SecretSample[] {
   });
 }
 
-/** Typical texts about secrets, and texts that look like secrets, but contain none. */
+/** Text that mentions or resembles a secret but doesn't contain one. */
 export const CLEAN_TEXTS: readonly string[] = [
   'Passwords are hashed with Argon2id (m=19456, t=2, p=1), never with SHA-1 or bcrypt below cost 12.',
   'Set `DB_PASSWORD=${DB_PASSWORD}` and `API_KEY=$API_KEY`; nothing else belongs into compose.yaml.',

@@ -1,3 +1,3 @@
-// Every run of the property tests tries the same values, so that a failure is there again. A campaign sets another seed.
+// Sets a fixed seed for property tests, so that failures are reproducible. The campaign overrides the seed.
 const { configureGlobal } = require('fast-check');
 configureGlobal({ seed: Number(process.env.CTX_SEED ?? 1) });

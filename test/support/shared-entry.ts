@@ -1,4 +1,4 @@
-/** Entries for tests, as a client sends them. */
+/** Builds test entries in the form that a client sends. */
 import type { PublishedEntry } from '../../core/entry/entry';
 
 export const shared = (id: string, more: Partial<PublishedEntry> = {}): PublishedEntry => ({

@@ -1,16 +1,16 @@
 /**
- * A disk in memory that fails on demand. It separates durable, cached and lost bytes, and names become durable only when
- * their folder is synced. At any operation, it can crash, tear a write, become full or return an I/O error. It has the
- * same interface as the real disk.
+ * An in-memory disk with fault injection and the same interface as the real disk. It tracks durable, cached and lost
+ * bytes separately, and file names become durable only when their folder is synced. Any operation can crash, tear a
+ * write, run out of space or return an I/O error.
  */
 import path from 'node:path';
 import type { Disk, DiskFile, FileInfo, OpenMode } from '../../hub/data-dir/disk';
 
-/** What a power failure does to bytes and names that were not synced. `kill` ends only the process. */
+/** How a power failure affects unsynced bytes and file names. `kill` terminates only the process. */
 export type Crash = 'kill' | 'lost' | 'torn' | 'nul' | 'kept';
 export type Fault = 'eio' | 'enospc' | 'short';
 
-/** The process that used the disk is dead. Its operations no longer have an effect. */
+/** Thrown after the simulated process has died. Its operations no longer have any effect. */
 export class Dead extends Error {
   override readonly name = 'Dead';
 }
@@ -21,7 +21,7 @@ export function errno(code: string): Error {
   return Object.assign(new Error(`${code}: simulated`), { code });
 }
 
-/** Deterministic numbers in [0, 1) (mulberry32). */
+/** Returns a seeded generator of numbers in [0, 1) (mulberry32). */
 export function seeded(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
@@ -43,8 +43,8 @@ type Pending =
   | { readonly kind: 'truncate'; readonly length: number };
 
 /**
- * Applies a change. Of a write, only the sectors that `made` accepts are written. The rest stays unchanged, or is NUL if
- * it is new.
+ * Applies a change. For a write, only the sectors that `made` accepts are written. Other sectors stay unchanged, or are
+ * NUL if they are new.
  */
 function applied(bytes: Uint8Array, change: Pending, made: (sector: number) => boolean = () => true): Uint8Array {
   if (change.kind === 'truncate') return resized(bytes, change.length);
@@ -60,7 +60,7 @@ function applied(bytes: Uint8Array, change: Pending, made: (sector: number) => b
   return result;
 }
 
-/** The bytes of a file: what the process sees, what is durable, and the changes that are not durable yet. */
+/** A file's content: the bytes visible to the process, the durable bytes, and the pending changes. */
 class Inode {
   cached: Uint8Array = new Uint8Array(0);
   durable: Uint8Array = new Uint8Array(0);
@@ -80,7 +80,7 @@ class Inode {
     this.pending = [];
   }
 
-  /** A sync has failed: the pages count as clean, but their bytes never become durable. */
+  /** Simulates a failed sync: the pages are marked clean, but their bytes never become durable. */
   losePending(): void {
     this.pending = [];
   }
@@ -98,7 +98,7 @@ class Inode {
     this.pending = [];
   }
 
-  /** The disk writes back in order: the first `whole` changes, and a part of the next one. */
+  /** Simulates in-order writeback of the first `whole` changes and part of the next one. */
   private tear(whole: number, random: () => number): void {
     for (const change of this.pending.slice(0, whole)) this.durable = applied(this.durable, change);
     const next = this.pending[whole];
@@ -117,7 +117,7 @@ interface NameChange {
 }
 
 export interface Plan {
-  /** The number of the operation at which it happens, from 0. */
+  /** The 0-based index of the operation that triggers the fault. */
   readonly at: number;
   readonly what: Crash | Fault;
 }
@@ -143,7 +143,7 @@ export class SimulatedDisk implements Disk {
     private readonly random: () => number,
   ) {}
 
-  /** Starts a new process with the data that the last one, or the power failure, has left. */
+  /** Starts a new process with the data that survived the last exit or power failure. */
   restart(plan?: Plan): void {
     this.dead = false;
     this.full = false;
@@ -151,7 +151,7 @@ export class SimulatedDisk implements Disk {
     this.plan = plan;
   }
 
-  /** Plans a fault while the process is running. */
+  /** Schedules a fault without restarting the process. */
   failAt(plan: Plan): void {
     this.plan = plan;
   }
@@ -173,7 +173,7 @@ export class SimulatedDisk implements Disk {
     return this.full;
   }
 
-  /** Ends the process, and for a power failure also the machine. */
+  /** Simulates a process kill or a power failure. */
   crash(kind: Crash): void {
     this.dead = true;
     if (kind === 'kill') return;
@@ -190,7 +190,7 @@ export class SimulatedDisk implements Disk {
     this.names = new Map(this.durableNames);
   }
 
-  /** The content as the process sees it, for tests. */
+  /** Returns a file's content as the process sees it. */
   peek(file: string): Uint8Array | undefined {
     const node = this.names.get(file);
     return node instanceof Inode ? node.cached : undefined;
@@ -242,7 +242,7 @@ export class SimulatedDisk implements Disk {
 
   private dying: Crash | undefined;
 
-  /** Called when the operation's effect is in the cache: crashes now, if that is planned. */
+  /** Crashes now if a crash is scheduled. Called once the operation's effect is in the cache. */
   private settle(): void {
     if (this.dying === undefined) return;
     const kind = this.dying;
@@ -306,7 +306,7 @@ export class SimulatedDisk implements Disk {
           inode.losePending();
           throw errno('EIO');
         }
-        // After a crash during a sync, none, some or all of its bytes are durable, as after a crash before it.
+        // A crash during a sync is like a crash before it: none, some or all of the bytes are durable.
         if (this.dying === undefined) inode.sync();
         this.settle();
       },
@@ -364,7 +364,7 @@ export class SimulatedDisk implements Disk {
     const node = this.names.get(from);
     if (node === undefined) throw errno('ENOENT');
     this.change(path.dirname(to), (names) => {
-      // The content of a folder moves with it.
+      // A folder's contents move with it.
       for (const [name, each] of [...names]) {
         if (name !== from && !name.startsWith(`${from}/`)) continue;
         names.delete(name);

@@ -13,7 +13,7 @@ export const FOLDER = '/srv/hub-data';
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 export interface Opened extends LogEngine {
-  /** Simulates that nothing has arrived for a while. */
+  /** Simulates an idle period. */
   readonly idle: () => Promise<void>;
 }
 
@@ -49,7 +49,7 @@ export class SimulatedHub {
     return this.hub;
   }
 
-  /** @returns the answer for each entry; throws only when the process is dead */
+  /** Publishes entries. Throws only if the process is dead. @returns the result for each entry */
   async publish(client: string, ...ids: readonly string[]): Promise<readonly Told[]> {
     const invoked = this.clock++;
     const entries = ids.map((id) => entry(id, { content: contentOf(id), client }));
@@ -78,7 +78,7 @@ export class SimulatedHub {
     }
   }
 
-  /** @returns whether the change was acknowledged */
+  /** Submits a command. @returns whether the change was acknowledged */
   async change(command: Command): Promise<boolean> {
     try {
       await this.opened.propose(command);
@@ -104,7 +104,7 @@ export class SimulatedHub {
   }
 }
 
-/** The sizes range from a part of a sector to several sectors. */
+/** Returns entry content that ranges in size from less than one sector to several sectors. */
 function contentOf(id: string): string {
   const size = 20 + (Number(/\d+$/.exec(id)?.[0] ?? '0') % 7) * 250;
   return `Title of ${id}\n\n${'words '.repeat(size / 6)}end`;

@@ -1,4 +1,7 @@
-/** A TCP proxy in this process that breaks connections on demand: cut after a number of bytes, stalled, half-open, reset. */
+/**
+ * An in-process TCP proxy that can cut connections after a number of bytes, stall them, leave them half-open or reset
+ * them.
+ */
 import net, { type AddressInfo } from 'node:net';
 
 interface Pair {
@@ -11,16 +14,16 @@ interface Pair {
 export class TcpProxy {
   /** Connections accepted so far. */
   accepted = 0;
-  /** How many faults were really injected. */
+  /** The number of faults actually injected. */
   faults = 0;
   /**
-   * Each new connection takes the first number of this list, and is cut after that many bytes from the hub. When the list
-   * is empty, connections are no longer cut.
+   * Byte limits for new connections. Each connection takes the next limit and is cut after that many bytes from the
+   * hub. Once the list is empty, connections are no longer cut.
    */
   cuts: number[] = [];
   /** New connections are accepted, but not forwarded. */
   mute = false;
-  /** Changes what a client sends, in place. */
+  /** Modifies the client's bytes in place. */
   rewrite: (bytes: Buffer) => void = () => undefined;
   private readonly target: number;
   private readonly server: net.Server;
@@ -102,7 +105,7 @@ export class TcpProxy {
     }
   }
 
-  /** Nothing passes in either direction, and neither side is notified: the connection is half-open on both sides. */
+  /** Blocks traffic in both directions without notifying either side, leaving the connections half-open. */
   stall(): void {
     for (const { client, hub } of this.pairs) {
       this.faults++;

@@ -1,8 +1,8 @@
-/** The built `ctx` on a pseudo-terminal, which script(1) of util-linux provides. */
+/** Runs the built `ctx` on a pseudo-terminal, using script(1) from util-linux. */
 import { spawnSync } from 'node:child_process';
 import { CTX, run, type Finished, type RunOptions, type Running } from './processes';
 
-/** False if script(1) is missing or cannot run a command. Such tests are skipped with a message. */
+/** Whether script(1) is installed and works. If not, terminal tests are skipped with a message. */
 export const hasTerminal = spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0;
 
 const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
@@ -13,23 +13,23 @@ export interface OnTerminal extends Running {
 }
 
 /**
- * The terminal is standard input, output and error. {@link Running.stdout} contains what it shows, with CR LF as line
- * ends.
- * @param redirect shell text after the command, such as `2>file`
+ * Starts `ctx` with a terminal as stdin, stdout and stderr. {@link Running.stdout} contains the terminal output, with
+ * CRLF line endings.
+ * @param redirect shell text to append to the command, such as `2>file`
  */
 export function startOnTerminal(
   args: readonly string[],
   options: Pick<RunOptions, 'cwd' | 'env'>,
   redirect = '',
 ): OnTerminal {
-  // With exec there is no shell in between. dash would handle Ctrl-C itself and hide how the command ended.
+  // exec replaces the shell. Otherwise, dash would handle Ctrl-C itself and hide the command's exit status.
   const command = `exec ${[process.execPath, CTX, ...args].map(quoted).join(' ')} ${redirect}`;
   const env = { ...(options.env ?? process.env), SHELL: '/bin/sh' };
   const running = run(['script', '-qec', command, '/dev/null'], { ...options, env });
   return { ...running, type: (text) => void running.process.stdin?.write(text) };
 }
 
-/** Runs `ctx` on a terminal to its end. */
+/** Runs `ctx` on a terminal and waits for it to exit. */
 export function onTerminal(
   args: readonly string[],
   options: Pick<RunOptions, 'cwd' | 'env'>,

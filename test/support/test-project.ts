@@ -15,7 +15,7 @@ export interface TestProject {
   readonly connect: (more?: Partial<Connection>) => Promise<void>;
 }
 
-/** Writes a decision into the project's file, which makes it the project's own. */
+/** Writes a decision to the project's file, making it a local entry. */
 export function keepOwn(
   { files }: ProjectPaths,
   { id, content }: { readonly id: string; readonly content: string },

@@ -1,20 +1,24 @@
-/** Asks a hub for the same as a browser with its page, as a client of a project. */
+/** Sends a hub the same requests as the web UI, signed in as a project client. */
 import { openSession } from '../../core/client/transport/hub-session';
 
 export interface PageVisitor {
-  /** What every request of the page has. */
+  /** The headers that the web UI sends with every request. */
   readonly headers: Readonly<Record<string, string>>;
   readonly get: (url: string) => Promise<{ status: number; body: unknown }>;
   readonly order: (body: object) => Promise<number>;
 }
 
-/** @param address of a hub on this machine @param token of a client, with the trust */
+/**
+ * Signs in to the web UI.
+ * @param address a local hub's address
+ * @param token a client token, including the trust information
+ */
 export async function visitPage(address: string, token: string): Promise<PageVisitor> {
   const session = await openSession({ address, token });
   const code = await session.pageCode();
   await session.close();
   const home = `http://${address}`;
-  // A test may pause for as long as the hub keeps a connection, and would then write to one that is just being closed.
+  // Disable keep-alive: a test that pauses for the hub's idle timeout could write to a connection as it closes.
   const own = { origin: home, 'sec-fetch-site': 'same-origin', connection: 'close' };
   const body = JSON.stringify({ code });
   const signedIn = await fetch(`${home}/v1/page/sign-in`, { method: 'POST', headers: own, body });

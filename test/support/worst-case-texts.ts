@@ -1,9 +1,9 @@
 /**
- * Texts that repeatedly almost match a pattern, or almost end a loop: the worst input that somebody can send or commit.
- * If you add a pattern for foreign text, add its worst case here.
+ * Worst-case input that a user could send or commit: text that repeatedly almost matches a pattern or almost ends a
+ * loop. If you add a pattern for untrusted text, add its worst case here.
  */
 
-/** A text of a given size in bytes. */
+/** Generates text of a given size in bytes. */
 export type SizedText = (bytes: number) => string;
 
 const run =

@@ -1,4 +1,4 @@
-/** The files in `deploy/`. No container is started: the test compares the names in them with the repository. */
+/** Checks the files in `deploy/` against the rest of the repository, without starting a container. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -22,13 +22,13 @@ interface Service {
 const read = (name: string): string => fs.readFileSync(path.join('deploy', name), 'utf8');
 const dockerfile = read('Dockerfile');
 
-/** Checks only the final image. */
+/** The Dockerfile's final stage, which is the only one checked. */
 const image = dockerfile.slice(dockerfile.lastIndexOf('\nFROM '));
 
 describe('deploy/ (no container is started)', () => {
   after(removeTempDirs);
 
-  it('every variable is a flag of ctx hub start', () => {
+  it('every environment variable corresponds to a flag of ctx hub start', () => {
     const help = execFileSync(process.execPath, ['dist/ctx.js', 'hub', 'start', '--help'], { encoding: 'utf8' });
     const known = new Set([...help.matchAll(/^ +(--[a-z-]+)/gm)].map(([, flag = '']) => flagToEnvName(flag)));
     known.add('CTX_HUB_ENGINE_URL');
@@ -41,7 +41,7 @@ describe('deploy/ (no container is started)', () => {
     );
   });
 
-  it('the files and settings of the image make a hub that starts, is healthy, searches and stops', async () => {
+  it("a hub with the image's files and settings starts, is healthy, searches and stops", async () => {
     const home = tempDir();
     const app = path.join(home, 'app');
     fs.mkdirSync(app);
@@ -71,7 +71,7 @@ describe('deploy/ (no container is started)', () => {
     assert.equal((await hub.finished).code, 0);
   });
 
-  it('invitations name the address of the machine, not that of the container', async () => {
+  it('invitations use the host address, not the container address', async () => {
     const { services } = parse(read('compose.yaml')) as Compose;
     const settings = Object.entries(services['hub']?.environment ?? {}).map(([name, value]) => [
       name,
@@ -93,7 +93,7 @@ describe('deploy/ (no container is started)', () => {
     }
   });
 
-  it('systemd takes the unit', function () {
+  it('systemd accepts the unit file', function () {
     if (spawnSync('systemd-analyze', ['--version']).status !== 0) this.skip();
     const { stderr } = spawnSync('systemd-analyze', ['verify', path.resolve('deploy/ctx-hub.service')], {
       encoding: 'utf8',

@@ -1,7 +1,7 @@
 /**
- * Runs the documents' examples as a user would type them. Every `console` block of a page is one shell session: lines
- * after `$ ` are commands that must succeed, and the lines below a command are its output, in which `…` matches
- * anything.
+ * Runs the examples in the docs as a user would type them. Every `console` block of a page is one shell session: lines
+ * that start with `$ ` are commands that must succeed, and the lines below a command are its output, in which `…`
+ * matches anything.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -43,7 +43,7 @@ function examplesOf(page: string): Example[] {
   return examples;
 }
 
-/** The pages use these ports, which may be taken on this machine. */
+/** The ports used in the docs, which may be in use on this machine. */
 const PAGES_PORTS = ['9900', '9901', '9902', '9903', '9904', '9905', '9906'] as const;
 
 const escape = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
@@ -78,13 +78,13 @@ function outputs(page: string, examples: readonly Example[], ports: readonly num
   }));
 }
 
-describe('the examples of', () => {
+describe('documentation examples', () => {
   after(removeTempDirs);
 
   for (const page of PAGES) {
     const examples = examplesOf(page);
     if (examples.length === 0) continue;
-    it(`${page} print what the page says`, async function () {
+    it(`${page}: commands print the documented output`, async function () {
       if (process.platform === 'win32') this.skip();
       this.timeout(240_000);
       const printed = outputs(page, examples, (await freePorts(PAGES_PORTS.length)).toSorted());
@@ -96,7 +96,7 @@ describe('the examples of', () => {
     });
   }
 
-  it('the quick start are found', () => {
+  it('the quick start examples are detected', () => {
     assert.ok(PAGES.some((page) => page === 'docs/quick-start.md' && examplesOf(page).length > 5));
   });
 });

@@ -1,4 +1,4 @@
-/** From the address of a repository to the main job with two commands, as on a new machine. */
+/** Tests that two commands take a new machine from a repository URL to a project that shares entries. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { freePorts } from '../../support/cluster-processes';
 import { removeTempDirs, tempDir, userEnv } from '../../support/processes';
 
-/** On a machine that does nothing else. */
+/** The target duration on an otherwise idle machine. */
 const GOAL_MS = 90_000;
 
 describe('npm install -g git+file:///…', function () {
@@ -16,11 +16,11 @@ describe('npm install -g git+file:///…', function () {
   this.retries(0);
   after(removeTempDirs);
 
-  it('then "ctx init --share": the project shares, and the next one finds what it says', async function () {
+  it('after "ctx init --share", a second project finds the first project\'s entries', async function () {
     if (process.platform === 'win32') this.skip();
     const place = tempDir('ctx-git');
     const prefix = path.join(place, 'prefix');
-    // npm need not ask the registry about each package in its cache.
+    // Prefer the npm cache to avoid a registry request for each package.
     const own = { CTX_HUB_PORT: String((await freePorts(1))[0]), npm_config_prefer_offline: 'true' };
     const env = userEnv(place, own);
     const run = (program: string, args: readonly string[], cwd = place): string =>

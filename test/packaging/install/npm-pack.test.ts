@@ -49,12 +49,12 @@ describe('the npm package', function () {
   });
   after(removeTempDirs);
 
-  it('installs a ctx that says its version, also as ctx-hub', () => {
+  it('installs ctx and ctx-hub, which print the version', () => {
     const { version } = JSON.parse(fs.readFileSync('package.json', 'utf8')) as { version: string };
     for (const name of ['ctx', 'ctx-hub']) assert.equal(run(['--version'], place, name).trim(), version);
   });
 
-  it('holds bundles and documents, nothing else, and depends on nothing', () => {
+  it('contains only bundles and docs, and has no dependencies', () => {
     const dir = path.join(prefix, process.platform === 'win32' ? '' : 'lib', 'node_modules', 'ctx-hub');
     const files = fs.readdirSync(dir, { recursive: true, encoding: 'utf8' }).sort();
     const unexpected = files.filter(
@@ -74,7 +74,7 @@ describe('the npm package', function () {
     assert.equal(manifest['dependencies'], undefined);
   });
 
-  it('does the main job: hub, two projects, share, sync', () => {
+  it('runs a hub and shares and syncs entries between two projects', () => {
     const dataDir = path.join(place, 'hub-data');
     const alpha = path.join(place, 'alpha');
     const beta = path.join(place, 'beta');

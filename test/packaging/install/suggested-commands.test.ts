@@ -1,4 +1,4 @@
-/** Every command that a message, page or document proposes exists, with its flags. The examples of documents also run. */
+/** Every command and flag suggested in a message, the web UI or the docs exists. Complete commands are also run. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,13 +8,13 @@ import { connect, newProject, succeeded } from '../../support/projects';
 
 const PLACES = ['README.md', 'docs', 'core', 'cli', 'hub', 'extension', 'agent-plugin', 'deploy', 'package.json'];
 
-/** `ctx` and what follows it in one line, up to a character that ends a command in prose or code. */
+/** Matches `ctx` and the rest of the line, up to a character that ends a command in prose or code. */
 const PROPOSED = /(?<![\w./-])ctx(?:-hub)? ([a-z][^\n`'"\u201c\u201d|;&()\\]*)/g;
 
-/** A whole command in quotes or as code, without a placeholder. */
+/** Matches a complete command without placeholders, in quotes or backticks. */
 const WHOLE = /["`\u201c]ctx ([a-z][^"`\u201d\n<>$\u2026{}|\\]*)["`\u201d]/g;
 
-/** Commands that are proposed for another state than that of a connected project and a healthy hub, or that go on. */
+/** Commands that aren't run, because they are long-running or don't apply to a connected project and a healthy hub. */
 const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ['goes on until it is ended', /^(?:mcp|lsp|open|connection listen|hub status --watch)/],
   ['starts, stops or replaces a hub', /^hub (?:start|stop|recover|restore|repair|move|import|stepdown|token)/],
@@ -34,10 +34,10 @@ function filesIn(place: string): readonly string[] {
   return names.map((name) => path.join(place, name)).filter((name) => fs.statSync(name).isFile());
 }
 
-describe('proposed commands', () => {
+describe('suggested commands', () => {
   after(removeTempDirs);
 
-  it('after a mistake are those whose help is meant', async () => {
+  it('point to the relevant help after a usage error', async () => {
     const home = tempDir();
     const hintAfter = async (...args: string[]): Promise<string | undefined> =>
       /^For usage, run (.*)\.$/m.exec((await ctx(args, { cwd: home, env: userEnv(home) })).stderr)?.[1];
@@ -63,11 +63,11 @@ describe('proposed commands', () => {
         let at = 0;
         while (at < words.length && known.has(words.slice(0, at + 1).join(' '))) at++;
         const flags = rest.match(/(?<=\s)--[a-z][a-z-]*/g) ?? [];
-        // Without a command, it is a sentence about ctx.
+        // Without a subcommand, this is just a sentence about ctx.
         if (at === 0) return [];
         seen++;
         const command = words.slice(0, at).join(' ');
-        // `ctx add …` stands for each of its commands.
+        // `ctx add …` matches any of its subcommands.
         const forms = [...known].filter(
           ([name]) => name === command || (words[at] === '…' && name.startsWith(command)),
         );
@@ -93,7 +93,7 @@ describe('proposed commands', () => {
     for (const command of here.toSorted()) {
       const onHub = command.startsWith('hub ') ? ['--data-dir', hub.dataDir] : [];
       const { code, stderr } = await project.ctx([...command.split(' '), ...onHub]);
-      // Only its name was meant.
+      // A missing argument is fine: the text only mentioned the command's name.
       if (code !== 0 && !/missing required argument|needs a title|: (?:Give|Name) |^Usage:/.test(stderr))
         failed.push(`ctx ${command}: ${code}: ${stderr}`);
     }

@@ -1,6 +1,6 @@
 /**
- * The promise of a release: on a machine with nothing but Node, one command installs ctx, and one shows what another
- * project has shared. Each file is installed and started as its users do it.
+ * Tests the release guarantee: on a machine with only Node, one command installs ctx and a second shows an entry that
+ * another project shared. Each release artifact is installed and started the way a user would.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -13,7 +13,7 @@ import { freePorts } from '../../support/cluster-processes';
 import { run, tempDir, userEnv } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 
-/** The oldest one that ctx supports, and the newest one with long-term support. */
+/** The oldest supported Node version and the newest LTS version. */
 const NODES = ['20.18.0', '24.24.0'];
 const ENTRY = 'Prices are integers in cents';
 const FROM_CACHE = ['--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
@@ -23,7 +23,7 @@ interface Server {
   readonly args: readonly string[];
 }
 
-/** What a registry's entry says about the package to start. */
+/** The package metadata in an MCP registry entry. */
 interface Package {
   readonly runtimeHint: string;
   readonly identifier: string;
@@ -33,7 +33,7 @@ interface Package {
 
 const readJson = (...names: readonly string[]): unknown => JSON.parse(fs.readFileSync(path.join(...names), 'utf8'));
 
-/** A registry of npm packages that has only ours, as the real one will after the release. */
+/** Serves an npm registry that contains only our package, standing in for the public registry. */
 async function serveRegistry(out: string, tarball: string): Promise<http.Server> {
   const { packages } = readJson(out, 'server.json') as { packages: readonly [Package] };
   const [{ identifier: name, version }] = packages;
@@ -50,7 +50,7 @@ async function serveRegistry(out: string, tarball: string): Promise<http.Server>
   return server;
 }
 
-/** @param out has the files of the release */
+/** Defines the installation tests for a release. @param out the folder with the release artifacts */
 export function findsFirstEntry(out: string, version: string): void {
   for (const node of NODES) {
     describe(`on a machine with Node ${node}`, () => {
@@ -85,7 +85,7 @@ export function findsFirstEntry(out: string, version: string): void {
         const packages = path.join(home, 'packages');
         fs.mkdirSync(packages);
         fs.writeFileSync(path.join(packages, 'package.json'), '{}');
-        // With this machine's settings and cache.
+        // Uses this machine's npm settings and cache.
         const installing = run(['npm', 'install', '--ignore-scripts', ...FROM_CACHE, `${name}@${node}`], {
           cwd: packages,
         });
@@ -107,7 +107,7 @@ export function findsFirstEntry(out: string, version: string): void {
         assert.match(await type('billing', 'ctx', 'search', 'prices'), new RegExp(ENTRY));
       });
 
-      it('the extension: code --install-extension, then its own ctx search', async () => {
+      it('the extension: code --install-extension, then the bundled ctx search', async () => {
         const editors = (await import(pathToFileURL(path.resolve('scripts/vscode-server.mjs')).href)) as {
           readonly CURRENT_VERSION: string;
           readonly ensureServer: (version: string) => { readonly main: string; readonly node: string };
@@ -135,10 +135,10 @@ export function findsFirstEntry(out: string, version: string): void {
         assert.match(told, new RegExp(ENTRY));
       });
 
-      it('the entry of the MCP registry: a client starts its npm package', async () => {
+      it('the MCP registry entry: a client starts the npm package', async () => {
         const [listed] = (readJson(out, 'server.json') as { packages: readonly [Package] }).packages;
         env['npm_config_registry'] = `http://127.0.0.1:${(registry?.address() as AddressInfo).port}`;
-        // In the other folder, npx would find the installed one.
+        // Use an empty prefix, or npx would find the globally installed package.
         env['npm_config_prefix'] = path.join(home, 'no-packages');
         const args = ['--yes', `${listed.identifier}@${listed.version}`];
         await findsIt({

@@ -1,4 +1,7 @@
-/** `npm run release` lays what each place takes into one folder, from a copy of this tree. */
+/**
+ * Tests that `npm run release` writes the artifacts for every distribution channel to one folder. Runs in a copy of
+ * this tree.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import fs from 'node:fs';
@@ -11,7 +14,7 @@ import { findsFirstEntry } from './first-entry';
 const VERSION = '7.8.9';
 const REPOSITORY = 'https://github.com/acme/ctx-hub';
 const SCHEMA = 'static.modelcontextprotocol.io/schemas/2025-12-11/server.schema.json';
-/** Large, and not part of a release's sources. */
+/** Large folders that a release doesn't need. */
 const LEFT_OUT = new Set(['node_modules', 'dist-test', 'test-output', 'test', '.git', '.vscode-server', 'release']);
 
 const ALLOWED = [
@@ -51,14 +54,14 @@ const ALLOWED = [
   'package.json',
 ];
 
-/** The packer changes these names. */
+/** Files that are renamed during packaging. */
 const PACKED_AS: Readonly<Record<string, string>> = {
   'CHANGELOG.md': 'changelog.md',
   'README.md': 'readme.md',
   LICENSE: 'LICENSE.txt',
 };
 
-/** The names in a ZIP file, from its table of contents. */
+/** Lists the file names in a ZIP file's central directory. */
 function namesIn(file: string): readonly string[] {
   const bytes = fs.readFileSync(file);
   const names: string[] = [];
@@ -74,7 +77,7 @@ describe('a release', function () {
   const vsix = path.join(out, `ctx-hub-${VERSION}.vsix`);
   const schemas = path.join(copy, 'schemas');
   const release = (...args: readonly string[]): SpawnSyncReturns<string> => {
-    // As it was when the packages were installed; a release changes its version.
+    // Restore the lockfile that the packages were installed from, because a release changes its version.
     fs.copyFileSync('package-lock.json', path.join(copy, 'package-lock.json'));
     const words = ['scripts/release.mjs', ...args, '--no-checks', '--schemas', schemas];
     return spawnSync(process.execPath, words, { cwd: copy, encoding: 'utf8' });
@@ -93,7 +96,7 @@ describe('a release', function () {
     fs.mkdirSync(path.join(copy, 'test'));
     for (const name of ['package.json', 'package-lock.json'])
       fs.copyFileSync(path.join('test', name), path.join(copy, 'test', name));
-    // One link for each package: whatever happens in the copy, this tree keeps its packages.
+    // Link each package separately, so that nothing done in the copy can remove this tree's packages.
     for (const folder of ['node_modules', 'test/node_modules']) {
       fs.mkdirSync(path.join(copy, folder));
       for (const name of fs.readdirSync(folder))
@@ -102,12 +105,12 @@ describe('a release', function () {
   });
   after(removeTempDirs);
 
-  it('needs a version that the changelog describes', () => {
+  it('requires a version that is in the changelog', () => {
     assert.match(release('next').stderr, /specify a version/);
     assert.match(release(VERSION).stderr, /CHANGELOG\.md has no section "## 7\.8\.9"/);
   });
 
-  it('is refused if a file does not fit the schema of its place', () => {
+  it("fails if a file does not match its registry's schema", () => {
     const changelog = path.join(copy, 'CHANGELOG.md');
     const text = fs.readFileSync(changelog, 'utf8').replace(/^(?=## )/m, `## ${VERSION}\n\n- Something new\n\n`);
     fs.writeFileSync(changelog, text);
@@ -117,14 +120,14 @@ describe('a release', function () {
     assert.match(stderr, /^server\.json: .*something-new/m);
   });
 
-  it('empties no folder that has other files', () => {
+  it('does not empty a folder that contains unrelated files', () => {
     const { status, stderr } = release(VERSION, '--out', path.join(copy, 'docs'));
     assert.equal(status, 65);
     assert.match(stderr, /docs contains files that aren't release artifacts/);
     assert.ok(fs.existsSync(path.join(copy, 'docs', 'team.md')));
   });
 
-  it('has the package, the extension, the entries of registries, notes and checksums', () => {
+  it('contains the package, the extension, registry entries, release notes and checksums', () => {
     writeSchema(SCHEMA, { required: ['name', 'packages'] });
     const { status, stderr, stdout } = release(VERSION, '--repository', REPOSITORY);
     assert.equal(status, 0, stderr);
@@ -146,7 +149,7 @@ describe('a release', function () {
       assert.equal(readJson(out, 'agent-plugin', folder, 'plugin.json')['version'], VERSION, folder);
   });
 
-  it('the registry and the npm package name each other', () => {
+  it('the MCP registry entry and the npm package reference each other', () => {
     const packed = execFileSync('tar', ['-xzOf', `ctx-hub-${VERSION}.tgz`, 'package/package.json'], { cwd: out });
     const manifest = JSON.parse(packed.toString()) as Record<string, unknown>;
     const entry = readJson(out, 'server.json');
@@ -156,7 +159,7 @@ describe('a release', function () {
     assert.deepEqual([npm?.['identifier'], npm?.['version']], [manifest['name'], manifest['version']]);
   });
 
-  it('the extension holds the allow-list and nothing else, in less than 3 MiB', () => {
+  it('the extension contains only allowlisted files and is under 3 MiB', () => {
     const folder = 'extension/';
     const packed = namesIn(vsix).filter((name) => name.startsWith(folder));
     const files = packed.map((name) => name.slice(folder.length));

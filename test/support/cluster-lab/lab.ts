@@ -1,7 +1,7 @@
 /**
- * A cluster of real `ctx hub` processes, each with its own place in the network, with writers and listeners. Tests inject
- * faults by node number. At the end, the answers to all clients are compared with every node's log. Time and number of
- * entries are limited, and everything is removed afterwards.
+ * A cluster of real `ctx hub` processes on a test network, with writers and listeners. Tests inject faults by node
+ * number. At the end, the responses that clients received are checked against every node's log. The run time and entry
+ * count are bounded, and everything is cleaned up afterward.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -19,7 +19,7 @@ import { CUT, FREE, type LinkFaults, type Network, type NodePlace } from './netw
 import { Writers } from './writers';
 
 export interface LabNode {
-  /** From 1, the same as in the network. */
+  /** The node's 1-based number, which is also its number in the network. */
   readonly number: number;
   readonly dataDir: string;
   /** The address for clients. */
@@ -29,10 +29,10 @@ export interface LabNode {
 
 export interface LabOptions {
   readonly nodes: number;
-  /** Places for nodes that are added later. */
+  /** The number of network slots reserved for nodes that join later. */
   readonly spare?: number;
   readonly network: (places: number) => Promise<Network>;
-  /** The folder for a node's data, if a temporary folder is not sufficient. */
+  /** Returns a node's data folder. Defaults to a temporary folder. */
   readonly folderOf?: (node: number) => string;
   readonly env?: (node: number) => Record<string, string>;
   readonly writers?: number;
@@ -51,7 +51,7 @@ export interface Concluded {
 
 export class Lab {
   readonly nodes: LabNode[] = [];
-  /** They publish continuously once {@link open} has resolved. */
+  /** Clients that publish continuously once {@link open} has resolved. */
   writers = new Writers({ addresses: () => [], tokens: [], pauseMs: 0, mostEntries: 1 });
   private listeners: readonly Listener[] = [];
   private readonly folder = tempDir('ctx-lab');
@@ -141,7 +141,7 @@ export class Lab {
     const { host, port, advertise, wrap } = this.place(number);
     const dataDir = this.dataDirOf(number);
     if (!fs.existsSync(dataDir)) {
-      // The proxies of a network have it too.
+      // The network's proxies need the hub key too.
       fs.mkdirSync(dataDir, { mode: 0o700 });
       fs.writeFileSync(path.join(dataDir, 'hub.key'), TEST_KEY.key, { mode: 0o600 });
     }
@@ -168,7 +168,7 @@ export class Lab {
     for (const { signal } of ends) assert.equal(signal, 'SIGKILL');
   }
 
-  /** Sends SIGTERM. A leader transfers the leadership first. */
+  /** Sends SIGTERM. A leader transfers leadership before it exits. */
   async stop(node: LabNode): Promise<void> {
     assert.equal((await node.hub.stop()).code, 0);
   }
@@ -196,7 +196,7 @@ export class Lab {
     await this.network.link(from.number, to.number, faults);
   }
 
-  /** Cuts both directions between nodes of different groups. */
+  /** Partitions the network into these groups, in both directions. */
   async part(...groups: readonly (readonly LabNode[])[]): Promise<void> {
     await this.between(groups, (from, to) => this.link(from, to, CUT));
   }
@@ -224,7 +224,7 @@ export class Lab {
     }
   }
 
-  /** Waits until the network has really lost or delayed messages from one node to the other. */
+  /** Waits until the network has actually dropped or delayed messages from one node to the other. */
   async faultSeen(from: LabNode, to: LabNode, atLeast = 1): Promise<void> {
     const before = await this.network.injected(from.number, to.number);
     await until(
@@ -234,7 +234,7 @@ export class Lab {
     );
   }
 
-  /** Runs `ctx hub peer …` on a node's machine and network. @returns the output, or undefined when it failed */
+  /** Runs `ctx hub peer …` on a node's machine and network. @returns the output, or undefined if the command failed */
   async peer(at: LabNode, ...args: readonly string[]): Promise<string | undefined> {
     const home = path.dirname(at.dataDir);
     const { wrap } = this.place(at.number);
@@ -244,7 +244,7 @@ export class Lab {
     return code === 0 ? stdout : undefined;
   }
 
-  /** Starts a node on the next free place, and asks any of these nodes to add it. */
+  /** Starts a node in the next free slot and asks one of the given nodes to add it. */
   async join(number: number, asked: () => readonly LabNode[] = () => this.members): Promise<LabNode> {
     const { advertise } = this.place(number);
     const peers = [advertise, ...this.members.map((each) => this.place(each.number).advertise)];
@@ -293,7 +293,7 @@ export class Lab {
     return statusOf(node);
   }
 
-  /** The addresses of all members, as this node knows them. */
+  /** Returns the member addresses that this node knows. */
   async addresses(node: LabNode): Promise<readonly string[]> {
     const { peers } = JSON.parse((await this.peer(node, 'list', '--json')) ?? '{"peers":[]}') as {
       peers: readonly { address: string }[];
@@ -301,7 +301,7 @@ export class Lab {
     return peers.map(({ address }) => address);
   }
 
-  /** Removes all faults, waits until all nodes have the same log, and checks the history against it. */
+  /** Clears all faults, waits for the logs to converge, and checks the history against them. */
   async conclude(): Promise<Concluded> {
     await this.heal();
     await this.leader();
@@ -330,12 +330,12 @@ export class Lab {
     return Promise.all(this.listeners.map((listener) => listener.stop()));
   }
 
-  /** Ends everything, whatever its state. */
+  /** Stops all clients, processes and the network, regardless of their state. */
   async close(): Promise<void> {
     await Promise.all([this.writers.stop(), ...this.listeners.map((listener) => listener.stop())]);
     await Promise.all(
       this.nodes.map(({ hub }) => {
-        // A frozen process ends only with SIGKILL.
+        // Only SIGKILL terminates a frozen process.
         hub.process.process.kill('SIGKILL');
         return hub.process.finished;
       }),
@@ -344,7 +344,7 @@ export class Lab {
   }
 }
 
-/** On a busy machine, a new cluster may answer that it is not ready yet. Then this asks again. */
+/** Registers a client. Retries, because a new cluster on a busy machine may not be ready yet. */
 function registered({ hub }: LabNode, project: string, name: string): Promise<string> {
   return until(
     `${name} is registered`,
@@ -360,7 +360,7 @@ function registered({ hub }: LabNode, project: string, name: string): Promise<st
   );
 }
 
-/** The state in Linux's notation: R, S, D, T (stopped), Z. */
+/** Returns the Linux process state: R, S, D, T (stopped) or Z. */
 function stateOf(hub: HubProcess): string | undefined {
   const stat = fs.readFileSync(`/proc/${String(hub.process.process.pid)}/stat`, 'utf8');
   return stat.slice(stat.lastIndexOf(')') + 2)[0];

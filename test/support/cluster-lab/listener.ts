@@ -1,6 +1,6 @@
 /**
- * A client that keeps listening through every failover: it moves from node to node with its cursor, and records what it
- * receives for the checker.
+ * A client that keeps listening across failovers. It resumes from its cursor on the next node and records what it
+ * receives for the history checker.
  */
 import type { Cursor } from '../../../core/protocol/log-line';
 import { openSession } from '../../../core/client/transport/hub-session';
@@ -33,7 +33,7 @@ export class Listener {
     }
   }
 
-  /** Resolves or rejects when the session has ended. */
+  /** Listens on one node until the session closes. */
   private async listenAt(address: string): Promise<void> {
     const session = await openSession({ address, token: this.token, timeoutMs: TIMEOUT_MS });
     this.end = () => session.terminate();

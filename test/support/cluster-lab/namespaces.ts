@@ -1,6 +1,6 @@
 /**
- * A test network of real network namespaces, joined by a switch in user space that can lose and delay frames. Needs root
- * on Linux.
+ * A test network of real network namespaces, connected by a user-space switch that can drop and delay frames. Requires
+ * root on Linux.
  */
 import { execFileSync, spawn, spawnSync, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import fs from 'node:fs';
@@ -14,7 +14,7 @@ const SOURCE = path.resolve('test/support/faults/network.c');
 const PORT = 9900;
 const ANSWER_MS = 10_000;
 
-/** A free third number of 198.18.x.0/24, a range that is reserved for network tests. */
+/** Finds an unused 198.18.x.0/24 subnet. The range is reserved for network tests. */
 function freePrefix(): string {
   const used = new Set(
     Object.values(os.networkInterfaces()).flatMap((all = []) =>
@@ -61,7 +61,10 @@ class Switch {
   }
 }
 
-/** When the switch ends, the network is gone, because only the switch holds the interfaces and namespaces open. */
+/**
+ * Creates the network. It disappears when the switch exits, because only the switch holds the interfaces and namespaces
+ * open.
+ */
 export async function namespaceNetwork(nodes: number): Promise<Network> {
   const program = path.join(tempDir('ctx-network'), 'network');
   execFileSync('cc', ['-O1', '-o', program, SOURCE]);
@@ -90,7 +93,7 @@ export async function namespaceNetwork(nodes: number): Promise<Network> {
   };
 }
 
-/** Tries it out. @returns why it is impossible on this machine, or undefined */
+/** Probes for namespace support. @returns the reason it is unavailable on this machine, or undefined */
 export async function namespacesImpossible(): Promise<string | undefined> {
   if (process.platform !== 'linux') return 'needs Linux';
   if (process.getuid?.() !== 0) return 'needs root (network namespaces)';

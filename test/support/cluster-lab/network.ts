@@ -1,26 +1,26 @@
 /** The network between the nodes of a test cluster. Tests can inject faults into each direction of each pair separately. */
 
 export interface LinkFaults {
-  /** Share of lost messages. With 100, the link is cut, and neither side is notified. */
+  /** The percentage of messages dropped. At 100, the link is cut and neither side is notified. */
   readonly lossPercent: number;
   readonly delayMs: number;
 }
 
-/** Where a node runs, and how others reach it. */
+/** A node's location in the network. */
 export interface NodePlace {
   readonly host: string;
   readonly port: number;
-  /** The address at which the other nodes reach it. */
+  /** The address that other nodes use to reach this node. */
   readonly advertise: string;
-  /** Words to put before its command. */
+  /** The command prefix that runs the node at this location. */
   readonly wrap: readonly string[];
 }
 
-/** Nodes are numbered from 1. Clients have their own network without faults. */
+/** A test network. Nodes are numbered from 1. Clients use a separate, fault-free network. */
 export interface Network {
   readonly places: readonly NodePlace[];
   readonly link: (from: number, to: number, faults: LinkFaults) => Promise<void>;
-  /** How many messages from one node to the other were lost, held back or delayed so far. */
+  /** Returns the number of messages dropped, held or delayed so far from one node to the other. */
   readonly injected: (from: number, to: number) => Promise<number>;
   readonly close: () => Promise<void>;
 }

@@ -1,7 +1,7 @@
 /**
- * A test network that does not need root: each node has a TCP proxy for the other nodes. The proxy has the key of the hub, and reads the
- * connecting node from its proof in the peer protocol, so it can hold back or delay each direction of each pair. It cannot lose
- * single packets.
+ * A test network that doesn't require root: peers reach each node through a TCP proxy. The proxy has the hub key and
+ * identifies the connecting node from its peer protocol proof, so it can hold or delay traffic in each direction
+ * between any two nodes. It can't drop individual packets.
  */
 import type net from 'node:net';
 import type { AddressInfo } from 'node:net';
@@ -54,7 +54,10 @@ class Direction {
   }
 }
 
-/** The text of the first complete masked frame after the HTTP head, which contains the proof of the connecting node. */
+/**
+ * Returns the text of the first complete masked frame after the HTTP headers, which contains the connecting node's
+ * proof.
+ */
 function firstFrame(bytes: Buffer): string | undefined {
   const head = bytes.indexOf('\r\n\r\n');
   if (head === -1) return undefined;

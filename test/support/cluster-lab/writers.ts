@@ -1,6 +1,6 @@
 /**
- * Clients that continuously publish to the nodes of a cluster, like clients with an outbox, and record the answers for
- * the checker.
+ * Clients that continuously publish to a cluster, retrying as an outbox would, and record the responses for the history
+ * checker.
  */
 import { HubError } from '../../../core/base/errors';
 import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
@@ -9,19 +9,19 @@ import { published } from '../hub-log';
 import { until } from '../processes';
 
 export interface WritersOptions {
-  /** The current addresses of the nodes. */
+  /** Returns the current node addresses. */
   readonly addresses: () => readonly string[];
   readonly tokens: readonly string[];
-  /** Pause between two publishes of a writer. */
+  /** The delay between a writer's publish requests. */
   readonly pauseMs: number;
-  /** Maximum number of entries in a publish. */
+  /** The maximum number of entries per publish request. */
   readonly mostEntries: number;
 }
 
-/** A live node answers a publish within 2.8 s (P9). A frozen one never answers. */
+/** The publish timeout. A live node responds within 2.8 s (P9), and a frozen node never does. */
 const TIMEOUT_MS = 4_000;
 const OTHER_NODE_MS = 20;
-/** One in this many refused entries is not sent again. It must never appear in a log (I11). */
+/** One in this many rejected entries is not retried, and must never appear in a log (I11). */
 const GIVES_UP_EACH = 7;
 
 const rest = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
@@ -52,7 +52,7 @@ export class Writers {
     await until(`${count} more entries are acknowledged`, () => this.acknowledged >= enough, deadlineMs);
   }
 
-  /** Publishes once to a node, as the first writer. @returns the answer for each entry */
+  /** Sends one publish request to a node as the first writer. @returns the result for each entry */
   async once(address: string, ids: readonly string[]): Promise<readonly Told[]> {
     const session = await openSession({ address, token: this.options.tokens[0] ?? '', timeoutMs: TIMEOUT_MS });
     try {
@@ -62,12 +62,12 @@ export class Writers {
     }
   }
 
-  /** How many times an entry was published without being acknowledged. */
+  /** The number of publish attempts that were not acknowledged. */
   get failed(): number {
     return this.operations.length - this.acknowledged;
   }
 
-  /** When the first entry that was sent after this time was acknowledged. */
+  /** Returns the time of the first acknowledgment for an entry sent after `sent`. */
   firstAfter(sent: number): number | undefined {
     const times = this.operations
       .filter(({ told, invoked }) => told.kind === 'ok' && invoked > sent)

@@ -1,5 +1,5 @@
-// Loaded into a process first (`NODE_OPTIONS=--require`). It shifts the wall clock by the number of milliseconds in the
-// file $CTX_TEST_CLOCK, which it reads ten times a second. The monotonic clock does not change.
+// Preloaded into a process (`NODE_OPTIONS=--require`). Shifts the wall clock by the number of milliseconds in the file
+// $CTX_TEST_CLOCK, which is read ten times a second. The monotonic clock is unaffected.
 'use strict';
 const fs = require('node:fs');
 

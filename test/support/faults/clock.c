@@ -1,6 +1,6 @@
 /*
- * A library to preload into a process on Linux. It shifts the wall clock, but not the monotonic clock, by the number of
- * seconds in the file that CTX_CLOCK names. It reads the file at every call.
+ * A Linux preload library that shifts the wall clock, but not the monotonic clock, by the number of
+ * seconds in the file at CTX_CLOCK. The file is read on every call.
  */
 #define _GNU_SOURCE
 #include <stdio.h>

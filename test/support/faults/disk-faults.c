@@ -1,18 +1,18 @@
 /*
- * A library to preload into a process on Linux. It makes the process's disk fail on command. The command is in the file that
- * CTX_DISK_FAULTS names, which the library reads before each call:
+ * A Linux preload library that injects disk faults. Before each call, it reads a command from the file in
+ * CTX_DISK_FAULTS:
  *
  *   sync-eio PART     the next fdatasync of a file whose path contains PART fails once with EIO, and the command file is removed
  *   write-eio PART    the same for the next write
- *   full PART         while the command file exists, the first write is cut to half, and all later ones fail with ENOSPC
+ *   full PART         while the command file exists, the first write is cut in half, and all later ones fail with ENOSPC
  *   quota PART        the same with EDQUOT
  *
- * These kill the process once, as `kill -9` does, and remove the command file:
+ * These commands kill the process once, as `kill -9` does, and remove the command file:
  *
- *   kill-write PART   half of the next write has arrived
- *   kill-blank PART   the same for the next write of spaces, which take the place of a text
- *   kill-remove PART  before such a file is removed
- *   kill-removed PART after that
+ *   kill-write PART   halfway through the next write
+ *   kill-blank PART   the same for the next write of spaces, which erases an entry's text
+ *   kill-remove PART  before a matching file is removed
+ *   kill-removed PART after a matching file is removed
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>

@@ -1,4 +1,4 @@
-/** Real processes whose disk fails on command. This uses a small preloaded library, built with the machine's C compiler. */
+/** Injects disk faults into real processes with a small preloaded library, built with the system C compiler. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,14 +8,14 @@ const SOURCE = path.resolve('test/support/faults/disk-faults.c');
 export interface DiskFaults {
   /** Environment variables for the process whose disk must fail. */
   readonly env: Record<string, string>;
-  /** Applies from now on. The library's source lists the commands. */
+  /** Sets the active fault. The commands are listed in disk-faults.c. */
   readonly command: (command: string) => void;
   /** Whether a one-time fault has occurred. */
   readonly happened: () => boolean;
   readonly clear: () => void;
 }
 
-/** @returns why it is impossible on this machine, or undefined */
+/** Returns the reason disk fault injection is unavailable on this machine, or undefined. */
 export function diskFaultsImpossible(): string | undefined {
   if (process.platform !== 'linux') return 'needs Linux (LD_PRELOAD)';
   return spawnSync('cc', ['--version']).error === undefined ? undefined : 'needs a C compiler (cc)';
@@ -28,7 +28,7 @@ export function diskFaults(folder: string): DiskFaults {
   return {
     env: { LD_PRELOAD: library, CTX_DISK_FAULTS: commandFile },
     command: (command) => {
-      // In one step, so that no incomplete command is read.
+      // Write atomically, so that the library never reads a partial command.
       fs.writeFileSync(`${commandFile}.new`, `${command}\n`);
       fs.renameSync(`${commandFile}.new`, commandFile);
     },

@@ -1,4 +1,4 @@
-/** Fills a file system. */
+/** Fills a file system for disk-full tests. */
 import fs from 'node:fs';
 
 /** Fills the file system until about this many bytes are free. */
@@ -9,7 +9,7 @@ export function fill(file: string, folder: string, leave: number): void {
     for (let left = bavail * bsize - leave; left > 0;) left -= fs.writeSync(out, Buffer.alloc(Math.min(left, 1 << 20)));
     fs.fsyncSync(out);
   } catch (error) {
-    // Another process has filled it first.
+    // ENOSPC means that another process filled it first.
     if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
   } finally {
     fs.closeSync(out);

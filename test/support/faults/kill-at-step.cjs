@@ -1,4 +1,4 @@
-// Preloaded into a process, which it kills before the change to a file that CTX_KILL_AT_STEP counts, from 1.
+// Preloaded into a process. Kills it just before its Nth file change, where N is CTX_KILL_AT_STEP (1-based).
 const fs = require('node:fs');
 
 let left = Number(process.env.CTX_KILL_AT_STEP);

@@ -1,4 +1,4 @@
-/** A separate file system for a test: ext4 on a loop device. It can be full, and can lose its power. Needs root on Linux. */
+/** An ext4 file system on a loop device, for disk-full and power-loss tests. Requires root on Linux. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -6,7 +6,10 @@ import path from 'node:path';
 
 const SOURCE = path.resolve('test/support/faults/power-cut.c');
 
-/** In memory if possible. Only the file system on the loop device has to lose data that was not synced. */
+/**
+ * Returns a folder for the disk image, in memory if possible. Only the file system inside the image needs to lose
+ * unsynced data.
+ */
 const place = (): string =>
   fs.mkdtempSync(path.join(fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir(), 'ctx-loop-'));
 
@@ -37,7 +40,9 @@ export class LoopDisk {
     this.mounted = true;
   }
 
-  /** No process may write at this time: an acknowledgement during the power failure would prove nothing. */
+  /**
+   * Simulates power loss. No process may be writing, because an acknowledgment during the outage would prove nothing.
+   */
   cutPower(): void {
     run(this.cutter, this.folder);
   }
@@ -53,7 +58,7 @@ export class LoopDisk {
   }
 }
 
-/** Tries it out. @returns why it is impossible on this machine, or undefined */
+/** Probes for loop device support. @returns the reason it is unavailable on this machine, or undefined */
 export function loopDiskImpossible(): string | undefined {
   if (process.platform !== 'linux') return 'needs Linux';
   if (process.getuid?.() !== 0) return 'needs root (mount)';

@@ -1,4 +1,4 @@
-/** Small file systems in memory that can be full, one for each node of a cluster. Needs root on Linux. */
+/** Small in-memory file systems for disk-full tests, one per cluster node. Requires root on Linux. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

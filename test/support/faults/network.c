@@ -1,11 +1,11 @@
 /*
- * network PREFIX NODES: a switch in user space between network namespaces. Each node n of NODES gets its own namespace with one
+ * network PREFIX NODES: a user-space switch between network namespaces. Each node n of NODES gets its own namespace with one
  * interface, PREFIX.n. The caller's namespace gets PREFIX.254. It prints `ready FD FD ...`, where /proc/<pid>/fd/FD is the
- * namespace of node 1, 2, ... The network disappears when this process ends, which it does at the end of its standard input.
+ * namespace of node 1, 2, ... The network disappears when this process exits, which it does when standard input closes.
  * Needs /dev/net/tun, and root or CAP_NET_ADMIN and CAP_SYS_ADMIN.
  *
  * Commands on standard input, each answered with one line:
- *   link FROM TO PERCENT MS   loses PERCENT of the frames from FROM to TO, and delays the rest by MS; 0 = the caller
+ *   link FROM TO PERCENT MS   drops PERCENT of the frames from FROM to TO, and delays the rest by MS; 0 = the caller
  *   counts                    `FROM>TO=passed/lost/delayed` for every link that was used
  */
 #define _GNU_SOURCE
@@ -89,7 +89,7 @@ static void bring_up(int control, const char *name) {
   need(ioctl(control, SIOCSIFFLAGS, &request) == 0, name);
 }
 
-/* The neighbours are known in advance, so that a cut network is silent and does not report "no route to host". */
+/* Adds static ARP entries, so that a partition drops traffic silently instead of reporting "no route to host". */
 static void know_neighbours(int control, const char *name, int port) {
   for (int other = 0; other < ports; other++) {
     if (other == port) continue;
@@ -128,7 +128,7 @@ static int open_tap(int port) {
 }
 
 static void deliver(int to, const unsigned char *bytes, int length) {
-  /* A full interface loses frames, as a real one does. */
+  /* A full interface drops frames, as a real one does. */
   if (write(taps[to], bytes, length) < 0 && errno != EAGAIN && errno != EIO) need(0, "write");
 }
 

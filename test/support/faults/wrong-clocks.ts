@@ -1,7 +1,4 @@
-/**
- * Processes whose wall clocks can be shifted separately. This uses a small preloaded library, built with the machine's C
- * compiler.
- */
+/** Shifts the wall clocks of individual processes with a small preloaded library, built with the system C compiler. */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -20,14 +17,14 @@ export class WrongClocks {
     return path.join(this.folder, `clock-${name}`);
   }
 
-  /** Environment variables for a process that uses the clock of this name. */
+  /** Returns the environment variables that make a process use the named clock. */
   env(name: string): Record<string, string> {
     return { LD_PRELOAD: this.library, CTX_CLOCK: this.file(name) };
   }
 
-  /** From now on, shifts the clock by this many seconds. */
+  /** Sets the named clock's offset in seconds. */
   set(name: string, seconds: number): void {
-    // In one step, so that no incomplete number is read.
+    // Write atomically, so that the library never reads a partial number.
     fs.writeFileSync(`${this.file(name)}.new`, `${seconds}\n`);
     fs.renameSync(`${this.file(name)}.new`, this.file(name));
   }

@@ -24,7 +24,7 @@ export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text
 const text = (data: Uint8Array): string => new TextDecoder().decode(data);
 export const voters = (...ids: number[]): Configuration => ({ ...EMPTY_CONFIGURATION, voters: ids });
 
-/** A log of data entries: `logOf(1, 1, 3)` has terms 1, 1, 3 at indexes 1, 2, 3. */
+/** Builds a log of data entries: `logOf(1, 1, 3)` has terms 1, 1, 3 at indexes 1, 2, 3. */
 export const logOf = (...terms: number[]): RaftEntry[] =>
   terms.map((term, at) => ({ term, index: at + 1, kind: 'data', data: bytes(`${term}/${at + 1}`) }));
 
