@@ -1,6 +1,6 @@
 /**
- * FM-02: the hub keeps every acknowledged entry, no matter when it is killed. Entries that it refused or never received
- * do not appear.
+ * FM-02: the hub keeps every acknowledged entry, no matter when it is killed. Entries that it rejected or never
+ * received do not appear.
  */
 import assert from 'node:assert/strict';
 import { Crowd } from '../../support/crowd';
@@ -9,10 +9,10 @@ import { removeTempDirs, until } from '../../support/processes';
 
 const KILLS = 8;
 
-describe('FM-02: what was acknowledged is kept', () => {
+describe('FM-02: acknowledged writes survive a crash', () => {
   after(removeTempDirs);
 
-  it(`${KILLS} kill -9 in the middle of publishing: every acknowledged entry is there, once, at its sequence`, async function () {
+  it(`stores every acknowledged entry once, at its sequence number, across ${KILLS} kill -9 crashes during publishing`, async function () {
     this.timeout(KILLS * 20_000);
     const args = ['--no-rate-limit'];
     let hub = await startHub({ args });
@@ -22,7 +22,7 @@ describe('FM-02: what was acknowledged is kept', () => {
     for (let kill = 0; kill < KILLS; kill++) {
       const before = crowd.acknowledged;
       const running = crowd.publish(hub);
-      // Kill the hub only after it has started to work, at a random moment of a batch.
+      // Wait until the hub is busy, then kill it at an arbitrary point in a batch.
       const enough = 20 + ((kill * 37) % 150);
       await until('entries are acknowledged', () => crowd.acknowledged >= before + enough, 30_000);
       const ended = await hub.kill9();

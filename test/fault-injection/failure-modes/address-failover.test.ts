@@ -1,5 +1,5 @@
 /**
- * FM-12, client side: a client that knows several addresses of its hub switches to one that answers, without gaps or
+ * FM-12, client side: a client that knows several hub addresses fails over to one that responds, without gaps or
  * duplicates.
  */
 import assert from 'node:assert/strict';
@@ -11,7 +11,7 @@ import { connect, logOf, mirroredIds, newProject, succeeded, type CliProject } f
 import { shared } from '../../support/shared-entry';
 import { TcpProxy } from '../../support/tcp-proxy';
 
-describe('FM-12 another address of the same hub', function () {
+describe('FM-12: address failover', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let ways: TcpProxy[];
@@ -39,7 +39,7 @@ describe('FM-12 another address of the same hub', function () {
   }
   const others = (): string[] => logOf(hub).flatMap(({ id, origin }) => (origin === 'writer' ? [id] : []));
 
-  it('a listener moves when its way is cut, and again, and back', async () => {
+  it('fails a listener over twice, and back again, when its connection is cut', async () => {
     const listener = project.start(['connection', 'listen']);
     await publish('e-1');
     await until('the first is here', () => mirroredIds(project).length === 1);
@@ -59,7 +59,7 @@ describe('FM-12 another address of the same hub', function () {
     assert.equal((await listener.finished).code, 0);
   });
 
-  it('a single share goes another way within its deadline when the first is silent', async () => {
+  it('shares through another address within the deadline when the first is unresponsive', async () => {
     const [first, second] = ways;
     assert.ok(first !== undefined && second !== undefined);
     first.mute = true;
@@ -68,7 +68,7 @@ describe('FM-12 another address of the same hub', function () {
     assert.ok(first.faults > 0 && second.accepted > 0);
   });
 
-  it('two silent addresses hold no command up longer than one', async () => {
+  it('waits no longer for two unresponsive addresses than for one', async () => {
     const [first, second] = ways;
     assert.ok(first !== undefined && second !== undefined);
     [first.mute, second.mute] = [true, true];
@@ -76,13 +76,13 @@ describe('FM-12 another address of the same hub', function () {
       const faults = first.faults + second.faults;
       const began = performance.now();
       succeeded(await project.ctx(args));
-      // 5 s, plus a margin for a busy machine. One address after the other would take 10 s.
+      // 5 s, plus a margin for a busy machine. Trying the addresses sequentially would take 10 s.
       assert.ok(performance.now() - began < 8_000, `${args.join(' ')} took ${performance.now() - began} ms`);
       assert.ok(first.faults + second.faults >= faults + 2, args.join(' '));
     }
   });
 
-  it('none of the addresses answers: the outbox keeps it, and it goes when one does', async () => {
+  it('keeps an entry in the outbox until one of the addresses responds', async () => {
     await changeConnection(project, { hub_addr: '127.0.0.1:1', peers: ['127.0.0.1:2'] });
     assert.equal((await project.ctx(['connection', 'publish', 'learning', 'Waits'])).code, 75);
     await changeConnection(project, { peers: ['127.0.0.1:2', hub.address] });

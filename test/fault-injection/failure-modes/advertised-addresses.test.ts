@@ -1,4 +1,4 @@
-/** FM-12: every command that talks to a hub takes the hub's other addresses along, so that it finds the hub there later. */
+/** FM-12: every command that contacts a hub saves the addresses that the hub advertises, for later failover. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { freePorts } from '../../support/cluster-processes';
@@ -14,7 +14,7 @@ const TALKS: readonly (readonly string[])[] = [
   ['doctor'],
 ];
 
-describe('FM-12 addresses that a hub names after a project has connected', function () {
+describe('FM-12: addresses advertised after a project has connected', function () {
   this.timeout(60_000);
   let earlier: HubProcess;
   let hub: HubProcess;

@@ -1,6 +1,6 @@
 /**
- * FM-67: a hub in trouble says so everywhere: `ctx hub status --exit-code`, /healthz, a metric, its log, and what the
- * next client is told. Each trouble is made on a real hub, and each channel names what to do.
+ * FM-67: a hub reports each alert in `ctx hub status --exit-code`, /healthz, a metric, its log, and to the next client
+ * that connects. Each problem is triggered on a real hub, and each channel must suggest a fix.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -20,13 +20,13 @@ import { connect, newProject, type CliProject } from '../../support/projects';
 
 interface Made {
   readonly hub: HubProcess;
-  /** Where the data directory is now. */
+  /** The current path of the data directory. */
   readonly dataDir?: string;
-  /** Ends the trouble. Absent when only a restart does. */
+  /** Fixes the problem. Absent if only a restart fixes it. */
   readonly mend?: () => unknown;
 }
 
-/** Makes the trouble. The project is connected before, as somebody's who is to be told. */
+/** Triggers the problem. Calls `meet` first to connect the project that should receive the alert. */
 type Fault = (meet: (hub: HubProcess) => Promise<void>) => Promise<Made>;
 
 const MIB = 1024 * 1024;
@@ -41,7 +41,7 @@ function smallDisk(mib: number): string {
   return folder;
 }
 
-/** @returns what frees the space again */
+/** Fills the disk. @returns a function that frees the space */
 function fillUp(folder: string): () => void {
   const ballast = path.join(folder, 'ballast');
   const file = fs.openSync(ballast, 'w');
@@ -63,7 +63,7 @@ async function publishSome(hub: HubProcess): Promise<void> {
   await session.close();
 }
 
-/** No file system and no database can make these short. */
+/** Generates text that neither a file system nor a database can compress. */
 const words = (count: number): string =>
   Array.from(
     randomBytes(3 * count)
@@ -81,7 +81,7 @@ async function refusedWrite({ address }: HubProcess, token: string): Promise<voi
   session.terminate();
 }
 
-/** @param disk where the database keeps the entries, if not with everything else */
+/** @param disk a separate location for the database's entries, if any */
 async function withDatabase(disk?: string): Promise<{ server: PostgresServer; hub: HubProcess }> {
   const server = await PostgresServer.start();
   cleanups.push(() => server.stop());
@@ -317,7 +317,7 @@ async function isToldEverywhere(name: AlertName, made: Made, project: CliProject
   assert.ok(client.stdout.includes(trouble.next), `the next client is not told: ${client.stdout}`);
 }
 
-describe('FM-67: a hub in trouble says so everywhere', function () {
+describe('FM-67: a hub reports alerts on every channel', function () {
   this.timeout(120_000);
   afterEach(async () => {
     for (const cleanup of cleanups.splice(0).reverse()) await cleanup();

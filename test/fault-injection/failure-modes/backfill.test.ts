@@ -1,6 +1,6 @@
 /**
- * FM-18: `publish` and `listen` both send waiting entries. Sharing again is safe, and different content under a known
- * id is refused.
+ * FM-18: `publish` and `listen` both send pending entries. Sharing is idempotent, and different content under an
+ * existing ID is rejected.
  */
 import path from 'node:path';
 import assert from 'node:assert/strict';
@@ -9,7 +9,7 @@ import { removeTempDirs, until } from '../../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 import { scaled } from '../../support/scale';
 
-describe('FM-18 back-fill', function () {
+describe('FM-18: backfill', function () {
   this.timeout(scaled(120_000, 1_200_000));
   let hub: HubProcess;
   let project: CliProject;
@@ -31,7 +31,7 @@ describe('FM-18 back-fill', function () {
   const share = (title: string, ...more: string[]): ReturnType<CliProject['ctx']> =>
     project.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share', ...more]);
 
-  it('a listener sends the outbox by itself: at reconnect, and what is added while it runs', async () => {
+  it('a listener sends the outbox on reconnect, and sends entries queued while it runs', async () => {
     await hub.kill9();
     assert.equal((await share('First')).code, 75);
     assert.equal((await share('Second')).code, 75);
@@ -45,7 +45,7 @@ describe('FM-18 back-fill', function () {
     assert.match(succeeded(await project.ctx(['connection', 'publish'])).stdout, /The outbox is empty/);
   });
 
-  it('the same entry again, by --id and by publish --id, is one entry with one sequence', async () => {
+  it('stores an entry once when it is shared again with --id or publish --id', async () => {
     const id = 'chosen-by-me';
     succeeded(await share('Again', '--id', id));
     assert.match(succeeded(await share('Again', '--id', id)).stdout, /#1/);
@@ -53,7 +53,7 @@ describe('FM-18 back-fill', function () {
     assert.deepEqual(titles(), ['Again']);
   });
 
-  it('other content under a known id is refused with id_conflict, kept in the rejected list, never merged', async () => {
+  it('rejects different content under an existing ID with id_conflict, and moves it to the rejected list', async () => {
     const id = 'taken';
     succeeded(await share('Mine', '--id', id));
     const other = await newProject(path.basename(project.dir));
@@ -69,7 +69,7 @@ describe('FM-18 back-fill', function () {
     assert.match(other.read('DECISIONS.md'), /Theirs/, 'the local entry stays');
   });
 
-  it('two processes that send the same outbox at once share each entry once, and both succeed', async () => {
+  it('shares each entry once when two processes send the same outbox concurrently, and both succeed', async () => {
     await hub.kill9();
     for (let i = 0; i < 6; i++) assert.equal((await share(`Waiting ${i}`)).code, 75);
     await again();
@@ -83,7 +83,7 @@ describe('FM-18 back-fill', function () {
     assert.equal((counts[0] ?? 0) + (counts[1] ?? 0), 6, 'each was sent by one of them');
   });
 
-  it('killed with -9 anywhere in a share: what the outbox confirmed arrives, once', async () => {
+  it('delivers every confirmed outbox entry once after a kill -9 at any point of a share', async () => {
     const rounds = scaled(12, 200);
     const titleOf = (round: number): string => `Killed in round ${round}.`;
     const publish = ['connection', 'publish', 'learning'];
@@ -93,7 +93,7 @@ describe('FM-18 back-fill', function () {
     let killed = 0;
     for (let round = 1; round < rounds; round++) {
       const running = project.start([...publish, titleOf(round)]);
-      // Spread over the second half of a run, because Node is still starting in the first half.
+      // Spread the kills over the second half of a run, because Node is still starting in the first half.
       const timer = setTimeout(() => running.process.kill('SIGKILL'), wholeMs * (0.4 + (0.7 * round) / rounds));
       if ((await running.finished).signal === 'SIGKILL') killed++;
       clearTimeout(timer);

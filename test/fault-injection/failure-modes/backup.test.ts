@@ -24,7 +24,7 @@ import { removeTempDirs, tempDir } from '../../support/processes';
 describe('FM-29: backup', () => {
   after(removeTempDirs);
 
-  it('of a running hub under load: a prefix of its log, with its clients, that verifies and starts', async function () {
+  it('backs up a hub under load as a valid, startable prefix of its log, with its clients', async function () {
     this.timeout(60_000);
     const hub = await startHub({ args: ['--no-rate-limit'] });
     const { token } = await registerClient(hub, 'alpha');
@@ -63,7 +63,7 @@ describe('FM-29: backup', () => {
     }
   });
 
-  it('restored by copying it back: cursors ahead of it, and of the history that was lost, have diverged', async () => {
+  it('reports cursors ahead of a restored backup, or from the lost history, as diverged', async () => {
     const { hub, token, session: ahead } = await openHub('alpha');
     await publishEach(hub, token, [published('e-1'), published('e-2')]);
     const target = backupTarget();
@@ -91,7 +91,7 @@ describe('FM-29: backup', () => {
     await restored.stop();
   });
 
-  it('of a stopped hub, of a crashed one without its torn tail; never of a damaged one', async () => {
+  it('backs up a stopped hub and a crashed hub without its torn tail, but not a corrupt one', async () => {
     const stopped = await filledData(3);
     const first = backupTarget();
     assert.equal((await hubCommand(stopped, 'backup', first)).code, 0);
@@ -113,7 +113,7 @@ describe('FM-29: backup', () => {
     assert.equal(fs.existsSync(path.join(third, 'meta.json')), false);
   });
 
-  it('a running hub whose log was damaged under it makes no backup of that', async () => {
+  it('fails if the log was corrupted while the hub was running', async () => {
     const dataDir = await filledData(5);
     const hub = await startHub({ dataDir });
     const text = fs.readFileSync(logFile(dataDir), 'utf8').replace('Title of e-2', 'Title of x-2');
@@ -125,7 +125,7 @@ describe('FM-29: backup', () => {
     await hub.stop();
   });
 
-  it('never in the data directory itself, where it is lost with it', async () => {
+  it('rejects a destination inside the data directory', async () => {
     const dataDir = await filledData(2);
     for (const name of ['copy', 'entries.bak', '.']) {
       const { code, stderr } = await hubCommand(dataDir, 'backup', path.join(dataDir, name));
@@ -134,7 +134,7 @@ describe('FM-29: backup', () => {
     assert.equal(fs.existsSync(path.join(dataDir, 'copy')), false);
   });
 
-  it('never into folders that are not there: perhaps a disk is not mounted', async () => {
+  it('rejects a destination with a missing parent folder, which may be an unmounted disk', async () => {
     const dataDir = await filledData(1);
     const parent = path.join(tempDir('ctx-backup'), 'mounted');
     const { code, stderr } = await hubCommand(dataDir, 'backup', path.join(parent, 'monday'));
@@ -146,7 +146,7 @@ describe('FM-29: backup', () => {
     assert.equal(fs.existsSync(parent), false);
   });
 
-  it('never over what is there', async () => {
+  it('never overwrites existing files', async () => {
     const dataDir = await filledData(1);
     const target = tempDir('ctx-backup');
     fs.writeFileSync(path.join(target, 'precious'), 'x');

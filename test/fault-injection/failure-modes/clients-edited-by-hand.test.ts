@@ -1,6 +1,6 @@
 /**
- * FM-47, one node: an edit of clients.json by hand takes effect at the next start, and the hub reports the changes.
- * FM-45: the file has no tokens.
+ * FM-47, single node: a manual edit of clients.json takes effect at the next start, and the hub reports the changes.
+ * FM-45: the file contains no tokens.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -48,7 +48,7 @@ describe('FM-47: clients.json edited by hand', () => {
     return { dataDir: hub.dataDir, clients };
   }
 
-  it('a removed client is out, the others are in, and the log names it; once', async () => {
+  it('locks out only the removed client, and logs it once', async () => {
     const { dataDir, clients } = await three();
     edit(dataDir, (file) => (file.clients = file.clients.filter((each) => each.project !== 'beta')));
     const hub = await startHub({ dataDir });
@@ -65,7 +65,7 @@ describe('FM-47: clients.json edited by hand', () => {
     await again.stop();
   });
 
-  it('revoked by hand, and a revocation taken back by hand, are both told', async () => {
+  it('reports both a manual revocation and its manual reversal', async () => {
     const { dataDir, clients } = await three();
     edit(dataDir, ({ clients: [first] }) => {
       if (first !== undefined) first.revoked_at = '2026-01-01T00:00:00Z';
@@ -81,7 +81,7 @@ describe('FM-47: clients.json edited by hand', () => {
     await again.stop();
   });
 
-  it('a crash between the two files that remember clients is no edit', async () => {
+  it('does not treat a crash between writing the two client files as an edit', async () => {
     const { dataDir, clients } = await three();
     const known = path.join(dataDir, 'clients.known.json');
     const before = fs.readFileSync(known);
@@ -100,7 +100,7 @@ describe('FM-47: clients.json edited by hand', () => {
     ['damaged', (file) => fs.truncateSync(file, 300), /is corrupt: .* replace it with \S+clients\.known\.json,/],
   ];
   for (const [what, lose, wayBack] of losses) {
-    it(`a ${what} clients.json revokes nobody: start, verify and backup refuse, with the way back`, async () => {
+    it(`a ${what} clients.json revokes no clients: start, verify and backup fail with recovery steps`, async () => {
       const { dataDir, clients } = await three();
       lose(clientsFile(dataDir));
       for (const args of [['start', '--port', '0'], ['verify'], ['backup', `${dataDir}-copy`]]) {
@@ -119,7 +119,7 @@ describe('FM-47: clients.json edited by hand', () => {
     });
   }
 
-  it('an editor that puts a byte order mark first does no harm', async () => {
+  it('accepts a byte order mark added by an editor', async () => {
     const { dataDir, clients } = await three();
     edit(dataDir, (file) => (file.clients = file.clients.filter((each) => each.project !== 'beta')));
     fs.writeFileSync(clientsFile(dataDir), `\ufeff${fs.readFileSync(clientsFile(dataDir), 'utf8')}`);
@@ -128,7 +128,7 @@ describe('FM-47: clients.json edited by hand', () => {
     await hub.stop();
   });
 
-  it('an edit under a running hub is not written over: what would do so is refused until the restart', async () => {
+  it('rejects requests that would overwrite an edit until the hub is restarted', async () => {
     const { dataDir, clients } = await three();
     const hub = await startHub({ dataDir });
     edit(dataDir, (file) => (file.clients = file.clients.filter((each) => each.project !== 'beta')));
@@ -142,7 +142,7 @@ describe('FM-47: clients.json edited by hand', () => {
     await again.stop();
   });
 
-  it('what the hub would not read again it does not take: one client twice, a version beyond counting', async () => {
+  it('rejects input that it could not read back: a duplicate client or an out-of-range version', async () => {
     const { dataDir } = await three();
     const file = readJson(clientsFile(dataDir));
     const clients = file['clients'] as readonly object[];
@@ -159,7 +159,7 @@ describe('FM-47: clients.json edited by hand', () => {
     }
   });
 
-  it('no piece of a token is told when the file is no JSON', async () => {
+  it('leaks no part of a token when the file is invalid JSON', async () => {
     const { dataDir } = await three();
     fs.writeFileSync(clientsFile(dataDir), '[{"id":"1","project_name":"p","token":SECRET-OF-ALPHA}]');
     for (const command of [['start', '--port', '0'], ['verify']]) {
@@ -170,7 +170,7 @@ describe('FM-47: clients.json edited by hand', () => {
     }
   });
 
-  it('what is no longer a clients.json is refused by name and place', async () => {
+  it('rejects a malformed clients.json, and reports the file name and location', async () => {
     const { dataDir } = await three();
     edit(dataDir, ({ clients: [first] }) => {
       if (first !== undefined) first.token_digest = 'short';

@@ -1,6 +1,6 @@
 /**
- * FM-51: clocks that disagree are reported, not corrected: entries are flagged, and `ctx doctor` compares this
- * machine's clock with the hub's.
+ * FM-51: clock skew is reported, not corrected. Entries are flagged, and `ctx doctor` compares this machine's clock
+ * with the hub's.
  */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
@@ -11,7 +11,7 @@ import { removeTempDirs, until } from '../../support/processes';
 import { connect, newProject, type CliProject } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 
-describe('FM-51 a skew between clocks', function () {
+describe('FM-51: clock skew warnings', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let reader: CliProject;
@@ -26,7 +26,7 @@ describe('FM-51 a skew between clocks', function () {
     removeTempDirs();
   });
 
-  it('an entry more than five minutes off is flagged as it arrives, by text and by JSON; four minutes are not', async () => {
+  it('flags an incoming entry that is over five minutes off, in text and JSON, but not one that is four minutes off', async () => {
     const { token } = await registerClient(hub, 'skewed');
     const listeners = [reader.start(['connection', 'listen']), reader.start(['connection', 'listen', '--json'])];
     for (const each of listeners) await each.says(/Connected to/);

@@ -7,7 +7,7 @@ import { removeTempDirs } from '../../support/processes';
 import { connect, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 
-/** Times as sent: far in the past, in the future, and in other formats. */
+/** Client timestamps: far in the past, in the future, and in other formats. */
 const TIMES = [
   '2031-01-01T00:00:00Z',
   '1999-12-31T23:59:59.123456789+05:30',
@@ -15,7 +15,7 @@ const TIMES = [
   '1970-01-01T00:00:00-23:59',
 ];
 
-describe('FM-50 clocks that disagree', function () {
+describe('FM-50: clock skew', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let reader: CliProject;
@@ -30,7 +30,7 @@ describe('FM-50 clocks that disagree', function () {
     removeTempDirs();
   });
 
-  it("times are stored and mirrored as sent, received_at is the hub's, order is by sequence", async () => {
+  it('stores and caches timestamps as sent, sets received_at from the hub clock, and orders by sequence', async () => {
     const { token } = await registerClient(hub, 'writer');
     const session = await openSession({ address: hub.address, token });
     const from = Date.now();

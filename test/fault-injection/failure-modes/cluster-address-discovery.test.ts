@@ -9,7 +9,7 @@ import { logEntries } from '../../support/hub-log';
 import { until } from '../../support/processes';
 import { connect, DECISION_FIELDS, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('FM-19 one address of a cluster', function () {
+describe('FM-19: cluster discovery from one address', function () {
   this.timeout(180_000);
   const cluster = sharedCluster(3);
 
@@ -18,7 +18,7 @@ describe('FM-19 one address of a cluster', function () {
     succeeded(await project.ctx(add));
   }
 
-  it('each node alone takes an entry and streams all; a listener whose node dies goes on at another, without gap or duplicate', async () => {
+  it('any node accepts and streams entries, and a listener fails over without gaps or duplicates', async () => {
     const leader = await whoLeads(cluster.nodes);
     const followers = cluster.nodes.filter((node) => node !== leader);
     const [first, second] = followers;
@@ -46,7 +46,7 @@ describe('FM-19 one address of a cluster', function () {
       () => mirroredIds(reader).join() === [...shared, 'afterwards'].join(),
       60_000,
     );
-    // The reader's own entries go through that node too.
+    // The reader also shares its entries through that node.
     await share(reader, 'of-the-reader');
     assert.ok(logEntries(leader.dataDir).some(({ id }) => id === 'of-the-reader'));
     listener.process.kill('SIGTERM');

@@ -1,5 +1,5 @@
 /**
- * FM-60: `ctx connection status` and `ctx doctor` name the step at which the connection to the hub fails, and what to
+ * FM-60: `ctx connection status` and `ctx doctor` report the step at which the connection to the hub fails, and what to
  * check next.
  */
 import assert from 'node:assert/strict';
@@ -23,7 +23,7 @@ interface Status {
   readonly hub: { reached: boolean; step: string | null; code: string; reason: string };
 }
 
-describe('FM-60 the step that fails is named', function () {
+describe('FM-60: connection diagnostics identify the failing step', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let project: CliProject;
@@ -60,7 +60,7 @@ describe('FM-60 the step that fails is named', function () {
     assert.match(text, new RegExp(`^First: ${step} failed\\. Next: \\S`, 'm'));
   }
 
-  it('nothing fails: every step is green and the exit code is 0', async () => {
+  it('healthy: every step passes and the exit code is 0', async () => {
     const { code, stdout } = await project.ctx(['doctor', '--json']);
     assert.equal(code, 0, stdout);
     const { ok, first, checks } = JSON.parse(stdout) as Doctor;
@@ -70,12 +70,12 @@ describe('FM-60 the step that fails is named', function () {
     }
   });
 
-  it('DNS: a name that nobody knows', async () => {
+  it('DNS: unknown host name', async () => {
     await changeConnection(project, { hub_addr: 'no-such-host.invalid:9900' });
     await names('dns', 69, /host name/);
   });
 
-  it('TCP: nobody listens', async () => {
+  it('TCP: connection refused', async () => {
     const proxy = await TcpProxy.listen(hub.port);
     const { address } = proxy;
     await proxy.close();
@@ -83,7 +83,7 @@ describe('FM-60 the step that fails is named', function () {
     await names('tcp', 69, /ctx hub start --daemon/);
   });
 
-  it('TLS: another program answers', async () => {
+  it('TLS: another program is on the port', async () => {
     const other = http.createServer((_request, response) => response.end('hello'));
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     try {
@@ -95,7 +95,7 @@ describe('FM-60 the step that fails is named', function () {
     }
   });
 
-  it('TLS: a machine that accepts and never answers holds nothing up for ever', async () => {
+  it('TLS: times out if the server accepts but never responds', async () => {
     const proxy = await TcpProxy.listen(hub.port);
     proxy.mute = true;
     try {
@@ -107,7 +107,7 @@ describe('FM-60 the step that fails is named', function () {
     }
   });
 
-  it('HTTP: the hub is proven, but answers like another service', async () => {
+  it('HTTP: the hub key is valid, but the response is from another service', async () => {
     const fake = new FakeHub();
     fake.refuseUpgrade = 200;
     try {
@@ -132,7 +132,7 @@ describe('FM-60 the step that fails is named', function () {
     await names('auth', 77, /[Rr]egister again/);
   });
 
-  it('protocol: the hub speaks another version', async () => {
+  it('protocol: the hub uses another version', async () => {
     const fake = new FakeHub();
     fake.versions = [9];
     try {
@@ -143,7 +143,7 @@ describe('FM-60 the step that fails is named', function () {
     }
   });
 
-  it('protocol: a hub that never says hello', async () => {
+  it('protocol: the hub never sends hello', async () => {
     const fake = new FakeHub();
     fake.mute = true;
     try {
@@ -155,7 +155,7 @@ describe('FM-60 the step that fails is named', function () {
     }
   });
 
-  it('one of several addresses does not answer: works, and says which', async () => {
+  it('succeeds if one of several addresses is unreachable, and reports which', async () => {
     const proxy = await TcpProxy.listen(hub.port);
     const { address } = proxy;
     await proxy.close();

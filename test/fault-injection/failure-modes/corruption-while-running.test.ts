@@ -1,6 +1,6 @@
 /**
- * FM-23 on a running hub: it does not serve damaged entries, and reports that it is degraded, where the damage
- * is and what to do.
+ * FM-23: a running hub does not serve corrupt entries. It reports that it is degraded, where the corruption is, and how
+ * to fix it.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -33,7 +33,7 @@ async function readAll(session: HubSession, from?: Cursor): Promise<Read> {
   return { ids, cursor };
 }
 
-/** Listens until the entry with this id has come. */
+/** Listens until the entry with the given ID arrives. */
 async function listened(session: HubSession, last: string): Promise<readonly string[]> {
   const ids: string[] = [];
   await session.listen(undefined, undefined, ({ entries }) => {
@@ -44,10 +44,10 @@ async function listened(session: HubSession, last: string): Promise<readonly str
   return ids;
 }
 
-describe('FM-23: damage while the hub runs', () => {
+describe('FM-23: corruption while the hub is running', () => {
   after(removeTempDirs);
 
-  it('readers get everything but the damaged entry, and that too once it is repaired; healthz and status say degraded', async () => {
+  it('withholds only the corrupt entry until it is repaired, and reports degraded in healthz and status', async () => {
     const dataDir = await filledData(ENTRIES);
     const { hub, session } = await openHub('beta', dataDir);
     assert.equal((await health(hub.port)).degraded, false);

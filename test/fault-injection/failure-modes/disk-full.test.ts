@@ -1,6 +1,6 @@
 /**
- * FM-20: a full disk refuses whole writes, and affects nothing else. When there is space again, writing continues
- * without a restart.
+ * FM-20: a full disk causes writes to be rejected atomically, and affects nothing else. Writes resume without a restart
+ * once space is freed.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -17,7 +17,7 @@ import { connect, DECISION_FIELDS, newProject, succeeded } from '../../support/p
 const big = (id: string, bytes = 40_000): ReturnType<typeof published> =>
   published(id, `Big ${id}\n\n${'x'.repeat(bytes)}`);
 
-/** Publishes until the hub refuses an entry. @returns the refusal and the number of stored entries */
+/** Publishes until the hub rejects an entry. @returns the rejection and the number of stored entries */
 async function fill(session: HubSession): Promise<{ refusal: PublishResult; stored: number }> {
   for (let stored = 0; ; stored++) {
     const [result] = await session.publish([big(`fill-${stored}`)]).catch(refusalOf);
@@ -25,7 +25,7 @@ async function fill(session: HubSession): Promise<{ refusal: PublishResult; stor
   }
 }
 
-/** Treats a refusal of the whole batch like one of its entry. */
+/** Converts a rejection of the whole batch into a rejection of its entry. */
 function refusalOf(error: unknown): PublishResult[] {
   const { code, message, outcome } = error as { code: 'disk_full'; message: string; outcome: 'refused' };
   return [{ id: '', error: { code, message, outcome, retry: true } }];
@@ -42,7 +42,7 @@ async function readsGoOn(session: HubSession, entries: number): Promise<void> {
   assert.equal(seen.size, entries);
 }
 
-/** The same test for every way to fill a disk. */
+/** The test body shared by all methods of filling a disk. */
 async function fullDiskStory(hub: HubProcess, makeSpace: () => void): Promise<void> {
   const { token } = await registerClient(hub, 'alpha');
   const session = await openSession({ address: hub.address, token });
@@ -76,7 +76,7 @@ describe('FM-20: disk full', () => {
     ['ENOSPC', 'full'],
     ['EDQUOT', 'quota'],
   ] as const) {
-    it(`${errno} after half a write (preloaded library)`, async function () {
+    it(`${errno} after a partial write (preloaded library)`, async function () {
       const why = diskFaultsImpossible();
       if (why !== undefined) {
         console.log(`      NOT RUN: ${why}`);
@@ -114,7 +114,7 @@ describe('FM-20: disk full', () => {
     });
   });
 
-  it('a file system that is full, and then is not (tmpfs; root only)', async function () {
+  it('a file system that fills up and is then freed (tmpfs; root only)', async function () {
     const mount = tempDir('ctx-full');
     const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
     if (!isRoot || spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', mount]).status !== 0) {
@@ -131,7 +131,7 @@ describe('FM-20: disk full', () => {
     }
   });
 
-  it('no room even for a torn tail: the start refuses with 74 and cuts nothing', async function () {
+  it('refuses to start with exit code 74, and truncates nothing, if there is no room to save a torn tail', async function () {
     if (process.platform !== 'linux') {
       console.log('      NOT RUN: needs Linux (ulimit -f)');
       this.skip();
@@ -156,7 +156,7 @@ describe('FM-20: disk full', () => {
     assert.equal(logEntries(dataDir).length, 2);
   });
 
-  it('a registration that finds the disk full changes nothing and is told', async function () {
+  it('rejects a registration on a full disk, and changes nothing', async function () {
     const why = diskFaultsImpossible();
     if (why !== undefined) {
       console.log(`      NOT RUN: ${why}`);
@@ -175,7 +175,7 @@ describe('FM-20: disk full', () => {
   });
 
   for (const name of ['hub.id', 'meta.json']) {
-    it(`a first start that has no room for ${name} says so, in front and as a daemon; with space it starts`, async function () {
+    it(`reports that there is no room for ${name} on first start, in the foreground and as a daemon, then starts once there is`, async function () {
       const why = diskFaultsImpossible();
       if (why !== undefined) {
         console.log(`      NOT RUN: ${why}`);
@@ -198,7 +198,7 @@ describe('FM-20: disk full', () => {
     });
   }
 
-  it('an outbox of which half a line fits: the share says so and keeps nothing of it; with space it is shared', async function () {
+  it('reports and rolls back a partial outbox write, then shares the entry once there is space', async function () {
     const why = diskFaultsImpossible();
     if (why !== undefined) {
       console.log(`      NOT RUN: ${why}`);

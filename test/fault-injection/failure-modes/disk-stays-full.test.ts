@@ -1,4 +1,4 @@
-/** FM-20: on a full disk, a client is still shut out, and a stopped hub starts again, so that reading goes on. */
+/** FM-20: on a full disk, clients can still be revoked, and a stopped hub can restart to serve reads. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -24,7 +24,7 @@ describe('FM-20: a disk that stays full (root only)', function () {
   this.timeout(60_000);
   after(removeTempDirs);
 
-  it('revokes clients at once, after a stop and after a crash too, and serves what it has', async function () {
+  it('revokes clients immediately and serves existing entries, even after a stop or a crash', async function () {
     const disk = tempDir('ctx-stays-full');
     const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
     if (!isRoot || spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=2m', 'tmpfs', disk]).status !== 0) {

@@ -1,6 +1,6 @@
 /**
- * FM-63: entries are missing after a restore. `ctx connection status` compares both positions and histories, and
- * explains how to continue.
+ * FM-63: when entries are missing after a restore, `ctx connection status` compares the positions and histories of
+ * client and hub, and explains how to recover.
  */
 import assert from 'node:assert/strict';
 import path from 'node:path';
@@ -9,7 +9,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../support/processes';
 import { connect, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('FM-63 entries that are missing after a restore', function () {
+describe('FM-63: entries missing after a restore', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   after(async () => {
@@ -17,7 +17,7 @@ describe('FM-63 entries that are missing after a restore', function () {
     removeTempDirs();
   });
 
-  it('status tells of two histories; one sync each puts everything right', async () => {
+  it('status reports diverged histories, and one sync per client repairs them', async () => {
     hub = await startHub();
     const ada = await newProject('alpha');
     const bob = await newProject('beta');

@@ -1,4 +1,6 @@
-/** FM-62: a hub that does not start after a crash names the file, line and byte, and a repair command that works. */
+/**
+ * FM-62: a hub that cannot start after a crash reports the file, line and byte offset, and a repair command that works.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -6,11 +8,11 @@ import { hubCommand, logEntries, logFile, openHub, published, refusedStart } fro
 import { startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
 
-describe('FM-62: a start that is refused after a crash', function () {
+describe('FM-62: failed start after a crash', function () {
   this.timeout(60_000);
   after(removeTempDirs);
 
-  it('the message leads from the crash to a hub that runs, by what it says alone', async () => {
+  it('following the error message is enough to get the hub running again', async () => {
     const { hub, session } = await openHub('alpha');
     for (let i = 1; i <= 5; i++) await session.publish([published(`e-${i}`)]);
     await hub.kill9();

@@ -1,5 +1,6 @@
 /**
- * FM-21: after a failed fsync nobody knows what is on disk. The hub reports this, stops writing, and does not retry.
+ * FM-21: after a failed fsync, the state of the disk is unknown. The hub reports this, stops writing, and does not
+ * retry.
  */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
@@ -17,7 +18,7 @@ describe('FM-21: fsync error', () => {
   });
   after(removeTempDirs);
 
-  it('the outcome is unknown, writing stops, reading goes on, and status says what to do', async () => {
+  it('reports an unknown outcome, stops writing, keeps serving reads, and shows advice in status', async () => {
     const faults = diskFaults(tempDir('ctx-faults'));
     const hub = await startHub({ env: faults.env });
     const { token } = await registerClient(hub, 'alpha');
@@ -31,7 +32,7 @@ describe('FM-21: fsync error', () => {
     };
     await assert.rejects(session.publish([published('lost')]), failed);
     assert.ok(faults.happened(), 'the fault was really injected');
-    // The disk works again, but its content is unknown, so the hub still refuses writes.
+    // The disk works again, but its content is unknown, so the hub still rejects writes.
     await assert.rejects(session.publish([published('lost')]), failed);
     await assert.rejects(session.publish([published('another')]), failed);
     const page = await session.syncPage({});
@@ -57,7 +58,7 @@ describe('FM-21: fsync error', () => {
     );
   });
 
-  it('a failed write, unlike a failed fsync, is taken back and refused, and the next one succeeds', async () => {
+  it('rolls back and rejects a failed write, unlike a failed fsync, and accepts the next one', async () => {
     const faults = diskFaults(tempDir('ctx-faults'));
     const hub = await startHub({ env: faults.env });
     const { token } = await registerClient(hub, 'alpha');
@@ -80,7 +81,7 @@ describe('FM-21: fsync error', () => {
     );
   });
 
-  it('an fsync that fails while clients.json is replaced leaves the old one', async () => {
+  it('keeps the old clients.json if fsync fails while replacing it', async () => {
     const faults = diskFaults(tempDir('ctx-faults'));
     const hub = await startHub({ env: faults.env });
     const { token } = await registerClient(hub, 'alpha', 'one@here');

@@ -1,14 +1,11 @@
-/**
- * FM-11: both ends notice within 30 s that the other one is silently gone. Uses the real intervals, so it takes some
- * time.
- */
+/** FM-11: both ends detect a half-open connection within 30 s. This test is slow because it uses the real intervals. */
 import assert from 'node:assert/strict';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 import { connect, newProject, succeeded, type CliProject } from '../../support/projects';
 import { TcpProxy } from '../../support/tcp-proxy';
 
-describe('FM-11 a half-open connection is noticed by both ends', function () {
+describe('FM-11: both ends detect a half-open connection', function () {
   this.timeout(90_000);
   let hub: HubProcess;
   let proxy: TcpProxy;
@@ -31,7 +28,7 @@ describe('FM-11 a half-open connection is noticed by both ends', function () {
     return Number(/"sessions":\s*(\d+)/.exec(stdout)?.[1]);
   }
 
-  it('the listener gives up and reconnects, the hub drops the session', async () => {
+  it('the listener times out and reconnects, and the hub drops the session', async () => {
     const listener = reader.start(['connection', 'listen']);
     try {
       await listener.says(/up to date/);

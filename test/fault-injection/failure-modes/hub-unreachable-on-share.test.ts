@@ -1,6 +1,6 @@
 /**
- * FM-17: the local write comes first and stays. The command warns, ends with exit code 75 and puts the entry into the
- * outbox, within 5 s.
+ * FM-17: an entry is saved locally before it is shared. If the hub is unreachable, the command queues the entry in the
+ * outbox, prints a warning, and exits with code 75 within 5 s.
  */
 import assert from 'node:assert/strict';
 import net from 'node:net';
@@ -45,13 +45,13 @@ describe('FM-17 hub unreachable during a share', function () {
     await shareOffline('Refused connection');
   });
 
-  it('a hub that accepts and never answers', async () => {
+  it('a hub that accepts the connection but never responds', async () => {
     proxy.mute = true;
     await shareOffline('Accepted and silent');
     assert.ok(proxy.faults > 0, 'it was really asked');
   });
 
-  it('a hub that is stopped in the middle of its work (SIGSTOP)', async () => {
+  it('a hub that is frozen (SIGSTOP)', async () => {
     hub.process.process.kill('SIGSTOP');
     try {
       await shareOffline('Frozen hub');
@@ -60,7 +60,7 @@ describe('FM-17 hub unreachable during a share', function () {
     }
   });
 
-  it('a hub that breaks off at any point of the share: not shared twice, not lost', async () => {
+  it('a disconnect at any point of the share neither duplicates nor loses the entry', async () => {
     const titles: string[] = [];
     for (let bytes = 0; bytes < 1_200; bytes += 97) {
       proxy.cuts = [bytes];
@@ -76,7 +76,7 @@ describe('FM-17 hub unreachable during a share', function () {
     assert.deepEqual(shared.toSorted(), titles.toSorted());
   });
 
-  it('something at the address that is no hub', async () => {
+  it('a server at the address that is not a hub', async () => {
     const other = net.createServer((socket) => {
       socket.on('error', () => undefined);
       socket.once('data', () => socket.end('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi'));
@@ -92,7 +92,7 @@ describe('FM-17 hub unreachable during a share', function () {
     }
   });
 
-  it('not connected at all: saved, in the outbox, and the next step is named', async () => {
+  it('an unconnected project saves and queues the entry, and suggests the next step', async () => {
     const fresh = await newProject('fresh');
     const finished = await fresh.ctx(['add', 'decision', 'No connection', ...DECISION_FIELDS, '--share']);
     assert.equal(finished.code, 75, finished.stderr);
@@ -103,7 +103,7 @@ describe('FM-17 hub unreachable during a share', function () {
     assert.ok(logOf(hub).some(({ content, origin }) => origin === 'fresh' && content.startsWith('No connection')));
   });
 
-  it('a key that was lost says "register again" and blocks no local write', async () => {
+  it('a lost key prompts the user to register again, and does not block the local write', async () => {
     const moved = { ...project.env, HOME: tempDir('ctx-user'), USERPROFILE: '' };
     const { ctx } = await import('../../support/processes');
     const add = ['add', 'decision', 'Lost key', ...DECISION_FIELDS, '--share'];

@@ -1,7 +1,4 @@
-/**
- * FM-37, hub side: an imported journal keeps its ids, projects, clients and timestamps, and each entry is imported
- * once.
- */
+/** FM-37, hub side: importing a journal preserves IDs, projects, clients and timestamps, and adds each entry once. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -22,7 +19,7 @@ const counts = (stdout: string): unknown[] => {
 describe('FM-37: import', () => {
   after(removeTempDirs);
 
-  it('into a running hub, into a stopped one, again, and interrupted: always each once', async () => {
+  it('imports each entry once, whether the hub is running or stopped and the import is repeated or interrupted', async () => {
     const source = await filledData(200);
     const journal = logFile(source);
     const half = path.join(tempDir('ctx-import'), 'half.jsonl');
@@ -39,7 +36,7 @@ describe('FM-37: import', () => {
     assert.equal((await hubCommand(hub.dataDir, 'verify')).code, 0);
   });
 
-  it('keeps meta, supersedes and content that needs six-fold escapes', async () => {
+  it('preserves meta, supersedes, and content that grows sixfold when escaped', async () => {
     const hub = await startHub();
     const journal = path.join(tempDir('ctx-import'), 'journal.jsonl');
     const common = { type: 'learning', origin: 'beta', client: 'bob@server', timestamp: '2026-01-31T09:30:00+01:00' };
@@ -58,7 +55,7 @@ describe('FM-37: import', () => {
     );
   });
 
-  it('of a file that is no journal the first lines are told, and how many more', async () => {
+  it('reports the first invalid lines of a non-journal file, and counts the rest', async () => {
     const dataDir = await filledData(1);
     const file = path.join(tempDir('ctx-import'), 'notes.txt');
     fs.writeFileSync(file, 'a note\n'.repeat(1_000));
@@ -70,7 +67,7 @@ describe('FM-37: import', () => {
     assert.match(told.at(-1) ?? '', /notes\.txt: 980 more lines of it were not imported\.$/);
   });
 
-  it('says which lines it cannot take, takes the others, and exits 65', async () => {
+  it('reports invalid lines, imports the rest, and exits with 65', async () => {
     const dataDir = await filledData(1);
     const journal = path.join(tempDir('ctx-import'), 'journal.jsonl');
     const line = (more: object): string =>
@@ -105,7 +102,7 @@ describe('FM-37: import', () => {
     );
   });
 
-  it('as an editor saved it; never with other text than the file has; whatever garbage it holds', async () => {
+  it('handles files saved by an editor and arbitrary garbage, and never alters the text', async () => {
     const dataDir = await filledData(1);
     const journal = path.join(tempDir('ctx-import'), 'journal.jsonl');
     const line = (id: string): string =>
@@ -136,7 +133,7 @@ describe('FM-37: import', () => {
     );
   });
 
-  it('a file that is not there, a folder that is no data directory', async () => {
+  it('rejects a missing file, and a folder that is not a data directory', async () => {
     const dataDir = await filledData(1);
     assert.equal((await hubCommand(dataDir, 'import', 'nowhere.jsonl')).code, 64);
     assert.equal((await hubCommand(path.join(dataDir, 'x'), 'import', logFile(dataDir))).code, 64);

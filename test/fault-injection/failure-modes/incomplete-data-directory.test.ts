@@ -1,5 +1,5 @@
 /**
- * FM-26: a pipe or folder in the place of a data file does not block any command, and a directory that lost its files
+ * FM-26: a pipe or folder in place of a data file does not block any command, and a directory that has lost its files
  * is not mistaken for a new one.
  */
 import assert from 'node:assert/strict';
@@ -9,11 +9,11 @@ import path from 'node:path';
 import { backupTarget, filledData, hubCommand, refusedStart } from '../../support/hub-log';
 import { removeTempDirs } from '../../support/processes';
 
-describe('FM-26: data directories that are no longer whole', () => {
+describe('FM-26: incomplete data directories', () => {
   after(removeTempDirs);
 
   for (const name of ['meta.json', 'hub.id', 'entries.jsonl', 'hub.json', 'hub.lock']) {
-    it(`a pipe in the place of ${name}: every command comes to an end`, async function () {
+    it(`no command hangs if ${name} is a pipe`, async function () {
       if (process.platform === 'win32') this.skip();
       const dataDir = await filledData(2);
       const file = path.join(dataDir, name);
@@ -33,14 +33,14 @@ describe('FM-26: data directories that are no longer whole', () => {
     });
   }
 
-  it('log and meta.json lost together: the hub does not begin again at 1 as if it were new', async () => {
+  it('does not restart at sequence 1 if both the log and meta.json are missing', async () => {
     const dataDir = await filledData(3);
     for (const name of ['entries.jsonl', 'meta.json']) fs.rmSync(path.join(dataDir, name));
     const { code, stderr } = await refusedStart(dataDir);
     assert.deepEqual([code, /meta\.json is missing, but .* has been in use/.test(stderr)], [65, true], stderr);
   });
 
-  it('hub.id and meta.json lost together: the way out is named, and works', async () => {
+  it('suggests a working fix if both hub.id and meta.json are missing', async () => {
     const dataDir = await filledData(3);
     for (const name of ['hub.id', 'meta.json']) fs.rmSync(path.join(dataDir, name));
     const { code, stderr } = await hubCommand(dataDir, 'repair', '--rebuild-meta');

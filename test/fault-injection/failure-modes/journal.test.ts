@@ -1,6 +1,6 @@
 /**
- * FM-37, client side: a collector's journal has every entry as a complete line, continues after any interruption, and
- * can be imported again.
+ * FM-37, client side: a collector's journal stores every entry as a complete line, resumes after any interruption, and
+ * can be imported into a hub.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -61,7 +61,7 @@ describe('FM-37: journal', function () {
     assert.equal((await listener.finished).code, 0);
   }
 
-  it('every type and every project, also what is not subscribed, as the very lines of the log', async () => {
+  it('records the exact log lines of every type and project, regardless of subscriptions', async () => {
     succeeded(await collector.ctx(['connection', 'subscribe', 'decision']));
     await publish('alpha', 6);
     const listener = listen();
@@ -73,7 +73,7 @@ describe('FM-37: journal', function () {
     assert.equal(fs.statSync(journal).mode & 0o077, 0);
   });
 
-  it('killed with -9 again and again, with a torn last line: goes on, each entry once; import brings all back', async () => {
+  it('resumes without duplicates after repeated kill -9 and a torn last line, and can be imported in full', async () => {
     const rounds = scaled(5, 60);
     let killed = 0;
     for (let round = 0; round < rounds; round++) {
@@ -109,13 +109,13 @@ describe('FM-37: journal', function () {
     await fresh.kill9();
   });
 
-  it('a journal of years, far longer than any file that is read whole, goes on', async () => {
+  it('resumes a journal that is far too large to read into memory', async () => {
     await publish('alpha', 2);
     const first = listen();
     await complete();
     await ended(first);
     const before = fs.readFileSync(journal);
-    // Add the length at the start, so that the end of the journal stays the same. The hole in the file uses no disk
+    // Pad the start of the file, so that the end of the journal is unchanged. The file is sparse and uses no disk
     // space.
     const years = 300 * 1024 * 1024;
     fs.truncateSync(journal, 0);
@@ -134,7 +134,7 @@ describe('FM-37: journal', function () {
     assert.deepEqual(end, added);
   });
 
-  it('a hub restored from a backup: what it lost stays in the journal, what comes again is not written twice', async () => {
+  it('keeps entries that a restored hub lost, and does not duplicate those it sends again', async () => {
     const listener = listen();
     await publish('alpha', 4);
     await complete();
@@ -148,7 +148,7 @@ describe('FM-37: journal', function () {
     hub = await startHub({ dataDir: backup, args: ['--port', String(port)] });
     await listener.says(/The hub was restored/, 40_000);
     await publish('beta', 1);
-    // Ids are unique only within a project.
+    // IDs are unique only within a project.
     await publish('beta', 1, 'alpha-1');
     await until('the new ones are kept', () => lines().length === 9, 30_000);
     await ended(listener);
@@ -163,7 +163,7 @@ describe('FM-37: journal', function () {
     assert.deepEqual(logEntries(hub.dataDir).map(entryKey).toSorted(), ids.toSorted());
   });
 
-  it('two collectors on one journal: the second says so (73); a file that is none: 65, untouched', async () => {
+  it('exits with 73 if another collector has the journal, and with 65 if the file is not a journal, leaving it unchanged', async () => {
     const listener = listen();
     await publish('alpha', 1);
     await complete();

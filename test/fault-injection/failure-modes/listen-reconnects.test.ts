@@ -1,4 +1,4 @@
-/** FM-10: `listen` gets every newer entry exactly once, however often its connection breaks. */
+/** FM-10: `listen` receives every new entry exactly once, no matter how often its connection drops. */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import type { PublishedEntry } from '../../../core/entry/entry';
@@ -8,7 +8,7 @@ import { connect, logOf, mirroredIds, newProject, type CliProject } from '../../
 import { scaled } from '../../support/scale';
 import { TcpProxy } from '../../support/tcp-proxy';
 
-describe('FM-10 listen survives the connection breaking', function () {
+describe('FM-10: listen survives dropped connections', function () {
   this.timeout(scaled(180_000, 3_600_000));
   let hub: HubProcess;
   let proxy: TcpProxy;
@@ -43,7 +43,7 @@ describe('FM-10 listen survives the connection breaking', function () {
   const inStep = (): Promise<unknown> =>
     until('the mirror is the log', () => JSON.stringify(mirroredIds(reader)) === JSON.stringify(everything()), 30_000);
 
-  it('cut at bytes all over a session, each in a new life: no gap, no duplicate', async () => {
+  it('has no gaps or duplicates when sessions are cut at many different byte offsets', async () => {
     const step = scaled(150, 1);
     for (let bytes = 1; bytes < 1_800; bytes += step) {
       await publish(2);
@@ -60,7 +60,7 @@ describe('FM-10 listen survives the connection breaking', function () {
     assert.ok(proxy.faults >= 5, `only ${proxy.faults} cuts`);
   });
 
-  it('one listener through resets, cuts and a restart of the hub: says so, comes back by itself', async () => {
+  it('reports resets, cuts and a hub restart, and reconnects automatically', async () => {
     const listener = reader.start(['connection', 'listen']);
     await listener.says(/up to date/);
     for (let round = 0; round < 3; round++) {

@@ -9,7 +9,7 @@ import { shared } from '../../support/shared-entry';
 
 const LOCAL_FILES = ['DECISIONS.md', 'LEARNINGS.md', 'CONVENTIONS.md', 'TASKS.md'];
 
-describe('FM-01 local files are the truth', function () {
+describe('FM-01: local files are the source of truth', function () {
   this.timeout(120_000);
   let hub: FakeHub;
   let project: CliProject;
@@ -25,8 +25,8 @@ describe('FM-01 local files are the truth', function () {
   const files = (): string[] => LOCAL_FILES.map((name) => project.read(name));
 
   /**
-   * Adds an entry with `--share`: the entry is in the file, whether or not the sharing works, and nothing else in the
-   * file has changed.
+   * Adds an entry with `--share`, and checks that it is saved whether or not sharing succeeds, and that the rest of the
+   * file is unchanged.
    */
   async function addsAnyway(title: string, exits: readonly number[]): Promise<void> {
     const before = project.read('DECISIONS.md');
@@ -51,7 +51,7 @@ describe('FM-01 local files are the truth', function () {
     ['cuts the connection', (fake) => void (fake.cutAfterBytes = 500)],
   ];
   for (const [name, fail] of OUTAGES) {
-    it(`a hub that ${name} keeps no local write back`, async () => {
+    it(`saves locally with a hub that ${name}`, async () => {
       await fail(hub);
       await addsAnyway('Written here', [75]);
       assert.match(project.read('hub/outbox.jsonl'), /Written here/);
@@ -59,12 +59,12 @@ describe('FM-01 local files are the truth', function () {
     });
   }
 
-  it('a hub that refuses the entry for good: it stays here', async () => {
+  it('keeps the local entry if the hub rejects it permanently', async () => {
     hub.refusals = [{ code: 'invalid' }, { code: 'invalid' }];
     await addsAnyway('Not wanted there', [65]);
   });
 
-  it('a damaged connection, outbox or ledger keeps no local write back', async () => {
+  it('saves locally despite a corrupt connection file, outbox or ledger', async () => {
     fs.writeFileSync(project.file('hub/outbox.jsonl'), '\u0000\u0000 no json\n{"half');
     fs.writeFileSync(project.file('hub/shared.jsonl'), '[]\nnull\n{"id":1}\n');
     await addsAnyway('Damaged lists', [0]);
@@ -75,7 +75,7 @@ describe('FM-01 local files are the truth', function () {
     await addsAnyway('A folder in the place of the outbox', [75]);
   });
 
-  it('what a hub sends under our own name, our own ids and our own file names changes no local file', async () => {
+  it("leaves local files unchanged if the hub sends entries with this project's name, IDs or file names", async () => {
     succeeded(await project.ctx(['add', 'decision', 'Ours', ...DECISION_FIELDS, '--id', 'ours']));
     const before = files();
     hub.append(

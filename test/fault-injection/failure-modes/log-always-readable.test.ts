@@ -1,4 +1,4 @@
-/** FM-24: `jq -c .` can read entries.jsonl at every moment, up to the last complete line, including long lines. */
+/** FM-24: `jq -c .` can read entries.jsonl at any time, up to the last complete line, including long lines. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -11,7 +11,7 @@ import { scaled } from '../../support/scale';
 const PUBLISHERS = 16;
 const hasJq = spawnSync('jq', ['--version']).error === undefined;
 
-/** Counts the JSON values in whole lines, with jq or else JSON.parse. @throws if anything is not JSON */
+/** Counts the JSON values in complete lines, using jq if installed and JSON.parse otherwise. @throws on invalid JSON */
 function readBy(text: Buffer): number {
   if (!hasJq)
     return text
@@ -24,7 +24,7 @@ function readBy(text: Buffer): number {
   return stdout.toString('utf8').split('\n').length - 1;
 }
 
-describe('FM-24: the log can be read by other tools at every moment', () => {
+describe('FM-24: other tools can read the log at any time', () => {
   after(removeTempDirs);
 
   it(`${hasJq ? 'jq' : 'JSON.parse (jq is not installed)'} over the file while ${PUBLISHERS} publishers write`, async function () {
@@ -60,7 +60,7 @@ describe('FM-24: the log can be read by other tools at every moment', () => {
     assert.equal(readBy(fs.readFileSync(logFile(hub.dataDir))), counter);
   });
 
-  it('lines of more than 1 MiB, six-fold escaped too, are kept over a restart', async function () {
+  it('preserves lines over 1 MiB across a restart, including those that grow sixfold when escaped', async function () {
     this.timeout(60_000);
     const hub = await startHub();
     const { token } = await registerClient(hub, 'alpha');

@@ -9,8 +9,8 @@ import { filledData, hubCommand, logEntries, logFile, openHub, published } from 
 import { removeTempDirs, until } from '../../support/processes';
 
 /**
- * Publishes entries one after the other until one is refused.
- * @returns the code of the refusal, and the ids acknowledged before it
+ * Publishes entries one at a time until one is rejected.
+ * @returns the error code, and the IDs that were acknowledged before the rejection
  */
 async function publishUntilRefused(session: HubSession): Promise<{ code: unknown; acknowledged: string[] }> {
   const acknowledged: string[] = [];
@@ -41,11 +41,11 @@ const CASES: readonly (readonly [string, (log: string) => void, RegExp])[] = [
   ['cut', (log) => fs.truncateSync(log, 100), /was truncated from \d+ to 100 bytes/],
 ];
 
-describe('FM-02: the log is taken away while the hub runs', () => {
+describe('FM-02: the log is removed while the hub is running', () => {
   after(removeTempDirs);
 
   for (const [what, take, message] of CASES) {
-    it(`${what}: publishing is refused at once, the hub is degraded and says what to do`, async () => {
+    it(`${what}: the hub immediately rejects writes, reports degraded, and suggests a fix`, async () => {
       const { hub, session } = await openHub('beta', await filledData(5));
       await session.publish([published('before')]);
       take(logFile(hub.dataDir));
@@ -61,7 +61,7 @@ describe('FM-02: the log is taken away while the hub runs', () => {
     });
   }
 
-  it('written to by another hub: its entries are never written over', async () => {
+  it("written to by another hub: the other hub's entries are never overwritten", async () => {
     const { hub, session } = await openHub('beta', await filledData(5));
     await session.publish([published('before')]);
     const log = logFile(hub.dataDir);
@@ -75,7 +75,7 @@ describe('FM-02: the log is taken away while the hub runs', () => {
     await hub.stop();
   });
 
-  it('moved: noticed without a write, still served, and nothing is lost once it is back in its place', async () => {
+  it('moved: detected without a write, still served, and complete once it is moved back', async () => {
     const { hub, session } = await openHub('beta', await filledData(5));
     await session.publish([published('before')]);
     const log = logFile(hub.dataDir);

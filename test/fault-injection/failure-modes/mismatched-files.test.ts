@@ -1,6 +1,6 @@
 /**
- * FM-26 and FM-27: files from different times or hubs are refused, and the message says which one is behind and by how
- * much. This never happens after a crash.
+ * FM-26 and FM-27: a hub refuses to start with files from different times or hubs, and reports which file is behind and
+ * by how much. A crash never causes a mismatch.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -42,23 +42,23 @@ async function refusedWith(dataDir: string, message: RegExp): Promise<string> {
   return stderr;
 }
 
-describe('FM-26: files that do not match', () => {
+describe('FM-26: mismatched files', () => {
   after(removeTempDirs);
 
-  it('an older entries.jsonl: behind meta.json, by entries and bytes', async () => {
+  it('reports how many entries and bytes an older entries.jsonl is behind meta.json', async () => {
     const { dataDir, backup } = await older();
     const bytes = fs.statSync(logFile(dataDir)).size - fs.statSync(logFile(backup)).size;
     copy(backup, dataDir, 'entries.jsonl');
     await refusedWith(dataDir, new RegExp(`entries\\.jsonl is behind meta\\.json by 2 entries \\(${bytes} bytes\\)`));
   });
 
-  it('an older meta.json: behind entries.jsonl', async () => {
+  it('reports that an older meta.json is behind entries.jsonl', async () => {
     const { dataDir, backup } = await older();
     copy(backup, dataDir, 'meta.json');
     await refusedWith(dataDir, /meta\.json is behind entries\.jsonl by 2 entries \(\d+ bytes\)/);
   });
 
-  it('a truncated entries.jsonl, at a line or within one', async () => {
+  it('detects an entries.jsonl truncated between lines or within a line', async () => {
     const dataDir = await filledData(4);
     const whole = fs.readFileSync(logFile(dataDir));
     fs.truncateSync(logFile(dataDir), whole.length - 20);
@@ -72,7 +72,7 @@ describe('FM-26: files that do not match', () => {
     await refusedWith(dataDir, /entries\.jsonl is behind meta\.json by 4 entries/);
   });
 
-  it('entries.jsonl or meta.json or hub.id is missing', async () => {
+  it('detects a missing entries.jsonl, meta.json or hub.id', async () => {
     for (const [name, message] of [
       ['entries.jsonl', /entries\.jsonl is missing, but meta\.json records 2 entries/],
       ['meta.json', /meta\.json is missing/],
@@ -85,14 +85,14 @@ describe('FM-26: files that do not match', () => {
     }
   });
 
-  it('meta.json of another hub', async () => {
+  it("detects another hub's meta.json", async () => {
     const [dataDir, other] = [await filledData(2), await filledData(2)];
     copy(other, dataDir, 'meta.json');
     const id = readJson(path.join(other, 'meta.json'))['hub_id'];
     await refusedWith(dataDir, new RegExp(`belongs to another hub: it has the ID ${String(id)}`));
   });
 
-  it('another history of the same hub', async () => {
+  it('detects a diverged history of the same hub', async () => {
     const { dataDir, backup } = await older();
     const hub = await startHub({ dataDir: backup });
     const { token } = await registerClient(hub, 'alpha');
@@ -102,7 +102,7 @@ describe('FM-26: files that do not match', () => {
     await refusedWith(dataDir, /different histories/);
   });
 
-  it('an older clients.json lets nobody in who was revoked since; all files of the older time together start', async () => {
+  it('does not readmit revoked clients from an older clients.json, but starts from a consistent set of older files', async () => {
     const dataDir = await filledData(1);
     const hub = await startHub({ dataDir });
     const { clientId, token } = await registerClient(hub, 'gamma');
@@ -127,14 +127,14 @@ describe('FM-26: files that do not match', () => {
     await restored.stop();
   });
 
-  it('a meta.json whose sequence was changed by hand', async () => {
+  it('detects a manually changed sequence number in meta.json', async () => {
     const dataDir = await filledData(2);
     const file = path.join(dataDir, 'meta.json');
     fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('"sequence": 2', '"sequence": 9'));
     await refusedWith(dataDir, /meta\.json records sequence 9/);
   });
 
-  it('a meta.json or clients.json that is no JSON', async () => {
+  it('detects invalid JSON in meta.json or clients.json', async () => {
     for (const name of ['meta.json', 'clients.json']) {
       const dataDir = await filledData(1);
       fs.writeFileSync(path.join(dataDir, name), '{"format":1,', { mode: 0o600 });
@@ -144,7 +144,7 @@ describe('FM-26: files that do not match', () => {
     }
   });
 
-  it('another format is refused by name, and an older one with the way to keep its entries', async () => {
+  it('rejects other formats, and explains how to migrate entries from an older one', async () => {
     for (const name of ['meta.json', 'clients.json']) {
       const dataDir = await filledData(1);
       const file = path.join(dataDir, name);
@@ -162,7 +162,7 @@ describe('FM-26: files that do not match', () => {
     }
   });
 
-  it('a kill -9 is no mismatch, at any moment', async function () {
+  it('reports no mismatch after a kill -9 at any point', async function () {
     this.timeout(120_000);
     const dataDir = path.join(tempDir('ctx-kill'), 'data');
     for (let round = 0; round < 6; round++) {
@@ -179,7 +179,7 @@ describe('FM-26: files that do not match', () => {
   });
 });
 
-describe('FM-27: meta.json made anew', () => {
+describe('FM-27: rebuilding meta.json', () => {
   after(removeTempDirs);
 
   for (const [name, spoil] of [
@@ -193,7 +193,7 @@ describe('FM-27: meta.json made anew', () => {
       },
     ],
   ] as const) {
-    it(`${name}: from entries.jsonl and hub.id, and the hub goes on`, async () => {
+    it(`${name}: is rebuilt from entries.jsonl and hub.id, and the hub starts`, async () => {
       const dataDir = await filledData(3);
       spoil(path.join(dataDir, 'meta.json'));
       assert.equal((await refusedStart(dataDir)).code, 65);
@@ -208,7 +208,7 @@ describe('FM-27: meta.json made anew', () => {
     });
   }
 
-  it('a mismatch is settled in favour of entries.jsonl, and sequences that were given away stay so', async () => {
+  it('resolves a mismatch in favor of entries.jsonl, and never reuses sequence numbers', async () => {
     const { dataDir, backup } = await older();
     copy(backup, dataDir, 'entries.jsonl');
     const { code, stdout } = await hubCommand(dataDir, 'repair', '--rebuild-meta');
@@ -221,7 +221,7 @@ describe('FM-27: meta.json made anew', () => {
     assert.match(logText(dataDir)[3] ?? '', /"sequence":6/);
   });
 
-  it('hub.id comes back from meta.json when it is lost', async () => {
+  it('restores a missing hub.id from meta.json', async () => {
     const dataDir = await filledData(2);
     const id = fs.readFileSync(path.join(dataDir, 'hub.id'), 'utf8');
     fs.rmSync(path.join(dataDir, 'hub.id'));
@@ -230,7 +230,7 @@ describe('FM-27: meta.json made anew', () => {
     await (await startHub({ dataDir })).stop();
   });
 
-  it('not over a damaged log', async () => {
+  it('fails if the log is corrupt', async () => {
     const dataDir = await filledData(3);
     fs.rmSync(path.join(dataDir, 'meta.json'));
     fs.writeFileSync(logFile(dataDir), fs.readFileSync(logFile(dataDir), 'utf8').replace('Body', 'Bode'));

@@ -1,6 +1,6 @@
 /**
- * FM-64: if a hub sends entries twice, out of order, or again after an interruption, neither the mirror nor the output
- * has duplicates.
+ * FM-64: if a hub sends entries twice, out of order, or again after an interruption, neither the local cache nor the
+ * output has duplicates.
  */
 import assert from 'node:assert/strict';
 import { makeConnection } from '../../support/connection';
@@ -23,7 +23,7 @@ describe('FM-64 no duplicates', function () {
   afterEach(() => hub.close());
   after(removeTempDirs);
 
-  it('each batch again with what came before it, cuts, and a listener killed in between', async () => {
+  it('ignores resent batches, across dropped connections and a killed listener', async () => {
     const told: string[] = [];
     for (let life = 0; life < 3; life++) {
       const listener = project.start(['connection', 'listen', '--json']);

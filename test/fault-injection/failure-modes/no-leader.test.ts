@@ -1,6 +1,6 @@
 /**
- * FM-14 and FM-20, client side: if the hub refuses entries temporarily (no leader, full disk), the client keeps them,
- * reports the reason, and sends them later by itself.
+ * FM-14 and FM-20, client side: if the hub rejects entries temporarily (no leader, full disk), the client queues them,
+ * reports the reason, and retries automatically.
  */
 import assert from 'node:assert/strict';
 import { v7 as uuid } from 'uuid';
@@ -9,7 +9,7 @@ import { FakeHub } from '../../support/fake-hub';
 import { removeTempDirs, until } from '../../support/processes';
 import { DECISION_FIELDS, newProject, type CliProject } from '../../support/projects';
 
-describe('FM-14 no leader, seen from a client', function () {
+describe('FM-14: no leader, client side', function () {
   this.timeout(60_000);
   let hub: FakeHub;
   let project: CliProject;
@@ -27,7 +27,7 @@ describe('FM-14 no leader, seen from a client', function () {
     ['disk_full', /disk_full/, 74],
   ] as const;
   for (const [code, says, exit] of CASES) {
-    it(`${code}: the local write stays, publish says so and exits ${exit}, a listener sends it when the hub takes it`, async () => {
+    it(`${code}: publish saves locally, warns and exits with ${exit}, and a listener sends the entry later`, async () => {
       hub.refusals = [{ code }, { code }];
       const added = await project.ctx(['add', 'decision', 'Kept', ...DECISION_FIELDS, '--share']);
       assert.equal(added.code, 75, added.stderr);
@@ -47,7 +47,7 @@ describe('FM-14 no leader, seen from a client', function () {
       assert.equal(hub.log.length, 1);
     });
 
-    it(`${code}: sync reads what is there, says what waits and why, and exits 75`, async () => {
+    it(`${code}: sync receives entries, reports why others are pending, and exits with 75`, async () => {
       hub.refusals = Array.from({ length: 1_000 }, () => ({ code }));
       hub.append('beta', { id: uuid(), type: 'decision', content: 'Read', timestamp: new Date().toISOString() });
       await project.ctx(['add', 'decision', 'Kept', ...DECISION_FIELDS, '--share']);
@@ -65,7 +65,7 @@ describe('FM-14 no leader, seen from a client', function () {
     });
   }
 
-  it('rate_limited: sync slows down as it is asked to, and ends when all is sent', async () => {
+  it('rate_limited: sync backs off as requested, and exits once everything is sent', async () => {
     hub.refusals = [{ code: 'rate_limited' }, { code: 'rate_limited', retryAfterMs: 50 }];
     await project.ctx(['add', 'decision', 'Kept', ...DECISION_FIELDS, '--share']);
     const synced = await project.ctx(['connection', 'sync']);

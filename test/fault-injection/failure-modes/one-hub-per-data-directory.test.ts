@@ -1,6 +1,6 @@
 /**
- * FM-28: only one hub can run on a data directory. A dead hub never blocks the next one, and `stop` never ends any
- * other process.
+ * FM-28: only one hub can run on a data directory. A dead hub never blocks the next one, and `stop` never kills an
+ * unrelated process.
  */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
@@ -26,8 +26,8 @@ import { scaled } from '../../support/scale';
 const RACES = scaled(6, 20);
 
 /**
- * The command that makes a program the first process of a new PID namespace, as in a container; undefined if that is
- * impossible here.
+ * Returns the command that runs a program as PID 1 of a new PID namespace, as in a container, or undefined if this
+ * machine can't.
  */
 function containerWrap(): readonly string[] | undefined {
   const options = ['--pid', '--fork', '--mount-proc', '--kill-child'];
@@ -60,7 +60,7 @@ describe('FM-28: one hub per data directory', () => {
   });
   after(removeTempDirs);
 
-  it('the second hub refuses to start, names the first, and leaves it alone', async () => {
+  it('a second hub refuses to start, identifies the first, and leaves it running', async () => {
     const first = await startHub({ dataDir });
     const second = await hub('start', '--port', '0', '--data-dir', dataDir);
     assert.deepEqual([second.code, second.stdout], [73, '']);
@@ -69,7 +69,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.equal((await first.stop()).code, 0);
   });
 
-  it('a copy of a folder in use is told from the folder: no start, and no stop of the hub that it was copied from', async () => {
+  it('a copy of a directory in use does not start, and cannot be used to stop the original hub', async () => {
     const first = await startHub({ dataDir });
     const copy = path.join(home, 'copy');
     fs.cpSync(dataDir, copy, { recursive: true });
@@ -84,18 +84,18 @@ describe('FM-28: one hub per data directory', () => {
     assert.equal((await hub('status', '--exit-code', '--data-dir', copy)).code, 3);
     assert.match((await hub('stop', '--data-dir', copy)).stdout, /No hub is running on .*copy\./);
     assert.equal((await hub('status', '--exit-code', '--data-dir', dataDir)).code, 0);
-    // The same folder under another name.
+    // The same directory through another path.
     const link = path.join(home, 'link');
     fs.symlinkSync(dataDir, link);
     assert.match((await hub('start', '--port', '0', '--data-dir', link)).stderr, /ctx hub stop --data-dir/);
     assert.equal((await hub('stop', '--data-dir', link)).code, 0);
     assert.equal((await first.process.finished).code, 0);
-    // The copied lock refers to the first hub, which has ended.
+    // The copied lock refers to the first hub, which has exited.
     const third = await startHub({ dataDir: copy });
     assert.equal((await third.stop()).code, 0);
   });
 
-  it(`of two that race for it exactly one becomes the hub, ${RACES} times, also over a dead one's lock`, async function () {
+  it(`exactly one of two racing hubs starts in each of ${RACES} races, even with a stale lock`, async function () {
     this.timeout(180_000);
     for (let race = 0; race < RACES; race++) {
       const racers: Running[] = [0, 1].map(() => start(startArgs(), { cwd: home, env: userEnv(home) }));
@@ -111,7 +111,7 @@ describe('FM-28: one hub per data directory', () => {
       const winner = racers[fates.indexOf('serves')];
       const loser = racers[fates.indexOf('refused')];
       assert.equal((await loser?.finished)?.code, 73);
-      // Odd races leave the lock of a dead hub for the next pair.
+      // Odd-numbered races leave a stale lock for the next pair.
       winner?.process.kill(race % 2 === 0 ? 'SIGTERM' : 'SIGKILL');
       await winner?.finished;
       assert.equal(fs.existsSync(path.join(dataDir, 'hub.lock')), race % 2 === 1);
@@ -128,7 +128,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.equal((await second.stop()).code, 0);
   });
 
-  it('a lock whose pid was given to another process since is stale', async function () {
+  it('treats a lock as stale if its PID was reused', async function () {
     if (process.platform !== 'linux') this.skip(); // Other systems do not report start times.
     const first = await startHub({ dataDir });
     await first.kill9();
@@ -142,7 +142,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.ok(isProcessAlive(pid));
   });
 
-  it('after a reboot the lock of before holds the start up only until it has proven silent', async function () {
+  it('after a reboot, an old lock delays the start only until it proves inactive', async function () {
     this.timeout(90_000);
     const first = await startHub({ dataDir });
     await first.kill9();
@@ -154,7 +154,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.equal((await second.stop()).code, 0);
   });
 
-  it('stop never touches a process that is not this hub: pid reused, port dead', async () => {
+  it('stop never signals another process if the PID was reused and the port is closed', async () => {
     const first = await startHub({ dataDir });
     await first.kill9();
     const file = path.join(dataDir, 'hub.json');
@@ -166,7 +166,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.match(stopped.stdout, /No hub is running/);
   });
 
-  it('stop never asks a stranger on the old port, nor shows it the control secret', async () => {
+  it('stop sends neither a request nor the control secret to another program on the old port', async () => {
     const first = await startHub({ dataDir });
     await first.kill9();
     const seen: string[] = [];
@@ -185,7 +185,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.deepEqual(seen, []);
   });
 
-  it('in two containers, each the first process of a PID namespace of its own (Linux, unshare): the second refuses', async function () {
+  it('a second hub refuses to start when both are PID 1 in separate PID namespaces (Linux, unshare)', async function () {
     const wrap = containerWrap();
     if (wrap === undefined) this.skip();
     const first = await startHub({ dataDir, wrap });
@@ -196,7 +196,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.equal((await first.process.finished).code, 0);
   });
 
-  it('a hub whose lock another process took over ends, says why, and leaves that lock alone', async () => {
+  it('a hub whose lock was taken over exits, reports why, and leaves the lock in place', async () => {
     const first = await startHub({ dataDir });
     const lock = path.join(dataDir, 'hub.lock');
     const taken = fs.readFileSync(lock, 'utf8').replace(/"nonce":"\w+"/, '"nonce":"abcdef0123456789"');
@@ -207,7 +207,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.equal(fs.readFileSync(lock, 'utf8'), taken);
   });
 
-  it('a lock that was removed by hand comes back, so that no second hub can start', async () => {
+  it('recreates a manually deleted lock, so that a second hub cannot start', async () => {
     const first = await startHub({ dataDir });
     const lock = path.join(dataDir, 'hub.lock');
     fs.rmSync(lock);
@@ -217,7 +217,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.equal(fs.existsSync(lock), false);
   });
 
-  it('a lock that says nothing (cut by a power failure) blocks only while it may be fresh', async () => {
+  it('a lock truncated by a power failure blocks the start only while it may be fresh', async () => {
     const first = await startHub({ dataDir });
     await first.stop();
     const lock = path.join(dataDir, 'hub.lock');

@@ -1,4 +1,4 @@
-/** FM-25: a repair moves damage out of the log, reports what is lost, and hides nothing. */
+/** FM-25: a repair moves corrupt lines out of the log, and reports every entry that is lost. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -24,7 +24,7 @@ const sequences = (dataDir: string): number[] => logEntries(dataDir).map((each) 
 describe('FM-25: quarantine', () => {
   after(removeTempDirs);
 
-  it('a dry run says what would be lost and changes nothing; the repair does just that; then the hub goes on', async () => {
+  it('a dry run only reports the losses, the repair matches the report, and the hub then starts', async () => {
     const dataDir = await filledData(6);
     const lines = logText(dataDir);
     const bad = lines[2]?.replace('Body', 'Bode') ?? '';
@@ -56,7 +56,7 @@ describe('FM-25: quarantine', () => {
     assert.deepEqual([verify.code, verify.stdout.includes('lost earlier: 3.')], [0, true]);
   });
 
-  it('lines that an operator moved there by hand: the next start accepts just these, and says so', async () => {
+  it('the next start accepts and reports exactly the lines that an operator quarantined manually', async () => {
     const dataDir = await filledData(8);
     const quarantine = path.join(dataDir, 'entries.jsonl.quarantine');
     const moveOut = (line: number): void => {
@@ -74,12 +74,12 @@ describe('FM-25: quarantine', () => {
       assert.equal((await hub.stop()).code, 0);
       assert.deepEqual(sequences(dataDir), left);
     }
-    // This one is nowhere.
+    // This line is in neither the log nor the quarantine.
     saveLog(dataDir, logText(dataDir).toSpliced(1, 1));
     assert.equal((await refusedStart(dataDir)).code, 65);
   });
 
-  it('a disk that is full when the gap shall be recorded: told with 74; with space the same repair finishes it', async function () {
+  it('exits with 74 if the disk is too full to record the gap, and finishes when run again with space', async function () {
     const why = diskFaultsImpossible();
     if (why !== undefined) {
       console.log(`      NOT RUN: ${why}`);
@@ -107,7 +107,7 @@ describe('FM-25: quarantine', () => {
     assert.equal((await hubCommand(dataDir, 'verify')).code, 0);
   });
 
-  it('several regions, and a line whose predecessor is unreadable', async () => {
+  it('handles several corrupt regions, and a line whose predecessor is unreadable', async () => {
     const dataDir = await filledData(10);
     const lines = logText(dataDir);
     saveLog(
@@ -134,7 +134,7 @@ describe('FM-25: quarantine', () => {
     );
   });
 
-  it('the line after a gap stays guarded: a change of it is found', async () => {
+  it('still detects changes to the line after a gap', async () => {
     const dataDir = await filledData(4);
     saveLog(dataDir, logText(dataDir).with(1, 'garbage'));
     assert.equal((await hubCommand(dataDir, 'repair', '--quarantine')).code, 0);
@@ -146,7 +146,7 @@ describe('FM-25: quarantine', () => {
     assert.deepEqual([code, stderr.includes('followed the recorded gap')], [65, true]);
   });
 
-  it('the text of the line after a gap can be taken back', async () => {
+  it('can redact the line after a gap', async () => {
     const dataDir = await filledData(4);
     saveLog(dataDir, logText(dataDir).with(1, 'garbage'));
     assert.equal((await hubCommand(dataDir, 'repair', '--quarantine')).code, 0);
@@ -157,7 +157,7 @@ describe('FM-25: quarantine', () => {
     await (await startHub({ dataDir })).stop();
   });
 
-  it('a log with a gap does not become that of a cluster, whose other nodes would not know of it', async () => {
+  it('does not convert a log with a gap to a cluster, because other nodes would not know about the gap', async () => {
     const dataDir = await filledData(4);
     saveLog(dataDir, logText(dataDir).with(1, 'garbage'));
     assert.equal((await hubCommand(dataDir, 'repair', '--quarantine')).code, 0);
@@ -169,7 +169,7 @@ describe('FM-25: quarantine', () => {
     assert.match(stderr, /lost entries in a repair.*ctx hub import/);
   });
 
-  it('acknowledged entries lost at the end: their sequences are never given to others', async () => {
+  it('never reuses the sequence numbers of acknowledged entries lost from the end of the log', async () => {
     const dataDir = await filledData(5);
     saveLog(dataDir, logText(dataDir).with(3, 'garbage').with(4, 'garbage'));
     assert.equal((await hubCommand(dataDir, 'repair', '--quarantine')).code, 0);
@@ -185,7 +185,7 @@ describe('FM-25: quarantine', () => {
     assert.deepEqual(sequences(dataDir), [1, 2, 3, 6]);
   });
 
-  it('--accept-gap takes a region that was moved out by hand, and nothing else', async () => {
+  it('--accept-gap accepts only a region that was removed manually', async () => {
     const dataDir = await filledData(6);
     const lines = logText(dataDir);
     saveLog(dataDir, lines.toSpliced(2, 2));
@@ -202,7 +202,7 @@ describe('FM-25: quarantine', () => {
     assert.match(refused.stderr, /line 1 at byte 0.*--quarantine/);
   });
 
-  it('not while a hub runs, not without saying what to do, not on a folder that is no data directory', async () => {
+  it('fails while a hub is running, without an action, or outside a data directory', async () => {
     const hub = await startHub();
     assert.equal((await hubCommand(hub.dataDir, 'repair', '--quarantine')).code, 73);
     await hub.stop();
@@ -210,7 +210,7 @@ describe('FM-25: quarantine', () => {
     assert.equal((await hubCommand(path.join(hub.dataDir, 'nowhere'), 'repair', '--quarantine')).code, 64);
   });
 
-  it('a sound log is left as it is', async () => {
+  it('leaves an intact log unchanged', async () => {
     const dataDir = await filledData(3);
     const before = snapshot(dataDir);
     const { code, stdout } = await hubCommand(dataDir, 'repair', '--quarantine');

@@ -1,6 +1,6 @@
 /**
- * FM-29, client side: a client notices and reports that its hub was restored from a backup, reads it again without
- * duplicates, and returns the lost entries to it.
+ * FM-29, client side: a client detects and reports that its hub was restored from a backup, resyncs without duplicates,
+ * and resends the entries that the hub lost.
  */
 import assert from 'node:assert/strict';
 import path from 'node:path';
@@ -9,7 +9,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, DECISION_FIELDS, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('FM-29 a restored hub, seen from its clients', function () {
+describe('FM-29: restored hub, client side', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let ada: CliProject;
@@ -39,7 +39,7 @@ describe('FM-29 a restored hub, seen from its clients', function () {
     return mirroredIds(ada).join() === of('beta') && mirroredIds(bob).join() === of('alpha');
   };
 
-  /** Both clients share before and after the backup. Then the hub is restored from it. */
+  /** Shares from both clients before and after a backup, then restores the hub from that backup. */
   async function restore(whenEverywhere: () => Promise<void> = () => Promise.resolve()): Promise<void> {
     await share(ada, 'a-1');
     await share(bob, 'b-1');
@@ -56,7 +56,7 @@ describe('FM-29 a restored hub, seen from its clients', function () {
     assert.deepEqual(ids(), ['a-1', 'b-1'], 'the hub really lost them');
   }
 
-  it('listeners say so, give back their own entries, and end with the mirror of the log, each entry once', async () => {
+  it('listeners report the restore, resend their entries, and end up with each log entry cached once', async () => {
     const listeners = [ada.start(['connection', 'listen']), bob.start(['connection', 'listen'])];
     await restore();
     for (const listener of listeners) await listener.says(/The hub was restored/, 40_000);
@@ -71,7 +71,7 @@ describe('FM-29 a restored hub, seen from its clients', function () {
     assert.equal(new Set(ids()).size, ids().length);
   });
 
-  it('one that has grown past what it lost is noticed by who had not read that far', async () => {
+  it('a client that is behind detects the restore even after the log has outgrown its previous length', async () => {
     await share(ada, 'a-1');
     const backup = path.join(tempDir('ctx-backup'), 'copy');
     assert.equal((await hubCommand(hub.dataDir, 'backup', backup)).code, 0);
@@ -85,7 +85,7 @@ describe('FM-29 a restored hub, seen from its clients', function () {
     assert.match(stderr, /The hub was restored/);
     assert.deepEqual(ids(), ['a-1', 'b-1', 'b-2', 'b-3', 'a-2']);
     assert.deepEqual(mirroredIds(ada), ['b-1', 'b-2', 'b-3']);
-    // This happens only once.
+    // The restore is reported only once.
     assert.doesNotMatch(succeeded(await ada.ctx(['connection', 'sync'])).stderr, /restored/);
     assert.equal(ids().length, 5);
   });

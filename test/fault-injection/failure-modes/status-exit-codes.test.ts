@@ -1,6 +1,6 @@
 /**
- * FM-66: `ctx hub status --exit-code` returns a number for monitoring: 0 healthy, 1 degraded, 3 not running. It works
- * on the hub's machine and from any other one.
+ * FM-66: `ctx hub status --exit-code` reports health for monitoring: 0 healthy, 1 degraded, 3 not running. It works
+ * both locally and remotely.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -9,7 +9,7 @@ import { filledData, hubCommand, logFile, openHub } from '../../support/hub-log'
 import { registerClient, startHub } from '../../support/hub-process';
 import { ctx, removeTempDirs, tempDir, userEnv, type Finished } from '../../support/processes';
 
-describe('FM-66: status by exit code', function () {
+describe('FM-66: status exit codes', function () {
   this.timeout(60_000);
   let home: string;
   beforeEach(() => {
@@ -19,7 +19,7 @@ describe('FM-66: status by exit code', function () {
 
   const hub = (...args: string[]): Promise<Finished> => ctx(['hub', ...args], { cwd: home, env: userEnv(home) });
 
-  it('healthy and not running; with the data directory, and with --addr with and without a token', async () => {
+  it('reports healthy and not running, from the data directory or from --addr with or without a token', async () => {
     const dataDir = path.join(home, 'data');
     assert.equal((await hub('status', '--exit-code', '--data-dir', dataDir)).code, 3);
     assert.equal((await hub('status', '--data-dir', dataDir)).code, 69);
@@ -42,7 +42,7 @@ describe('FM-66: status by exit code', function () {
     assert.equal((await hub('status', '--exit-code', '--addr', running.address)).code, 3);
   });
 
-  it('degraded, with and without a token, once the hub has met damage', async () => {
+  it('reports degraded after the hub finds corruption, with or without a token', async () => {
     const dataDir = await filledData(20);
     const { hub: running, session } = await openHub('alpha', dataDir);
     const file = fs.openSync(logFile(dataDir), 'r+');

@@ -1,6 +1,4 @@
-/**
- * FM-41: on a hub that approves registrations, a stolen admin token can register and publish, but not read or approve.
- */
+/** FM-41: on a hub that requires approval, a stolen admin token can register and publish, but not read or approve. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -46,7 +44,7 @@ describe('FM-41: a stolen admin token', function () {
     session.ws.terminate();
   };
 
-  it('registers and publishes, reads nothing, also after a restart without the flag; its hello says that it waits', async () => {
+  it('can register and publish but not read, even after a restart without the flag, and hello reports it as pending', async () => {
     await publishEach(hub, thief.token, [shared('of-thief')]);
     await refusedToRead(thief.token);
     const session = await rawSession(hub.address, thief.token);
@@ -57,7 +55,7 @@ describe('FM-41: a stolen admin token', function () {
     await refusedToRead(thief.token);
   });
 
-  it('approves nobody: not on the wire, not by HTTP, not by the command with an address', async () => {
+  it('cannot approve clients over WebSocket, over HTTP, or with a remote command', async () => {
     const session = await rawSession(hub.address, hub.adminToken);
     for (const [request, kind] of ['client_approve', 'client_grant'].entries()) {
       const asked = { kind, request, client_id: thief.clientId, all: true };
@@ -82,20 +80,20 @@ describe('FM-41: a stolen admin token', function () {
     await refusedToRead(thief.token);
   });
 
-  it('takes over no approved name: whoever registers it again waits for approval again, under a new id', async () => {
+  it('cannot take over an approved name: registering it again creates a new, pending client', async () => {
     const taken = await registerClient(hub, 'alpha', 'ada@laptop');
     await refusedToRead(taken.token);
     assert.notEqual(taken.clientId, honest.clientId);
     const late = await hubCommand(hub.dataDir, 'client', 'approve', honest.clientId);
     assert.equal(late.code, 65, late.stderr);
     await refusedToRead(taken.token);
-    // Without the flag, no client gets more rights either.
+    // Restarting without the flag does not grant any client more permissions.
     await again([]);
     const once = await registerClient(hub, 'alpha', 'ada@laptop');
     await refusedToRead(once.token);
   });
 
-  it('is shown by "client list" as pending; approved, the same token reads all, on open sessions too, for good', async () => {
+  it('appears as pending in "client list", and gains permanent read access on approval, even in open sessions', async () => {
     const table = await hubCommand(hub.dataDir, 'client', 'list');
     assert.match(table.stdout, new RegExp(`${thief.clientId}.* pending\\s*$`, 'm'));
     assert.match(table.stdout, new RegExp(`${honest.clientId}.* active\\s*$`, 'm'));

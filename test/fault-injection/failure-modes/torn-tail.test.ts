@@ -1,4 +1,6 @@
-/** FM-22: the next start sets a write aside that a crash left incomplete. It never cuts acknowledged entries. */
+/**
+ * FM-22: on startup, the hub sets aside a write that a crash left incomplete. It never truncates acknowledged entries.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { registerClient, startHub } from '../../support/hub-process';
@@ -19,7 +21,7 @@ const partials = (dataDir: string): string[] => fs.readdirSync(dataDir).filter((
 describe('FM-22: torn tail', () => {
   after(removeTempDirs);
 
-  /** Creates two more lines that fit this log, like a next batch. */
+  /** Creates two lines that are a valid next batch for this log. */
   async function nextBatch(dataDir: string): Promise<Buffer> {
     const before = fs.statSync(logFile(dataDir)).size;
     const hub = await startHub({ dataDir });
@@ -40,14 +42,14 @@ describe('FM-22: torn tail', () => {
     ['NUL bytes within a line', (batch) => Buffer.from(batch.subarray(0, batch.indexOf('\n') + 1)).fill(0, 50, 90)],
   ];
   for (const [name, tail] of tails) {
-    it(`${name}: saved, cut, told, and the hub starts`, async () => {
+    it(`${name}: the hub saves, truncates and reports the tail, then starts`, async () => {
       const dataDir = await filledData(3);
       const good = fs.readFileSync(logFile(dataDir));
       const meta = fs.readFileSync(`${dataDir}/meta.json`, 'utf8');
       const batch = await nextBatch(dataDir);
       const torn = tail(batch);
       fs.writeFileSync(logFile(dataDir), Buffer.concat([good, torn]));
-      // Restores the state after the crash: an older watermark, and a hub that was running.
+      // Recreate the state after a crash: an older watermark, and a hub that did not shut down cleanly.
       fs.writeFileSync(`${dataDir}/meta.json`, meta.replace('"closed": true', '"closed": false'));
 
       const hub = await startHub({ dataDir });
@@ -68,7 +70,7 @@ describe('FM-22: torn tail', () => {
     });
   }
 
-  it('what lies below the watermark is never cut, torn or not', async () => {
+  it('never truncates below the watermark, even if the data is torn', async () => {
     const dataDir = await filledData(3);
     const whole = fs.readFileSync(logFile(dataDir));
     fs.writeFileSync(logFile(dataDir), Buffer.concat([whole.subarray(0, -30), Buffer.alloc(30)]));
@@ -79,7 +81,7 @@ describe('FM-22: torn tail', () => {
     assert.deepEqual([fs.readFileSync(logFile(dataDir)), partials(dataDir)], [before, []]);
   });
 
-  it('the watermark follows when the hub is idle, so that a crash later cannot cut below it', async () => {
+  it('advances the watermark while idle, so that a later crash cannot truncate below it', async () => {
     const hub = await startHub();
     const { token } = await registerClient(hub, 'alpha');
     await publishEach(hub, token, [published('e-1')]);
@@ -93,7 +95,7 @@ describe('FM-22: torn tail', () => {
     assert.equal((await refusedStart(hub.dataDir)).code, 65);
   });
 
-  it('the watermark covers what a start found whole, so that a crash before the next publish cannot cut it', async () => {
+  it('advances the watermark over intact lines on startup, so that a crash before the next publish cannot truncate them', async () => {
     const dataDir = await filledData(3, 'kill9');
     await (await startHub({ dataDir })).kill9();
     const whole = fs.readFileSync(logFile(dataDir));
@@ -103,7 +105,7 @@ describe('FM-22: torn tail', () => {
     assert.match(refused.stderr, /line 3 at byte \d+/);
   });
 
-  it('verify calls a torn tail no damage', async () => {
+  it('verify does not report a torn tail as corruption', async () => {
     const dataDir = await filledData(2, 'kill9');
     fs.appendFileSync(logFile(dataDir), '{"id":"half');
     const { code, stdout, stderr } = await hubCommand(dataDir, 'verify');

@@ -1,6 +1,6 @@
 /**
- * Listeners that get many entries at once, are far behind, or are stopped: no entry is lost or duplicated, and neither
- * side keeps the pending entries in memory.
+ * Listeners that receive a burst of entries, are far behind, or are suspended: no entry is lost or duplicated, and
+ * neither side buffers the backlog in memory.
  */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
@@ -110,7 +110,7 @@ describe('a flood of entries', function () {
     assert.ok(peak < mostMib, `${what} had ${peak.toFixed(0)} MiB resident`);
   }
 
-  it('a new listener gets everything there is', async () => {
+  it('a new listener receives every entry', async () => {
     const count = scaled(5_000, 100_000);
     await fill(1, count, 4 * KIB);
     const listener = listen();
@@ -121,9 +121,9 @@ describe('a flood of entries', function () {
     await assertEachOnce(listener, 1, count);
   });
 
-  it('a listener that is far behind catches up, and an entry costs as much at the end as at the beginning', async () => {
+  it('a listener that is far behind catches up at a constant cost per entry', async () => {
     const count = scaled(12_000, 1_000_000);
-    /** @returns the bytes of memory that each entry cost the listener */
+    /** @returns the listener's memory use per entry, in bytes */
     const catchUp = async (first: number, last: number): Promise<number | undefined> => {
       await fill(first, last, 100);
       const listener = listen();
@@ -142,7 +142,7 @@ describe('a flood of entries', function () {
     assert.ok(late < 1.5 * early, `${early} bytes an entry became ${late}`);
   });
 
-  it('a listener that is stopped loses nothing and costs the hub no memory', async () => {
+  it('a suspended listener loses no entries and uses no extra hub memory', async () => {
     const before = 2_000;
     const count = 16_000;
     const bytes = 8 * KIB;
@@ -178,7 +178,7 @@ describe('a flood of entries', function () {
         await until('the hub has given it up', async () => (await gauge('listeners')) === 0, 120_000);
         await until('a minute has gone by', () => performance.now() - stoppedAt > 60_000, 120_000);
       }
-      // What it had received cannot be asked for: it may have been stopped while it was writing that.
+      // The listener's cache can't be queried, because the listener may have been suspended in the middle of a write.
       const last = [...listener.stdout().matchAll(/^#(\d+) /gm)].at(-1)?.[1];
       assert.ok(Number(last) < count, 'it was stopped');
       assertPeak('hub', hub.process, 250);

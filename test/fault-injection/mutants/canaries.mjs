@@ -1,6 +1,6 @@
-// `npm run test:canaries`: checks that the simulation finds bugs. Directed scenarios and random seeds look for every bug
-// of the simulated driver and of the core. They must find all bugs of the driver, and at least 20 in total. Bugs of the
-// core that only unit tests can find are listed by name. `--seeds N` sets the number of seeds for each bug.
+// `npm run test:canaries`: checks that the simulation detects bugs. It runs directed scenarios and random seeds against
+// every mutant of the simulated driver and of the Raft core. They must catch all driver mutants, and at least 20 in
+// total. Core mutants that only unit tests catch are listed by name. `--seeds N` sets the number of seeds per mutant.
 import * as esbuild from 'esbuild';
 import fs from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,4 +1,4 @@
-// Puts bugs into source files while esbuild bundles them; the files themselves do not change.
+// Applies mutations while esbuild bundles the source. The files on disk are not changed.
 import fs from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
@@ -30,7 +30,9 @@ function treeOf(file, text) {
   return parsed.get(file);
 }
 
-/** Where functions, methods and constants of this name begin and end; `Class.method` names a method of only that class. */
+/**
+ * Returns the ranges of all functions, methods and constants with this name. `Class.method` matches only that class.
+ */
 function declarationsOf(name, file, text) {
   const [member, owner] = name.split('.').reverse();
   const found = [];
@@ -47,7 +49,7 @@ function declarationsOf(name, file, text) {
   return found;
 }
 
-/** The one place of an edit `[function, text, replacement]`. @throws if there is none, or more than one */
+/** Locates an edit `[function, text, replacement]`. @throws unless there is exactly one match */
 function placeOf([name, find]) {
   const member = name.split('.').at(-1);
   const places = new Set();
@@ -63,11 +65,11 @@ function placeOf([name, find]) {
   return { at: Number(at), file };
 }
 
-/** Files with the edits made: path → text. */
+/** Applies the edits, and returns the new text of each affected file by path. */
 export function edited(edits) {
   const files = new Map();
   const placed = edits.map((edit) => ({ ...placeOf(edit), find: edit[1], replace: edit[2] }));
-  // From the end of a file to its start, so that no edit moves the position of another.
+  // Apply edits from last to first, so that the remaining offsets stay valid.
   for (const { file, at, find, replace } of placed.sort((a, b) => b.at - a.at)) {
     const text = files.get(file) ?? sources().get(file);
     files.set(file, text.slice(0, at) + replace + text.slice(at + find.length));
@@ -75,7 +77,7 @@ export function edited(edits) {
   return files;
 }
 
-/** An esbuild plugin that makes these edits. */
+/** Returns an esbuild plugin that applies the edits. */
 export function patched(edits) {
   const files = edited(edits);
   return {

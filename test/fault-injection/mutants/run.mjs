@@ -1,8 +1,9 @@
-// `npm run test:mutants`: builds the software with one bug of mutants.mjs at a time, and names the test that finds it.
-//   -- --only WORD     only bugs whose name or place contains it
-//   -- --changed [--minutes N]   only bugs in files whose code changed within the last day of history, or is not committed
-//                                yet; after N minutes no more of them begin, and each commit begins with others
-// Ends with `N passed, N failed`. A bug that no test finds is a failure. Several run at once, at low priority.
+// `npm run test:mutants`: builds the product with one mutant from mutants.mjs at a time, and reports the test that
+// catches it.
+//   -- --only WORD               only mutants whose name or location contains WORD
+//   -- --changed [--minutes N]   only mutants in files whose code is uncommitted or changed in the last day of history;
+//                                starts no new mutants after N minutes, and varies the order by commit
+// Prints `N passed, N failed` at the end. A surviving mutant is a failure. Mutants run concurrently, at low priority.
 import { transformSync } from 'esbuild';
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -14,11 +15,11 @@ import { WITHOUT_CERTIFICATES } from '../../../scripts/suites.mjs';
 import { mutants } from './mutants.mjs';
 import { edited, patched } from './patched.mjs';
 
-/** One more than there are cores: tests of the built command mostly wait for its processes. */
+/** One more than the number of cores, because tests of the built CLI mostly wait for child processes. */
 const AT_ONCE = os.availableParallelism() + 1;
 const MAX_MS = 180_000;
 const OUT = 'dist-test/mutants';
-/** Tests in these folders run the source itself, all others the built `ctx`. */
+/** Tests in these folders run the source directly. All other tests run the built `ctx`. */
 const RUNS_SOURCE = /^test\/(?:unit|fault-injection\/simulation|integration\/conformance\/(?:engine|raft))\b/;
 
 function testFiles(names) {
@@ -32,7 +33,7 @@ function testFiles(names) {
   );
 }
 
-/** The first failing test's title, or `undefined` when all pass. */
+/** Returns the title of the first failing test, or `undefined` if all tests pass. */
 function firstFailure(folder, grep, retries) {
   return new Promise((resolve) => {
     const tests = path.posix.join(folder, 'test/**/*.test.js');
@@ -40,7 +41,7 @@ function firstFailure(folder, grep, retries) {
     if (grep !== undefined) args.push('--grep', grep);
     const child = spawn(process.execPath, [...args, '--reporter', 'json', '--bail', tests], {
       stdio: ['ignore', 'pipe', 'inherit'],
-      // Its own process group, so that a test that hangs is killed together with its child processes.
+      // Use a separate process group, so that a hung test is killed together with its child processes.
       detached: true,
       env: {
         ...process.env,
@@ -66,7 +67,7 @@ function firstFailure(folder, grep, retries) {
   });
 }
 
-/** The test that finds these edits. */
+/** Returns the title of the test that catches these edits. */
 async function hunt(folder, { edits, tests, grep }, retries = '0') {
   const plugins = [patched(edits)];
   try {
@@ -80,13 +81,13 @@ async function hunt(folder, { edits, tests, grep }, retries = '0') {
 
 const git = (...args) => execFileSync('git', args, { encoding: 'utf8', maxBuffer: 2 ** 28 }).trim();
 
-/** What a source does, without its types, comments, layout, and the names of the files that it imports. */
+/** Normalizes source code by stripping types, comments, formatting and import paths. */
 function codeOf(text) {
   const { code } = transformSync(text, { loader: 'ts', legalComments: 'none' });
   return code.replaceAll(/^(?:import|export)\b[^;(=]*\bfrom .*;$/gm, '');
 }
 
-/** Files whose code differs from that of a day before. A file that only moved does not. */
+/** Returns the files whose code changed in the last day. Files that were only moved don't count. */
 function changedFiles() {
   const newest = Number(git('log', '-1', '--format=%ct'));
   const base =
@@ -100,13 +101,13 @@ function changedFiles() {
 }
 
 const commit = git('rev-parse', 'HEAD');
-/** An order that differs by commit, and is the same each time for one. */
+/** Shuffles a list deterministically, seeded by the commit. */
 const shuffled = (list) => {
   const rank = ({ name }) => createHash('sha256').update(`${commit} ${name}`).digest('hex');
   return list.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
 };
 
-/** The bugs to plant, and how long to go on planting them. */
+/** Returns the mutants to run, and the time limit for starting them. */
 function chosen() {
   const [option, word, ...more] = process.argv.slice(2);
   const filesOf = ({ edits }) => [...edited(edits).keys()];
@@ -134,8 +135,8 @@ if (picked.length === 0) {
 }
 fs.rmSync(OUT, { recursive: true, force: true });
 const counts = { passed: 0, failed: 0 };
-// Only tests that pass without any bug can find bugs. Those of the built `ctx` take minutes. Before `--changed`, all
-// have run.
+// A test can only catch a mutant if it passes on the original code, so check that first. Tests of the built `ctx` take
+// minutes, and all tests have already run before `--changed`.
 const onSource =
   minutes === undefined ? picked.flatMap(({ tests }) => tests).filter((test) => RUNS_SOURCE.test(test)) : [];
 const healthy =

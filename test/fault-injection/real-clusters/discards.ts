@@ -1,7 +1,7 @@
 /**
- * Scenarios in which a leader is cut off with entries that no other node has. In the end, its `entries.jsonl.rejected`
- * has exactly those that were never committed, and no other node's file has any. Meanwhile, writers publish to the
- * other nodes.
+ * Scenarios in which a leader is partitioned with entries that no other node has, while writers publish to the other
+ * nodes. Afterward, its `entries.jsonl.rejected` must contain exactly the entries that were never committed, and no
+ * other node may have rejected any.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -15,7 +15,7 @@ import type { Scenario } from './scenario';
 const GO_ON = 300;
 const IN_VAIN = 12;
 
-/** Cuts the leader off and publishes entries to it that it accepts but cannot replicate. */
+/** Partitions the leader, and publishes entries that it accepts but cannot replicate. */
 async function takenInVain(lab: Lab): Promise<{ cutOff: LabNode; others: readonly LabNode[]; ids: readonly string[] }> {
   const cutOff = await lab.leader();
   const others = lab.others(cutOff);
@@ -23,7 +23,7 @@ async function takenInVain(lab: Lab): Promise<{ cutOff: LabNode; others: readonl
   assert.ok(first !== undefined);
   await lab.part([cutOff], others);
   const ids = Array.from({ length: IN_VAIN }, (_, at) => `vain-${at + 1}`);
-  // Publish at once, because the leader steps down as soon as it notices that it has no followers.
+  // Publish immediately, because the leader steps down as soon as it notices that it has no followers.
   const told = await lab.writers.once(cutOff.address, ids);
   assert.deepEqual(new Set(told.map(({ kind }) => kind)), new Set(['unknown']), 'it took them in');
   await lab.faultSeen(cutOff, first);
@@ -32,7 +32,7 @@ async function takenInVain(lab: Lab): Promise<{ cutOff: LabNode; others: readonl
   return { cutOff, others, ids };
 }
 
-/** Checks that the node has decided about its discarded entries, and rejected exactly these. */
+/** Checks that the node has resolved its discarded entries, and rejected exactly the given IDs. */
 async function rejectedAre(lab: Lab, node: LabNode, ids: readonly string[]): Promise<void> {
   const waiting = path.join(node.dataDir, 'raft', 'discarded.jsonl');
   await until('the verdict has come', () => rejectedIds(node).length > 0 && !fs.existsSync(waiting), 60_000);
@@ -49,10 +49,7 @@ async function healed(lab: Lab): Promise<void> {
   await lab.writers.more(GO_ON);
 }
 
-/**
- * The restarted node finds entries in its Raft log that it has to discard, and is killed again before it has decided
- * about them.
- */
+/** A restarted node finds entries in its Raft log that it must discard, and is killed again before resolving them. */
 async function restarted(lab: Lab): Promise<void> {
   const { cutOff, ids } = await takenInVain(lab);
   await lab.kill(cutOff);
@@ -67,7 +64,7 @@ async function restarted(lab: Lab): Promise<void> {
   await lab.writers.more(GO_ON);
 }
 
-/** A client without a definite answer sends half of the entries to another node. */
+/** A client that got no definite result resends half of the entries to another node. */
 async function committedElsewhere(lab: Lab): Promise<void> {
   const { cutOff, others, ids } = await takenInVain(lab);
   const [again, never] = [ids.slice(0, IN_VAIN / 2), ids.slice(IN_VAIN / 2)];

@@ -1,4 +1,4 @@
-/** Scenarios with disks that are full, wiped or damaged, and with wrong clocks. */
+/** Scenarios with full, wiped or corrupt disks, and with clock skew. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -12,9 +12,7 @@ import type { EquippedScenario, Scenario } from './scenario';
 const GO_ON = 400;
 const HOUR_S = 3_600;
 
-/**
- * Damages the files of a stopped follower: it must refuse to start with them, and is then added again as a new node.
- */
+/** Corrupts a stopped follower's files, checks that it refuses to start, and adds it back as a new node. */
 async function damaged(
   lab: Lab,
   damage: (dataDir: string) => void,
@@ -31,8 +29,8 @@ async function damaged(
 }
 
 /**
- * Removes the end of the Raft log, and also the lines that were applied from it, so that nothing on the disk shows the
- * loss. Only the leader notices it, and the node ends before it can vote.
+ * Truncates the Raft log and removes the lines applied from it, so that nothing on disk reveals the loss. Only the
+ * leader can detect it, and the node must exit before it can vote.
  */
 async function shortened(lab: Lab): Promise<void> {
   const victim = await lab.follower();

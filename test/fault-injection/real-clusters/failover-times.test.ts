@@ -1,7 +1,7 @@
 /**
- * Measures how long a cluster of three real nodes cannot write: after a kill -9 of the leader, its silent loss, and its
- * clean stop. Also measures how long a node needs to catch up after it was cut off. The times are printed and
- * recorded, but never asserted. `npm run campaign` runs this, as root.
+ * Measures the write downtime of a real three-node cluster when the leader is killed, partitioned or stopped cleanly,
+ * and the time a partitioned node needs to catch up. The times are printed and recorded, but never asserted. `npm run
+ * campaign` runs this as root.
  */
 import assert from 'node:assert/strict';
 import { Lab, type LabNode } from '../../support/cluster-lab/lab';
@@ -17,10 +17,10 @@ const LOSSES = scaled(2, 10);
 const STOPS = scaled(2, 10);
 const HEALS = scaled(2, 8);
 const DEADLINE_MS = 60_000;
-/** Light load, to measure the cluster and not the wait for the processor. */
+/** A light load, so that the results measure the cluster rather than CPU contention. */
 const LOAD = { writers: 4, pauseMs: 10 };
 
-describe('how long a cluster of three cannot write', function () {
+describe('write downtime of a three-node cluster', function () {
   this.timeout(MAX_MS);
   let why: string | undefined;
   const figures: Record<string, number> = {};
@@ -47,7 +47,7 @@ describe('how long a cluster of three cannot write', function () {
     );
   }
 
-  /** Runs in a cluster under light load, and checks the history at the end. */
+  /** Runs a measurement on a lightly loaded cluster, then checks the history. */
   async function measured(run: (lab: Lab) => Promise<void>): Promise<void> {
     const lab = await Lab.open({ nodes: 3, network: namespaceNetwork, ...LOAD });
     try {
@@ -58,7 +58,7 @@ describe('how long a cluster of three cannot write', function () {
     }
   }
 
-  /** Measures from `since` until the first entry sent later is acknowledged. */
+  /** Returns the time from `since` until an entry sent after it is acknowledged. */
   async function nextWrite(lab: Lab, since: number): Promise<number> {
     return (await until('a write is acknowledged', () => lab.writers.firstAfter(since), DEADLINE_MS)) - since;
   }
@@ -74,7 +74,7 @@ describe('how long a cluster of three cannot write', function () {
     return lab.leader();
   }
 
-  it(`${KILLS} times kill -9 of the leader (root)`, async function () {
+  it(`kill -9 of the leader, ${KILLS} times (root)`, async function () {
     if (why !== undefined) this.skip();
     await measured(async (lab) => {
       const times: number[] = [];
@@ -89,7 +89,7 @@ describe('how long a cluster of three cannot write', function () {
     });
   });
 
-  it(`${LOSSES} times the leader is cut off without a word (root)`, async function () {
+  it(`silent partition of the leader, ${LOSSES} times (root)`, async function () {
     if (why !== undefined) this.skip();
     await measured(async (lab) => {
       const times: number[] = [];
@@ -108,7 +108,7 @@ describe('how long a cluster of three cannot write', function () {
     });
   });
 
-  it(`${STOPS} times a clean stop of the leader: no publish at another node fails (root)`, async function () {
+  it(`clean stop of the leader, ${STOPS} times, with no failed publish on other nodes (root)`, async function () {
     if (why !== undefined) this.skip();
     await measured(async (lab) => {
       const pauses: number[] = [];
@@ -134,7 +134,7 @@ describe('how long a cluster of three cannot write', function () {
     });
   });
 
-  it(`${HEALS} times a follower is cut off and comes back (root)`, async function () {
+  it(`partition and recovery of a follower, ${HEALS} times (root)`, async function () {
     if (why !== undefined) this.skip();
     await measured(async (lab) => {
       const times: number[] = [];

@@ -6,10 +6,10 @@ import { scaled } from '../../support/scale';
 import { nothingAcknowledged, type Scenario } from './scenario';
 
 const GO_ON = scaled(80, 600);
-/** Lost packets are sent again after a wait that doubles each time. */
+/** Lost packets are retransmitted with exponential backoff. */
 const LOSSY = scaled(40, 100);
 
-/** Puts the leader and this many others on one side, and the rest on the other. */
+/** Splits the nodes into the leader plus `withLeader` followers, and the rest. */
 async function sides(lab: Lab, withLeader: number): Promise<{ leader: LabNode; here: LabNode[]; there: LabNode[] }> {
   const leader = await lab.leader();
   const others = lab.others(leader);
@@ -92,7 +92,7 @@ async function flapping(lab: Lab): Promise<void> {
   }
 }
 
-/** One leader after the other is cut off, each while the previous one returns. */
+/** Partitions each new leader while the previous one rejoins. */
 async function wandering(lab: Lab): Promise<void> {
   for (let round = 0; round < 3; round++) {
     const leader = await lab.leader();
@@ -107,7 +107,7 @@ async function wandering(lab: Lab): Promise<void> {
   }
 }
 
-/** Neither side has a majority, so nothing is acknowledged until they are connected again. */
+/** Neither side has a majority, so nothing is acknowledged until the partition heals. */
 async function noMajority(lab: Lab): Promise<void> {
   const [a, b, c, d, e] = lab.nodes;
   assert.ok(a !== undefined && b !== undefined && c !== undefined && d !== undefined && e !== undefined);

@@ -31,7 +31,7 @@ async function frozen(lab: Lab, count: number, withLeader: boolean): Promise<voi
   await lab.thaw(...victims);
 }
 
-/** Kills every leader in turn, while its followers are busy. */
+/** Kills each successive leader while its followers are busy. */
 async function killedAgainAndAgain(lab: Lab, rounds: number): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     const leader = await lab.leader();

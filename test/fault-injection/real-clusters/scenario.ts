@@ -1,6 +1,6 @@
 /**
- * A scenario: a cluster with writers and listeners, one fault that is shown to have happened, and a check of the
- * history at the end.
+ * The scenario framework: run a cluster with writers and listeners, inject one fault, confirm that it occurred, and
+ * check the history.
  */
 import assert from 'node:assert/strict';
 import { Lab, type Concluded, type LabOptions } from '../../support/cluster-lab/lab';
@@ -10,11 +10,11 @@ type OwnOptions = Pick<LabOptions, 'nodes' | 'spare' | 'folderOf' | 'env' | 'pau
 
 export interface Scenario extends OwnOptions {
   readonly title: string;
-  /** Causes the fault, asserts that it happened, and returns when writes continue. */
+  /** Injects the fault, asserts that it occurred, and returns once writes resume. */
   readonly run: (lab: Lab) => Promise<void>;
 }
 
-/** What a scenario needs in addition, such as its own disks. */
+/** Extra resources that a scenario needs, such as dedicated disks. */
 interface Equipment {
   readonly options: Partial<OwnOptions>;
   readonly run: (lab: Lab) => Promise<void>;

@@ -1,7 +1,7 @@
 /**
- * Real clusters of 3, 5 and 7 processes with faults, one scenario after the other (FM-02, FM-13, FM-14, FM-19, FM-30,
- * FM-31, FM-32, FM-36). `npm run campaign` runs this, as root. Scenarios that the machine does not
- * support are reported as not run. CTX_SCENARIO=<part of a title> selects some.
+ * Runs the fault scenarios sequentially on real clusters of 3, 5 and 7 processes (FM-02, FM-13, FM-14, FM-19, FM-30,
+ * FM-31, FM-32, FM-36). `npm run campaign` runs this as root. Scenarios that the machine does not support are reported
+ * as not run. Set CTX_SCENARIO to part of a title to select scenarios.
  */
 import assert from 'node:assert/strict';
 import { namespaceNetwork, namespacesImpossible } from '../../support/cluster-lab/namespaces';
@@ -40,7 +40,7 @@ describe('real clusters', function () {
     });
   }
 
-  it(`${LEAST_SCENARIOS} scenarios, ${LEAST_ACKNOWLEDGED} acknowledged in all, none lost (root)`, function () {
+  it(`ran ${LEAST_SCENARIOS} scenarios with ${LEAST_ACKNOWLEDGED} acknowledged entries in total, and lost none (root)`, function () {
     if (why !== undefined || picked !== undefined) this.skip();
     const { scenarios, total } = tally;
     console.log(`      ${scenarios} scenarios, ${total.acknowledged} acknowledged, 0 lost`);

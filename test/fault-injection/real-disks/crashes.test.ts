@@ -1,7 +1,7 @@
 /**
- * The store's promises at full size on real file systems, with the built hub (P1, P5, P8, FM-02, FM-20, FM-21, FM-22):
- * kills, power failures, full disks, I/O errors. `npm run campaign` runs this. Tests that the machine does not support
- * are reported as not run. CTX_TEST_SCALE=full uses the sizes of the campaign.
+ * Tests the store's guarantees at full scale, with the built hub on real file systems (P1, P5, P8, FM-02, FM-20, FM-21,
+ * FM-22): kills, power failures, full disks and I/O errors. `npm run campaign` runs this. Tests that the machine does
+ * not support are reported as not run. CTX_TEST_SCALE=full selects the campaign's sizes.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -24,7 +24,7 @@ const FULL_DISKS = scaled(2, 20);
 const IO_ERRORS = scaled(3, 60);
 /** Number of acknowledged entries that the campaign requires in total. */
 const LEAST_ACKNOWLEDGED = scaled(1_000, 100_000);
-/** Average for each kill and each power failure. */
+/** The average number of entries per kill or power failure. */
 const EACH_ROUND = Math.ceil((LEAST_ACKNOWLEDGED * 1.1) / (KILLS + CUTS));
 
 const args = ['--no-rate-limit'];
@@ -35,7 +35,7 @@ const newCrowd = (): Crowd => new Crowd({ publishers: 8, mostEntries: 24 });
 
 let acknowledged = 0;
 
-/** Checks the history against the log, and the log with `ctx hub verify`. */
+/** Checks the history against the log, then checks the log with `ctx hub verify`. */
 async function conclude(crowd: Crowd, dataDir: string, what: string): Promise<void> {
   const lines = crowd.check(dataDir);
   const { code, stderr } = await hubCommand(dataDir, 'verify');
@@ -61,7 +61,7 @@ async function publishUntilEnd(
   await running;
 }
 
-/** Number of rounds on one data directory. A longer log would only make each start slower. */
+/** The number of rounds per data directory. A longer log would only slow down each start. */
 const ROUNDS_EACH = 25;
 
 function shares(rounds: number): number[] {
@@ -98,7 +98,7 @@ async function powerCuts(rounds: number): Promise<void> {
 describe('real file systems', () => {
   after(removeTempDirs);
 
-  it(`${KILLS} kill -9 under 8 publishers`, async function () {
+  it(`${KILLS} kill -9 crashes with 8 publishers`, async function () {
     this.timeout(MAX_MS);
     for (const rounds of shares(KILLS)) {
       const dataDir = path.join(tempDir('ctx-kill'), 'data');
@@ -124,7 +124,7 @@ describe('real file systems', () => {
     for (const rounds of shares(CUTS)) await powerCuts(rounds);
   });
 
-  it(`an ext4 file system that is full ${FULL_DISKS} times, under 8 publishers and one hub (root)`, async function () {
+  it(`an ext4 file system that fills up ${FULL_DISKS} times, with 8 publishers and one hub (root)`, async function () {
     this.timeout(MAX_MS);
     const why = loopDiskImpossible();
     if (why !== undefined) {
@@ -156,7 +156,7 @@ describe('real file systems', () => {
     }
   });
 
-  it(`${IO_ERRORS} I/O errors: of writes and fsyncs of the log, and of what replaces meta.json`, async function () {
+  it(`${IO_ERRORS} I/O errors while writing or syncing the log, or replacing meta.json`, async function () {
     this.timeout(MAX_MS);
     const why = diskFaultsImpossible();
     if (why !== undefined) {
@@ -193,7 +193,7 @@ describe('real file systems', () => {
     await conclude(crowd, dataDir, `${IO_ERRORS} I/O errors`);
   });
 
-  it(`${LEAST_ACKNOWLEDGED} acknowledged in all, none lost`, function () {
+  it(`acknowledged ${LEAST_ACKNOWLEDGED} entries in total, and lost none`, function () {
     if (loopDiskImpossible() !== undefined) this.skip();
     console.log(`      ${acknowledged} acknowledged, 0 lost`);
     noteFigures('real-disks', {
@@ -204,7 +204,7 @@ describe('real file systems', () => {
   });
 });
 
-/** The state that Linux reports for a process after SIGSTOP. */
+/** Whether Linux reports the process as stopped by SIGSTOP. */
 function isStopped(hub: HubProcess): boolean {
   const stat = fs.readFileSync(`/proc/${String(hub.process.process.pid)}/stat`, 'utf8');
   return stat.slice(stat.lastIndexOf(')') + 2).startsWith('T');
