@@ -20,7 +20,8 @@ async function readAll(deadlineMs?: number): Promise<string> {
 
 /** Exits when stdout fails. A closed pipe (`ctx list | head`) isn't an error, but a full disk is. */
 function endOnOutputError(error: NodeJS.ErrnoException): void {
-  if (error.code === 'EPIPE') process.exit(0);
+  // Keeps the exit code of a finished command, so that a failed `ctx check | head` still fails.
+  if (error.code === 'EPIPE') process.exit();
   const failure = toFileError(error, 'write to', 'standard output');
   process.stderr.write(`ctx: ${failure.message}\n`);
   process.exit(failure.codeInfo.exit);
