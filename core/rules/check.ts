@@ -46,7 +46,7 @@ export interface TextCheck {
   readonly ignores: readonly RuleIgnore[];
 }
 
-type Finding = (RuleViolation | RuleIgnore) & { readonly key: string; readonly isIgnored?: boolean };
+type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean };
 
 const AGENT_BLOCK_BEGIN = '<!-- ctx:agent begin -->';
 const AGENT_BLOCK_END = '<!-- ctx:agent end -->';
@@ -67,9 +67,7 @@ function findForbidden(rule: Rule, candidates: ReadonlySet<Pattern>, getLines: (
       const match = find(lineText);
       if (match === undefined) continue;
       const position = { line: index + 1, column: match.start + 1, endColumn: match.end + 1 };
-      // The key ignores indentation, so that wrapping old code in a block doesn't make it new.
-      const key = `forbid ${rule.id} ${lineText.trim()}`;
-      findings.push({ kind: 'forbid', rule, pattern, ...position, lineText, isNew: true, key });
+      findings.push({ kind: 'forbid', rule, pattern, ...position, lineText, isNew: true });
       break;
     }
   }
@@ -85,7 +83,6 @@ function findMissing(rule: Rule, text: string): Finding[] {
       rule,
       pattern: source,
       ...position,
-      key: `require ${rule.id} ${source}`,
     }));
 }
 
@@ -114,7 +111,6 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
       state,
       ...position,
       isNew: true,
-      key: `${state} ${reference} ${reason}`,
     };
   });
   return [...marked, ...ignores];
@@ -141,17 +137,23 @@ function scanText(rules: readonly Rule[], path: string, rawText: string, filterP
   };
 }
 
+/** Identifies a finding across versions of a file. Ignores indentation, so that wrapping old code doesn't make it new. */
+function getFindingKey(finding: Finding): string {
+  if (finding.kind === 'ignore') return `${finding.state} ${finding.reference} ${finding.reason}`;
+  return `${finding.kind} ${finding.rule.id} ${finding.kind === 'forbid' ? finding.lineText.trim() : finding.pattern}`;
+}
+
 /** Checks a text against the rules that apply to its path. Takes linear time in the length of the text. */
 export function checkText(set: RuleSet, file: CheckedText, applicable = getRulesForPath(set, file.path)): TextCheck {
   const rules = applicable.filter(hasPatterns);
   const current = scanText(rules, file.path, file.text, set.filterPatterns);
   const previous = current.findings.length === 0 ? [] : (file.previous ?? []);
   const added = previous.map(
-    (text) => new Set(findAddedFindings(current, scanText(rules, file.path, text, set.filterPatterns))),
+    (text) => new Set(findAddedFindings(current, scanText(rules, file.path, text, set.filterPatterns), getFindingKey)),
   );
   const findings = current.findings
     .filter(({ isIgnored }) => isIgnored !== true)
-    .map((finding) => ({ ...finding, key: '', isNew: added.every((findings) => findings.has(finding)) }))
+    .map((finding) => ({ ...finding, isNew: added.every((findings) => findings.has(finding)) }))
     .sort((a, b) => a.line - b.line || a.column - b.column);
   // Prose such as "add a ctx-ignore comment" has neither a reason nor the name of a rule.
   const isProse = ({ state, reference }: RuleIgnore): boolean =>

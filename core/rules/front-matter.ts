@@ -58,6 +58,9 @@ export function splitRuleFrontMatter(lines: readonly string[]): RuleFrontMatter 
 
 /** Returns undefined for invalid YAML. Every scalar is a string, so `forbid: 1.10` keeps its zero. */
 function parseYamlValue(text: string): unknown {
+  // Most values are one word or one quoted string, and starting the YAML parser is a large part of a short check.
+  const simple = /^(?:'([^'\n]*)'|(\w+))$/.exec(text);
+  if (simple !== null) return simple[1] ?? simple[2];
   if (text.split(/[[{]|[-?] /).length > MAX_NESTING) return undefined;
   const document = parseDocument(`value: ${text}`, { schema: 'failsafe', prettyErrors: false });
   if (document.errors.length > 0 || document.warnings.length > 0) return undefined;

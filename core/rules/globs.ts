@@ -134,6 +134,9 @@ export function compileGlobs(globs: readonly string[]): PathMatcher {
   return (path) => isIncluded(path) && !isExcluded(path);
 }
 
+/** The total length of valid globs, with braces expanded. */
+export const measureGlobs = (globs: readonly string[]): number => expandBraces(globs).join('').length;
+
 /** Rewrites a glob that is relative to a subfolder, so that it is relative to the project. */
 export function prefixGlob(folder: string, glob: string): string {
   if (glob.startsWith('!')) return `!${prefixGlob(folder, glob.replace(/^!+/, ''))}`;

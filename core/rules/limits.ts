@@ -20,6 +20,9 @@ export const MAX_GLOB_LENGTH = 500;
 /** The length of all globs of a rule together, after brace expansion. */
 export const MAX_TOTAL_GLOB_LENGTH = 5000;
 
+/** The size of all patterns and globs in a project's rule folders, or in one source. It bounds the time to load them. */
+export const MAX_TOTAL_RULE_SIZE = 200_000;
+
 export const MAX_RULE_SOURCES = 50;
 export const MAX_RULE_FOLDERS = 50;
 /** Files and subfolders in one rule folder, whether or not they are rules. */

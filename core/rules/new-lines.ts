@@ -1,15 +1,10 @@
 /** Decides which findings are new by comparing two versions of a file. Takes linear time, unlike a full diff. */
 import { groupBy } from '../base/group-by';
 
-/** A version of a file, and its findings. Findings with the same key are interchangeable. */
+/** A version of a file, and its findings. */
 export interface FileFindings<T> {
   readonly lines: readonly string[];
   readonly findings: readonly T[];
-}
-
-interface KeyedFinding {
-  readonly key: string;
-  readonly line: number;
 }
 
 /** How many lines above and below must be equal, from the strongest evidence to none. */
@@ -24,8 +19,13 @@ const CONTEXTS = [32, 16, 8, 4, 2, 1]
 /**
  * Returns the findings of `current` that have no counterpart in `previous`. If a file had one such line and now has two,
  * the surrounding lines tell which one was there before.
+ * @param getKey gives the same key to findings that are interchangeable
  */
-export function findAddedFindings<T extends KeyedFinding>(current: FileFindings<T>, previous: FileFindings<T>): T[] {
+export function findAddedFindings<T extends { readonly line: number }>(
+  current: FileFindings<T>,
+  previous: FileFindings<T>,
+  getKey: (finding: T) => string,
+): T[] {
   const lineIds = new Map<string, number>();
   const createIdLookup = (lines: readonly string[]): ((index: number) => number) => {
     const ids: number[] = [];
@@ -36,9 +36,9 @@ export function findAddedFindings<T extends KeyedFinding>(current: FileFindings<
     };
   };
   const [currentId, previousId] = [createIdLookup(current.lines), createIdLookup(previous.lines)];
-  const previousByKey = groupBy(previous.findings, ({ key }) => key);
+  const previousByKey = groupBy(previous.findings, getKey);
 
-  return [...groupBy(current.findings, ({ key }) => key)].flatMap(([key, group]) => {
+  return [...groupBy(current.findings, getKey)].flatMap(([key, group]) => {
     let added: T[] = [...group];
     let unmatched: readonly T[] = previousByKey.get(key) ?? [];
     if (added.length <= unmatched.length) return [];

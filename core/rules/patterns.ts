@@ -7,6 +7,8 @@ import { MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE } from './limits';
 
 export interface Pattern {
   readonly source: string;
+  /** The length with counted repetitions written out. */
+  readonly size: number;
   readonly test: (text: string) => boolean;
   /** Whether it uses `\A`, `\z` or `(?-m)`, which mean something else in a whole text than in one line. */
   readonly hasTextAnchors: boolean;
@@ -57,7 +59,8 @@ export function compilePattern(source: string, setting: 'forbid' | 'require'): P
     new HubError('bad_data', `Invalid ${setting} pattern "${toSingleLine(source, 60)}": ${reason}.`);
   if (source.length > MAX_PATTERN_LENGTH) throw invalid(`it is longer than ${MAX_PATTERN_LENGTH} characters`);
   const tokens: readonly string[] = source.match(TOKEN) ?? [];
-  if (estimateSize(tokens) > MAX_PATTERN_SIZE) {
+  const size = estimateSize(tokens);
+  if (size > MAX_PATTERN_SIZE) {
     throw invalid(`its repetitions expand to more than ${MAX_PATTERN_SIZE} characters`);
   }
   if (setting === 'forbid' && (tokens.includes('\\n') || tokens.includes('\n'))) {
@@ -72,6 +75,7 @@ export function compilePattern(source: string, setting: 'forbid' | 'require'): P
   if (regex.test('') && regex.test('x') && regex.test('\0')) throw invalid('it matches any text');
   return {
     source,
+    size,
     test: (text) => regex.test(text),
     hasTextAnchors: /\\[Az]|-[isU]{0,3}m/.test(source),
     isSimple: !tokens.some((token) => /^(?:\.|\{\d|\[\^|\\[DPSW])/.test(token)),

@@ -10,7 +10,7 @@ import {
   type RuleSetting,
   splitRuleFrontMatter,
 } from './front-matter';
-import { compileGlobs, prefixGlob } from './globs';
+import { compileGlobs, measureGlobs, prefixGlob } from './globs';
 import {
   MAX_FRONT_MATTER_LENGTH,
   MAX_RULE_FILE_BYTES,
@@ -28,7 +28,7 @@ import {
   type RuleSeverity,
   toRuleName,
 } from './model';
-import { compilePattern, type Pattern } from './patterns';
+import { compilePattern } from './patterns';
 
 export interface RuleLocation {
   /** The path for messages. Its extension and folder also determine the default scope. */
@@ -44,6 +44,8 @@ export interface ParsedRuleFile {
   /** Undefined if there is an error among the problems, or if the file has no text. */
   readonly rule: Rule | undefined;
   readonly problems: readonly RuleProblem[];
+  /** The size of the patterns and globs that were compiled, even if the rule turned out to be invalid. */
+  readonly compiledSize: number;
 }
 
 const RULE_EXTENSION = /(?:\.instructions)?\.(?:mdc|md|markdown)$/i;
@@ -103,10 +105,10 @@ function readExamples(setting: RuleSetting): RuleExamples {
   return examples;
 }
 
-function readPatterns(setting: RuleSetting, key: 'forbid' | 'require'): Pattern[] {
+function readPatternSources(setting: RuleSetting): string[] {
   const sources = readSettingPatterns(setting);
   if (sources.length > MAX_RULE_PATTERNS) throw new HubError('bad_data', `The limit is ${MAX_RULE_PATTERNS} patterns.`);
-  return sources.map((source) => compilePattern(source, key));
+  return sources;
 }
 
 /** Cursor and Copilot load a rule without globs only on demand. Claude Code always loads it, and so do we. */
@@ -147,9 +149,10 @@ function splitTitle(text: string, description: string): { readonly title: string
 export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleFile {
   const { file, name, source, line: firstLine = 1 } = location;
   const problems: RuleProblem[] = [];
+  let compiledSize = 0;
   const report = (line: number, message: string, severity: RuleSeverity = 'error'): ParsedRuleFile => {
     problems.push({ file, line: firstLine + line - 1, severity, message });
-    return { rule: undefined, problems };
+    return { rule: undefined, problems, compiledSize };
   };
   if (!isRuleName(name)) return report(1, `A rule name needs 1 to ${MAX_RULE_NAME_LENGTH} letters or digits.`);
   if (text.length > MAX_RULE_FILE_BYTES) return report(1, `The rule is larger than ${MAX_RULE_FILE_BYTES / 1024} KiB.`);
@@ -192,8 +195,16 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const written = globSettings.flatMap((setting) => attempt(setting, () => readSettingGlobs(setting)) ?? []);
   const { scope, globs } = resolveScope(location, [...new Set(written)], read('alwaysapply', readBoolean));
   const matchesPath = scope === 'on-demand' ? () => false : attempt(globSettings[0], () => compileGlobs(globs));
-  const forbid = read('forbid', (setting) => readPatterns(setting, 'forbid')) ?? [];
-  const require = read('require', (setting) => readPatterns(setting, 'require')) ?? [];
+  if (matchesPath !== undefined) compiledSize += measureGlobs(globs);
+  const [forbid = [], require = []] = (['forbid', 'require'] as const).map((key) =>
+    read(key, (setting) =>
+      readPatternSources(setting).map((source) => {
+        const pattern = compilePattern(source, key);
+        compiledSize += pattern.size;
+        return pattern;
+      }),
+    ),
+  );
   // Other tools use these two keys with other values. They only matter to us in a rule with patterns.
   const isChecked = findAll('forbid', 'require').length > 0;
   const severity = (isChecked ? read('severity', readSeverity) : undefined) ?? 'warning';
@@ -205,7 +216,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
 
   if (title === '' && isChecked) report(bodyStart, 'The rule has no text. Add a title below the front matter.');
   if (title === '' || matchesPath === undefined || problems.some((problem) => problem.severity === 'error')) {
-    return { rule: undefined, problems };
+    return { rule: undefined, problems, compiledSize };
   }
   const rule: Rule = {
     id: source === undefined ? name : `${source}/${name}`,
@@ -226,5 +237,5 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   if (scope === 'on-demand' && hasPatterns(rule)) {
     report(1, 'The patterns never run, because the rule has no globs. Add globs or "alwaysApply: true".', 'warning');
   }
-  return { rule, problems };
+  return { rule, problems, compiledSize };
 }

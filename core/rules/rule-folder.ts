@@ -1,7 +1,7 @@
 /** Turns the files of rule folders into rules. Every file becomes a rule, a problem, or a skipped file with a reason. */
 import { HubError } from '../base/errors';
 import { decodeTextFile, findConflictMarkerLine } from './decode';
-import { MAX_RULES } from './limits';
+import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from './limits';
 import { hasPatterns, type Rule, type RuleProblem } from './model';
 import { getRuleNameFromPath, parseRuleFile } from './rule-file';
 
@@ -27,6 +27,7 @@ export interface ParsedRuleFolders {
 function readRule({ file, read }: RuleFolderFile, name: string, source: string | undefined) {
   const fail = (message: string, line = 1) => ({
     rule: undefined,
+    compiledSize: 0,
     problems: [{ file, line, severity: 'error', message } as const],
   });
   try {
@@ -61,9 +62,21 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
     const message = `Found ${candidates.length} rule files, but the limit is ${MAX_RULES}. None of them were read.`;
     return { rules: [], problems: [{ file: excess.entry.file, line: 1, severity: 'error', message }], skipped };
   }
+  let totalSize = 0;
   for (const { entry, name } of candidates) {
     const { file } = entry;
-    const { rule, problems: found } = readRule(entry, name, source);
+    const { rule, problems: found, compiledSize } = readRule(entry, name, source);
+    totalSize += compiledSize;
+    if (totalSize > MAX_TOTAL_RULE_SIZE) {
+      const limit = `${MAX_TOTAL_RULE_SIZE} characters of patterns and globs`;
+      problems.push({
+        file,
+        line: 1,
+        severity: 'error',
+        message: `The rules exceed ${limit}. This and later rules were not read.`,
+      });
+      break;
+    }
     const first = rules.get(name);
     problems.push(...found);
     if (rule === undefined) {

@@ -104,10 +104,10 @@ async function resolveBaselines(repository: string, base: string | undefined): P
   const [head, mergeHead, target] = await Promise.all([resolve('HEAD'), resolve('MERGE_HEAD'), base && resolve(base)]);
   const heads = [head, mergeHead].filter((commit) => commit !== undefined);
   if (base === undefined) return heads;
-  if (head === undefined) throw new HubError('config', 'This branch has no commits yet. Run the check without --base.');
-  const mergeBase = target && (await tryGit(repository, ['merge-base', target, ...heads]));
+  const mergeBase = head && target && (await tryGit(repository, ['merge-base', target, ...heads]));
   if (mergeBase !== undefined) return [mergeBase];
   const isShallow = (await readGit(repository, ['rev-parse', '--is-shallow-repository'])).trim() === 'true';
+  if (head === undefined) throw new HubError('config', 'This branch has no commits yet. Run the check without --base.');
   const problem =
     target === undefined
       ? `Can't find the commit or branch "${base}".`

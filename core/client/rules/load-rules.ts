@@ -39,7 +39,15 @@ export function readRuleBytes(root: string, file: string, maxBytes = MAX_RULE_FI
     if (!stats.isFile()) throw new HubError('bad_data', 'This is not a regular file.');
     if (stats.size > maxBytes) throw new HubError('too_large', `The file is larger than ${maxBytes / 1024} KiB.`);
   };
-  return withFileErrors('read', file, () => readChecked(resolveInsideRepository(root, file), 0, validate).bytes);
+  const target = resolveInsideRepository(root, file);
+  // Rules are printed and shared, so a link must not expose a file such as `.env` or `.git/config`.
+  const getKind = (name: string): string =>
+    path
+      .extname(name)
+      .toLowerCase()
+      .replace(/^\.(?:mdc|markdown)$/, '.md');
+  if (getKind(target) !== getKind(file)) throw new HubError('bad_data', `${file} links to another type of file.`);
+  return withFileErrors('read', file, () => readChecked(target, 0, validate).bytes);
 }
 
 function isPresent(root: string, file: string): boolean {

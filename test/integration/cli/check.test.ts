@@ -230,6 +230,13 @@ describe('ctx check', () => {
     );
   });
 
+  it('still fails when the reader of its output has exited', async () => {
+    const project = createRuleProject({ ...RULES, 'a.sql': 'bad\n' });
+    const running = project.start(['check']);
+    running.process.stdout?.destroy();
+    assert.equal((await running.finished).code, 1);
+  });
+
   it('skips rule files, and applies exceptions and ignore comments', async () => {
     const project = createRuleProject({
       'standards/todo.md': '---\nforbid: TODO\n---\n# No TODO\n',

@@ -114,14 +114,14 @@ describe('ctx rules', () => {
 
   it('follows links inside the project, and survives loops and broken links', async function () {
     if (process.platform === 'win32') this.skip();
-    const project = createRuleProject({ 'docs/style.md': 'Be brief.', '.context/rules/a.md': 'A' });
-    const links = { 'style.md': '../../docs/style.md', loop: '.', 'broken.md': 'missing' };
+    const project = createRuleProject({ 'docs/style.md': 'Be brief.', '.env': 'KEY=1', '.context/rules/a.md': 'A' });
+    const links = { 'style.md': '../../docs/style.md', loop: '.', 'broken.md': 'missing', 'env.md': '../../.env' };
     for (const [name, target] of Object.entries(links))
       fs.symlinkSync(target, path.join(project.dir, '.context/rules', name));
     const { code, rules, problems } = await readRules(project);
     assert.deepEqual(
       [code, rules.map(({ id }) => id), problems.map(({ file }) => file)],
-      [1, ['a', 'style'], ['.context/rules/broken.md']],
+      [1, ['a', 'style'], ['.context/rules/broken.md', '.context/rules/env.md']],
     );
   });
 });

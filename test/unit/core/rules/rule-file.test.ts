@@ -212,6 +212,15 @@ describe('rule files', () => {
     });
   });
 
+  it('stops reading a folder whose patterns are too large in total, even if the rules are invalid', () => {
+    const text = withSettings(`forbid:${"\n  - 'a{1000}b{900}'".repeat(19)}\n  - '('`);
+    const files = Array.from({ length: 1000 }, (_, index) => toFile(`${index}.md`, text));
+    assertFast(
+      () => assert.match(parseRuleFolders(files).problems.at(-1)?.message ?? '', /later rules were not read/),
+      5000,
+    );
+  });
+
   it('reads back what it writes', () => {
     const text = fc.string({ unit: fc.constantFrom(...'a \'"#:,[{-\\\n\t\u2028é'.split('')), maxLength: 12 });
     const patterns = fc.array(
