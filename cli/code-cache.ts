@@ -10,23 +10,23 @@ import vm from 'node:vm';
 import { ctxHome, isOpenToOthers, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../core/machine/files/platform';
 import { DAY_MS } from '../core/base/units';
 
-/** Files of earlier versions must go some day, and the others are soon made again. */
-const KEPT_MS = 7 * DAY_MS;
+/** Cache files expire, so that files from old versions don't pile up. Current files are cheap to recreate. */
+const MAX_AGE_MS = 7 * DAY_MS;
 const DIGEST_BYTES = 32;
 
 const digestOf = (build: string, code: Buffer | string): Buffer =>
   createHash('sha256').update(build).update(code).digest();
 
-function keptFolder(): string {
+function getCacheFolder(): string {
   try {
     return process.env['CTX_CODE_CACHE'] ?? ctxHome(process.env, 'compiled');
   } catch {
-    // The user of a container may have no home.
+    // A container's user may have no home directory.
     return '';
   }
 }
 
-/** V8 only checks the length of the source, so we check a digest of the build and the code. */
+/** Reads cached code. V8 checks only the source's length, so this verifies a digest of the build and the code. */
 function read(file: string, build: string): Buffer | undefined {
   try {
     const { uid, mode } = fs.statSync(file);
@@ -42,16 +42,16 @@ function read(file: string, build: string): Buffer | undefined {
 function write(file: string, build: string, script: vm.Script): void {
   const folder = path.dirname(file);
   try {
-    // Not recursive: without a user folder this fails, and nothing is kept.
+    // Deliberately not recursive: if `~/.ctx` doesn't exist, nothing is cached.
     if (!fs.existsSync(folder)) fs.mkdirSync(folder, PRIVATE_DIR_MODE);
     for (const old of fs.readdirSync(folder).filter((name) => /^[a-z]+-[\da-f]{16}\.v8$/.test(name))) {
-      if (fs.statSync(path.join(folder, old)).mtimeMs < Date.now() - KEPT_MS) fs.rmSync(path.join(folder, old));
+      if (fs.statSync(path.join(folder, old)).mtimeMs < Date.now() - MAX_AGE_MS) fs.rmSync(path.join(folder, old));
     }
     const code = script.createCachedData();
     fs.rmSync(file, { force: true });
     fs.writeFileSync(file, Buffer.concat([digestOf(build, code), code]), { mode: PRIVATE_FILE_MODE, flag: 'wx' });
   } catch {
-    // The command has done its work, and will take as long again.
+    // The cache is only an optimization, and the command has already succeeded.
   }
 }
 
@@ -59,7 +59,7 @@ function write(file: string, build: string, script: vm.Script): void {
 function compile(filename: string, command: string): vm.Script {
   const { ino, size, ctimeMs } = fs.statSync(filename);
   const build = [filename, ino, size, ctimeMs, process.execPath, process.version].join();
-  const folder = keptFolder();
+  const folder = getCacheFolder();
   const useCache = path.isAbsolute(folder) && /^[a-z]{1,20}$/.test(command);
   const file = path.join(folder, `${command}-${digestOf(build, '').toString('hex', 0, 8)}.v8`);
   const cachedData = useCache ? read(file, build) : undefined;

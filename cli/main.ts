@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The `ctx` process. It is small, because Node compiles it at every start. */
+/** The entry point of `ctx`. Keep this file small, because Node.js compiles it on every start. */
 import type { Program } from '../core/base/program-io';
 import { loadCommands } from './code-cache';
 import type * as Commands from './run';
@@ -10,10 +10,10 @@ declare const CTX_VERSION: string;
 const commands = (word?: string) => loadCommands(word) as typeof Commands;
 
 let loaded: typeof Commands | undefined;
-/** For tests, which load this file instead of starting it. */
+/** Runs a command in the current process, for tests that import this file. */
 export const run: Program = (argv, io) => (loaded ??= commands()).run(argv, io);
 
-/** A hub and an agent's server run for long, and should not keep the other commands in their memory. */
+/** Starts a command. The hub and the MCP server are long-running, so they skip the main bundle to save memory. */
 function start(argv: readonly string[]): Promise<number> {
   if (argv[0] === 'hub') return loadHubBundle().program(argv.slice(1));
   if (argv.join(' ') === 'mcp' && !process.stdin.isTTY) return runMcpServer();

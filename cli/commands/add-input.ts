@@ -10,7 +10,10 @@ import { toFileError } from '../../core/machine/files/file-errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { type JsonFlag, sanitizeLine } from '../common/output';
 
-/** In commander's format: `--json-file` is `jsonFile`. The fields of each type have flags of their own. */
+/**
+ * The options as Commander parses them, so `--json-file` is `jsonFile`. Each entry type adds options for its own
+ * fields.
+ */
 export interface AddFlags extends JsonFlag {
   readonly [field: string]: unknown;
   readonly section?: string;
@@ -28,7 +31,7 @@ export interface AddFlags extends JsonFlag {
 interface EntryInput extends Omit<Draft, 'type' | 'date'> {
   readonly questions: readonly string[];
   readonly about: readonly string[];
-  /** Ids of other entries. */
+  /** The IDs of the entries that this one replaces. */
   readonly replaces: readonly string[];
 }
 
@@ -36,7 +39,8 @@ const utf8 = new TextDecoder('utf-8', { fatal: true });
 
 export async function readFileOrStdin(source: string, io: ProgramIo): Promise<string> {
   if (source === '-') {
-    if (io.stdinIsTty) throw new HubError('usage', 'Standard input is a terminal. Pipe the entry in, or name a file.');
+    if (io.stdinIsTty)
+      throw new HubError('usage', 'Standard input is a terminal. Pipe the entry in, or specify a file.');
     return io.readStdin();
   }
   const file = path.resolve(io.cwd, source);
@@ -61,23 +65,26 @@ function parseJson(text: string, source: string): object {
   throw new HubError('bad_data', `${source} must contain one JSON object, such as {"title": "…"}.`);
 }
 
-/** Texts, or arrays of them. */
+/** The JSON fields that accept a string or an array of strings. */
 const LISTS = ['questions', 'about', 'replaces'];
 
-/** The properties have the names of the flags. Unknown ones are refused, so that a typing error loses no text. */
+/**
+ * Parses JSON input, whose fields are named like the options. Unknown fields are rejected, so that a typo can't
+ * silently drop text.
+ */
 function inputOfJson(type: EntryType, text: string, source: string): Partial<EntryInput> {
   const names = [...getTypeInfo(type).fields, 'body', 'id', 'section', 'priority', ...LISTS];
   const own: Record<string, string | readonly string[]> = {};
   const fields: Record<string, string> = {};
   for (const [name, value] of Object.entries(parseJson(text, source)) as [string, unknown][]) {
     if (name !== 'title' && !names.includes(name)) {
-      const known = `Its fields are: title, ${names.join(', ')}.`;
+      const known = `Valid fields are: title, ${names.join(', ')}.`;
       throw new HubError('bad_data', `${source}: a ${type} has no field "${sanitizeLine(name)}". ${known}`);
     }
     const isList = LISTS.includes(name);
     const texts = isList && Array.isArray(value) ? (value as unknown[]) : [value];
     if (!texts.every((each) => typeof each === 'string'))
-      throw new HubError('bad_data', `${source}: "${name}" must be text.`);
+      throw new HubError('bad_data', `${source}: "${name}" must be a string.`);
     const [first = ''] = texts;
     if (getTypeInfo(type).fields.includes(name)) fields[name] = first;
     else own[name] = isList ? texts : first;
@@ -102,7 +109,7 @@ async function readGiven(
   const text = await readFileOrStdin(markdown, io);
   // A Markdown file often starts with a heading.
   if (title === undefined || title === '-') return parseContent(type, text.replace(/^(\uFEFF?\s*)#{1,6}[ \t]+/, '$1'));
-  // The title was given, so the whole file is the text after it.
+  // The title came from the command line, so the whole file is the body.
   return parseContent(type, `${title}\n\n${text}`);
 }
 

@@ -1,4 +1,4 @@
-/** `ctx add <type> "title"` writes the entry to its file, and then shares it if asked. The local write always stays. */
+/** `ctx add`: writes an entry to its file and optionally shares it. The local write is never rolled back. */
 import path from 'node:path';
 import { Option, type Command } from 'commander';
 import { v7 as uuid } from 'uuid';
@@ -22,7 +22,10 @@ import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, resolveProjectName } from './entry-lookup';
 import { reportShares, shareOutcomeToJson } from './share-report';
 
-/** An error here neither undoes the local write nor hides that it succeeded. @returns the exit code, and the answer */
+/**
+ * Shares the new entry. A failure is only a warning, because the entry is already saved.
+ * @returns the exit code and JSON result
+ */
 async function share({ id, entry: { type, content } }: AddedEntry, root: string, options: AddFlags, io: ProgramIo) {
   const entry = { id, type, content, timestamp: new Date().toISOString(), meta: { tool: 'ctx' } };
   try {
@@ -35,13 +38,13 @@ async function share({ id, entry: { type, content } }: AddedEntry, root: string,
     return { exit: reportShares([outcome], io, options.json), json: shareOutcomeToJson(outcome) };
   } catch (error) {
     const reason = getErrorMessage(error);
-    const next = `Run "ctx connection publish --id ${id}" later.`;
+    const next = `Run "ctx share --id ${id}" later.`;
     io.stderr(`ctx: warning: saved locally, not shared: ${reason}\n${next}\n`);
     return { exit: ERROR_CODE_INFO.not_shared.exit, json: { id, state: 'not_shared', reason } };
   }
 }
 
-/** Says in own entries that the new one replaces them. @returns others that are similar to it */
+/** Marks the replaced local entries as superseded. @returns other entries that are similar to the new one */
 async function compareWithOthers(
   { id, entry: { title, content } }: AddedEntry,
   replaced: readonly ProjectEntry[],
@@ -60,7 +63,7 @@ function likeText(like: readonly ProjectEntry[]): string {
     ({ id, name = id, title, origin = 'this project' }) => `  ${name}  ${origin}  ${toSingleLine(title)}\n`,
   );
   const own = like.some((entry) => entry.source === 'local' && getEntryStatus(entry) !== 'past');
-  const hint = own ? 'If it replaces one of them: ctx review retire <id> --by <id of the new one>\n' : '';
+  const hint = own ? 'If the new entry replaces one of these: ctx review retire <id> --by <new id>\n' : '';
   return `Similar entries (${like.length}):\n${lines.join('')}${hint}`;
 }
 
@@ -86,30 +89,30 @@ async function add(type: EntryType, named: string | undefined, options: AddFlags
   if (shared !== undefined) context.exit.code = Math.max(context.exit.code, shared.exit);
   if (options.json !== true) return;
   const others = like.map((each) => ({ id: each.id, type: each.type, title: each.title, origin: each.origin ?? null }));
-  const members = { id, type, title, file, line, added, like: others, ...(shared && { share: shared.json }) };
-  io.stdout(formatJsonOutput('added', members));
+  const fields = { id, type, title, file, line, added, like: others, ...(shared && { share: shared.json }) };
+  io.stdout(formatJsonOutput('added', fields));
 }
 
 interface TypeHelp {
-  readonly what: string;
+  readonly description: string;
   readonly flags: readonly (readonly [flag: string, help: string])[];
   readonly example: string;
 }
 
 const SECTION = (level: string): readonly [string, string] => [
   '--section <name>',
-  `the "${level} Section" to add it to, created if missing (default: General)`,
+  `The "${level}" section to add to, created if missing (default: General)`,
 ];
 
 const HELP: Readonly<Record<EntryType, TypeHelp>> = {
   decision: {
-    what: 'what was decided and why',
+    description: 'Record a decision and its rationale',
     flags: [
-      ['--context <text>', 'why a decision was necessary (required)'],
-      ['--rationale <text>', 'why this and not something else (required)'],
-      ['--consequence <text>', 'what follows from it (required)'],
-      ['--decision <text>', 'what was decided (default: the title)'],
-      ['--status <text>', 'such as Accepted (default) or Superseded'],
+      ['--context <text>', 'Why a decision was needed (required)'],
+      ['--rationale <text>', 'Why you chose this option (required)'],
+      ['--consequence <text>', 'What changes as a result (required)'],
+      ['--decision <text>', 'What was decided (default: the title)'],
+      ['--status <text>', 'Status, such as Accepted (default) or Superseded'],
     ],
     example: `"Store timestamps in UTC" \\
       --context "Two services disagreed by an hour after a clock change" \\
@@ -117,67 +120,77 @@ const HELP: Readonly<Record<EntryType, TypeHelp>> = {
       --consequence "Local time is for display only"`,
   },
   learning: {
-    what: 'what turned out differently than expected',
+    description: 'Record a lesson learned',
     flags: [
-      ['--context <text>', 'what happened (required)'],
-      ['--lesson <text>', 'what you learned (required)'],
-      ['--application <text>', 'what to do differently from now on (required)'],
+      ['--context <text>', 'What happened (required)'],
+      ['--lesson <text>', 'What you learned (required)'],
+      ['--application <text>', 'What to do differently from now on (required)'],
     ],
     example: `"A closed laptop keeps its sockets open" \\
       --context "Listeners hung for hours after a lid was closed" \\
-      --lesson "Only a missing heartbeat tells that the other side is gone" \\
+      --lesson "Only a missed heartbeat reveals a dead peer" \\
       --application "Give every long connection a heartbeat"`,
   },
   convention: {
-    what: 'what everyone here does the same way',
+    description: 'Record a convention that the project follows',
     flags: [SECTION('##')],
-    example: '"Durations in names end in their unit: timeoutMs" --section Naming',
+    example: '"End duration names with the unit" --section Naming',
   },
   task: {
-    what: 'what to do',
-    flags: [SECTION('###'), ['--priority <word>', 'such as high, medium or low']],
+    description: 'Add a task',
+    flags: [SECTION('###'), ['--priority <word>', 'Priority, such as high, medium or low']],
     example: '"Rotate the signing key" --section Security --priority high',
   },
 };
 
 const COMMON = `
-Input:
-  --file, --json-file and the title - read the entry from a file or standard input. Flags override its fields.
-  --file       Markdown: the title, a blank line, then **Context**: … paragraphs or text
-  --json-file  {"title": "…", "context": "…", …} with the names of the flags
+Input formats (options override fields from the file):
+  --file       The title, a blank line, then text or **Context**: … paragraphs
+  --json-file  {"title": "…", "context": "…"}, with fields named like options
 
-Exit codes: 0 written; 64 wrong flags; 65 a field is missing or a placeholder, or the entry seems to contain a secret and was not shared; 73 the file cannot be written;
-            75 saved here, but not shared yet (ctx shares it later)`;
+Exit codes:
+  0   Saved
+  64  Invalid options
+  65  A field is missing or a placeholder, or a suspected secret wasn't shared
+  73  The file can't be written
+  75  Saved and queued, but not shared yet`;
 
 const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
 function addOne(parent: Command, name: string, type: EntryType, context: CommandContext): void {
-  const { what, flags, example } = HELP[type];
+  const { description, flags, example } = HELP[type];
   const details = `${COMMON}\n\nExample:\n  $ ctx ${parent.name()} ${name} ${example}`;
-  const command = addCommand(parent, name, `add a ${type}: ${what}`, details);
-  command.argument('[title]', 'one line; - reads the entry from standard input');
+  const command = addCommand(parent, name, description, details);
+  command.argument('[title]', 'One-line title, or - to read the entry from standard input');
   for (const [flag, help] of flags) command.option(flag, help);
   command
-    .option('--file <path>', 'read the entry from Markdown (- = standard input)')
-    .addOption(new Option('--json-file <path>', 'read the entry from JSON (- = standard input)').conflicts('file'))
-    .option('--question <text>', 'a question that it answers, in other words than its own; best give two', collect)
-    .option('--about <file>', 'a file that it is about; "ctx review" tells when that is gone', collect)
-    .option('--replaces <id>', 'an entry that it replaces; your own gets the status Superseded', collect)
-    .option('--id <id>', 'entry id; adding the same entry with the same id again changes nothing')
-    .option('--share', 'also share it with other projects')
-    .option('--allow-secret', 'with --share: share it even if it seems to contain a secret; the hub records this')
-    .option('--json', 'print one line of JSON')
-    .option('--no-input', 'for scripts; this command never asks anything')
+    .option('--file <path>', 'Read the entry from a Markdown file (- for standard input)')
+    .addOption(
+      new Option('--json-file <path>', 'Read the entry from a JSON file (- for standard input)').conflicts('file'),
+    )
+    .option('--question <text>', 'A question this entry answers, to improve search (repeatable)', collect)
+    .option('--about <file>', 'A related file. "ctx review" reports if it is deleted (repeatable)', collect)
+    .option(
+      '--replaces <id>',
+      'An entry that this one replaces. Local entries are marked Superseded (repeatable)',
+      collect,
+    )
+    .option('--id <id>', 'Entry ID. Adding the same entry with the same ID again has no effect')
+    .option('--share', 'Also share the entry with other projects')
+    .option('--allow-secret', 'With --share, share even if a secret is detected (the hub logs this)')
+    .option('--json', 'Print the result as JSON')
+    .option('--no-input', 'Accepted for scripts. This command never prompts')
     .action((title: string | undefined, options: AddFlags) => add(type, title, options, context));
 }
 
 export function addTo(program: Command, context: CommandContext): void {
   const verb = program
     .command('add')
-    .description('add a decision, learning, convention or task')
+    .description('Add a decision, learning, convention or task')
     .showHelpAfterError(`The types are: ${ENTRY_TYPES.join(', ')}. See ctx add --help.`);
   for (const type of ENTRY_TYPES) {
     addOne(verb, type, type, context);
-    addOne(program.command(type).description(`add and list ${type}s`), 'add', type, context);
+    const summary = type === 'task' ? 'Complete, skip or reopen a task' : `Add and list ${type}s`;
+    addOne(program.command(type).description(summary), 'add', type, context);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * `ctx agent --hook`: agents run it when a session starts, and with `--prompt` for each prompt, and give its output to the
- * model. It never stands in their way: errors are printed to standard error, and the agent gets no text.
+ * `ctx agent --hook`: agents run this at session start, or for each prompt with `--prompt`, and pass the output to the
+ * model. The hook must never block an agent, so errors go to standard error and produce no context.
  */
 import { randomBytes } from 'node:crypto';
 import fsp from 'node:fs/promises';
@@ -49,15 +49,18 @@ export interface HookOptions {
   readonly format?: HookFormat;
 }
 
-/** The agent's session waits for this command. */
+/** The sync timeout. It is short because the agent's session is blocked until the hook exits. */
 const TIMEOUT_MS = 400;
-/** An agent either writes its input at once or does not write any. On Windows, some pass it through a slow PowerShell. */
+/**
+ * How long to wait for input. Agents write it immediately or not at all, but on Windows some pipe it through
+ * PowerShell, which is slow.
+ */
 const INPUT_DEADLINE_MS = isWindows ? 1_000 : 50;
 
-function answerFor(text: string, event: string, { format }: HookOptions, env: Env): object | string {
-  // Copilot and Cursor run the hooks of Claude Code too. Only Cursor also has the answer of Claude Code.
+function formatHookOutput(text: string, event: string, { format }: HookOptions, env: Env): object | string {
+  // Copilot and Cursor also run Claude Code's hooks, but only Cursor accepts its output format.
   const isCopilot = env['COPILOT_CLI'] !== undefined && env['CLAUDE_PROJECT_DIR'] === undefined;
-  const answers = {
+  const outputs = {
     claude: { hookSpecificOutput: { hookEventName: event, additionalContext: text } },
     copilot: { additionalContext: text },
     cursor: { additional_context: text },
@@ -65,36 +68,39 @@ function answerFor(text: string, event: string, { format }: HookOptions, env: En
     cline: { cancel: false, contextModification: text },
     text,
   };
-  return answers[format ?? (isCopilot ? 'copilot' : 'claude')];
+  return outputs[format ?? (isCopilot ? 'copilot' : 'claude')];
 }
 
 const FOLDERS = ['cwd', 'workspace_roots', 'workspacePaths', 'workspaceRoots'];
 const PROJECT_VARIABLES = ['CLAUDE_PROJECT_DIR', 'CURSOR_PROJECT_DIR', 'DEVIN_PROJECT_DIR'];
 
-/** Windows: Cursor names `C:\shop` as `/c:/shop`, others use an address. */
+/**
+ * Converts an agent's directory name to a path. On Windows, Cursor sends `C:\shop` as `/c:/shop`, and other agents send
+ * file URLs.
+ */
 const asPath = (name: string): string =>
   name.startsWith('file:') ? fileURLToPath(name) : name.replace(/^\/(?=[A-Za-z]:)/, '');
 
-/** @param text JSON, or nothing. `trim` also removes the byte order mark that PowerShell adds. */
+/** Parses the hook's JSON input, which may be empty. `trim` also removes the byte order mark that PowerShell adds. */
 function parseInput(text: string, env: Env) {
   const input = (text.trim() === '' ? {} : JSON.parse(text.trim())) as Readonly<Record<string, unknown>>;
   const texts = (values: readonly unknown[]): string[] =>
     values.flat().filter((value): value is string => typeof value === 'string' && value !== '');
   const named = (...names: readonly string[]): string | undefined => texts(names.map((name) => input[name]))[0];
   return {
-    /** Where the agent works, if it says so. It may have left the project, or have several folders open. */
+    /** The agent's working directories, if reported. There can be several, and they may be outside the project. */
     folders: texts([...FOLDERS.map((name) => input[name]), ...PROJECT_VARIABLES.map((name) => env[name])]).map(asPath),
-    // Cursor and Copilot begin it with a small letter.
+    // Cursor and Copilot send `sessionStart`.
     event: (named('hook_event_name', 'hookEventName') ?? 'SessionStart').replace(/^s/, 'S'),
     source: named('source'),
-    /** What the user has asked for. */
+    /** The user's prompt. */
     prompt: named('prompt'),
     conversation: named('session_id', 'sessionId', 'conversationId', 'conversation_id', 'taskId'),
   };
 }
 
-/** Whether another hook tells the agent the same: Cursor runs that of Claude Code, and a plugin may have its own. */
-async function isToldTwice(root: string, { format }: HookOptions, env: Env): Promise<boolean> {
+/** Whether another hook already provides this context. Cursor also runs Claude Code's hooks, and a plugin may bring its own. */
+async function isDuplicateHook(root: string, { format }: HookOptions, env: Env): Promise<boolean> {
   const others = [
     ...(format === undefined && env['CURSOR_VERSION'] !== undefined ? ['.cursor/hooks.json'] : []),
     ...(env['CLAUDE_PLUGIN_ROOT'] === undefined ? [] : ['.claude/settings.json', '.codex/hooks.json']),
@@ -103,11 +109,14 @@ async function isToldTwice(root: string, { format }: HookOptions, env: Env): Pro
   return texts.some((text) => text.includes('ctx agent --hook'));
 }
 
-/** What a project's agents were told, in the user folder. No lock: at worst, an agent is told something twice. */
+/**
+ * Records in `~/.ctx` which entries a project's agents have seen. There is no lock: at worst, an agent sees an entry
+ * twice.
+ */
 function memoryOf(what: 'agent-sessions' | 'agent-prompts', root: string, env: Env) {
   const file = ctxHome(env, what, `${sha256Hex(root).slice(0, 16)}.json`);
   return {
-    /** @returns `undefined` when there is none: then everything is new, which is not a reason to fail */
+    /** Returns `undefined` if there is no record, in which case every entry counts as new. */
     read: (): Promise<unknown> => fsp.readFile(file, 'utf8').then(tryParseJson, () => undefined),
     async write(value: object): Promise<void> {
       await createPrivateDir(ctxHome(env));
@@ -119,26 +128,26 @@ function memoryOf(what: 'agent-sessions' | 'agent-prompts', root: string, env: E
   };
 }
 
-/** The project's entries that hold, and that nobody has flagged: agents act on a title without reading on. */
-async function soundOwn(paths: ProjectPaths, types: readonly EntryType[], project: string, env: Env) {
+/** Loads the local entries that are current and not flagged. Agents may act on a title alone, so questionable entries are omitted. */
+async function loadCurrentEntries(paths: ProjectPaths, types: readonly EntryType[], project: string, env: Env) {
   const wanted = { types, project, env, archived: false, places: false, note: () => undefined };
   const { own } = await queryEntries(paths, wanted, () => []);
   return own.filter((entry) => entry.flag === undefined && getEntryStatus(entry) === 'holds');
 }
 
-/** Sessions that start within this time count as simultaneous, and all get the same news. */
-const AT_ONCE_MS = 60_000;
+/** Sessions that start within this window count as concurrent, and all see the same new entries. */
+const CONCURRENT_MS = 60_000;
 
-/** Where the news of the last session began, and where it ended. */
+/** The range of entries that the last session was shown. */
 const session = z.object({ from: cursorSchema.nullable(), to: cursorSchema, at: z.string() });
 
-/** @param goesOn the session continues with a shortened context, which may have lost our text: it gets the same again */
-async function sessionNews(goesOn: boolean, paths: ProjectPaths, io: ProgramIo, note: (error: unknown) => void) {
+/** Builds the context for a session start. @param isCompacted whether the session is resuming after compaction, which may have dropped this context, so it is repeated */
+async function sessionNews(isCompacted: boolean, paths: ProjectPaths, io: ProgramIo, note: (error: unknown) => void) {
   const now = new Date();
   const memory = memoryOf('agent-sessions', paths.root, io.env);
   const last = session.safeParse(await memory.read()).data;
   const sinceMs = now.getTime() - Date.parse(last?.at ?? '');
-  const isSame = goesOn || (sinceMs >= 0 && sinceMs < AT_ONCE_MS);
+  const isSame = isCompacted || (sinceMs >= 0 && sinceMs < CONCURRENT_MS);
   const told = (isSame ? last?.from : last?.to) ?? undefined;
   const project = await readProjectName(paths, io.env, note);
   const received = await readProjectCache(await syncBeforeRead(paths, io, TIMEOUT_MS), io.env, note, (sql, view) => ({
@@ -147,24 +156,25 @@ async function sessionNews(goesOn: boolean, paths: ProjectPaths, io: ProgramIo, 
     head: selectSyncProgress(sql)?.cursor,
   }));
   const to = received?.head;
-  if (to !== undefined && !goesOn) await memory.write({ from: told ?? null, to, at: now.toISOString() }).catch(note);
+  if (to !== undefined && !isCompacted)
+    await memory.write({ from: told ?? null, to, at: now.toISOString() }).catch(note);
   return formatSessionStart({
     project,
-    decisions: await soundOwn(paths, ['decision'], project, io.env),
+    decisions: await loadCurrentEntries(paths, ['decision'], project, io.env),
     news: received?.news.entries.filter((entry) => received.flags[entryKey(entry)] === undefined) ?? [],
     newsCount: received?.news.count ?? 0,
     isFirst: told === undefined,
   });
 }
 
-/** Only received entries are searched for: a project has few of its own. */
+/** The maximum number of received entries to consider. Local entries are few, so all of them are considered. */
 const CANDIDATES = 20;
 
 type Note = (message: string) => void;
 
-/** Entries that hold, and that nobody has flagged, with the place where to read them. */
+/** Finds current, unflagged entries that may match the prompt, each with its location. */
 async function candidates(question: ReturnType<typeof extractQuery>, paths: ProjectPaths, env: Env, note: Note) {
-  const own = await soundOwn(paths, ENTRY_TYPES, await readProjectName(paths, env, note), env);
+  const own = await loadCurrentEntries(paths, ENTRY_TYPES, await readProjectName(paths, env, note), env);
   const mine = own.flatMap(({ id: key, title, content, file, line, state = 'open' }) =>
     state === 'open' ? [{ key, place: `${path.relative(paths.root, file)}:${line}`, title, content }] : [],
   );
@@ -182,14 +192,14 @@ async function candidates(question: ReturnType<typeof extractQuery>, paths: Proj
   return { entries: [...mine, ...(received?.entries ?? [])], others: received?.others ?? EMPTY_CORPUS_STATS };
 }
 
-/** Stands among the keys once an agent was asked to keep what its user has corrected. */
+/** A sentinel key which records that the agent was already asked to save a user's correction. */
 const CORRECTED = '';
-/** Conversations that are remembered for a project. */
+/** The maximum number of conversations remembered per project. */
 const MAX_CONVERSATIONS = 50;
 
 const conversations = z.array(z.object({ conversation: z.string(), keys: z.array(z.string()) }));
 
-/** @returns nothing unless an entry clearly fits */
+/** Builds the context for a prompt. It is empty unless an entry closely matches or the prompt is a correction. */
 async function promptNews(input: ReturnType<typeof parseInput>, paths: ProjectPaths, env: Env, note: Note) {
   const { prompt = '', conversation = '' } = input;
   const memory = memoryOf('agent-prompts', paths.root, env);
@@ -217,7 +227,7 @@ export async function runHook(options: HookOptions, io: ProgramIo): Promise<void
     const folders = input.folders.map((folder) => path.resolve(io.cwd, folder));
     const folder = folders.find((each) => findProject(each, userHome(io.env)) !== undefined) ?? folders[0];
     const paths = requireProject(folder ?? io.cwd, userHome(io.env));
-    if (!(await isToldTwice(paths.root, options, io.env)))
+    if (!(await isDuplicateHook(paths.root, options, io.env)))
       text = await (options.prompt === true
         ? promptNews(input, paths, io.env, note)
         : sessionNews(input.source === 'compact', paths, io, note));
@@ -225,6 +235,6 @@ export async function runHook(options: HookOptions, io: ProgramIo): Promise<void
     note(error);
   }
   if (text === '' && options.prompt === true) return;
-  const answer = answerFor(text, event, options, io.env);
-  io.stdout(typeof answer === 'string' ? answer : `${JSON.stringify(answer)}\n`);
+  const output = formatHookOutput(text, event, options, io.env);
+  io.stdout(typeof output === 'string' ? output : `${JSON.stringify(output)}\n`);
 }

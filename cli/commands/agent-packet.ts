@@ -39,7 +39,7 @@ export interface PacketOptions extends JsonFlag {
 
 const forPacket = (entry: ProjectEntry): PacketEntry => ({ ...entry, content: withoutQuestions(entry.content) });
 
-function membersOf({ text, local, shared, titles, leftOut }: Packet): object {
+function packetToJson({ text, local, shared, titles, leftOut }: Packet): object {
   const named = ({ id, type, title, content, date, origin, client, sequence, flag }: PacketEntry): object => ({
     id,
     type,
@@ -64,7 +64,7 @@ function membersOf({ text, local, shared, titles, leftOut }: Packet): object {
 
 type Known = Pick<PacketRequest, 'local' | 'shared' | 'forTask'>;
 
-/** Without a task: the newest entries of every type. */
+/** Selects the newest entries of every type, for when there is no task. */
 async function newest(paths: ProjectPaths, wanted: EntryScope, includeHub: boolean): Promise<Known> {
   const all = (await loadEntries(paths, wanted)).filter(isActiveEntry);
   const own = all.filter(({ source }) => source === 'local').map(forPacket);
@@ -88,15 +88,19 @@ async function helpful(paths: ProjectPaths, wanted: EntryScope, question: Query)
   return { local: [...first.map(forPacket), ...rankLocal(rest)], shared, forTask: true };
 }
 
-/** @returns `undefined` when there is no task @throws HubError `usage`, `config` */
+/**
+ * Builds a query from `--for` or `--diff`.
+ * @returns `undefined` if there is nothing to search for
+ * @throws HubError `usage`, `config`
+ */
 async function questionOf({ for: task, diff }: PacketOptions, io: ProgramIo): Promise<Query | undefined> {
-  if (task?.trim() === '') throw new HubError('usage', '--for needs a task, in your own words.');
+  if (task?.trim() === '') throw new HubError('usage', '--for requires a task description.');
   if (task !== undefined) return parseQuery(task);
   if (diff === undefined) return undefined;
   const ref = diff === true ? 'HEAD' : diff;
   const { files, lines } = await readDiff(io.cwd, await buildDiffArgs(io.cwd, ref));
   if (files.length > 0) return extractTopic(files, lines.join('\n'));
-  io.stderr(`Nothing has changed since ${sanitizeLine(ref)}. These are the newest entries.\n`);
+  io.stderr(`Nothing has changed since ${sanitizeLine(ref)}. Showing the newest entries.\n`);
   return undefined;
 }
 
@@ -110,9 +114,10 @@ export async function printAgentPacket(options: PacketOptions, context: CommandC
   const project = await resolveProjectName(paths, context);
   const includeHub = options.includeHub === true || options.diff !== undefined;
   const reader = includeHub || question !== undefined ? await syncBeforeRead(paths, io) : paths;
-  // Archived entries are older than a thousand newer ones, and can only supersede other archived entries.
+  // Skip the archive. Its entries are older than the latest thousand, so they can only supersede other archived
+  // entries.
   const wanted = { types: ENTRY_TYPES, project, archived: false, reader, env: io.env, note: createNoticePrinter(io) };
   const known = await (question === undefined ? newest(paths, wanted, includeHub) : helpful(paths, wanted, question));
   const packet = buildAgentPacket({ project, ...known, budgetBytes: budget * BYTES_PER_TOKEN });
-  printResult(options, io, 'agent_packet', { project, budget, ...membersOf(packet) }, packet.text);
+  printResult(options, io, 'agent_packet', { project, budget, ...packetToJson(packet) }, packet.text);
 }

@@ -1,4 +1,4 @@
-/** Runs `ctx agent --install`, `--uninstall` and `--print`: selects the agents, and reports what is written where. */
+/** Implements `ctx agent install`, `uninstall` and `config`: selects the agents and reports which files change. */
 import path from 'node:path';
 import type { Env } from '../../core/machine/files/platform';
 import { type AgentName, AGENTS, CLIENT_NAMES, type AgentConfigFile } from '../agent-setup/agent-configs';
@@ -23,7 +23,7 @@ export interface SetupOptions extends JsonFlag {
   readonly dryRun?: boolean;
 }
 
-/** Files are edited with one character per byte. */
+/** Decodes file contents for display. Config files are edited as Latin-1, which preserves every byte. */
 const readable = (text = ''): string => Buffer.from(text, 'latin1').toString('utf8');
 
 function describe(change: ConfigChange, dryRun: boolean, cwd: string): string {
@@ -36,7 +36,10 @@ function describe(change: ConfigChange, dryRun: boolean, cwd: string): string {
   return `${dryRun ? `Would ${verb}` : done} ${file} (${readers})\n${dryRun ? formatLineDiff(readable(before), readable(after)) : ''}`;
 }
 
-/** Agents that read the same files go together. Instructions go with the last agent that reads them. */
+/**
+ * Returns the files to uninstall from. Agents that share a config file are removed together. An instruction block is
+ * removed along with the last agent that reads it.
+ */
 async function targetsToUndo(clients: readonly AgentName[], root: string, env: Env) {
   const all = findConfigTargets(CLIENT_NAMES, root, env);
   const named = all.filter(({ readers }) => clients.some((name) => readers.includes(AGENTS[name])));
@@ -46,7 +49,7 @@ async function targetsToUndo(clients: readonly AgentName[], root: string, env: E
   const others = used.flatMap((target) => (named.includes(target) ? [] : target.readers));
   const staying = CLIENT_NAMES.filter((name) => others.includes(AGENTS[name]));
   if (staying.length === 0) return [...named, ...findInstructionTargets(clients, root, env)];
-  // A block that another agent reads stays, and gets the whole text if it has referred to one that goes.
+  // Keep blocks that a remaining agent reads. If one only referred to a removed block, give it the full text.
   return [
     ...named,
     ...findInstructionTargets(staying, root, env).map((each) => ({ ...each, edit: asUpdateEdit(each.edit) })),
@@ -78,7 +81,8 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
     return;
   }
   for (const change of changes) io.stdout(describe(change, dryRun, io.cwd));
-  if (clients.length === 0) io.stderr(`No agent was found here. Name yours: --client ${CLIENT_NAMES.join(', ')}.\n`);
+  if (clients.length === 0)
+    io.stderr(`No agents were detected. Choose one with --client: ${CLIENT_NAMES.join(', ')}.\n`);
   if (blocker !== undefined) io.stderr(`ctx: warning: ${sanitizeLine(blocker.what)}. ${sanitizeLine(blocker.next)}\n`);
   if (changes.length > 0 || problems.length > 0) return;
   io.stderr(install ? 'Everything is already set up.\n' : 'There was nothing to remove.\n');
@@ -92,7 +96,7 @@ function snippet(config: AgentConfigFile): string {
   return config.format === 'script' ? `#!/bin/sh\n${Object.values(value).join('\n')}\n` : renderJsonConfig(config);
 }
 
-/** What to put where, by hand, for an agent that `--install` may not know. */
+/** Prints an agent's config files and instructions, for manual setup. */
 export function printAgentConfig(name: AgentName, { io }: Pick<CommandContext, 'io'>): void {
   const { title, files, reads, note } = AGENTS[name];
   const parts = [

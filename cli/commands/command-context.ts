@@ -1,13 +1,13 @@
-/** What every command gets: the outside world, and a way to set the exit code. */
+/** The context passed to every command: I/O, the version and the exit code. */
 import { userHome } from '../../core/machine/files/platform';
 import { requireProject, type ProjectPaths } from '../../core/client/project/project-directory';
 import type { Program, ProgramIo } from '../../core/base/program-io';
 
 export interface CommandContext {
   readonly io: ProgramIo;
-  /** The version of this program. */
+  /** The version of ctx. */
   readonly version: string;
-  /** Set by commands that succeed, but have to report more than 0. */
+  /** Lets a command exit with a nonzero code without throwing. */
   readonly exit: { code: number };
   /** Runs another command. */
   readonly run: Program;

@@ -12,7 +12,7 @@ import { requireCurrentProject, type CommandContext } from './command-context';
 
 type Context = Pick<CommandContext, 'io'>;
 
-/** The derived ids depend on the project's name. */
+/** Returns the project's name, which derived entry IDs depend on. */
 export const resolveProjectName = (paths: ProjectPaths, { io }: Context): Promise<string> =>
   registeredName(paths, io.env, createNoticePrinter(io));
 
@@ -40,11 +40,11 @@ export async function collectEntries(
   );
 }
 
-/** For commands that only know own entries: `shop/0198a2` is `0198a2`. */
+/** Turns `shop/0198a2` into `0198a2`, for commands that accept only local entries. */
 export const stripProjectPrefix = (named: string, project: string): string =>
   named.startsWith(`${project}/`) ? named.slice(project.length + 1) : named;
 
-/** @returns the entry that a person means, and the newest version of it */
+/** Resolves a user's reference to an entry. @returns the requested version and the newest version */
 export async function resolveEntryVersions(named: string, { io }: Context) {
   const { env, cwd } = io;
   const paths = await requireReadableProject(cwd, env);
@@ -53,13 +53,16 @@ export async function resolveEntryVersions(named: string, { io }: Context) {
   const find = async (id: string): Promise<ProjectEntry> => {
     const [found] = await findEntriesByReference([id], paths, wanted);
     if (found !== undefined) return found;
-    throw new HubError('bad_data', `No entry has the id "${sanitizeLine(id)}". "ctx list" shows all ids.`);
+    throw new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". Run "ctx list" to see all IDs.`);
   };
   const asked = await find(named);
   const { superseded_by: newer, origin = '' } = asked;
   return { asked, newest: newer === undefined ? asked : await find(`${origin}/${newer}`), paths, wanted };
 }
 
-/** @returns the newest version @throws HubError `usage`, `bad_data`; see {@link findEntriesByReference} */
+/**
+ * Resolves a reference to the entry's newest version.
+ * @throws HubError `usage`, `bad_data`; see {@link findEntriesByReference}
+ */
 export const resolveEntry = async (id: string, context: Context): Promise<ProjectEntry> =>
   (await resolveEntryVersions(id, context)).newest;

@@ -16,9 +16,10 @@ import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, resolveProjectName, stripProjectPrefix } from './entry-lookup';
 
 /**
- * Finds the id of an own entry by its beginning or by the entry's number on the hub. It may be missing in the local
- * file, because people delete a leaked entry there first. What waits is found without the hub, which would get it.
- * @throws HubError `bad_data` for an entry of another project
+ * Resolves an ID prefix or hub number to the ID of one of this project's entries. The entry may be missing from its
+ * file, because users tend to delete a leaked entry first. Pending entries are resolved without syncing, since a sync
+ * would send them.
+ * @throws HubError `bad_data` for an entry from another project
  */
 export async function resolveLocalId(
   named: string,
@@ -33,13 +34,16 @@ export async function resolveLocalId(
   const ids = new Set([...versions.keys(), ...own]);
   const [found, ...more] = ids.has(wanted) ? [wanted] : [...ids].filter((id) => id.startsWith(wanted));
   if (more.length > 0)
-    throw new HubError('usage', `${more.length + 1} entries match the id "${sanitizeLine(wanted)}".`);
+    throw new HubError(
+      'usage',
+      `${more.length + 1} entries match the ID "${sanitizeLine(wanted)}". Use a longer prefix.`,
+    );
   if (found !== undefined) return found;
   const known = await resolveEntry(wanted, { io }).catch(onHubError(() => undefined, 'bad_data'));
   const { id = wanted, origin = project } = known ?? {};
   if (origin === project) return id;
-  const how = `To take it back, run "ctx retract" there, or "ctx hub redact ${origin}/${id}" on the hub's machine.`;
-  throw new HubError('bad_data', `This is an entry of ${origin}. ${how}`);
+  const how = `Run "ctx retract" in that project, or "ctx hub redact ${origin}/${id}" on the hub's machine.`;
+  throw new HubError('bad_data', `This entry belongs to ${origin}. ${how}`);
 }
 
 async function retract(wanted: string, flags: JsonFlag, io: ProgramIo): Promise<void> {
@@ -54,9 +58,9 @@ async function retract(wanted: string, flags: JsonFlag, io: ProgramIo): Promise<
     own.flatMap((entry) => (ids.includes(entry.id) ? [`${path.relative(io.cwd, entry.file)}:${entry.line}`] : []));
   const [place] = placesOf(versions);
   if (place !== undefined && io.stdinIsTty && io.stderrIsTty && flags.json !== true) {
-    const question = `It is still in your own file: ${sanitizeLine(place)}. Take it back from all readers? [y/N] `;
+    const question = `The entry is still in your file: ${sanitizeLine(place)}. Retract it from all readers? [y/N] `;
     if (!(await promptConfirm(question, io.signal))) {
-      io.stdout('Nothing was taken back.\n');
+      io.stdout('Nothing was retracted.\n');
       return;
     }
   }
@@ -65,15 +69,15 @@ async function retract(wanted: string, flags: JsonFlag, io: ProgramIo): Promise<
   const local = placesOf(taken);
   const lines = [
     waited && count === 0
-      ? `Entry ${sanitizeLine(id)} was never sent, and will not be.`
-      : `Took back the text of entry ${sanitizeLine(id)} (${pluralize(count, 'version')}).`,
+      ? `Entry ${sanitizeLine(id)} was never sent, and is no longer queued.`
+      : `Retracted entry ${sanitizeLine(id)} (${pluralize(count, 'version')}).`,
     ...others.map(
       ({ sequence, client }) =>
-        `Left: #${sequence} by ${sanitizeLine(client)}. That person, or an operator, can take it back.`,
+        `Not retracted: #${sequence} by ${sanitizeLine(client)}. Ask its author or an operator to remove it.`,
     ),
-    ...local.map((each) => `Still in your own file: ${sanitizeLine(each)}`),
+    ...local.map((location) => `Still in your file: ${sanitizeLine(location)}`),
     ...files.map(
-      (file) => `Still in ${sanitizeLine(path.relative(io.cwd, file))}, which ctx didn't erase. Remove it there.`,
+      (file) => `Still in ${sanitizeLine(path.relative(io.cwd, file))}, which ctx didn't erase. Remove it manually.`,
     ),
     describeQuotingEntries(copies) + REMAINING_COPIES_NOTICE,
   ];
@@ -83,49 +87,50 @@ async function retract(wanted: string, flags: JsonFlag, io: ProgramIo): Promise<
 async function flag(wanted: string, kind: string, reason: string, flags: JsonFlag, io: ProgramIo): Promise<void> {
   const change = kind === 'none' ? 'unflagged' : kind;
   if (change !== 'unflagged' && !isFlagKind(change)) {
-    throw new HubError(
-      'usage',
-      `Say whether the entry is outdated, wrong or none of these, not "${sanitizeLine(kind)}".`,
-    );
+    throw new HubError('usage', `The flag must be outdated, wrong or none, not "${sanitizeLine(kind)}".`);
   }
   const paths = requireCurrentProject({ io });
   const entry = await resolveEntry(wanted, { io });
   const { id, type, origin = await resolveProjectName(paths, { io }) } = entry;
   await flagSharedEntry(paths.root, { origin, type, id }, change, reason, io);
-  const text = `${kind === 'none' ? 'Took back the flag of' : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}\n`;
+  const text = `${kind === 'none' ? 'Cleared the flag:' : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}\n`;
   printResult(flags, io, 'flagged', { id, type, origin, flag: kind }, text);
 }
 
 const RETRACT_HELP = `
-Takes back the text of an entry that you shared, in all its versions. It disappears from the hub and from the files that ctx keeps
-in other projects, at once or when they connect again. Your own .context files stay as they are.
+Erases every version of the entry from the hub. Other projects delete their
+copies immediately, or when they next connect. Your .context files don't change.
 
-If a secret was shared, change the secret first: somebody may have read it.
+If the entry contained a secret, rotate the secret first. It may already have
+been read.
 
-Exit codes: 0 taken back; 65 this project has shared no such entry; 69 the hub cannot be reached: try again
+Exit codes:
+  0   Retracted
+  65  This project hasn't shared that entry
+  69  The hub is unreachable, so try again
 
 Examples:
   $ ctx retract 0198a2
   $ ctx retract 12`;
 
 const FLAG_HELP = `
-Says beside an entry of any project that it is outdated or wrong. Everybody who may read the entry sees that, and searches list it
-after others.
+You can flag an entry from any project. Everyone who can read the entry sees the
+flag, and the entry ranks lower in search results.
 
 Examples:
   $ ctx flag 12 outdated "The API has a new version"
   $ ctx flag 0198a2 wrong`;
 
 export function addTo(program: Command, { io }: CommandContext): void {
-  addCommand(program, 'retract', 'take back the text of an entry that you shared', RETRACT_HELP)
-    .argument('<id>', 'its id, the beginning of its id, or its number on the hub')
-    .option('--json', 'print one line of JSON')
+  addCommand(program, 'retract', 'Remove an entry you shared', RETRACT_HELP)
+    .argument('<id>', 'Entry ID, ID prefix or number on the hub')
+    .option('--json', 'Print the result as JSON')
     .action((id: string, flags: JsonFlag) => retract(id, flags, io));
-  addCommand(program, 'flag', 'say that a shared entry is outdated or wrong', FLAG_HELP)
-    .argument('<id>', 'its id, the beginning of its id, or its number')
-    .argument('<flag>', 'outdated, wrong, or none to take the flag back')
-    .argument('[reason]', 'why, in one line')
-    .option('--json', 'print one line of JSON')
+  addCommand(program, 'flag', 'Report an entry as outdated or wrong', FLAG_HELP)
+    .argument('<id>', 'Entry ID, ID prefix or number on the hub')
+    .argument('<flag>', 'outdated, wrong, or none to clear the flag')
+    .argument('[reason]', 'One-line reason')
+    .option('--json', 'Print the result as JSON')
     .action((id: string, kind: string, reason: string | undefined, flags: JsonFlag) =>
       flag(id, kind, reason ?? '', flags, io),
     );

@@ -1,4 +1,4 @@
-/** `ctx import`: shows what it finds, writes it to the project's own files, and shares it if requested. */
+/** `ctx import`: previews existing ADRs and agent rules, writes them to `.context/`, and optionally shares them. */
 import path from 'node:path';
 import type { Command } from 'commander';
 import { ensureHubFolder } from '../../core/client/state/hub-folder';
@@ -37,10 +37,10 @@ interface Flags extends JsonFlag {
   readonly share?: boolean;
 }
 
-/** Longer than usual, because hundreds of records may be sent at once. */
+/** A longer timeout than usual, because an import can send hundreds of entries. */
 const SHARE_DEADLINE_MS = 60_000;
 
-/** Shares the entries as they are in the files. If the hub has an older version of an entry, it gets a new one. */
+/** Shares the imported entries. Any that changed since they were last shared become new versions. */
 async function share(paths: ProjectPaths, entries: readonly ImportedEntry[], io: ProgramIo) {
   const now = new Date();
   const folder = ensureHubFolder(paths, io.env);
@@ -71,7 +71,7 @@ const listed = (parts: readonly (readonly [count: number, text: string])[]): str
 
 const folderOf = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1);
 
-/** Files of one folder are one row, if there are several. */
+/** Builds the preview's rows. Several files from the same directory are combined into one row. */
 function rowsOf(entries: readonly ImportedEntry[]): string[][] {
   const files = groupBy(new Set(entries.map(({ source }) => source)), folderOf);
   const groups = groupBy(entries, ({ source }) => {
@@ -87,7 +87,7 @@ function rowsOf(entries: readonly ImportedEntry[]): string[][] {
     const states = [
       [fresh, `${fresh} new`],
       [updated, `${updated} changed`],
-      [known, `${known} already there`],
+      [known, `${known} already imported`],
     ] as const;
     return [
       sanitizeLine(name),
@@ -98,10 +98,10 @@ function rowsOf(entries: readonly ImportedEntry[]): string[][] {
   });
 }
 
-/** Nobody reads more at once; `--json` has all. */
+/** The maximum number of remarks in the preview. `--json` includes all of them. */
 const MAX_REMARKS = 20;
 
-/** What was found, for a person: files, entries, and what is unsure. */
+/** Formats the preview: files, entry counts and items that need review. */
 function tableOf({ entries, left, remarks, old }: ImportResult): string {
   const unsure = [
     ...remarks.filter((each) => each.isDoubt && !old.has(each)).map(({ source, text }) => `${source}: ${text}`),
@@ -113,17 +113,17 @@ function tableOf({ entries, left, remarks, old }: ImportResult): string {
   const lines = padded.map((row) => `  ${row.trimEnd()}`);
   if (rows.length === 0)
     lines.push(
-      'There are no decision records, decision logs or rules for agents in the usual places.',
-      'If they are elsewhere: ctx import <file or folder>',
+      'No ADRs, decision logs or agent rules were found in the standard locations.',
+      'To import from another location: ctx import <file or folder>',
     );
   if (unsure.length > 0)
-    lines.push('', 'Look at these:', ...unsure.slice(0, MAX_REMARKS).map((line) => `  ${sanitizeLine(line)}`));
+    lines.push('', 'Needs review:', ...unsure.slice(0, MAX_REMARKS).map((line) => `  ${sanitizeLine(line)}`));
   if (unsure.length > MAX_REMARKS)
     lines.push(`  … and ${unsure.length - MAX_REMARKS} more: ctx import --dry-run --json`);
   return `${lines.join('\n')}\n${rows.length === 0 ? '' : '\n'}`;
 }
 
-/** What was written, or would be. */
+/** Prints the entries that were written, or that a dry run would write. */
 function report(entries: readonly ImportedEntry[], isDry: boolean, io: ProgramIo): void {
   for (const { source, draft, added } of entries.filter((each) => each.added.added || each.added.updated)) {
     const file = sanitizeLine(path.relative(io.cwd, added.file));
@@ -133,11 +133,11 @@ function report(entries: readonly ImportedEntry[], isDry: boolean, io: ProgramIo
   }
   const { fresh, updated, known } = countsOf(entries);
   const what = pluralize(fresh, 'entry', 'entries');
-  const rest = `${updated === 0 ? '' : `, ${updated} updated`}${known === 0 ? '' : `, ${known} already there`}`;
+  const rest = `${updated === 0 ? '' : `, ${updated} updated`}${known === 0 ? '' : `, ${known} already imported`}`;
   io.stdout(isDry ? `Would add ${what}${rest}. Nothing was written.\n` : `Added ${what}${rest}.\n`);
 }
 
-/** Remarks that need no decision are one line for all files. */
+/** Prints warnings. Purely informational remarks are grouped into one line across files. */
 function warn({ left, remarks }: ImportResult, io: ProgramIo): void {
   const say = (what: string, text: string): void => io.stderr(`ctx: ${what}: ${sanitizeLine(text)}\n`);
   for (const { source, reason, isFault } of left) say(`${isFault ? '' : 'note: '}${sanitizeLine(source)}`, reason);
@@ -152,7 +152,7 @@ function warn({ left, remarks }: ImportResult, io: ProgramIo): void {
   }
 }
 
-function answerOf({ entries, left, remarks }: ImportResult, isDry: boolean, shares: object): string {
+function formatJsonResult({ entries, left, remarks }: ImportResult, isDry: boolean, shares: object): string {
   const added = entries.map(({ source, draft, added: { id, file, added: isNew, updated, entry } }) => {
     const { date, title } = entry;
     return { id, type: draft.type, title: sanitizeTitle(title), date, file, source, added: isNew, updated };
@@ -162,8 +162,8 @@ function answerOf({ entries, left, remarks }: ImportResult, isDry: boolean, shar
   return formatJsonOutput('imported', { entries: added, left: missing, notes, ...shares, dry_run: isDry });
 }
 
-/** Shows what is in the usual places, and asks before anything is written. @returns whether to write */
-async function agreed(
+/** Previews the discovered files and asks for confirmation. @returns whether to import them */
+async function confirmImport(
   { contextDir }: ProjectPaths,
   found: ImportResult,
   flags: Flags,
@@ -175,14 +175,14 @@ async function agreed(
   say(tableOf(found));
   if (flags.dryRun === true) return false;
   if (count === 0) {
-    // What was imported before may still be shared.
-    if (flags.share !== true && found.entries.length > 0) say('Nothing is new.\n');
+    // With --share, previously imported entries may still need to be shared.
+    if (flags.share !== true && found.entries.length > 0) say('Nothing new to import.\n');
     return flags.share === true;
   }
   if (flags.yes === true) return true;
   const what = `${pluralize(count, 'entry', 'entries')} to ${sanitizeLine(path.relative(io.cwd, contextDir))}`;
   if (io.stdinIsTty && io.stderrIsTty && flags.json !== true) return promptConfirm(`Write ${what}? [y/N] `, io.signal);
-  say(`Nothing was written. "ctx import --yes" writes ${what}.\n`);
+  say(`Nothing was written. Run "ctx import --yes" to write ${what}.\n`);
   return false;
 }
 
@@ -195,8 +195,8 @@ async function importFrom(named: readonly string[], flags: Flags, { io, exit }: 
   const read = await readSources(paths, files, options);
   if (named.length === 0) {
     const found = await importSources(paths, files, read, { ...options, dryRun: true });
-    if (!(await agreed(paths, found, flags, io))) {
-      if (flags.json === true) io.stdout(answerOf(found, true, {}));
+    if (!(await confirmImport(paths, found, flags, io))) {
+      if (flags.json === true) io.stdout(formatJsonResult(found, true, {}));
       return;
     }
   }
@@ -205,10 +205,10 @@ async function importFrom(named: readonly string[], flags: Flags, { io, exit }: 
   if (flags.json !== true) report(imported.entries, dryRun, io);
   const outcomes = flags.share === true ? await share(paths, imported.entries, io) : [];
   const shares = flags.share === true ? { shares: outcomes.map(shareOutcomeToJson) } : {};
-  if (flags.json === true) io.stdout(answerOf(imported, dryRun, shares));
+  if (flags.json === true) io.stdout(formatJsonResult(imported, dryRun, shares));
   const isKnown = (outcome: ShareOutcome): boolean => outcome.kind === 'shared' && outcome.duplicate;
   const known = outcomes.filter(isKnown).length;
-  if (known > 0 && flags.json !== true) io.stdout(`${pluralize(known, 'entry was', 'entries were')} shared before.\n`);
+  if (known > 0 && flags.json !== true) io.stdout(`${pluralize(known, 'entry was', 'entries were')} already shared.\n`);
   const fresh = outcomes.filter((outcome) => !isKnown(outcome));
   const shareExit = reportShares(fresh, io, flags.json);
   const updated = imported.entries.flatMap(({ added }) => (added.updated ? [added.id] : []));
@@ -217,16 +217,20 @@ async function importFrom(named: readonly string[], flags: Flags, { io, exit }: 
 }
 
 const HELP = `
-Copies what is written elsewhere into .context, and leaves the originals unchanged:
-  decision records (ADR, MADR), decision logs, chapter 9 of arc42      decisions
-  AGENTS.md, CLAUDE.md, rules for Cursor, Copilot, Cline and others    conventions
-  .context/{decisions,learnings,conventions}/*.md                      the type that their folder names
+Copies existing documents into .context/ without changing the originals:
+  Decisions    ADRs, MADRs, decision logs and arc42 chapter 9
+  Conventions  AGENTS.md, CLAUDE.md and rules for Cursor, Copilot, Cline, etc.
+  By folder    .context/{decisions,learnings,conventions}/*.md
 
-Without a path, it looks for these files, shows a table of them, and asks before it writes. Importing again adds what is
-new and follows what has changed, except in entries that were changed here.
+Without a path, ctx searches the standard locations, shows what it found and
+asks before writing. Importing again adds new entries and updates changed ones,
+unless you have edited them in .context/.
 
-Exit codes: 0 done; 65 a file could not be imported (the others were), or an entry seems to contain a secret and was not shared;
-            74 a path cannot be read (then nothing was written); 75 saved here, but not shared yet (ctx shares it later)
+Exit codes:
+  0   Success
+  65  Some files couldn't be imported, or a suspected secret wasn't shared
+  74  A path can't be read, so nothing was written
+  75  Saved and queued, but not shared yet
 
 Examples:
   $ ctx import
@@ -237,12 +241,12 @@ Examples:
 export function addTo(program: Command, context: CommandContext): void {
   program
     .command('import')
-    .description('import decision records and guidelines that the project already has')
-    .argument('[path...]', 'files or folders; without them, the usual places of this project')
-    .option('--dry-run', 'only show what would be written')
-    .option('-y, --yes', 'without paths: write what was found, without a question')
-    .option('--share', 'also share the entries with other projects')
-    .option('--json', 'print one line of JSON')
+    .description('Import existing ADRs and agent rules')
+    .argument('[path...]', 'Files or directories to import')
+    .option('--dry-run', 'Only show what would be written')
+    .option('-y, --yes', "Don't ask for confirmation")
+    .option('--share', 'Also share the entries with other projects')
+    .option('--json', 'Print the result as JSON')
     .addHelpText('after', HELP)
     .action((named: readonly string[], flags: Flags) => importFrom(named, flags, context));
 }

@@ -1,4 +1,4 @@
-/** `ctx init`: creates `.context` with its four files. Safe to repeat. */
+/** `ctx init`: creates `.context/` and its four entry files. Existing files are never changed. */
 import type { Command } from 'commander';
 import path from 'node:path';
 import { userHome } from '../../core/machine/files/platform';
@@ -16,13 +16,13 @@ interface Flags extends JsonFlag {
   readonly share?: boolean;
 }
 
-/** Connects the project to the hub that this machine knows, or starts one here first. @returns the exit code */
+/** Connects the project to this machine's hub, starting a local hub if there is none. @returns the exit code */
 async function connect(run: Program, io: ProgramIo): Promise<number> {
   const register = (to: ProgramIo): Promise<number> => run(['register', '--no-input'], to);
-  let refusal = '';
-  const code = await register({ ...io, stderr: (text) => void (refusal += text) });
+  let output = '';
+  const code = await register({ ...io, stderr: (text) => void (output += text) });
   if (code !== ERROR_CODE_INFO.usage.exit) {
-    io.stderr(refusal);
+    io.stderr(output);
     return code;
   }
   const started = await run(['hub', 'start', '--daemon'], io);
@@ -31,13 +31,13 @@ async function connect(run: Program, io: ProgramIo): Promise<number> {
 
 const SHOWN = 5;
 
-/** What others have shared: so the first command shows what a hub is for. */
+/** Prints the latest entries from other projects, so that a new user immediately sees what the hub is for. */
 async function showNewest(io: ProgramIo): Promise<void> {
   const found = await collectEntries(ENTRY_TYPES, { hub: true }, false, { io });
   if (found.length === 0) return;
   const newest = found.toSorted((a, b) => (b.sequence ?? 0) - (a.sequence ?? 0)).slice(0, SHOWN);
   io.stdout(
-    `\nThe newest entries of other projects ("ctx search" finds all):\n${formatEntryLines(newest, true).join('')}`,
+    `\nLatest entries from other projects (find more with "ctx search"):\n${formatEntryLines(newest, true).join('')}`,
   );
 }
 
@@ -49,7 +49,7 @@ async function init(folder: string | undefined, flags: Flags, { io, exit, run }:
   const text = created.map((file) => `Created ${sanitizeLine(path.relative(io.cwd, file))}\n`).join('');
   printResult(flags, io, 'initialized', { project: paths.root, created }, text);
   if (flags.json !== true && created.length === 0)
-    io.stderr(`${sanitizeLine(paths.contextDir)} already exists; its files stay as they are.\n`);
+    io.stderr(`${sanitizeLine(paths.contextDir)} already exists. No files were changed.\n`);
   const stdout = flags.json === true ? io.stderr : io.stdout;
   if (flags.share !== true) return;
   const there = { ...io, stdout, cwd: paths.root };
@@ -59,10 +59,10 @@ async function init(folder: string | undefined, flags: Flags, { io, exit, run }:
 
 export function addTo(program: Command, context: CommandContext): void {
   const help = '\nExamples:\n  $ ctx init\n  $ ctx init --share\n  $ ctx init services/api';
-  addCommand(program, 'init', 'create .context/ with its four files here, or in the root of this repository', help)
-    .argument('[folder]', 'one of several projects in a repository; . = this folder')
-    .option('--share', 'also connect the project to a hub, and start one on this machine if it knows none')
-    .option('--json', 'print one line of JSON')
-    .option('--no-input', 'for scripts; this command never asks anything')
+  addCommand(program, 'init', 'Set up .context/ in this project', help)
+    .argument('[folder]', 'Project directory, for repositories with several projects (default: the repository root)')
+    .option('--share', 'Also connect to a hub, starting a local one if needed')
+    .option('--json', 'Print the result as JSON')
+    .option('--no-input', 'Accepted for scripts. This command never prompts')
     .action((folder: string | undefined, flags: Flags) => init(folder, flags, context));
 }

@@ -1,4 +1,4 @@
-/** `ctx join`: joins a hub with an invitation, once per machine. After that, projects connect without a secret. */
+/** `ctx join`: joins a hub with an invitation, once per machine. Projects can then connect without a token. */
 import type { Command } from 'commander';
 import { relocateHub, joinWithInvitation, joinWithToken } from '../../core/client/setup/join';
 import type { JoinedHub } from '../../core/client/state/joined-hubs';
@@ -16,14 +16,14 @@ interface Flags extends JsonFlag {
 
 async function textOf(words: readonly string[], flags: Flags, io: ProgramIo): Promise<string> {
   if (words.length === 1 && words[0] === '-') return io.readStdin();
-  // A mail program may have broken the line into several words.
+  // An email client may have wrapped the invitation, splitting it into several words.
   if (words.length > 0) return words.join('');
   const fromEnv = io.env['CTX_JOIN'] ?? '';
   if (fromEnv !== '') return fromEnv;
-  if (io.stdinIsTty && flags.input) return promptSecret('The invitation that you were sent: ', io.signal);
-  const ways = 'ctx join <line>, "-" to read it from standard input, or CTX_JOIN in the environment';
-  const next = 'An operator of the hub makes one with: ctx hub invite <your name>';
-  throw new HubError('usage', `Give the invitation: ${ways}. ${next}`);
+  if (io.stdinIsTty && flags.input) return promptSecret('Invitation: ', io.signal);
+  const ways = 'Pass it as an argument, pass "-" to read standard input, or set CTX_JOIN';
+  const next = 'A hub operator can create one with: ctx hub invite <your name>';
+  throw new HubError('usage', `An invitation is required. ${ways}. ${next}`);
 }
 
 export async function runJoin(words: readonly string[], flags: Flags, io: ProgramIo): Promise<void> {
@@ -35,28 +35,29 @@ export async function runJoin(words: readonly string[], flags: Flags, io: Progra
     access === undefined ? joinWithInvitation(parseInvitation(text), io) : joinWithToken(access, io);
   const { addresses, client, hub_id } = await (hasMoved ? relocateHub(text, io) : joining());
   const [address = ''] = addresses;
-  const said = hasMoved
-    ? `The hub is now at ${sanitizeLine(address)}. All projects that you connected on this machine use this address.\n`
+  const message = hasMoved
+    ? `The hub is now at ${sanitizeLine(address)}. All connected projects on this machine will use this address.\n`
     : `Joined the hub at ${sanitizeLine(address)} as ${sanitizeLine(client)}\n`;
-  printResult(flags, io, 'joined', { address, client, hub: hub_id }, said);
+  printResult(flags, io, 'joined', { address, client, hub: hub_id }, message);
   if (flags.json === true || hasMoved || access !== undefined) return;
-  io.stderr('To connect a project, run in its folder: ctx connection register\n');
+  io.stderr('To connect a project, run this in its directory: ctx connection register\n');
 }
 
 const HELP = `
-An operator of the hub makes the invitation with "ctx hub invite <name>", and sends it to you. It works once, on one machine.
-Before anything is sent, the hub proves that it is the one that the invitation names.
+Ask a hub operator for an invitation. It works once, on one machine. Before
+sending anything, ctx verifies that the hub is the one that issued it.
 
-If the hub has moved, give only its new address. All projects that you connected on this machine then use it.
+If the hub has moved, pass only its new address. All connected projects on this
+machine then switch to that address.
 
 Examples:
   $ ctx join hub.example.org:9900/…
   $ ctx join hub2.example.org`;
 
 export function addTo(program: Command, { io }: CommandContext): void {
-  addCommand(program, 'join', 'join a hub with the invitation that you were sent; once per machine', HELP)
-    .argument('[line...]', 'the invitation; - = standard input')
-    .option('--no-input', 'never ask')
-    .option('--json', 'print one line of JSON')
+  addCommand(program, 'join', "Join your team's hub with an invitation", HELP)
+    .argument('[invitation...]', 'The invitation (- for standard input)')
+    .option('--no-input', 'Never prompt')
+    .option('--json', 'Print the result as JSON')
     .action((words: string[], flags: Flags) => runJoin(words, flags, io));
 }

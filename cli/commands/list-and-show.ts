@@ -1,4 +1,4 @@
-/** `ctx list` and `ctx show`, on the local and received entries. */
+/** `ctx list` and `ctx show`: print local and received entries. */
 import path from 'node:path';
 import type { Command } from 'commander';
 import { requireReadableProject } from '../../core/client/query/reader-project';
@@ -28,19 +28,19 @@ async function list(types: readonly EntryType[], options: BrowseOptions, { io }:
     warnings.push(text);
     io.stderr(text);
   };
-  // The archive may contain very many old entries, so it is read only with `--all`.
+  // The archive can be very large, so only `--all` reads it.
   const found = await collectEntries(types, options, options.all === true, { io: { ...io, stderr } });
   if (options.json === true) io.stdout(formatJsonOutput('entries', { entries: found.map(toEntryJson) }));
   else {
     io.stdout(formatEntryLines(found, types.length > 1).join(''));
     await findUnreadEntries(requireCurrentProject({ io }), io.env, found, true);
   }
-  // After a warning, there may be some, but not in a form that can be read.
+  // After a warning, entries may exist that couldn't be parsed.
   if (options.json !== true && found.length === 0 && warnings.length === 0)
     io.stderr('There are no entries yet. To add one, see "ctx add --help".\n');
 }
 
-/** One line for each fact that is not `undefined`. */
+/** Formats one `name: value` line for each defined field. */
 function factLines(info: Readonly<Record<string, string | undefined>>): string {
   const lines = Object.entries(info).map(
     ([name, value]) => value && `${`${name}:`.padEnd(10)}${sanitizeLine(value)}\n`,
@@ -62,7 +62,7 @@ function entryText(entry: ProjectEntry, asked: ProjectEntry, cwd: string): strin
     id,
     replaces: supersedes,
     replaced: newer && `by ${newer}`,
-    asked: asked.id === id ? undefined : `for ${asked.id}, an older version, which follows`,
+    asked: asked.id === id ? undefined : `for ${asked.id}, an older version that is shown below`,
     note,
     file: entry.line === 0 ? undefined : file,
   };
@@ -73,18 +73,17 @@ function entryText(entry: ProjectEntry, asked: ProjectEntry, cwd: string): strin
 
 async function show(id: string, options: JsonFlag, { io }: Context): Promise<void> {
   const { asked, newest, paths, wanted } = await resolveEntryVersions(id, { io });
-  const members = { entry: toEntryJson(newest), ...(asked === newest ? {} : { asked: toEntryJson(asked) }) };
+  const fields = { entry: toEntryJson(newest), ...(asked === newest ? {} : { asked: toEntryJson(asked) }) };
   const titled = await resolveTitles([...new Set([newest, asked])], paths, wanted);
   const texts = titled.map((entry) => entryText(entry, asked, io.cwd));
-  printResult(options, io, 'entry', members, texts.join('\n'));
+  printResult(options, io, 'entry', fields, texts.join('\n'));
   if (options.json !== true)
     await findUnreadEntries(await requireReadableProject(io.cwd, io.env), io.env, [newest, asked], true);
 }
 
 export function addTo(program: Command, context: CommandContext): void {
   const help = '\nExamples:\n  $ ctx list\n  $ ctx list decision --json';
-  const about = 'list entries: first those of this project, then those of others';
-  addSourceOptions(addCommand(program, 'list', about, help))
+  addSourceOptions(addCommand(program, 'list', 'List entries from this project and others', help))
     .argument('[type]', ENTRY_TYPES.join(', '))
     .action((type: string | undefined, options: BrowseOptions) =>
       list(type === undefined ? ENTRY_TYPES : [parseType(type)], options, context),
@@ -92,12 +91,12 @@ export function addTo(program: Command, context: CommandContext): void {
   for (const noun of program.commands) {
     const type = noun.name();
     if (!isEntryType(type)) continue;
-    const listing = addCommand(noun, 'list', `list ${type}s`, `\nExample:\n  $ ctx ${type} list --json`);
+    const listing = addCommand(noun, 'list', `List ${type}s`, `\nExample:\n  $ ctx ${type} list --json`);
     addSourceOptions(listing).action((options: BrowseOptions) => list([type], options, context));
   }
   const examples = '\nExamples:\n  $ ctx show 0198a2\n  $ ctx show 12\n  $ ctx show shop/0198a2';
-  addCommand(program, 'show', 'show one entry', examples)
-    .argument('<id>', 'its id, the beginning of its id, or the number of a shared entry')
-    .option('--json', 'print one line of JSON')
+  addCommand(program, 'show', 'Show an entry', examples)
+    .argument('<id>', 'Entry ID, ID prefix or number on the hub')
+    .option('--json', 'Print the result as JSON')
     .action((id: string, options: JsonFlag) => show(id, options, context));
 }

@@ -1,4 +1,4 @@
-/** `ctx open`: opens the hub's page in a browser. */
+/** `ctx open`: opens the hub's web UI in a browser. */
 import type { Command } from 'commander';
 import { createWebUiLink, buildSignInLink } from '../../core/client/setup/web-ui-link';
 import { openInBrowser } from '../../core/machine/terminal/browser';
@@ -6,22 +6,22 @@ import { addCommand } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
 
 const HELP = `
-The page shows what every project shares, to read and to search. It can read what this project's connection may read.
-Browsers cannot check the key of a hub on another machine. If it has no other certificate, this command relays the page until you end it.
+Signs you in with this project's read permissions. If a remote hub has no
+certificate that browsers trust, this command proxies the web UI until you stop
+it. Operators can run "ctx hub open" on the hub's machine instead.
 
 Examples:
   $ ctx open
-  $ ctx open --no-browser      on a server: prints the address and a code
-On the hub's own machine, its operator uses: ctx hub open`;
+  $ ctx open --no-browser`;
 
 export function addTo(program: Command, { io }: CommandContext): void {
-  addCommand(program, 'open', "open the hub's page in your browser, signed in", HELP)
-    .option('--no-browser', 'only print the address and a code to sign in with')
+  addCommand(program, 'open', "Open the hub's web UI", HELP)
+    .option('--no-browser', 'Only print the URL and a sign-in code')
     .action(async ({ browser }: { readonly browser: boolean }) => {
       const page = await createWebUiLink(requireCurrentProject({ io }), io.env, io.signal);
       await openInBrowser({ ...page, link: buildSignInLink(page) }, browser, io);
       if (page.close === undefined) return;
-      io.stderr('ctx: this machine relays the page; press Ctrl-C to end that.\n');
+      io.stderr('ctx: proxying the web UI through this machine. Press Ctrl-C to stop.\n');
       await new Promise((resolve) => io.signal.addEventListener('abort', resolve, { once: true }));
       page.close();
     });

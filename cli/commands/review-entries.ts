@@ -1,4 +1,7 @@
-/** Runs `ctx review`: lists own entries that may no longer hold, and writes what people or agents say about them. */
+/**
+ * Implements `ctx review`: lists local entries that may be out of date, and records confirmations, retirements and
+ * search questions.
+ */
 import path from 'node:path';
 import { getMetadataField, type MetadataFields } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES } from '../../core/entry/entry';
@@ -35,13 +38,13 @@ export interface ReviewOptions extends JsonFlag {
   readonly limit: string;
 }
 
-/** A CI job has received nothing yet, and nobody waits for it. */
+/** The sync timeout for `--diff`. It is long because CI jobs start with an empty cache. */
 const RECEIVE_MS = 60_000;
 
 const ownOf = (context: CommandContext): Promise<ProjectEntry[]> =>
   collectEntries(ENTRY_TYPES, { local: true }, false, context);
 
-/** Also finds an entry of others. Who wants to change it is told whose it is. */
+/** Finds an entry, including one from another project, so that an attempt to edit it can report its owner. */
 const find = async (own: readonly ProjectEntry[], id: string, context: CommandContext): Promise<ProjectEntry> =>
   matchEntry(own, id) ?? resolveEntry(id, context);
 
@@ -57,7 +60,7 @@ export async function runReview(options: ReviewOptions, context: CommandContext)
   if (options.questions === true) return withoutQuestions(limit, options, context);
   const paths = requireCurrentProject(context);
   const { diff, markdown } = options;
-  if (diff === undefined && markdown === true) throw new HubError('usage', '--markdown goes with --diff.');
+  if (diff === undefined && markdown === true) throw new HubError('usage', '--markdown requires --diff.');
   const reader = await syncBeforeRead(paths, io, diff === undefined ? undefined : RECEIVE_MS);
   const wanted = {
     project: await resolveProjectName(paths, context),
@@ -92,11 +95,11 @@ function report(
     io.stdout(`${entry.id}  ${entry.type}  ${from}${sanitizeLine(entry.title)}\n    ${placeOf(entry, context)}\n`);
     for (const reason of why) if (reason !== '') io.stdout(`    ${sanitizeLine(reason)}\n`);
   }
-  if (found.length === 0) io.stderr('Nothing needs a second look.\n');
-  else if (all.length > found.length) io.stderr(`${all.length - found.length} more; --limit shows them.\n`);
+  if (found.length === 0) io.stderr('No entries need review.\n');
+  else if (all.length > found.length) io.stderr(`${all.length - found.length} more. Raise --limit to see them.\n`);
 }
 
-/** Entries that still hold and that nobody has given questions yet. */
+/** Lists current entries that have no search questions. */
 async function withoutQuestions(limit: number, { json }: ReviewOptions, context: CommandContext): Promise<void> {
   const { io } = context;
   const all = (await ownOf(context)).filter(
@@ -110,10 +113,10 @@ async function withoutQuestions(limit: number, { json }: ReviewOptions, context:
   }
   for (const { id, content } of found) io.stdout(`${id}\n${sanitizeBlock(content)}\n\n`);
   if (all.length === 0) io.stderr('Every entry has questions.\n');
-  else io.stderr(`${found.length} of ${all.length} entries without questions.\n`);
+  else io.stderr(`Showing ${found.length} of ${all.length} entries without questions.\n`);
 }
 
-/** Each line has an id and its questions, separated by tabs. */
+/** Adds search questions from a file. Each line has an ID and its questions, separated by tabs. */
 async function takeAnswers(source: string, flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const lines = (await readFileOrStdin(source, io)).split(/\r?\n/).filter((line) => line.trim() !== '');
@@ -123,17 +126,17 @@ async function takeAnswers(source: string, flags: JsonFlag, context: CommandCont
     const [id = '', ...questions] = line.split('\t').map((part) => part.trim());
     const text = questions.filter((question) => question !== '').join(' ');
     if (text === '') {
-      const what = 'has no question. Write the id, a tab, and the questions with tabs between them.';
-      throw new HubError('bad_data', `${source}, line ${at + 1}, ${what}`);
+      const problem = 'has no question. Each line needs an ID and its questions, separated by tabs.';
+      throw new HubError('bad_data', `${source}, line ${at + 1}, ${problem}`);
     }
     answers.push([await find(own, id, context), text]);
   }
   const ids: string[] = [];
   for (const [entry, questions] of answers) ids.push((await change(entry, { questions }, context)).id);
-  printResult(flags, io, 'answered', { ids }, `Wrote questions into ${pluralize(ids.length, 'entry', 'entries')}.\n`);
+  printResult(flags, io, 'answered', { ids }, `Added questions to ${pluralize(ids.length, 'entry', 'entries')}.\n`);
 }
 
-/** What its readers do not get is reported, and ends nothing else. */
+/** Edits an entry's metadata. If the hub rejects the new version, reports the error and continues. */
 async function change(entry: ProjectEntry, notes: MetadataFields, context: CommandContext): Promise<LocalEditResult> {
   const { io, exit } = context;
   const paths = requireCurrentProject(context);
@@ -148,12 +151,12 @@ async function change(entry: ProjectEntry, notes: MetadataFields, context: Comma
 }
 
 const READERS = {
-  shared: ' Readers in other projects get this.',
-  pending: ' Readers in other projects get this when the hub answers.',
-  refused: ' Readers in other projects do not get this.',
+  shared: ' The change was shared.',
+  pending: ' The change will be shared when the hub is reachable.',
+  refused: ' The change was not shared.',
 };
 
-/** Writes into own entries that they hold or, with a retirement, why they no longer do and what replaces them. */
+/** Confirms local entries, or retires them if `retirement` is set. */
 export async function recordVerdicts(
   ids: readonly string[],
   retirement: { readonly reason: string | undefined; readonly by?: string } | undefined,

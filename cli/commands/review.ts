@@ -1,23 +1,23 @@
-/** The options of `ctx review`. The code that runs them is loaded on demand. */
+/** Defines `ctx review` and its subcommands. The implementation is loaded on demand. */
 import type { Command } from 'commander';
 import { addCommand, type JsonFlag } from '../common/output';
 import type { CommandContext } from './command-context';
 import type { ReviewOptions } from './review-entries';
 
 const HELP = `
-Lists this project's entries that need a second look, worst first, and why: somebody has flagged them, another entry replaces them,
-the code that they name is gone, or a task has been open for half a year. What git cannot tell is left out.
+Lists this project's entries that need review, most urgent first. An entry is
+listed if it was flagged or replaced, mentions deleted code, or is a task that
+has been open for six months. Checks that Git can't answer are skipped.
 
-For each: "ctx review confirm ID" if it still holds, "ctx review retire ID" if not, or correct it in its file. Both write into the
-file, and send the new version at once if the entry was shared.
+Confirm or retire each entry, or edit it in its file. Confirming or retiring a
+shared entry also shares the new version.
 
-Changes:
-  --diff names entries whose code a change removes, and decisions and conventions of other projects about the same subject. Only what
-  clearly fits is named.
+--diff lists entries that mention code removed by a change, and closely related
+decisions and conventions from other projects.
 
-Questions:
-  Two short questions that an entry answers, in other words than its own, let others find it. --questions prints entries without
-  them, in batches. --answers reads lines of an id and its questions, separated by tabs, and writes them into the entries.
+Search questions help others find an entry. Write two short ones, in different
+words than the entry uses. --questions lists entries that have none, and
+--answers adds them from a file with an ID and tab-separated questions per line.
 
 Examples:
   $ ctx review
@@ -27,31 +27,30 @@ Examples:
   $ ctx review --questions --answers questions.tsv`;
 
 export function addReviewCommand(program: Command, context: CommandContext): void {
-  const review = addCommand(program, 'review', "list this project's entries that may no longer hold", HELP)
-    .option('--diff [ref]', 'what entries say about the changes since a commit or branch (default: HEAD)')
-    .option('--markdown', 'with --diff: at most ten lines for a merge request, or nothing')
-    .option('--questions', 'entries without questions that they answer')
-    .option('--answers <file>', 'with --questions: read them from a file (- = standard input)')
-    .option('--limit <n>', 'maximum number of entries', '20')
-    .option('--json', 'print one line of JSON')
+  const review = addCommand(program, 'review', 'Find entries that may be out of date', HELP)
+    .option('--diff [ref]', 'List entries related to the changes since a commit or branch (default: HEAD)')
+    .option('--markdown', 'With --diff, print a pull request comment of up to ten lines')
+    .option('--questions', 'List entries that have no search questions')
+    .option('--answers <file>', 'With --questions, add questions from a file (- for standard input)')
+    .option('--limit <n>', 'Maximum number of entries', '20')
+    .option('--json', 'Print the result as JSON')
     .action(async (options: ReviewOptions) => (await import('./review-entries')).runReview(options, context));
-  // `--json` may also stand before the verb, where it is an option of `review`.
+  // Commander assigns `--json` to the parent command, which has the same option.
   const flagsOf = (command: Command): JsonFlag => command.optsWithGlobals<JsonFlag>();
   const confirming = '\nExample:\n  $ ctx review confirm 0198a2';
-  addCommand(review, 'confirm', 'say that entries still hold; readers see the date', confirming)
-    .argument('<id...>', 'ids, or the beginnings of ids')
-    .option('--json', 'print one line of JSON')
+  addCommand(review, 'confirm', 'Confirm that entries still apply', confirming)
+    .argument('<id...>', 'Entry IDs or ID prefixes')
+    .option('--json', 'Print the result as JSON')
     .action(async (ids: readonly string[], _options: object, command: Command) => {
       const { recordVerdicts } = await import('./review-entries');
       await recordVerdicts(ids, undefined, flagsOf(command), context);
     });
   const retiring = '\nExample:\n  $ ctx review retire 0198a2 "The API has a new version" --by 0199c1';
-  const about = 'say in its file, and to readers if it was shared, that an entry no longer holds';
-  addCommand(review, 'retire', about, retiring)
-    .argument('<id>', 'its id, or the beginning of it')
-    .argument('[reason]', 'why, in one line')
-    .option('--by <id>', 'the entry that replaces it')
-    .option('--json', 'print one line of JSON')
+  addCommand(review, 'retire', 'Mark an entry as obsolete', retiring)
+    .argument('<id>', 'Entry ID or ID prefix')
+    .argument('[reason]', 'One-line reason')
+    .option('--by <id>', 'The entry that replaces it')
+    .option('--json', 'Print the result as JSON')
     .action(async (id: string, reason: string | undefined, options: { readonly by?: string }, command: Command) => {
       const { recordVerdicts } = await import('./review-entries');
       await recordVerdicts([id], { reason, ...options }, flagsOf(command), context);

@@ -1,4 +1,4 @@
-/** `ctx search`: searches the local and received entries. The question never leaves this machine. */
+/** `ctx search`: searches local and received entries. The query never leaves this machine. */
 import type { Command } from 'commander';
 import { requireReadableProject } from '../../core/client/query/reader-project';
 import { searchEntries } from '../../core/client/query/entry-search';
@@ -22,10 +22,10 @@ interface SearchOptions extends BrowseOptions {
   readonly limit?: string;
 }
 
-/** The best hits. A more precise search is better than a longer list. */
+/** The default number of results. Refining the query works better than reading a longer list. */
 const DEFAULT_LIMIT = 20;
 
-/** @returns `YYYY-MM-DD` @throws HubError `usage` */
+/** Parses `--since` into `YYYY-MM-DD`. @throws HubError `usage` */
 function parseSince(text: string): string {
   const days = /^(\d{1,5})d$/.exec(text)?.[1];
   if (days !== undefined) {
@@ -40,9 +40,10 @@ function parseSince(text: string): string {
 
 async function search(text: string, options: SearchOptions, context: CommandContext): Promise<void> {
   const { io } = context;
-  const { type, since, project: wanted, limit: most } = options;
+  const { type, since, project: wanted, limit: limitText } = options;
   if (text.trim() === '') throw new HubError('usage', 'Search for at least one word.');
-  const limit = most === undefined ? (options.allWords === true ? Infinity : DEFAULT_LIMIT) : parseLimit(most);
+  const limit =
+    limitText === undefined ? (options.allWords === true ? Infinity : DEFAULT_LIMIT) : parseLimit(limitText);
   const types = type === undefined ? ENTRY_TYPES : [parseType(type)];
   const paths = await requireReadableProject(io.cwd, io.env);
   const project = await resolveProjectName(paths, context);
@@ -62,7 +63,7 @@ async function search(text: string, options: SearchOptions, context: CommandCont
     project: wanted === project ? undefined : wanted,
     since: since === undefined ? undefined : parseSince(since),
     superseded: options.all,
-    // One more hit shows whether there are more.
+    // Fetch one extra result to find out whether there are more.
     limit: limit + 1,
   });
   const hits = found.slice(0, limit);
@@ -79,25 +80,27 @@ async function search(text: string, options: SearchOptions, context: CommandCont
     hits.map(({ line }, at) => `${lines[at] ?? ''}${line === '' ? '' : `    ${toSingleLine(line)}\n`}`).join(''),
   );
   const where = wanted === undefined ? '' : ` in the project "${sanitizeLine(wanted)}"`;
-  if (hits.length === 0) io.stderr(`Nothing found${where}. Try other words: synonyms, names of technologies.\n`);
-  else if (found.length > limit) io.stderr(`The best ${pluralize(limit, 'hit')}; --limit shows more.\n`);
+  if (hits.length === 0) io.stderr(`Nothing found${where}. Try synonyms or technology names.\n`);
+  else if (found.length > limit)
+    io.stderr(`Showing the top ${pluralize(limit, 'result')}. Raise --limit to see more.\n`);
 }
 
 const HELP = `
-One of the words is enough, unless nearly all entries have it, so add synonyms and names of technologies. The best entries
-come first, each with its most relevant line. Text in "double quotes" must occur as written.
+An entry matches if it contains any of the words, ignoring very common ones, so
+it helps to add synonyms and technology names. Results are sorted by relevance
+and show the best matching line. Text in "double quotes" must match exactly.
 
 Examples:
   $ ctx search how do we store dates and time zones
   $ ctx search 'retry "rate limit" backoff' --type learning --since 90d`;
 
 export function addTo(program: Command, context: CommandContext): void {
-  addSourceOptions(addCommand(program, 'search', 'search the entries of this and other projects', HELP))
-    .argument('<words...>')
-    .option('--type <type>', `only this type: ${ENTRY_TYPES.join(', ')}`)
-    .option('--project <name>', 'only entries of this project')
-    .option('--since <date>', 'only entries since this date: 2026-01-31, or 30d for the last 30 days')
-    .option('--all-words', 'only entries that contain every word, even as part of another word')
-    .option('--limit <count>', 'print at most this many entries (default: 20; all with --all-words)')
+  addSourceOptions(addCommand(program, 'search', 'Search entries from all projects', HELP))
+    .argument('<words...>', 'Words or a question to search for')
+    .option('--type <type>', `Only this type: ${ENTRY_TYPES.join(', ')}`)
+    .option('--project <name>', 'Only entries from this project')
+    .option('--since <date>', 'Only entries since this date, such as 2026-01-31, or 30d for the last 30 days')
+    .option('--all-words', 'Only entries that contain every word, even as part of another word')
+    .option('--limit <count>', 'Maximum number of results (default: 20; unlimited with --all-words)')
     .action((words: string[], options: SearchOptions) => search(words.join(' '), options, context));
 }

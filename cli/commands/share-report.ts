@@ -1,4 +1,4 @@
-/** The result of sharing, for programs, for people and as an exit code: 75 = saved here, but not shared yet. */
+/** Reports the outcome of sharing as text, JSON and an exit code. Code 75 means saved but not shared yet. */
 import { readProjectName } from '../../core/client/state/connection-file';
 import { findHubFolder } from '../../core/client/state/hub-folder';
 import { type LocalEntry, readLocalEntries } from '../../core/client/project/local-entries';
@@ -17,7 +17,7 @@ export function shareOutcomeToJson(outcome: ShareOutcome): object {
   return { id, state, code, reason };
 }
 
-/** Says how readers get the new text of entries that were changed only here, unless they have it. */
+/** Prints a reminder to share the given entries if they now differ from their shared versions. */
 export async function printPublishHint(paths: ProjectPaths, changed: readonly string[], io: ProgramIo): Promise<void> {
   const folder = findHubFolder(paths, io.env);
   const versions = folder && (await readVersions(folder));
@@ -27,28 +27,28 @@ export async function printPublishHint(paths: ProjectPaths, changed: readonly st
   };
   const written = await readLocalEntries(paths, await readProjectName(paths, io.env, () => undefined));
   if (!written.some((each) => changed.includes(each.id) && isOld(each))) return;
-  io.stderr('Other projects still have what you shared before. To send them the change: ctx publish --changed\n');
+  io.stderr('Other projects still have the previous version. To share your changes: ctx share --changed\n');
 }
 
-/** An id that a person has chosen, and no hash or UUID. */
-const GIVEN = /^(?!(?:[a-z]1-)?[0-9a-f-]{32,36}$)/;
+/** Matches an ID that a user chose, as opposed to a hash or UUID. */
+const CUSTOM_ID = /^(?!(?:[a-z]1-)?[0-9a-f-]{32,36}$)/;
 
-/** A refused entry determines the exit code, then a pending one. */
+/** Returns the exit code. A rejected entry takes precedence over a pending one. */
 export function getShareExitCode(outcomes: readonly ShareOutcome[]): number {
   const refused = outcomes.find((outcome) => outcome.kind === 'refused');
   if (refused !== undefined) return refused.error.codeInfo.exit;
   return outcomes.some(({ kind }) => kind === 'pending') ? ERROR_CODE_INFO.not_shared.exit : 0;
 }
 
-/** Entries that wait for the same reason share one warning. @returns the exit code */
+/** Prints each outcome, with a single warning for all pending entries. @returns the exit code */
 export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, isJson = false): number {
-  const end = outcomes.length === 1 ? ': other projects get it now.' : '';
+  const end = outcomes.length === 1 ? ': other projects can now see it.' : '';
   for (const outcome of outcomes) {
     const { id, kind } = outcome;
     if (kind === 'shared' && !isJson)
-      io.stdout(`Shared as #${outcome.sequence}${GIVEN.test(id) ? ` (${id})` : ''}${end}\n`);
+      io.stdout(`Shared as #${outcome.sequence}${CUSTOM_ID.test(id) ? ` (${id})` : ''}${end}\n`);
     if (kind === 'refused')
-      io.stderr(`ctx: entry ${id} was refused (${outcome.error.code}): ${outcome.error.message}\n`);
+      io.stderr(`ctx: entry ${id} was rejected (${outcome.error.code}): ${outcome.error.message}\n`);
   }
   const waiting = outcomes.filter(({ kind }) => kind === 'pending').length;
   const first = outcomes.find((outcome) => outcome.kind === 'pending');
@@ -56,7 +56,7 @@ export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, i
     const what = waiting === 1 ? `Entry ${first.id} is` : `${waiting} entries are`;
     io.stderr(
       `ctx: warning: saved locally, not shared (${first.reason.code}): ${first.reason.message}\n` +
-        `${what} in the outbox; "ctx connection publish" or "ctx connection listen" sends it later.\n`,
+        `${what} in the outbox and will be sent on the next sync. To retry now, run "ctx share".\n`,
     );
   }
   return getShareExitCode(outcomes);

@@ -9,28 +9,31 @@ import { collectEntries, resolveProjectName, stripProjectPrefix } from './entry-
 import { printPublishHint } from './share-report';
 
 const HELP = `
-Name the task by its number on the hub, its id, the beginning of its id, or words of its title. A shell takes #5 for a comment, so
-write 5 or '#5'. Only the checkbox in .context/TASKS.md changes.
+Only the task's checkbox in .context/TASKS.md changes. Shells treat #5 as a
+comment, so write 5 or '#5'.
 
-Exit codes: 0 done, even if nothing had to change; 64 several tasks match; 65 no task matches`;
+Exit codes:
+  0   Success, even if nothing changed
+  64  Several tasks match
+  65  No task matches`;
 
-const COMMANDS: readonly (readonly [verb: string, state: TaskState, what: string, done: string])[] = [
-  ['done', 'done', 'mark a task as done: [x]', 'Done'],
-  ['skip', 'skipped', 'mark a task as skipped: [-]', 'Skipped'],
-  ['reopen', 'open', 'mark a task as open again: [ ]', 'Open again'],
+const COMMANDS: readonly (readonly [verb: string, state: TaskState, description: string, done: string])[] = [
+  ['done', 'done', 'Mark a task as done', 'Done'],
+  ['skip', 'skipped', 'Mark a task as skipped', 'Skipped'],
+  ['reopen', 'open', 'Reopen a task', 'Reopened'],
 ];
 
-/** Adds them to the command `task`, which already exists. */
+/** Adds the subcommands to `task`, which `add.ts` has already created. */
 export function addTo(program: Command, context: CommandContext): void {
   const { io } = context;
   const noun = program.commands.find((command) => command.name() === 'task');
-  for (const [verb, state, what, done] of COMMANDS) {
+  for (const [verb, state, description, done] of COMMANDS) {
     noun
       ?.command(verb)
       .aliases(verb === 'done' ? ['complete'] : [])
-      .description(what)
-      .argument('<id or text...>', 'number, id or words of the title')
-      .option('--json', 'print one line of JSON')
+      .description(description)
+      .argument('<id or text...>', 'Number on the hub, ID, ID prefix or words from the title')
+      .option('--json', 'Print the result as JSON')
       .addHelpText('after', `${HELP}\n\nExample:\n  $ ctx task ${verb} "signing key"`)
       .action(async (words: readonly string[], flags: JsonFlag) => {
         const paths = requireCurrentProject(context);
@@ -42,7 +45,7 @@ export function addTo(program: Command, context: CommandContext): void {
         const task = await setLocalTaskState(paths, numbered ? numbered.id : wanted, state, by);
         const { id, title, file, line, changed } = task;
         const where = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
-        const text = `${changed ? done : `Was already ${state}`}: ${sanitizeLine(title)} (${where})\n`;
+        const text = `${changed ? done : `Already ${state}`}: ${sanitizeLine(title)} (${where})\n`;
         printResult(flags, io, 'task_state', { id, title, state, file, line, changed }, text);
         if (changed) await printPublishHint(paths, [id], io);
       });

@@ -1,4 +1,4 @@
-/** Loads the other bundles from the folder of this one, only for the commands that need them. */
+/** Loads the other bundles on demand, from the directory of the current bundle. */
 import path from 'node:path';
 import type { Command } from 'commander';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -8,20 +8,22 @@ function load(name: 'hub' | 'language-server' | 'mcp'): unknown {
   return require(path.join(__dirname, `${name}.js`));
 }
 
-/** Runs all `ctx hub …` commands, and names them for completion. */
+/** Loads the bundle that implements `ctx hub`. */
 export const loadHubBundle = () =>
   load('hub') as {
     readonly program: (argv: readonly string[], io?: ProgramIo) => Promise<number>;
     readonly commands: (io: ProgramIo) => Command;
   };
 
-/** Runs the language server on the standard streams. The process ends when the editor ends or asks for it. */
+/**
+ * Runs the language server on standard input and output. The process exits when the editor disconnects or asks it to.
+ */
 export function runLanguageServer(): Promise<never> {
   load('language-server');
   return new Promise(() => undefined);
 }
 
-/** Runs the MCP server on this process's standard streams. It ends the process when the agent ends. */
+/** Runs the MCP server on standard input and output. The process exits when the agent disconnects. */
 export function runMcpServer(io?: ProgramIo, project?: string): Promise<never> {
   (load('mcp') as { readonly serve: (io?: ProgramIo, project?: string) => void }).serve(io, project);
   return new Promise(() => undefined);

@@ -1,4 +1,4 @@
-/** Changes an own entry in its file, as a person would. If the entry was shared, readers get the new version. */
+/** Edits a local entry in its file. If the entry was shared, the edit is shared as a new version. */
 import { parseText, type ParsedText } from '../../core/markdown/add-drafts';
 import { findHiddenTextProblems } from '../../core/markdown/diagnose';
 import { formatLocalDate } from '../../core/markdown/draft';
@@ -31,25 +31,28 @@ export const getToday = (): string => formatLocalDate(new Date()).slice(0, 'YYYY
 
 export interface LocalEntryLocation {
   readonly paths: ProjectPaths;
-  /** Name of the project. */
+  /** The project name. */
   readonly project: string;
 }
 
-/** What to change in an own entry. */
+/** The changes to make to a local entry. */
 export interface LocalEdit {
   readonly notes?: MetadataFields;
-  /** Of a task. */
+  /** The new state, for a task. */
   readonly state?: TaskState | undefined;
-  /** Puts the text in the place of a part of the entry's text. */
+  /** Replaces `part` of the entry with `text`. */
   readonly correction?: { readonly part: string; readonly text: string } | undefined;
 }
 
 export interface LocalEditResult extends ChangedEntry {
-  /** Whether readers in other projects get the change; `undefined` when the entry was never shared. */
+  /** The result of sharing the edit, or `undefined` if the entry was never shared. */
   readonly outcome: ShareOutcome | undefined;
 }
 
-/** White space may differ, because the files have other line breaks and indentations than what agents read. */
+/**
+ * Locates `part` within an entry. Whitespace may differ, because agents see different line breaks and indentation than
+ * the file has.
+ */
 function placeOf(part: string, text: string, { span }: ContextEntry): Span {
   const escaped = part.trim().replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`);
   const pattern = new RegExp(escaped.replaceAll(/\s+/g, String.raw`\s+`), 'gu');
@@ -57,16 +60,22 @@ function placeOf(part: string, text: string, { span }: ContextEntry): Span {
   const [first] = found;
   if (first === undefined) throw new HubError('bad_data', 'The entry does not contain this text.');
   if (found.length > 1)
-    throw new HubError('bad_data', `The entry contains this text ${found.length} times: give more.`);
+    throw new HubError(
+      'bad_data',
+      `The entry contains this text ${found.length} times. Include more of the surrounding text.`,
+    );
   const start = span.start + first.index;
   return { start, end: start + first[0].length };
 }
 
-/** How often something in the file hides what is below it. */
+/** Counts the constructs, such as unclosed code fences, that hide the text after them. */
 const hidden = ({ document, text, outline }: ParsedText): number =>
   findHiddenTextProblems(document, text, outline).length;
 
-/** @throws HubError `bad_data` when the text is not there once, or the file would have other entries then */
+/**
+ * Replaces part of an entry's text.
+ * @throws HubError `bad_data` unless the text occurs exactly once, or if the edit would change entry boundaries
+ */
 const correctText = (
   { paths, project }: LocalEntryLocation,
   { id, type }: ProjectEntry,
@@ -84,33 +93,39 @@ const correctText = (
     const corrected = after.document.entries.find((each) => each.span.start === entry.span.start);
     const isWhole = after.document.entries.length === entries.length && hidden(after) === hidden(parseText(type, text));
     if (corrected === undefined || !isWhole || corrected.id !== entry.id) {
-      throw new HubError('bad_data', 'With this text, the entry would end early or swallow the next one.');
+      throw new HubError('bad_data', 'This text would end the entry early or merge it with the next one.');
     }
     return { id: getLocalId(corrected, project), entry: corrected, next };
   });
 
-/** @param id of the entry now: without one in the file, it gets another one with each new title */
+/**
+ * Shares an edit if the entry was shared before.
+ * @param id the entry's current ID, which changes with its title if the file has no ID comment
+ */
 async function shareChange({ paths, project }: LocalEntryLocation, before: ProjectEntry, id: string, io: ProgramIo) {
   const newest = (await readVersions(ensureHubFolder(paths, io.env))).get(before.id)?.at(-1);
   const written = (await readLocalEntries(paths, project)).find((each) => each.id === id);
-  // After a text was taken back, only its id shares another one.
+  // A retracted entry is shared again only on request, with `--id`.
   if (newest === undefined || newest.redacted === true || written === undefined) return undefined;
   const replaced = id === before.id ? {} : { supersedes: newest.id };
   const entry = { ...toPublishedEntry(written, new Date()), ...replaced, meta: { tool: 'ctx' } };
   return (await import('./hub-operations')).shareAddedEntry(paths.root, entry, io, getSharedContent(before));
 }
 
-/** A confirmation takes back a retirement. Other words that make an entry past would contradict it. */
-function fitting(notes: MetadataFields, { type, title, content }: ProjectEntry): MetadataFields {
+/** Adjusts a confirmation so that it also undoes a retirement. An entry that is obsolete for any other reason can't be confirmed. */
+function reconcileStatus(notes: MetadataFields, { type, title, content }: ProjectEntry): MetadataFields {
   if (notes.confirmed === undefined || getEntryStatus({ type, content }) !== 'past') return notes;
   if (content.includes('**Status**: Retired on ')) return { ...notes, status: type === 'decision' ? 'Accepted' : '' };
   throw new HubError(
     'bad_data',
-    `"${toSingleLine(title)}" says that it is past. If it holds, change its status first.`,
+    `"${toSingleLine(title)}" is marked as obsolete. If it still applies, change its status first.`,
   );
 }
 
-/** What cannot be shared is written all the same. @throws HubError `usage` for an entry of another project */
+/**
+ * Applies an edit and shares it. The edit is saved even if sharing fails.
+ * @throws HubError `usage` for an entry from another project
+ */
 export async function editLocalEntry(
   place: LocalEntryLocation,
   before: ProjectEntry,
@@ -120,19 +135,22 @@ export async function editLocalEntry(
   const { paths, project } = place;
   const { id, type, source, origin = '', flag } = before;
   if (source !== 'local') {
-    throw new HubError('usage', `This entry is ${origin}'s. "ctx flag" says beside it that it is outdated or wrong.`);
+    throw new HubError(
+      'usage',
+      `This entry belongs to ${origin}, so you can't edit it. Use "ctx flag" to report it as outdated or wrong.`,
+    );
   }
   if (notes.status?.includes(`(${id})`) === true) throw new HubError('bad_data', 'An entry cannot replace itself.');
   const by = { project, signal: io.signal };
   const corrected = correction && (await correctText(place, before, correction, io.signal));
   const named = corrected?.id ?? id;
   const moved = state && (await setLocalTaskState(paths, named, state, by));
-  const fitted = corrected || moved ? notes : fitting(notes, before);
+  const fitted = corrected || moved ? notes : reconcileStatus(notes, before);
   const noted = await setLocalMetadata(paths, { id: named, type }, fitted, by);
   const changed = [corrected, moved, noted].some((each) => each?.changed === true);
   const tell = async (): Promise<ShareOutcome | undefined> => {
     if (changed) return shareChange(place, before, named, io);
-    // A new version has no flag, but on the same day there is none.
+    // A new version would clear the flag, but confirming twice in one day doesn't create one.
     if (notes.confirmed !== undefined && flag !== undefined)
       await (
         await import('./hub-operations')
@@ -143,7 +161,10 @@ export async function editLocalEntry(
   return { ...noted, changed, outcome };
 }
 
-/** Says in own entries that a new one replaces them. Those of others stay as they are. @returns what readers do not get */
+/**
+ * Marks local entries as superseded by a new one. Entries from other projects are not changed.
+ * @returns the updates that the hub rejected
+ */
 export async function supersedeLocalEntries(
   place: LocalEntryLocation,
   replaced: readonly ProjectEntry[],

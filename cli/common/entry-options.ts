@@ -11,7 +11,11 @@ export interface BrowseOptions extends JsonFlag {
   readonly all?: boolean;
 }
 
-/** Accepts `decisions` and `decision`. @param others what else may stand there @throws HubError `usage` */
+/**
+ * Parses an entry type, singular or plural.
+ * @param others additional valid values, for the error message
+ * @throws HubError `usage`
+ */
 export function parseType(word: string, others = ''): EntryType {
   const type = word.toLowerCase().replace(/s$/, '');
   if (isEntryType(type)) return type;
@@ -25,7 +29,7 @@ export function parseLimit(limit: string): number {
 
 export const addSourceOptions = (command: Command): Command =>
   command
-    .option('--json', 'print one line of JSON')
-    .addOption(new Option('--local', "only this project's own entries").conflicts('hub'))
-    .option('--hub', 'only entries of other projects')
-    .option('--all', 'include archived entries and those replaced by a newer version');
+    .option('--json', 'Print the result as JSON')
+    .addOption(new Option('--local', 'Only entries from this project').conflicts('hub'))
+    .option('--hub', 'Only entries from other projects')
+    .option('--all', 'Include archived entries and older versions');

@@ -3,7 +3,7 @@ import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { getStaleNote, type EntryStatus, getEntryStatus } from '../../core/entry/status';
 
-/** As in the answers with `--json`. */
+/** Converts an entry to its `--json` form. */
 export const toEntryJson = <E extends ProjectEntry>(entry: E): E & { readonly standing: EntryStatus } => ({
   ...entry,
   standing: getEntryStatus(entry),
@@ -11,7 +11,9 @@ export const toEntryJson = <E extends ProjectEntry>(entry: E): E & { readonly st
 
 const MARKS = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const;
 
-/** Lines for a terminal. Type, date and project have columns before the title, so that a title cannot imitate them. */
+/**
+ * Formats entries for a terminal. The type, date and project come before the title, so that a title can't spoof them.
+ */
 export function formatEntryLines(entries: readonly ProjectEntry[], withType: boolean): string[] {
   const originWidth = entries.reduce((width, { origin = '' }) => Math.max(width, origin.length), 0);
   return entries.map((entry) => {

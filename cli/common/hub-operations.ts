@@ -1,4 +1,4 @@
-/** What commands and agents do with the hub. This code is loaded only for projects that are connected. */
+/** Hub operations shared by commands and the MCP server. Loaded only for connected projects. */
 import { EventEmitter, once } from 'node:events';
 import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import { flagEntry } from '../../core/client/retract/flag-and-retract';
@@ -16,7 +16,7 @@ import { createNoticePrinter } from './output';
 
 /**
  * Shares an entry that is already written to the local file. Prints nothing; see `reportShares`.
- * @param before its text before the edit that is being shared
+ * @param before the entry's text before the edit that is being shared
  */
 export async function shareAddedEntry(projectDir: string, entry: PublishedEntry, io: ProgramIo, before?: string) {
   // The entry may already be in the file, and may have changed since it was shared.
@@ -24,7 +24,7 @@ export async function shareAddedEntry(projectDir: string, entry: PublishedEntry,
   return shareEntry(projectDir, version, { env: io.env, signal: io.signal, onNotice: createNoticePrinter(io) });
 }
 
-/** Flags an entry. The project receives the flag, so that its lists show it at once. @throws HubError see `flagEntry` */
+/** Flags an entry, then syncs so that the flag appears locally right away. @throws HubError see `flagEntry` */
 export async function flagSharedEntry(
   projectDir: string,
   entry: EntryName,
@@ -36,13 +36,13 @@ export async function flagSharedEntry(
   await trySync(projectDir, io);
 }
 
-/** The longest pause that a command accepts when the hub asks it to slow down. Nobody waits at a terminal for hours. */
+/** The longest rate-limit delay that a command waits out. Longer delays fail instead of blocking the terminal. */
 const MAX_PAUSE_MS = 60_000;
 
 export const isShortPause = ({ code, retryAfterMs = 0 }: HubError): boolean =>
   code === 'rate_limited' && retryAfterMs <= MAX_PAUSE_MS;
 
-/** Whether everything was sent that can be sent now. A hub that refuses writes may do so for a long time. */
+/** Whether there is nothing more to send for now. A hub that rejects writes may keep doing so for a long time. */
 const isSent = ({ outbox, outboxError }: SyncSnapshot): boolean =>
   outbox === 0 || (outboxError !== undefined && !isShortPause(outboxError));
 
@@ -50,8 +50,8 @@ type Quiet = Pick<ProgramIo, 'env' | 'stderr'>;
 
 /**
  * Runs a client until it is up to date.
- * @param onProgress given by a command that only wants to answer: it leaves a hub that does not say goodbye
- * @param isReader whether to leave the outbox alone
+ * @param onProgress passed by commands that need a quick result, which also skip waiting for the close handshake
+ * @param isReader whether to only receive, without sending the outbox
  */
 export async function syncOnce(
   projectDir: string,
@@ -84,7 +84,7 @@ export async function syncOnce(
           progress.update(now.cursor?.sequence ?? 0, now.head?.sequence ?? 0);
           if (now.phase === 'live' && (isReader || isSent(now))) resolve(now);
           if (now.phase === 'waiting' || now.phase === 'stopped')
-            reject(now.lastError ?? new HubError('unreachable', 'The hub cannot be reached.'));
+            reject(now.lastError ?? new HubError('unreachable', 'The hub is unreachable.'));
         },
       });
       const interrupted = new HubError('going_away', 'Interrupted.');
@@ -99,15 +99,15 @@ export async function syncOnce(
   }
 }
 
-/** A hub that answers may have much to send. */
+/** The default timeout, which allows for a large backlog. */
 const REPLAY_MS = 60_000;
 const BUSY = 4;
 
 /**
- * For a command that also works with what is known here.
- * @param patienceMs how long the hub may be silent. A busy one gets a few times as long for everything.
- * @param isReader whether to leave the outbox alone
- * @returns how the session ended, or what went wrong
+ * Syncs if possible, for commands that can fall back to cached data.
+ * @param timeoutMs how long the hub may be silent. The whole sync may take `BUSY` times as long.
+ * @param isReader whether to only receive, without sending the outbox
+ * @returns the final sync state, or the reason for the failure
  */
 export async function trySync(
   projectDir: string,
@@ -116,14 +116,14 @@ export async function trySync(
   isReader = false,
 ): Promise<{ readonly snapshot?: SyncSnapshot; readonly why?: string }> {
   const late = new AbortController();
-  let why = `The hub did not answer within ${formatSeconds(timeoutMs)}.`;
+  let why = `The hub did not respond within ${formatSeconds(timeoutMs)}.`;
   const stop = (): void => late.abort(new HubError('timeout', why));
   const all = setTimeout(stop, BUSY * timeoutMs);
   const silence = setTimeout(stop, timeoutMs);
   const onProgress = ({ cursor, head }: SyncSnapshot): void => {
     silence.refresh();
     if (cursor !== undefined && head !== undefined && cursor.sequence < head.sequence)
-      why = `Only the oldest were read so far: #${cursor.sequence} of #${head.sequence}. To read all: ctx sync.`;
+      why = `Synced only up to #${cursor.sequence} of #${head.sequence}. Run "ctx sync" to get the rest.`;
   };
   try {
     return await syncOnce(projectDir, { env, stderr, stderrIsTty: false }, late.signal, onProgress, isReader);
@@ -135,21 +135,24 @@ export async function trySync(
   }
 }
 
-/** A session that nobody needs would count against the hub's limit. */
+/** Idle sessions are closed after this time, because they count against the hub's session limit. */
 const IDLE_MS = 60_000;
 
-/** For a process that answers many questions. @returns waits until everything is here, and tells whether it is */
+/**
+ * Keeps a long-running process in sync.
+ * @returns a function that waits for the sync to catch up, and returns whether it did
+ */
 export function followHub(projectDir: string, { env, stderr }: Quiet): (deadlineMs: number) => Promise<boolean> {
   let client: SyncClient | undefined;
   let idle: NodeJS.Timeout | undefined;
   const hub = new EventEmitter().setMaxListeners(0);
-  // After a hub has kept somebody waiting, nobody waits for it again until it has answered.
-  let isAway = false;
+  // After one timeout, requests stop waiting for the hub until it responds again.
+  let isOffline = false;
   const isLive = (): boolean => client?.snapshot().phase === 'live';
   const begin = (): SyncClient => {
     const log = (message: string): void => stderr(`${message}\n`);
     const onChange = ({ phase }: SyncSnapshot): void => {
-      if (phase === 'live') isAway = false;
+      if (phase === 'live') isOffline = false;
       if (phase === 'live' || phase === 'waiting' || phase === 'stopped') hub.emit('settled');
     };
     const begun = new SyncClient({ projectDir, env, log, onChange, onEntries: () => undefined });
@@ -163,10 +166,10 @@ export function followHub(projectDir: string, { env, stderr }: Quiet): (deadline
       void client?.close();
       client = undefined;
     }, IDLE_MS).unref();
-    if (!isLive() && !isAway) {
+    if (!isLive() && !isOffline) {
       await once(hub, 'settled', { signal: AbortSignal.timeout(deadlineMs) }).catch(() => undefined);
     }
-    isAway = !isLive();
-    return !isAway;
+    isOffline = !isLive();
+    return !isOffline;
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The output of every command: data on standard output, everything else on standard error, and JSON in one format.
- * Untrusted text passes through {@link sanitizeLine} or {@link sanitizeBlock}, so that no entry can control a terminal.
+ * Output helpers for commands. Data goes to standard output, and everything else to standard error. Untrusted text
+ * passes through {@link sanitizeLine} or {@link sanitizeBlock}, so that an entry can't control the terminal.
  */
 import { escapeLine, escapeInvisible } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -9,13 +9,13 @@ import { findSecret } from '../../core/protocol/secret-scanner';
 export { addCommand, printResult, formatJsonOutput, type JsonFlag } from '../../core/command-line/program';
 export { pluralize } from '../../core/base/units';
 
-/** Formats untrusted text, such as entries and file names, for one line. */
+/** Escapes untrusted text, such as an entry or file name, for display on one line. */
 export const sanitizeLine = escapeLine;
 
-/** The same for several lines. Line feeds and tabs stay. */
+/** Escapes untrusted text, preserving newlines and tabs. */
 export const sanitizeBlock = escapeInvisible;
 
-/** The removed and added lines, in the format of a patch. What is between two changes counts as changed. */
+/** Formats removed and added lines like a patch. Everything between the first and last change counts as changed. */
 export function formatLineDiff(before: string, after: string): string {
   const [old, now] = [before.split(/(?<=\n)/), after.split(/(?<=\n)/)];
   const same = (a: string | undefined, b: string | undefined): boolean => a !== undefined && a === b;
@@ -31,12 +31,15 @@ export const createNoticePrinter =
   (message: string): void =>
     stderr(`ctx: warning: ${sanitizeLine(message)}\n`);
 
-/** For a title that is being written: terminals and build servers store their output, so it must have no secret. */
+/**
+ * Sanitizes the title of a new entry, hiding it if it contains a secret, because terminals and CI servers store their
+ * output.
+ */
 export function sanitizeTitle(title: string): string {
   return findSecret(title) === undefined ? sanitizeLine(title) : '(a title that contains a secret)';
 }
 
-/** A larger difference between two clocks is reported. */
+/** The largest clock difference that isn't reported. */
 const SKEW_MS = 5 * 60 * 1000;
 
 export const isClockSkewed = (differenceMs: number): boolean => Math.abs(differenceMs) > SKEW_MS;

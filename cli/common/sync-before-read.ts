@@ -1,4 +1,7 @@
-/** Before an answer, reads what is new from the hub and sends what waits. A silent hub delays nobody for a while. */
+/**
+ * Syncs with the hub before a command reads entries. After a timeout, commands skip the sync for a while so that they
+ * stay fast.
+ */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import { resolveReaderProject } from '../../core/client/query/reader-project';
@@ -19,18 +22,18 @@ import { type Env, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
 import { createNoticePrinter } from './output';
 
-/** For a person, or an agent that has asked. */
+/** The default timeout. It is short because a user or agent is waiting. */
 const TIMEOUT_MS = 1_000;
-/** After a hub has kept somebody waiting. */
-const AWAY_MS = 30_000;
+/** How long to skip syncing after a timeout. */
+const BACKOFF_MS = 30_000;
 
 type Io = Pick<ProgramIo, 'env' | 'stderr'>;
 
-/** Says how old the received entries are. */
+/** Describes how old the cached entries are. */
 export function describeCacheAge(receivedAt: string | undefined): string {
   return receivedAt === undefined
-    ? 'No entries of other projects were received yet: these are only those of this project.'
-    : `Other projects' entries are those received by ${receivedAt.slice(0, 16).replace('T', ' ')} UTC.`;
+    ? 'Not synced yet. Showing local entries only.'
+    : `Entries from other projects were last synced at ${receivedAt.slice(0, 16).replace('T', ' ')} UTC.`;
 }
 
 function isRecent(file: string, withinMs: number): boolean {
@@ -38,23 +41,23 @@ function isRecent(file: string, withinMs: number): boolean {
   return Date.now() - mtimeMs < withinMs;
 }
 
-/** Whether another process, such as an editor, has received everything, and nothing waits to be sent. */
+/** Whether another process, such as an editor, is keeping the cache current, and the outbox is empty. */
 async function isLive(paths: ProjectPaths, env: Env, connection: Connection): Promise<boolean> {
   const isHeard = isRecent(liveMarkerPath(env, connection), 2 * LIVE_MARKER_INTERVAL_MS);
   if (!isHeard || !fs.existsSync(cacheFilePath(env, connection))) return false;
   return (await new Outbox(ensureHubFolder(paths, env)).count().catch(() => 1)) === 0;
 }
 
-/** If the hub cannot be reached, a warning says how old the entries are. @returns the project whose entries to read */
+/** Syncs, or warns about the cache's age if the hub is unreachable. @returns the project to read entries from */
 export async function syncBeforeRead(project: ProjectPaths, io: Io, deadlineMs = TIMEOUT_MS): Promise<ProjectPaths> {
   const paths = await resolveReaderProject(project, io.env);
-  // Reading the entries reports what is wrong with the connection.
+  // Connection errors are reported later, when the entries are read.
   const connection = await readConnection(paths, io.env).catch(() => undefined);
   if (connection === undefined || (await isLive(paths, io.env, connection))) return paths;
   const file = `${cacheFilePath(io.env, connection)}-away`;
-  let why = isRecent(file, AWAY_MS) ? fs.readFileSync(file, 'utf8') : undefined;
+  let why = isRecent(file, BACKOFF_MS) ? fs.readFileSync(file, 'utf8') : undefined;
   if (why === undefined) {
-    // Its errors are ignored, because the session reports them.
+    // Ignore errors here, because the sync below reports them.
     const last = await loadLastSync(ensureHubFolder(paths, io.env), io.env, connection, createNoticePrinter(io)).catch(
       () => undefined,
     );
@@ -65,7 +68,7 @@ export async function syncBeforeRead(project: ProjectPaths, io: Io, deadlineMs =
     await last?.keep(end.snapshot, tookMs).catch(() => undefined);
     ({ why } = end);
     if (why === undefined) return paths;
-    // A refusal that comes at once delays nobody.
+    // Back off only after a timeout. An immediate failure causes no delay.
     if (tookMs >= deadlineMs) await fsp.writeFile(file, why, { mode: PRIVATE_FILE_MODE }).catch(() => undefined);
   }
   const reading = await readSyncProgress(paths, io.env).catch(onHubError(() => undefined));
@@ -73,7 +76,10 @@ export async function syncBeforeRead(project: ProjectPaths, io: Io, deadlineMs =
   return paths;
 }
 
-/** For a process that answers many questions. @returns whether everything that the hub has is here */
+/**
+ * Syncs in the background, for long-running processes.
+ * @returns a function that resolves to whether a project is up to date
+ */
 export function createBackgroundSync(io: Io): (paths: ProjectPaths) => Promise<boolean> {
   const followed = new Map<string, (deadlineMs: number) => Promise<boolean>>();
   return async (paths) => {

@@ -1,4 +1,4 @@
-/** `ctx hub backup <dir>`: makes a verified copy of the data of a running or stopped hub. To restore it, copy it back. */
+/** `ctx hub backup`: makes a verified copy of a running or stopped hub's data. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
@@ -53,7 +53,7 @@ async function backUp(
     const { end } = await requireIntact({ disk: nodeDisk, folder: dataDir, onProgress }, 'No backup was made.');
     return copy(end);
   };
-  // Nobody can change what is on a read-only disk, so it needs no lock, and has no place for one.
+  // A read-only file system can't change, and has nowhere to put a lock file.
   return isReadOnly(dataDir) ? work() : locked(work);
 }
 
@@ -81,7 +81,7 @@ async function backUpDatabase(
     const key = await readWholeFile(nodeDisk, dataFiles(secrets).hubKey);
     if (key === undefined) {
       io.stderr(
-        `ctx: warning: there is no hub.key in ${secrets}, so clients will not recognize a hub that starts from this backup. Name its folder with --secrets.\n`,
+        `ctx: warning: there is no hub.key in ${secrets}, so clients will not recognize a hub restored from this backup. Specify the key's directory with --secrets.\n`,
       );
     }
     const what = { hubId, clients: clients.table, key, lines: readPages(engine, { onRead }), marks, now: new Date() };
@@ -92,7 +92,7 @@ async function backUpDatabase(
 }
 
 /** A backup inside the data directory would be lost with it, and could prevent the next start. */
-function refuseInside(dataDir: string, target: string): void {
+function assertOutside(dataDir: string, target: string): void {
   let parent = path.dirname(target);
   try {
     parent = fs.realpathSync(parent);
@@ -103,12 +103,12 @@ function refuseInside(dataDir: string, target: string): void {
   if (way !== '' && (way === '..' || way.startsWith(`..${path.sep}`) || path.isAbsolute(way))) return;
   throw new HubError(
     'usage',
-    `${target} is inside the data directory. Name a folder elsewhere, preferably on another disk.`,
+    `${target} is inside the data directory. Choose another location, preferably on another disk.`,
   );
 }
 
 const MAX_KEPT = 10_000;
-/** With --keep, each backup has a folder with its date. */
+/** Matches the timestamped directories that `--keep` creates. */
 const DATED = /^ctx-hub-\d{8}T\d{9}Z$/;
 
 function keepOf(text: string): number {
@@ -120,7 +120,7 @@ function keepOf(text: string): number {
 async function run(given: BackupRun, to: string): Promise<void> {
   const { io, flags, dataDir } = given;
   const url = readDatabaseUrl(flags.engineUrlFile, io);
-  if (to === '') throw new HubError('usage', 'The folder for the backup must not be empty.');
+  if (to === '') throw new HubError('usage', 'The backup path must not be empty.');
   const place = path.resolve(io.cwd, to);
   const keep = flags.keep === undefined ? undefined : keepOf(flags.keep);
   if (keep !== undefined) fs.mkdirSync(place, { recursive: true, mode: 0o700 });
@@ -128,12 +128,12 @@ async function run(given: BackupRun, to: string): Promise<void> {
   const target = keep === undefined ? place : path.join(place, dated);
   if (url === undefined) {
     given.requireDirectory();
-    refuseInside(dataDir, target);
+    assertOutside(dataDir, target);
   }
   const report = await given.progress('Copying', `The backup to ${target} failed`, (update) =>
     url === undefined ? backUp(given, target, update) : backUpDatabase(given, url, target, update),
   );
-  // Removes nothing else that is there, and nothing before the new backup is complete.
+  // Prune only timestamped backups, and only after the new backup is complete.
   const kept = keep === undefined ? [] : fs.readdirSync(place).filter((name) => DATED.test(name));
   for (const name of kept.sort().slice(0, -(keep ?? 0))) {
     fs.rmSync(path.join(place, name), { recursive: true, force: true });
@@ -144,22 +144,25 @@ async function run(given: BackupRun, to: string): Promise<void> {
   if (flags.json === true) return;
   io.stderr(
     url === undefined
-      ? `To restore it, stop the hub and run: ctx hub restore ${target}\nPeople who are removed until then stay out, and texts that are taken back stay away. A folder that is copied back by hand brings both back.\n`
-      : `It starts without a database: ctx hub start --data-dir ${target}\n`,
+      ? `To restore it, stop the hub and run: ctx hub restore ${target}\nDon't copy it back by hand: that would undo any later user removals and redactions.\n`
+      : `To run a hub from this backup, without a database: ctx hub start --data-dir ${target}\n`,
   );
 }
 
 const HELP = `
+The hub can keep running during the backup.
+
 Examples:
   $ ctx hub backup /mnt/backup/ctx-hub
-  $ ctx hub backup /mnt/backup --keep 14          every day, for two weeks
+
+  # Run daily to keep two weeks of backups
+  $ ctx hub backup /mnt/backup --keep 14
 `;
 
 export function addBackupCommand(hub: Command, context: HubCommandContext): void {
-  const what = "copy the hub's data to a new folder, even while it runs, and verify the copy";
-  addHubCommand(hub, context, 'backup', what, HELP, run)
-    .argument('<dir>', 'folder to create')
-    .option('--secrets <dir>', 'folder of hub.key, if the hubs over a database share one (default: --data-dir)')
+  addHubCommand(hub, context, 'backup', "Create a verified backup of the hub's data", HELP, run)
+    .argument('<dir>', 'Directory to create')
+    .option('--secrets <dir>', 'Directory with hub.key, for hubs that share a database (default: --data-dir)')
     .option(...ENGINE_URL_FLAG)
-    .option('--keep <n>', 'make a folder with the date in <dir>, and keep only the newest n of them');
+    .option('--keep <n>', 'Create a timestamped backup in <dir>, and keep only the newest n');
 }

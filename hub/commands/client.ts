@@ -1,4 +1,4 @@
-/** `ctx hub client list|revoke|approve|grant`: who may connect, and what they may read. Never shows a token. */
+/** `ctx hub client`: lists, revokes and approves clients, and sets their read limits. Tokens are never printed. */
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { formatReadLimits } from '../../core/protocol/read-access';
@@ -36,7 +36,7 @@ async function list(run: CommandRun<HubFlags>): Promise<void> {
     rows.push([agent.name, '-', agent.client, agent.created_at, agent.last_seen ?? '-', stateOf(agent)]);
   }
   const table = formatTable(['ID', 'PROJECT', 'CLIENT', 'REGISTERED', 'LAST SEEN', 'STATE'], rows);
-  const none = 'No client is registered. Register one with: ctx connection register\n';
+  const none = 'No clients are registered. Register one with: ctx connection register\n';
   run.answer('hub_clients', { clients, agents }, rows.length === 0 ? none : table);
 }
 
@@ -46,8 +46,7 @@ async function revoke(run: CommandRun<HubFlags>, client_id: string): Promise<voi
   run.answer('client_revoked', { client_id }, text);
 }
 
-// What a client may read is set only on the hub's own machine, so that a stolen admin token does not give access to
-// entries.
+// Read limits can be changed only on the hub's machine, so that a stolen admin token can't grant access to entries.
 
 const accessAnswer = z.object({ client_id: z.string(), access: accessSchema.optional() });
 
@@ -60,13 +59,13 @@ async function change(
   const { client_id, access = {} } = accessAnswer.parse(await requestLocalHub(dataDir, action, parameters));
   const reads =
     access.pending === true
-      ? 'reads nothing until it is approved (ctx hub client approve)'
-      : `reads ${formatReadLimits(access) || 'everything'}`;
-  const text = `Client ${client_id} ${done}: it ${reads}. Its open sessions reconnect.\n`;
+      ? "can't read until it is approved (ctx hub client approve)"
+      : `can read ${formatReadLimits(access) || 'everything'}`;
+  const text = `Client ${client_id} ${done}: it ${reads}. Its open sessions will reconnect.\n`;
   answer('client_access', { client_id, access }, text);
 }
 
-/** @throws HubError `usage` for the first that is none */
+/** Parses a comma-separated list. @throws HubError `usage` for the first invalid item */
 function listed(text: string | undefined, isOne: (each: string) => boolean, what: string): string[] | undefined {
   const all = text?.split(',').map((each) => each.trim());
   const wrong = all?.find((each) => !isOne(each));
@@ -79,20 +78,20 @@ function grant(run: CommandRun<CommandFlags<'types' | 'origins', 'all'>>, client
   const types = listed(flags.types, isEntryType, `--types must be a list of ${ENTRY_TYPES.join(', ')}`);
   const origins = listed(flags.origins, isProjectName, '--origins must be a list of project names');
   if (types === undefined && origins === undefined && flags.all !== true) {
-    throw new HubError('usage', 'Say what the client may read: --types, --origins, or --all for everything.');
+    throw new HubError('usage', 'Specify what the client can read with --types, --origins or --all.');
   }
   const all = flags.all === true ? true : undefined;
-  return change(run, 'client_grant', 'has these limits now', { client_id, types, origins, all });
+  return change(run, 'client_grant', 'was updated', { client_id, types, origins, all });
 }
 
-const ON_THIS_MACHINE = '\nYou can run this only on the machine of the hub.\n';
+const ON_THIS_MACHINE = "\nThis command works only on the hub's machine.\n";
 const HELP = {
-  list: '\nAn agent has no project, and its name is its ID. To revoke it: ctx hub remove <name>\n\nExample:\n  $ ctx hub client list\n',
+  list: '\nAgents are listed by name, without a project. To revoke an agent, run\n"ctx hub remove <name>".\n\nExample:\n  $ ctx hub client list\n',
   revoke: '\nExample:\n  $ ctx hub client revoke 4f1c0d2e9a7b6c53\n',
   approve: `${ON_THIS_MACHINE}\nExamples:\n  $ ctx hub client list\n  $ ctx hub client approve 4f1c0d2e9a7b6c53\n`,
   grant: `${ON_THIS_MACHINE}
-Options that you leave out do not change. The client can always read the entries of its own project. This command does not
-approve a client.
+Limits that you don't specify stay unchanged. A client can always read its own
+project's entries. This command doesn't approve a pending client.
 
 Examples:
   $ ctx hub client grant 4f1c0d2e9a7b6c53 --types decision,convention
@@ -102,20 +101,23 @@ Examples:
 };
 
 export function addClientCommands(hub: Command, context: HubCommandContext): void {
-  const client = hub.command('client').description('manage who can connect and what they can read');
-  const ending = 'revoke a client: end its token and its open sessions';
-  addRemoteFlags(addHubCommand(client, context, 'list', 'list registered clients', HELP.list, list));
-  addRemoteFlags(addHubCommand(client, context, 'revoke <id>', ending, HELP.revoke, revoke));
-  addHubCommand(
-    client,
-    context,
-    'approve <id>',
-    'approve a client, so that it can read',
-    HELP.approve,
-    (run, client_id) => change(run, 'client_approve', 'is approved', { client_id }),
+  const client = hub.command('client').description('Manage clients and their read limits');
+  addRemoteFlags(addHubCommand(client, context, 'list', 'List registered clients', HELP.list, list));
+  addRemoteFlags(
+    addHubCommand(
+      client,
+      context,
+      'revoke <id>',
+      "Revoke a client's token and close its sessions",
+      HELP.revoke,
+      revoke,
+    ),
   );
-  addHubCommand(client, context, 'grant <id>', 'limit what a client may read', HELP.grant, grant)
-    .option('--types <types>', 'only entries of these types, separated by commas')
-    .option('--origins <projects>', 'only entries of these projects and its own, separated by commas')
-    .option('--all', 'remove all limits');
+  addHubCommand(client, context, 'approve <id>', 'Allow a pending client to read', HELP.approve, (run, client_id) =>
+    change(run, 'client_approve', 'is approved', { client_id }),
+  );
+  addHubCommand(client, context, 'grant <id>', 'Limit what a client can read', HELP.grant, grant)
+    .option('--types <types>', 'Allow only these comma-separated entry types')
+    .option('--origins <projects>', 'Allow only these comma-separated projects')
+    .option('--all', 'Remove all limits');
 }

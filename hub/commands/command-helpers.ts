@@ -1,4 +1,4 @@
-/** What several hub commands share: flags, answers, and the way to the data of a stopped hub. */
+/** Helpers for hub commands: common options, output, and access to a stopped hub's data. */
 import fs from 'node:fs';
 import type { Command } from 'commander';
 import { addCommand as begin, printResult as print } from '../../core/command-line/program';
@@ -18,12 +18,12 @@ import type { HubCommandContext } from '../runtime/serve';
 
 export type { HubCommandContext };
 
-/** Flags with a text, and without. Nearly every command has the first two. */
+/** A command's string and boolean options. Nearly every command has `--data-dir` and `--json`. */
 export type CommandFlags<Texts extends string = never, Switches extends string = never> = Readonly<
   Partial<Record<'dataDir' | Texts, string> & Record<'json' | Switches, boolean>>
 >;
 
-/** What a command gets beside its arguments. */
+/** The options, I/O and helpers for one invocation of a command. */
 export class CommandRun<Own extends CommandFlags = CommandFlags> {
   readonly io: ProgramIo;
   readonly exit: HubCommandContext['exit'];
@@ -38,20 +38,20 @@ export class CommandRun<Own extends CommandFlags = CommandFlags> {
     this.dataDir = resolveDataDir(flags.dataDir, io);
   }
 
-  readonly answer = (kind: string, members: object, text: string): void =>
-    print(this.flags, this.io, kind, members, text);
+  readonly answer = (kind: string, fields: object, text: string): void =>
+    print(this.flags, this.io, kind, fields, text);
 
-  /** Shows the progress of long work. @param trouble what an error of the disk means */
+  /** Shows progress during a long operation. @param failure the message prefix for I/O errors */
   readonly progress = async <T>(
-    what: string,
-    trouble: string,
+    label: string,
+    failure: string,
     work: (update: ProgressReporter['update']) => Promise<T>,
   ): Promise<T> => {
-    const progress = showProgress(this.io, what);
+    const progress = showProgress(this.io, label);
     try {
       return await work(progress.update);
     } catch (error) {
-      throw asIoError(error, trouble);
+      throw asIoError(error, failure);
     } finally {
       progress.end();
     }
@@ -59,10 +59,10 @@ export class CommandRun<Own extends CommandFlags = CommandFlags> {
 
   readonly requireDirectory = (): void => {
     if (fs.existsSync(this.dataDir)) return;
-    throw new HubError('usage', `There is no data directory ${this.dataDir}. Name another one with --data-dir.`);
+    throw new HubError('usage', `There is no data directory ${this.dataDir}. Specify one with --data-dir.`);
   };
 
-  /** Keeps hubs away from the data directory during the work. @throws HubError `locked` while a hub runs on it */
+  /** Holds the data directory's lock while `work` runs. @throws HubError `locked` if a hub is running */
   readonly locked = async <T>(work: () => Promise<T>): Promise<T> => {
     this.requireDirectory();
     const lock = await lockDataDirectory(this.dataDir);
@@ -73,7 +73,7 @@ export class CommandRun<Own extends CommandFlags = CommandFlags> {
     }
   };
 
-  /** Opens the entries of a single hub that is stopped. The caller has its lock. */
+  /** Opens the log of a stopped single-node hub. The caller must hold the lock. */
   readonly opened = async <T>(work: (engine: LogEngine) => Promise<T>): Promise<T> => {
     const warn = (message: string): void => this.io.stderr(`ctx: ${message}\n`);
     const engine = await openFileEngine({ folder: this.dataDir, warn });
@@ -84,7 +84,10 @@ export class CommandRun<Own extends CommandFlags = CommandFlags> {
     }
   };
 
-  /** Locks and opens them. @param instead tells the operator of a node of a cluster what to do */
+  /**
+   * Locks the data directory and opens its log.
+   * @param instead advice to show if the directory belongs to a cluster node
+   */
   readonly stopped = <T>(instead: string, work: (engine: LogEngine) => Promise<T>): Promise<T> =>
     this.locked(async () => {
       await assertNotInDatabase(nodeDisk, this.dataDir);
@@ -92,7 +95,7 @@ export class CommandRun<Own extends CommandFlags = CommandFlags> {
       return this.opened((engine) => this.audited(engine, work));
     });
 
-  /** Records the marks that the work makes, if a hub keeps its audit log here. A backup's copy stays unchanged. */
+  /** Writes the marks that `work` creates to the audit log, unless the directory is a backup or has no audit log. */
   private async audited<T>(engine: LogEngine, work: (engine: LogEngine) => Promise<T>): Promise<T> {
     const file = auditPath(this.dataDir);
     if (!fs.existsSync(file) || !fs.existsSync(dataFiles(this.dataDir).knownClients)) return work(engine);
@@ -104,12 +107,16 @@ export class CommandRun<Own extends CommandFlags = CommandFlags> {
   }
 }
 
-export const DATA_DIR_FLAG = ['--data-dir <dir>', 'data directory of the hub (default: ~/.ctx/hub-data)'] as const;
+export const DATA_DIR_FLAG = ['--data-dir <dir>', 'Data directory (default: ~/.ctx/hub-data)'] as const;
 
 export const addCommonFlags = (command: Command): Command =>
-  command.option(...DATA_DIR_FLAG).option('--json', 'print one line of JSON');
+  command.option(...DATA_DIR_FLAG).option('--json', 'Print the result as JSON');
 
-/** @param usage the name of the command, and its arguments @param help below its options */
+/**
+ * Adds a command with the common options.
+ * @param usage the command's name and arguments
+ * @param help text to show below the options
+ */
 export function addHubCommand<Own extends CommandFlags>(
   parent: Command,
   context: HubCommandContext,
@@ -119,19 +126,19 @@ export function addHubCommand<Own extends CommandFlags>(
   run: (run: CommandRun<Own>, ...args: string[]) => Promise<void>,
 ): Command {
   const command = addCommonFlags(begin(parent, usage, description, help));
-  return command.action((...given: unknown[]) => {
-    // The parser puts the flags and the command behind the arguments.
-    return run(new CommandRun(context, given.at(-2) as Own), ...(given.slice(0, -2) as string[]));
+  return command.action((...args: unknown[]) => {
+    // Commander passes the options and the command after the arguments.
+    return run(new CommandRun(context, args.at(-2) as Own), ...(args.slice(0, -2) as string[]));
   });
 }
 
-/** The flag takes a file, never the URL itself, because every process of the machine can see arguments. */
+/** This option takes a file rather than the URL, because arguments are visible to every process on the machine. */
 export const ENGINE_URL_FLAG = [
   '--engine-url-file <file>',
-  'file with the URL of the database (else: $CTX_HUB_ENGINE_URL)',
+  'File with the database URL (or set CTX_HUB_ENGINE_URL)',
 ] as const;
 
-/** Cells are printed unchanged, so they must contain only text that the hub has checked. */
+/** Formats a table. Cells are not escaped, so they must contain only validated text. */
 export function formatTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const all = [header, ...rows];
   const widths = header.map((_, column) => Math.max(...all.map((row) => row[column]?.length ?? 0)));

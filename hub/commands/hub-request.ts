@@ -1,4 +1,6 @@
-/** Asks a hub by local control on its own machine, and from others with the token of a machine or the admin token. */
+/**
+ * Sends a request to a hub: through the local control endpoint, or remotely with a machine token or the admin token.
+ */
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
@@ -18,10 +20,10 @@ export type HubFlags<Texts extends string = never, Switches extends string = nev
 
 export const addRemoteFlags = (command: Command): Command =>
   command
-    .option('--addr <address>', 'address of another hub: host or host:port')
-    .option('--token-file <file>', 'copy of the admin.token of that hub; - = standard input');
+    .option('--addr <address>', 'Address of a remote hub, as host or host:port')
+    .option('--token-file <file>', "File with the remote hub's admin token (- for standard input)");
 
-/** Never from an argument, which every process of the machine can see. */
+/** Reads the admin token. It is never taken from an argument, which every process on the machine can see. */
 export async function readToken(io: ProgramIo, { tokenFile }: HubFlags): Promise<string | undefined> {
   if (tokenFile === '-') return (await io.readStdin()).trim();
   if (tokenFile !== undefined) return readSmallFile(path.resolve(io.cwd, tokenFile)).trim();
@@ -38,11 +40,11 @@ async function openRemote({ io, flags, dataDir }: CommandRun<HubFlags>): Promise
   if (addr === undefined) throw createNotRunningError(dataDir);
   throw new HubError(
     'usage',
-    `This machine has not joined the hub at ${addr}. Give the admin token with --token-file <file>, or set CTX_ADMIN_TOKEN.`,
+    `This machine has not joined the hub at ${addr}. Pass the admin token with --token-file <file>, or set CTX_ADMIN_TOKEN.`,
   );
 }
 
-/** Asks the hub of this machine if there is one; otherwise the hub that this machine has joined. */
+/** Sends a request to the local hub if one is running, or else to the hub that this machine has joined. */
 export async function requestHub<K extends HubResponse['kind']>(
   run: CommandRun<HubFlags>,
   body: RequestBody,

@@ -1,4 +1,7 @@
-/** `ctx hub import` takes entries of a log file, `ctx hub rejected` those that this node discarded; each once. */
+/**
+ * `ctx hub import` loads entries from a log file. `ctx hub rejected` lists or replays entries that this node discarded.
+ * Both skip duplicates.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
@@ -38,7 +41,7 @@ const importerOf =
     answerSchema.parse(await requestLocalHub(dataDir, 'import', { entries }, timeoutMs)).results;
 
 const MAX_BATCH_CHARS = 512 * 1024;
-/** If the file is not a log, every line is refused. Only this many are reported one by one. */
+/** The maximum number of lines to report individually. If the file isn't a log, every line is rejected. */
 const MAX_TOLD_LINES = 20;
 
 class Tally {
@@ -56,7 +59,7 @@ class Tally {
   async take(batch: readonly ImportLine[], importer: Importer): Promise<void> {
     const results = batch.length === 0 ? [] : await importer(batch.map(({ entry }) => entry));
     for (const [at, { lineNumber }] of batch.entries()) {
-      const { kind = 'refused', reason = 'the hub did not answer for it' } = results[at] ?? {};
+      const { kind = 'refused', reason = 'the hub returned no result for it' } = results[at] ?? {};
       if (kind === 'refused') this.refuse({ lineNumber, reason });
       else this[kind]++;
       this.lastLine = lineNumber;
@@ -77,7 +80,7 @@ async function importAll(
   for await (const line of readImport(file, original, onRead)) {
     if ('reason' in line) tally.refuse(line);
     else if (withdrawn.has(entryKey(line.entry))) {
-      tally.refuse({ lineNumber: line.lineNumber, reason: 'a later line takes it back or hides it' });
+      tally.refuse({ lineNumber: line.lineNumber, reason: 'a later line redacts or hides it' });
     } else {
       const size = line.entry.content.length;
       if (batch.length === MAX_BATCH_ENTRIES || (batch.length > 0 && chars + size > MAX_BATCH_CHARS)) {
@@ -98,21 +101,21 @@ async function withImporter(
 ): Promise<void> {
   requireDirectory();
   if ((await findLocalHub(dataDir)).kind === 'running') return work(importerOf(dataDir));
-  const instead = 'Start it, then import: all nodes must agree on what goes into its log.';
+  const instead = 'Start the node and import again, because all nodes must agree on the log.';
   return stopped(instead, (engine) => work((entries) => importEntries(engine, entries)));
 }
 
 function changesText({ projects, ids, contents }: LegacyEntryConverter): string {
   const lines = [...projects].slice(0, MAX_TOLD_LINES).map(([from, to]) => `project "${from}" is now ${to}`);
   const untold = projects.size - lines.length;
-  if (untold > 0) lines.push(`${pluralize(untold, 'more project')} got a new name`);
-  if (ids > 0) lines.push(`${pluralize(ids, 'entry', 'entries')} got a new id`);
+  if (untold > 0) lines.push(`${pluralize(untold, 'more project')} renamed`);
+  if (ids > 0) lines.push(`${pluralize(ids, 'entry', 'entries')} got a new ID`);
   if (contents > 0) {
-    const what = 'line ends, white space around the text, NUL characters, no text at all';
-    lines.push(`${pluralize(contents, 'text')} changed to normal form (${what})`);
+    const kinds = 'line endings, surrounding whitespace, NUL characters or empty text';
+    lines.push(`${pluralize(contents, 'entry', 'entries')} normalized (${kinds})`);
   }
   if (lines.length === 0) return '';
-  return `Changed to fit this hub:\n${lines.map((line) => `  ${escapeLine(line)}\n`).join('')}`;
+  return `Changed during import:\n${lines.map((line) => `  ${escapeLine(line)}\n`).join('')}`;
 }
 
 async function importFile(run: CommandRun, from: string): Promise<void> {
@@ -136,28 +139,38 @@ async function importFile(run: CommandRun, from: string): Promise<void> {
   const untold = refused - told.length;
   if (untold > 0) {
     const were = untold === 1 ? 'was' : 'were';
-    io.stderr(`ctx: ${escapeInvisible(file)}: ${pluralize(untold, 'more line')} of it ${were} not imported.\n`);
+    io.stderr(`ctx: ${escapeInvisible(file)}: ${pluralize(untold, 'more line')} ${were} not imported.\n`);
   }
   const { ids, contents } = original;
   const projects = [...original.projects].map(([from, to]) => ({ from, to }));
-  const members = { stored, duplicate, refused, changed: { projects, ids, contents } };
-  const text = `Imported ${pluralize(stored, 'entry', 'entries')}, ${duplicate} already there, ${refused} refused.\n`;
-  run.answer('hub_import', members, text + changesText(original));
+  const fields = { stored, duplicate, refused, changed: { projects, ids, contents } };
+  const text = `Imported ${pluralize(stored, 'entry', 'entries')}, ${duplicate} already present, ${refused} rejected.\n`;
+  run.answer('hub_import', fields, text + changesText(original));
   if (refused > 0) run.exit.code = 65;
 }
 
 const IMPORT_HELP = `
-Exit codes: 0 all imported or already there, 65 some lines were refused.
+Entries keep their ID, project and timestamp. Duplicates are skipped.
+
+Exit codes:
+  0   Every entry was imported or already present
+  65  Some lines were rejected
 
 Example:
   $ ctx hub import journal.jsonl
 `;
 
 export function addHubImportCommand(hub: Command, context: HubCommandContext): void {
-  const what = 'import the entries of a journal or another hub, each once, with their id, origin and timestamp';
-  addHubCommand(hub, context, 'import', what, IMPORT_HELP, importFile).argument(
+  addHubCommand(
+    hub,
+    context,
+    'import',
+    'Import entries from a journal or another hub',
+    IMPORT_HELP,
+    importFile,
+  ).argument(
     '<file>',
-    'an entries.jsonl, also of the original ctx hub, or a file that `ctx connection listen --journal` wrote',
+    'An entries.jsonl file from a hub (including the original ctx hub), or a journal from "ctx connection listen"',
   );
 }
 
@@ -174,7 +187,7 @@ async function rejected({
 }: CommandRun<CommandFlags<never, 'replay'>>): Promise<void> {
   requireDirectory();
   const lines = (await readRejectedLines(rejectedPath(dataDir))).map((line) => rejectedSchema.parse(line));
-  // Skip entries whose text was taken back.
+  // Skip entries whose text was erased.
   const entries = lines.filter(({ content }) => content.trim() !== '');
   if (flags.replay === true) {
     const counts = { stored: 0, duplicate: 0, refused: 0 };
@@ -184,7 +197,7 @@ async function rejected({
       for (const { kind } of await importerOf(dataDir, REPLAY_TIMEOUT_MS)(batch)) counts[kind]++;
     }
     const { stored, duplicate, refused } = counts;
-    const text = `${pluralize(stored, 'entry', 'entries')} published again; already there: ${duplicate}; refused: ${refused}.\n`;
+    const text = `Replayed ${pluralize(stored, 'entry', 'entries')}, ${duplicate} already present, ${refused} rejected.\n`;
     answer('rejected_replayed', counts, text);
     return;
   }
@@ -201,8 +214,8 @@ async function rejected({
 
 export function addRejectedCommand(hub: Command, context: HubCommandContext): void {
   const help = '\nExamples:\n  $ ctx hub rejected\n  $ ctx hub rejected --replay\n';
-  addHubCommand(hub, context, 'rejected', 'list entries that this node had to discard', help, rejected).option(
+  addHubCommand(hub, context, 'rejected', 'List entries that this node had to discard', help, rejected).option(
     '--replay',
-    'publish them again under their original project; safe to repeat',
+    'Publish them again under their original project, skipping duplicates',
   );
 }

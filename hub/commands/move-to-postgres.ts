@@ -1,4 +1,4 @@
-/** `ctx hub move`: moves a stopped hub into a database; `ctx hub backup` moves it back. */
+/** `ctx hub move`: migrates a stopped hub to PostgreSQL. `ctx hub backup` migrates it back. */
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
@@ -22,15 +22,15 @@ import {
 } from './command-helpers';
 
 const CLUSTER =
-  'Make a single hub of it first: ctx hub backup <dir>. Then move that one: ctx hub move --data-dir <dir>';
+  'First convert it to a single-node hub: ctx hub backup <dir>. Then move the backup: ctx hub move --data-dir <dir>';
 
 async function requireMovable(dataDir: string, onProgress: (done: number, all: number) => void): Promise<void> {
   const { meta, end } = await requireIntact({ disk: nodeDisk, folder: dataDir, onProgress }, 'Nothing was moved.');
-  // The database does not record lost entries, so their sequences would be used again.
+  // The database doesn't record lost entries, so their sequence numbers would be reused.
   if ((meta.gaps.at(-1)?.last ?? 0) <= end.sequence) return;
   throw new HubError(
     'config',
-    'The last entries of this log are on record as lost. Start the hub and publish one, then move it.',
+    'The last entries in this log are recorded as lost. Start the hub, share one entry, then try again.',
   );
 }
 
@@ -43,7 +43,7 @@ async function move(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<voi
     const before = await readDatabaseMarker(nodeDisk, dataDir);
     // An interrupted move can be repeated.
     if (before !== place) await assertNotInDatabase(nodeDisk, dataDir);
-    return run.progress('Moving', `The hub of ${dataDir} was not moved`, async (update) => {
+    return run.progress('Moving', `The hub in ${dataDir} was not moved`, async (update) => {
       await requireMovable(dataDir, update);
       const { importHub } = await import('../engine/postgres/import-hub');
       return run
@@ -51,7 +51,7 @@ async function move(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<voi
           const { hubId } = engine;
           const clients = engine.clients.table;
           const head = engine.head();
-          // Write the note first: after a crash between the two steps, no hub can start. Otherwise two could.
+          // Write the marker before committing. A crash in between then leaves no hub able to start, rather than two.
           await importHub(url, { hubId, head, clients, lines: readPages(engine, { onRead: update }) }, () =>
             writeDatabaseMarker(nodeDisk, dataDir, place),
           );
@@ -71,13 +71,13 @@ async function move(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<voi
 }
 
 const HELP = `
-The way back: ctx hub backup <dir> --engine-url-file <file>
+Clients don't have to register again. To migrate back to files, run
+"ctx hub backup <dir> --engine-url-file <file>".
 
 Example:
   $ ctx hub move --data-dir /srv/ctx --engine-url-file /etc/ctx/database.url
 `;
 
 export function addMoveCommand(hub: Command, context: HubCommandContext): void {
-  const what = 'take a stopped hub into a PostgreSQL database; nobody has to register again';
-  addHubCommand(hub, context, 'move', what, HELP, move).option(...ENGINE_URL_FLAG);
+  addHubCommand(hub, context, 'move', 'Migrate a stopped hub to PostgreSQL', HELP, move).option(...ENGINE_URL_FLAG);
 }

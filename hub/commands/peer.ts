@@ -1,4 +1,4 @@
-/** `ctx hub peer add|remove|list`, `ctx hub stepdown`, and `ctx hub recover` after the loss of a majority. */
+/** Cluster commands: `ctx hub peer`, `ctx hub stepdown` and `ctx hub recover`. */
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
@@ -15,7 +15,7 @@ import {
   formatTable,
 } from './command-helpers';
 
-/** A change may have to wait for an election, for the new node's answer and for a commit. */
+/** A membership change may have to wait for an election, the new node's response and a commit. */
 const ADMIN_TIMEOUT_MS = 30_000;
 const MIB = 1024 * 1024;
 
@@ -36,7 +36,7 @@ export function formatPeerTable(peers: readonly PeerRow[]): string {
     shown(each.round_trip_ms, ' ms'),
     each.free_bytes === undefined ? '-' : `${Math.floor(each.free_bytes / MIB)} MiB`,
     each.version ?? '-',
-    each.reachable ? (each.why ?? 'ok') : `unreachable: ${each.why ?? 'no answer'}`,
+    each.reachable ? (each.why ?? 'ok') : `unreachable: ${each.why ?? 'no response'}`,
   ]);
   const head = ['NODE', 'ADDRESS', 'ROLE', 'TERM', 'SEQUENCE', 'LAG', 'DISK', 'NETWORK', 'FREE', 'VERSION', 'STATE'];
   return formatTable(head, rows);
@@ -49,13 +49,13 @@ async function change({ dataDir, answer }: CommandRun, action: string, parameter
 }
 
 function warning(dataDir: string, { file, raft, sequence }: DataExtent): string {
-  const lost = file.lost === undefined ? '' : `\n${file.lost}: use it only if there is no other.`;
+  const lost = file.lost === undefined ? '' : `\n${file.lost}: use this node only as a last resort.`;
   return `Node ${file.joined.node} (${file.address}), ${dataDir}:
 its Raft log ends at term ${raft.term}, index ${raft.index}; its entries.jsonl ends at sequence ${sequence}.${lost}
-To choose one of the remaining nodes, stop them all and run this command on each. Recover the node with the highest term; if several
-have it, the one with the highest index. It has the most acknowledged entries, even if another node has a higher sequence.
-With --force, this node becomes a cluster of its own. Anything that only the lost nodes had is lost: entries, registered clients and
-revoked tokens. Nodes of the old cluster cannot rejoin: empty their data directories and add them again.
+To choose a node, stop all remaining nodes and run this command on each. Pick the highest term, and break ties by the highest index.
+That node has the most acknowledged entries, even if another node has a higher sequence number.
+With --force, this node becomes a single-node cluster. Entries, registrations and revocations that only the lost nodes had are lost.
+The old nodes can't rejoin as they are: empty their data directories and add them again.
 To recover this node: ctx hub recover --force --data-dir ${dataDir}`;
 }
 
@@ -64,41 +64,39 @@ const recover = ({ io, flags, dataDir, answer, locked }: CommandRun<CommandFlags
     if (flags.force !== true) throw new HubError('usage', warning(dataDir, await readDataExtent(nodeDisk, dataDir)));
     const done = await recoverCluster(dataDir, (message) => io.stderr(`ctx: ${message}\n`), new Date());
     const text =
-      `Node ${done.node} (${done.address}) is now a cluster of its own. Its log ends at sequence ${done.sequence}; ` +
+      `Node ${done.node} (${done.address}) is now a single-node cluster. Its log ends at sequence ${done.sequence}; ` +
       `${done.rescued} of these entries were not known to be committed.\n` +
-      `A copy of the earlier state is in ${done.copy}.\n` +
+      `A copy of the previous state is in ${done.copy}.\n` +
       'Start it as before, then add nodes with empty data directories: ctx hub peer add <address>\n';
     answer('cluster_recovered', done, text);
   });
 
 const HELP = {
   list: '\nExample:\n  $ ctx hub peer list\n',
-  add: '\nExample:\n  $ ctx hub peer add 10.0.0.4:9900    start the node there first\n',
-  remove: '\nExamples:\n  $ ctx hub peer remove 10.0.0.2:9900\n  $ ctx hub peer remove 2             by its number\n',
+  add: '\nStart the new node first. It becomes a voter once it has caught up.\n\nExample:\n  $ ctx hub peer add 10.0.0.4:9900\n',
+  remove: '\nExamples:\n  $ ctx hub peer remove 10.0.0.2:9900\n  $ ctx hub peer remove 2\n',
   stepdown: '\nExample:\n  $ ctx hub stepdown\n',
   recover:
-    '\nExamples:\n  $ ctx hub recover            show where the log ends, to compare nodes\n  $ ctx hub recover --force\n',
+    "\nWithout --force, only shows where this node's log ends, so that you can compare\nthe remaining nodes.\n\nExamples:\n  $ ctx hub recover\n  $ ctx hub recover --force\n",
 };
 
 export function addPeerCommands(hub: Command, context: HubCommandContext): void {
-  const peer = hub.command('peer').description('manage the nodes of a cluster');
-  addHubCommand(peer, context, 'list', 'show the state of every node', HELP.list, async ({ dataDir, answer }) => {
+  const peer = hub.command('peer').description('Manage cluster nodes');
+  addHubCommand(peer, context, 'list', 'Show the status of every node', HELP.list, async ({ dataDir, answer }) => {
     const peers = await requestPeers(dataDir);
     answer('hub_peers', { peers }, formatPeerTable(peers));
   });
-  const adding = 'add a node; it can vote once it has caught up';
-  addHubCommand(peer, context, 'add <address>', adding, HELP.add, (run, address = '') =>
+  addHubCommand(peer, context, 'add <address>', 'Add a node to the cluster', HELP.add, (run, address = '') =>
     change(run, 'peer_add', { address: parseHubAddress(address).text }),
   );
-  addHubCommand(peer, context, 'remove <node>', 'remove a node, by number or address', HELP.remove, (run, node = '') =>
+  addHubCommand(peer, context, 'remove <node>', 'Remove a node by number or address', HELP.remove, (run, node = '') =>
     change(run, 'peer_remove', { peer: /^\d+$/.test(node) ? node : parseHubAddress(node).text }),
   );
-  addHubCommand(hub, context, 'stepdown', 'let another node lead the cluster', HELP.stepdown, (run) =>
+  addHubCommand(hub, context, 'stepdown', 'Transfer leadership to another node', HELP.stepdown, (run) =>
     change(run, 'stepdown', {}),
   );
-  const what = 'after the loss of a majority, continue with this node alone';
-  addHubCommand(hub, context, 'recover', what, HELP.recover, recover).option(
+  addHubCommand(hub, context, 'recover', 'Recover a cluster that has lost its majority', HELP.recover, recover).option(
     '--force',
-    'recover this node; without this flag, only show where its log ends',
+    'Turn this node into a single-node cluster',
   );
 }

@@ -1,4 +1,4 @@
-/** `ctx hub invite|people|role|remove|audit`: who belongs to the team, and what they did. */
+/** User management commands: `ctx hub invite`, `people`, `role`, `remove` and `audit`. */
 import path from 'node:path';
 import type { Command } from 'commander';
 import { formatReadLimits } from '../../core/protocol/read-access';
@@ -21,10 +21,13 @@ import { requestMark } from './redact-and-hide';
 
 function roleOf(text: string): Role {
   if (isRole(text)) return text;
-  throw new HubError('usage', `The role must be ${ROLES.join(', ')}, not "${text}".`);
+  throw new HubError('usage', `The role must be one of ${ROLES.join(', ')}, not "${text}".`);
 }
 
-/** The same for a browser, which tells people without `ctx` what to install. Only where browsers trust the certificate. */
+/**
+ * Returns a web link to the invitation, which explains how to install ctx. Empty unless browsers trust the hub's
+ * certificate.
+ */
 function pageFor(line: string): string {
   const { addresses, trust } = parseInvitation(line);
   return trust === CERTIFICATE_AUTHORITY ? `\nhttps://${addresses[0] ?? ''}/join#${line}\n` : '';
@@ -54,8 +57,8 @@ const invitationJson = (name: string, { role, line, expires_at, only_here, adopt
   });
 
 const ONLY_HERE =
-  'ctx: warning: this hub listens only on this machine, so nobody elsewhere can use the invitation. Start the hub with --host 0.0.0.0, ' +
-  'and invite again.\n';
+  "ctx: warning: this hub listens only on this machine, so the invitation won't work from other machines. " +
+  'Restart the hub with --host 0.0.0.0 and create a new invitation.\n';
 
 async function invite(run: CommandRun<InviteFlags>, name: string): Promise<void> {
   const { io, flags } = run;
@@ -65,7 +68,7 @@ async function invite(run: CommandRun<InviteFlags>, name: string): Promise<void>
   else {
     io.stdout(`ctx join ${line}\n\n${buildInvitationLink(line)}\n${pageFor(line)}`);
     io.stderr(
-      `\nSend one of them to ${name}: the command for a terminal, or the link for VS Code. It works once, until ${formatUtcTime(expires_at)}.\n`,
+      `\nSend ${name} the command (for a terminal) or the link (for VS Code). The invitation works once, until ${formatUtcTime(expires_at)}.\n`,
     );
   }
   if (adopted.length > 0) {
@@ -74,13 +77,19 @@ async function invite(run: CommandRun<InviteFlags>, name: string): Promise<void>
   if (only_here) io.stderr(ONLY_HERE);
 }
 
-/** An agent cannot join by itself, so it gets the token of a machine that has joined. The hub never sees the secret. */
+/**
+ * Creates a read-only token. An agent can't join by itself, so the machine token is generated here. The hub never sees
+ * its secret.
+ */
 async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<void> {
   const { id, digest, text } = mintToken('mac');
   const machine = { id, name: 'agent', token_digest: digest };
   const { line: invitation, client, agent_address, only_here } = await asked(run, name, 'reader', machine);
   if (client === undefined)
-    throw new HubError('unsupported_version', 'This hub is too old for agents. Update it first.');
+    throw new HubError(
+      'unsupported_version',
+      "This hub's version doesn't support agent tokens. Upgrade the hub first.",
+    );
   const { addresses, trust } = parseInvitation(invitation);
   const url = `https://${agent_address ?? addresses[0] ?? ''}/mcp`;
   const header = `Authorization: Bearer ${text()}`;
@@ -89,8 +98,8 @@ async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<
   if (run.flags.json === true) return;
   const certificate = agent_address === undefined ? ', and a hub with a certificate (--tls-cert)' : '';
   run.io.stderr(
-    `\nAn agent that speaks MCP over HTTP needs the address and the header${certificate}. A CI job with ctx needs the last ` +
-      `line, which works any number of times. Both can only read. To end that: ctx hub remove ${name}\n`,
+    `\nAn agent that uses MCP over HTTP needs the URL and the header${certificate}. A CI job with ctx needs the join ` +
+      `command, which is reusable. Both are read-only. To revoke access: ctx hub remove ${name}\n`,
   );
   if (only_here) run.io.stderr(ONLY_HERE);
 }
@@ -98,20 +107,20 @@ async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<
 async function inviteRepository(run: CommandRun<InviteFlags>, project: string): Promise<void> {
   const named = run.flags.address?.split(',').map((each) => parseHubAddress(each.trim()).text);
   const { line: own, name: client, only_here } = await asked(run, repositoryClientName(project));
-  // For a repository, a hub answers with its own addresses.
+  // For a repository token, the hub always returns its own addresses, so apply --address here.
   const line = named === undefined ? own : `${named.join(',')}${own.slice(own.indexOf('/'))}`;
   run.answer('hub_repository', { project, client, line }, `ctx join ${line}\n`);
   if (run.flags.json === true) return;
   run.io.stderr(
-    `\nCI jobs of ${project} run this, and then: ctx publish --merged. It works any number of times, until you make the next one, ` +
-      `and can only share as this project. To end that: ctx hub remove ${client}\n`,
+    `\nIn CI jobs for ${project}, run this command and then: ctx share --merged. The token works until you create a new one, ` +
+      `and can only share as this project. To revoke it: ctx hub remove ${client}\n`,
   );
   if (only_here && named === undefined) run.io.stderr(ONLY_HERE);
 }
 
 const MAX_INVITED = 1_000;
 
-/** One name a line, and after a comma, semicolon or tab perhaps a role, as spreadsheets save it. */
+/** Parses a spreadsheet export: one name per line, optionally followed by a comma, semicolon or tab and a role. */
 function peopleIn(file: string): readonly (readonly string[])[] {
   const rows = readSmallFile(file)
     .replace(/^\uFEFF/, '')
@@ -123,7 +132,7 @@ function peopleIn(file: string): readonly (readonly string[])[] {
   return people;
 }
 
-/** Goes on after a name that is refused, and says so. */
+/** Invites every user in a file. A rejected name is reported and skipped. */
 async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<void> {
   const { io, flags, exit } = run;
   for (const [name = '', role = ''] of peopleIn(path.resolve(io.cwd, file))) {
@@ -138,10 +147,10 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
   }
 }
 
-/** The hub names one more if there are others. */
+/** The maximum number of names to show. The hub returns one extra to indicate that there are more. */
 const MAX_NAMES = 3;
 
-/** Everybody can give any name to a project, so the operator sees who shares under the same one. */
+/** Formats a project with the other users who share under its name, since anyone can choose any project name. */
 function withOthers(project: string, others: readonly string[] = []): string {
   const names = others.length > MAX_NAMES ? [...others.slice(0, MAX_NAMES), 'others'] : others;
   return names.length === 0 ? project : `${project} (with ${names.join(' and ')})`;
@@ -150,7 +159,7 @@ function withOthers(project: string, others: readonly string[] = []): string {
 function peopleTable(people: readonly PersonInfo[]): string {
   const rows = people.map((person) => {
     const { name, role, machines, projects, last_seen, open_invitations, removed_at, shared_with = {} } = person;
-    // Without a machine, somebody may still have projects that the admin token registered.
+    // A user with no machines may still have projects that were registered with the admin token.
     const isActive = machines.length > 0 || projects.length > 0;
     const present = isActive ? 'active' : open_invitations.length > 0 ? 'invited' : 'no machine';
     const state = removed_at === undefined ? present : `removed ${removed_at.slice(0, 10)}`;
@@ -172,14 +181,14 @@ async function list(run: CommandRun<HubFlags<'unused'>>): Promise<void> {
   const { unused } = run.flags;
   const unusedMs = unused === undefined ? undefined : parseDuration(unused, '--unused');
   const since = unusedMs === undefined ? '' : new Date(Date.now() - unusedMs).toISOString().slice(0, 10);
-  // Somebody who was never there counts from the day of the invitation.
+  // For a user who has never connected, count from the invitation date.
   const isWanted = ({ removed_at, last_seen, created_at }: PersonInfo): boolean =>
     unused === undefined || (removed_at === undefined && (last_seen ?? created_at.slice(0, 10)) <= since);
   const wanted = people.filter(isWanted).toSorted((a, b) => a.name.localeCompare(b.name));
   const none =
     people.length > 0
-      ? `Nobody has been away for ${unused ?? ''}.\n`
-      : 'There is nobody. Invite somebody with: ctx hub invite <name>\n';
+      ? `No users have been inactive for ${unused ?? ''}.\n`
+      : 'There are no users yet. Invite one with: ctx hub invite <name>\n';
   run.answer('hub_people', { people: wanted }, wanted.length > 0 ? peopleTable(wanted) : none);
 }
 
@@ -193,22 +202,22 @@ async function remove(run: CommandRun<HubFlags<never, 'invited' | 'hide'>>, who:
   const [, name = who, machine] = /^([^@]*)@(.*)$/s.exec(who) ?? [];
   const body = { kind: 'person_remove', name, machine, invited: flags.invited === true ? true : undefined } as const;
   const { removed, invited } = await requestHub(run, body, 'removed');
-  const text = `Removed ${removed.join(', ')}: no token of theirs works any more, and their connections are closed.\n`;
+  const text = `Removed ${removed.join(', ')}. Their tokens are revoked and their connections are closed.\n`;
   run.answer('hub_removed', { removed, invited }, text);
   for (const person of flags.hide === true ? removed : []) {
     const { count } = await requestMark(run, { mark: 'hidden', reason: `${person} was removed`, of: { person } });
     const hidden = pluralize(count, 'entry', 'entries');
-    io.stderr(`Hid ${hidden} of ${person}. To show them again: ctx hub show --person ${person}\n`);
+    io.stderr(`Hid ${hidden} by ${person}. To undo: ctx hub unhide --person ${person}\n`);
   }
   if (invited.length === 0) return;
   io.stderr(
-    `ctx: ${who} had invited ${invited.join(', ')}, who can still connect. To remove somebody: ctx hub remove <name>\n`,
+    `ctx: ${who} had invited ${invited.join(', ')}, who can still connect. To remove a user: ctx hub remove <name>\n`,
   );
 }
 
-/** `by` first, then everything else as `name=value`. */
-function auditText({ at, event, by, ...facts }: AuditLine): string {
-  const rest = Object.entries(facts).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
+/** Formats an audit event: the time, actor and event name, then the other fields as `name=value`. */
+function auditText({ at, event, by, ...details }: AuditLine): string {
+  const rest = Object.entries(details).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
   return `${[formatUtcTime(at), by ?? '-', event, ...rest].join('  ')}\n`;
 }
 
@@ -218,16 +227,17 @@ async function audit(run: CommandRun<HubFlags<'since' | 'person'>>): Promise<voi
   const { lines, other_nodes } = await requestHub(run, { kind: 'audit', since, person }, 'audit');
   run.answer('hub_audit', { lines, other_nodes }, lines.map(auditText).join(''));
   if (other_nodes.length === 0) return;
-  run.io.stderr(`ctx: warning: ${other_nodes.join(' and ')} did not answer, so what was done there is missing.\n`);
+  run.io.stderr(`ctx: warning: ${other_nodes.join(' and ')} did not respond, so some events may be missing.\n`);
 }
 
 const help = (examples: string): string => `
-On the hub's own machine, this needs nothing else. An operator who has joined the hub can run it anywhere.
+Run this on the hub's machine, or on any machine where you joined as an
+operator.
 
 Examples:
 ${examples}`;
 const HELP = {
-  invite: help('  $ ctx hub invite ada\n  $ ctx hub invite --from team.csv      one name a line, and perhaps a role\n'),
+  invite: help('  $ ctx hub invite ada\n  $ ctx hub invite --from team.csv\n'),
   people: help('  $ ctx hub people\n  $ ctx hub people --unused 90d\n'),
   role: help('  $ ctx hub role ada reader\n'),
   remove: help('  $ ctx hub remove ada\n  $ ctx hub remove ada@laptop\n'),
@@ -235,38 +245,41 @@ const HELP = {
 };
 
 export function addPeopleCommands(hub: Command, context: HubCommandContext): void {
-  const inviting = 'invite somebody: prints a line that lets one machine join';
   const invites = (run: CommandRun<InviteFlags>, name: string | undefined): Promise<void> => {
     const { from, repository, role, expires, agent } = run.flags;
     if (repository !== undefined) {
       if ((name ?? from ?? role ?? expires ?? agent) === undefined) return inviteRepository(run, repository);
-      throw new HubError('usage', '--repository goes with neither a name, --from, --role, --expires nor --agent.');
+      throw new HubError('usage', '--repository cannot be combined with a name, --from, --role, --expires or --agent.');
     }
-    if ((name === undefined) === (from === undefined)) throw new HubError('usage', 'Give a name, or --from <file>.');
+    if ((name === undefined) === (from === undefined))
+      throw new HubError('usage', 'Specify either a name or --from <file>.');
     if (agent === true) {
       if (name !== undefined && (role ?? expires) === undefined) return inviteAgent(run, name);
-      throw new HubError('usage', '--agent needs a name, and goes with neither --from, --role nor --expires.');
+      throw new HubError('usage', '--agent requires a name, and cannot be combined with --from, --role or --expires.');
     }
     return name === undefined ? inviteAll(run, from ?? '') : invite(run, name);
   };
-  addRemoteFlags(addHubCommand(hub, context, 'invite [name]', inviting, HELP.invite, invites))
-    .option('--from <file>', 'invite everybody whom this file names')
-    .option('--role <role>', `${ROLES.join(', ')} (default: writer)`)
-    .option('--repository <project>', 'print what lets CI jobs share as this project, and nothing else')
-    .option('--agent', 'instead, print what lets an AI agent or a CI job read, without joining')
-    .option('--expires <time>', 'how long the invitation is valid, such as 12h or 7d (default: 7d)')
-    .option('--address <addresses>', 'address that the person should use, if the hub does not know it');
-  addRemoteFlags(addHubCommand(hub, context, 'people', 'list everybody who was invited', HELP.people, list)).option(
+  addRemoteFlags(addHubCommand(hub, context, 'invite [name]', 'Create an invitation for a user', HELP.invite, invites))
+    .option('--from <file>', 'Invite every user in a file, with one name and an optional role per line')
+    .option('--role <role>', `One of ${ROLES.join(', ')} (default: writer)`)
+    .option('--repository <project>', 'Create a CI token that can only share as this project')
+    .option('--agent', 'Create a read-only token for an AI agent or CI job')
+    .option('--expires <time>', 'How long the invitation is valid, such as 12h (default: 7d)')
+    .option(
+      '--address <addresses>',
+      "Hub address to put in the invitation, if the hub doesn't know its public address",
+    );
+  addRemoteFlags(addHubCommand(hub, context, 'people', 'List users', HELP.people, list)).option(
     '--unused <time>',
-    'only people who have not connected for this long',
+    "Only users who haven't connected for this long",
   );
+  addRemoteFlags(addHubCommand(hub, context, 'role <name> <role>', "Change a user's role", HELP.role, changeRole));
   addRemoteFlags(
-    addHubCommand(hub, context, 'role <name> <role>', 'change what somebody may do', HELP.role, changeRole),
-  );
-  addRemoteFlags(addHubCommand(hub, context, 'remove <name>', 'remove somebody, or one machine', HELP.remove, remove))
-    .option('--hide', 'also hide all entries that they wrote')
-    .option('--invited', 'also remove everybody whom this person invited');
-  addRemoteFlags(addHubCommand(hub, context, 'audit', 'show who did what', HELP.audit, audit))
-    .option('--since <time>', 'only what happened within this time, such as 12h or 7d')
-    .option('--person <name>', 'only what this person did, and what was done to them');
+    addHubCommand(hub, context, 'remove <name>', 'Remove a user or one of their machines', HELP.remove, remove),
+  )
+    .option('--hide', 'Also hide all entries that the user wrote')
+    .option('--invited', 'Also remove everyone that the user invited');
+  addRemoteFlags(addHubCommand(hub, context, 'audit', 'Show the audit log', HELP.audit, audit))
+    .option('--since <time>', 'Only events within this period, such as 12h or 7d')
+    .option('--person <name>', 'Only events caused by or affecting this user');
 }

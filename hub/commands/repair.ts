@@ -1,4 +1,4 @@
-/** `ctx hub verify` checks the data of a hub; `ctx hub repair` removes damage, and says what was lost. */
+/** `ctx hub verify` checks a hub's data. `ctx hub repair` removes corrupt data and reports what was lost. */
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { findLocalHub } from '../../core/machine/local-hub/control-client';
@@ -21,22 +21,22 @@ const regionJson = ({ offset, length, lineNumber, lines, reason, lost }: BadRegi
   lost,
 });
 
-/** A running hub may move the end of the log and the watermark during a check. The next check is then correct. */
-const LOOKS = 3;
+/** A running hub can advance the log and watermark during a check, so a failed check is retried. */
+const MAX_ATTEMPTS = 3;
 
 async function verify({ io, dataDir, answer, progress }: CommandRun): Promise<void> {
-  const look = (): Promise<Inspection> =>
+  const inspect = (): Promise<Inspection> =>
     progress('Verifying', `${dataDir} cannot be read`, (onProgress) =>
       inspectDataDirectory({ disk: nodeDisk, folder: dataDir, onProgress }),
     );
-  let found = await look();
-  for (let looks = 1; looks < LOOKS && found.faults.length > 0; looks++) {
+  let found = await inspect();
+  for (let attempts = 1; attempts < MAX_ATTEMPTS && found.faults.length > 0; attempts++) {
     if ((await findLocalHub(dataDir)).kind !== 'running') break;
-    found = await look();
+    found = await inspect();
   }
   const { examined, meta, files, faults, regions } = found;
   const { state, end, fileBytes } = examined;
-  const members = {
+  const fields = {
     sound: faults.length === 0,
     state: state.kind,
     hub_id: meta.hub_id,
@@ -48,9 +48,9 @@ async function verify({ io, dataDir, answer, progress }: CommandRun): Promise<vo
     faults,
   };
   const gaps = meta.gaps.map(({ first, last }) => (first === last ? String(first) : `${first}-${last}`));
-  const known = gaps.length === 0 ? '' : ` Sequences that were lost earlier: ${gaps.join(', ')}.`;
-  const sound = `${files.folder}: sound, ${pluralize(end.lines, 'entry', 'entries')} in ${fileBytes} bytes.${known}\n`;
-  answer('hub_verify', members, faults.length === 0 ? sound : '');
+  const known = gaps.length === 0 ? '' : ` Previously lost sequence numbers: ${gaps.join(', ')}.`;
+  const intact = `${files.folder}: intact, ${pluralize(end.lines, 'entry', 'entries')} in ${fileBytes} bytes.${known}\n`;
+  answer('hub_verify', fields, faults.length === 0 ? intact : '');
   if (state.kind === 'torn') {
     const { offset } = state.bad;
     const torn = `${files.entries} ends with ${pluralize(fileBytes - offset, 'byte')} at byte ${offset} that were never acknowledged`;
@@ -58,14 +58,17 @@ async function verify({ io, dataDir, answer, progress }: CommandRun): Promise<vo
     io.stderr(`${torn}: ${why}\n`);
   }
   if (faults.length === 0) return;
-  // Only for damage that a repair can fix. It does not change clients.json.
+  // Suggest a repair only for problems that it can fix. It never changes clients.json.
   const mode = regions.length > 0 ? '--quarantine' : state.kind === 'mismatch' ? '--rebuild-meta' : undefined;
   const repairing = `\nTo see what a repair would do: ctx hub repair ${mode ?? ''} --dry-run --data-dir ${files.folder}`;
   throw new HubError('bad_data', `${faults.join('\nctx: ')}${mode === undefined ? '' : repairing}`);
 }
 
 const VERIFY_HELP = `
-Exit codes: 0 sound, 65 damaged, 74 cannot be read.
+Exit codes:
+  0   The data is intact
+  65  The data is corrupt
+  74  The data can't be read
 
 Example:
   $ ctx hub verify --data-dir /srv/ctx
@@ -74,10 +77,10 @@ Example:
 function regionText({ lineNumber, offset, length, lines, reason, lost, nextIsProven }: BadRegion): string {
   const what =
     length === 0
-      ? `before line ${lineNumber} at byte ${offset} lines are missing`
+      ? `lines are missing before line ${lineNumber} at byte ${offset}`
       : `line ${lineNumber} at byte ${offset}, ${pluralize(lines, 'line')}, ${pluralize(length, 'byte')} (${reason})`;
   const gone = lost === undefined ? 'nothing is lost' : `${formatSequenceRange(lost)} lost`;
-  const doubt = nextIsProven ? '' : '; nothing can prove that the line after it is genuine, but it is kept';
+  const doubt = nextIsProven ? '' : "; the next line can't be verified, but is kept";
   return `  ${what}: ${gone}${doubt}\n`;
 }
 
@@ -109,52 +112,53 @@ async function repair({ io, flags, dataDir, answer, locked, progress }: CommandR
   }
   await locked(async () => {
     const files = dataFiles(dataDir);
-    const trouble = `${dataDir} is not repaired yet; nothing is lost, and the same command can finish it`;
-    const { options, plan } = await progress('Reading the log', trouble, async (onProgress) => {
+    const failure = `The repair of ${dataDir} didn't finish. Nothing was lost, and you can run the same command again`;
+    const { options, plan } = await progress('Reading the log', failure, async (onProgress) => {
       const modes = { quarantine, acceptGap, rebuildMeta };
       const options: RepairOptions = { ...modes, disk: nodeDisk, files, now: new Date(), onProgress };
       if (!dryRun) {
         await assertNotClusterNode(nodeDisk, dataDir, REPLACE_NODE);
-        // Finish this first, because the repair may move lines, and then the half-blank texts could not be found.
+        // Finish any interrupted redaction first. The repair may move lines, which would invalidate its offsets.
         await resumeRedaction(nodeDisk, files);
       }
       const plan = await planRepair(options);
       if (!dryRun) await applyRepair(options, plan);
       return { options, plan };
     });
-    const members = {
+    const fields = {
       dry_run: dryRun,
       hub_id: plan.hubId,
       moved: plan.moved.filter((region) => region.length > 0).map(regionJson),
       gaps: plan.gaps.map(({ first, last }) => ({ first, last })),
       meta_written: plan.changesMeta,
     };
-    answer('hub_repair', members, planText(options, plan, dryRun));
+    answer('hub_repair', fields, planText(options, plan, dryRun));
     io.stderr(
       dryRun ? 'Nothing was changed (--dry-run).\n' : `Now start the hub: ctx hub start --data-dir ${dataDir}\n`,
     );
   });
 }
 
-/** All nodes have the same log. Removing lines from one would make it differ from the others. */
+/** Advice for cluster nodes, which can't be repaired in place because every node must have the same log. */
 const REPLACE_NODE =
-  'Its log must stay the same as on the others. Replace the node: remove it (ctx hub peer remove), empty its data directory, ' +
+  'Its log must match the other nodes. Replace the node: remove it (ctx hub peer remove), empty its data directory, ' +
   'and add it again (ctx hub peer add). To keep entries that no other node has, import them into a new hub: ctx hub import <its entries.jsonl>';
 
 const REPAIR_HELP = `
+The hub must be stopped. The command reports which entries were lost.
+
 Examples:
-  $ ctx hub repair --quarantine --dry-run   shows what would be moved and lost
-  $ ctx hub repair --quarantine             moves bad lines to entries.jsonl.quarantine
-  $ ctx hub repair --accept-gap             accepts that lines were removed by hand
-  $ ctx hub repair --rebuild-meta           rebuilds meta.json from entries.jsonl and hub.id
+  $ ctx hub repair --quarantine --dry-run
+  $ ctx hub repair --quarantine
+  $ ctx hub repair --accept-gap
+  $ ctx hub repair --rebuild-meta
 `;
 
 export function addRepairCommands(hub: Command, context: HubCommandContext): void {
-  const what = 'check everything that the hub has stored, without changing it';
-  addHubCommand(hub, context, 'verify', what, VERIFY_HELP, verify);
-  addHubCommand(hub, context, 'repair', 'repair the data of a stopped hub, and say what was lost', REPAIR_HELP, repair)
-    .option('--quarantine', 'move bad lines to entries.jsonl.quarantine and record the gap')
-    .option('--accept-gap', 'record that entries are missing')
-    .option('--rebuild-meta', 'rebuild meta.json from entries.jsonl and hub.id')
-    .option('--dry-run', 'only show what would be done');
+  addHubCommand(hub, context, 'verify', "Check the hub's data for corruption", VERIFY_HELP, verify);
+  addHubCommand(hub, context, 'repair', "Repair a stopped hub's data", REPAIR_HELP, repair)
+    .option('--quarantine', 'Move corrupt lines to entries.jsonl.quarantine and record the gap')
+    .option('--accept-gap', 'Accept that entries are missing, for example after lines were deleted by hand')
+    .option('--rebuild-meta', 'Rebuild meta.json from entries.jsonl and hub.id')
+    .option('--dry-run', 'Only show what would change');
 }

@@ -26,17 +26,17 @@ async function requireConsent(
 ): Promise<void> {
   io.stderr(
     `The backup ends at sequence ${end.sequence}. It replaces the entries in ${to.folder}.\n` +
-      `Who can connect afterwards, as known from ${clientsFrom}: ${describeActiveClients(clients)}.\n`,
+      `Access after the restore, according to ${clientsFrom}: ${describeActiveClients(clients)}.\n`,
   );
   if (flags.yes === true) return;
   io.stderr(formatRedo(redo));
-  if (!io.stdinIsTty) throw new HubError('usage', 'Nothing was restored. To go ahead without a question, give --yes.');
+  if (!io.stdinIsTty) throw new HubError('usage', 'Nothing was restored. To restore without a prompt, pass --yes.');
   if (!(await promptConfirm('Restore it? [y/N] ', io.signal))) throw new HubError('usage', 'Nothing was restored.');
 }
 
 /** Repeats the redactions and hides since the backup, so that those entries don't reappear. */
 async function withdraw({ io, dataDir, opened }: RestoreRun, { history }: RestorePlan): Promise<readonly RedoItem[]> {
-  // What the logs say that this restore and any interrupted ones have replaced.
+  // Collect withdrawals from the logs replaced by this restore and by any interrupted ones.
   let withdrawn: Withdrawn = new Map();
   for (const name of (await nodeDisk.list(dataDir)).filter((each) => each.startsWith('before-restore-')).sort()) {
     const log = path.join(dataDir, name, 'entries.jsonl');
@@ -48,32 +48,35 @@ async function withdraw({ io, dataDir, opened }: RestoreRun, { history }: Restor
   return redo;
 }
 
-/** A restored node is a single hub with the id and key of the cluster, which may still be running. */
+/**
+ * A restored node becomes a single-node hub with the cluster's ID and key, which is unsafe if the cluster is still
+ * running.
+ */
 const STILL_A_CLUSTER =
   'Nothing was restored. To replace this node, remove it (ctx hub peer remove), empty its data directory, and add it ' +
-  'again (ctx hub peer add). Only if the whole cluster is gone, make a single hub of this node with --force.';
+  'again (ctx hub peer add). If the whole cluster is lost, use --force to restore this node as a single-node hub.';
 
-/** A backup can replace files, but not data that several hubs share. */
+/** Rejects a hub that uses a database. A restore replaces local files, not data that several hubs share. */
 async function refuseDatabase(backup: string, dataDir: string): Promise<void> {
   const place = await readDatabaseMarker(nodeDisk, dataDir);
   if (place === undefined) return;
   const audit = path.join(dataDir, 'audit.jsonl');
   const advice =
-    `Restore the backup to a new folder: ctx hub restore ${backup} --data-dir <folder> --audit-file ${audit}. ` +
-    'Then move that to an empty schema: ctx hub move --data-dir <folder> --engine-url-file <file>.';
-  const what = `The entries of the hub on ${dataDir} are in the database at ${place}. Nothing was restored.`;
-  throw new HubError('config', what, { advice });
+    `Restore the backup to a new directory: ctx hub restore ${backup} --data-dir <folder> --audit-file ${audit}. ` +
+    'Then move it to an empty schema: ctx hub move --data-dir <folder> --engine-url-file <file>.';
+  const message = `The hub in ${dataDir} stores its entries in the database at ${place}. Nothing was restored.`;
+  throw new HubError('config', message, { advice });
 }
 
 async function run(given: RestoreRun, backup: string): Promise<void> {
   const { io, flags, dataDir, answer } = given;
-  const trouble = `The backup ${backup} cannot be restored`;
+  const failure = `The backup ${backup} cannot be restored`;
   await prepareDataDirectory(nodeDisk, dataDir);
   const work = given.locked(async () => {
     await refuseDatabase(backup, dataDir);
     if (flags.force !== true) await assertNotClusterNode(nodeDisk, dataDir, STILL_A_CLUSTER);
     const auditFiles = (flags.auditFile ?? []).map((file) => path.resolve(io.cwd, file));
-    const plan = await given.progress('Reading', trouble, (update) =>
+    const plan = await given.progress('Reading', failure, (update) =>
       planRestore(nodeDisk, path.resolve(io.cwd, backup), dataDir, auditFiles, new Date(), update),
     );
     await requireConsent(plan, given);
@@ -82,10 +85,10 @@ async function run(given: RestoreRun, backup: string): Promise<void> {
     const redo = [...plan.redo, ...(await withdraw(given, plan))];
     const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ctx hub start\n`;
     answer('hub_restored', { sequence, replaced: kept ?? null, redo }, text + formatRedo(redo));
-    if (kept !== undefined) io.stderr(`What was replaced is in ${kept}.\n`);
+    if (kept !== undefined) io.stderr(`The previous data was saved in ${kept}.\n`);
   });
   await work.catch((error: unknown) => {
-    throw asIoError(error, trouble);
+    throw asIoError(error, failure);
   });
 }
 
@@ -101,13 +104,13 @@ Examples:
 `;
 
 export function addRestoreCommand(hub: Command, context: HubCommandContext): void {
-  addHubCommand(hub, context, 'restore', 'replace the entries of a stopped hub with those of a backup', HELP, run)
-    .argument('<dir>', 'folder that "ctx hub backup" made')
+  addHubCommand(hub, context, 'restore', 'Restore a stopped hub from a backup', HELP, run)
+    .argument('<dir>', 'Directory created by "ctx hub backup"')
     .option(
       '--audit-file <file>',
-      'audit log to replay if the data directory is lost (repeatable)',
+      'Audit log to replay if the data directory is lost (repeatable)',
       (file: string, files: readonly string[] | undefined) => [...(files ?? []), file],
     )
-    .option('--force', 'also restore a node of a cluster, if the whole cluster is gone: it becomes a single hub')
-    .option('--yes', 'do not ask');
+    .option('--force', 'Restore a cluster node as a single-node hub. Use only if the whole cluster is lost')
+    .option('--yes', "Don't ask for confirmation");
 }

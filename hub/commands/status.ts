@@ -1,4 +1,4 @@
-/** `ctx hub status`: shows the state of the hub of a data directory, or at an address. */
+/** `ctx hub status`: shows the status of a local or remote hub. */
 import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
@@ -31,7 +31,7 @@ import { requestPeers, formatPeerTable } from './peer';
 
 type StatusRun = CommandRun<HubFlags<never, 'exitCode' | 'watch'>>;
 
-/** `waiting`: the node is not a member of a cluster yet. */
+/** Exit codes for `--exit-code`. `waiting` means that the node hasn't joined a cluster yet. */
 const EXIT = { healthy: 0, degraded: 1, waiting: 1, stopped: 3 } as const;
 
 interface Report {
@@ -46,7 +46,9 @@ interface Report {
 
 const stateOf = (isDegraded: boolean): 'degraded' | 'healthy' => (isDegraded ? 'degraded' : 'healthy');
 
-/** On a machine without a hub: that of the project here, or the one that this machine has joined. */
+/**
+ * Reports on the current project's hub, or else the hub that this machine has joined. Used when there is no local hub.
+ */
 async function projectsReport(io: ProgramIo): Promise<Report | undefined> {
   const paths = findProject(io.cwd, userHome(io.env));
   const connection = paths === undefined ? undefined : await readConnection(paths, io.env);
@@ -89,7 +91,7 @@ async function remoteReport(address: string, { io, flags }: StatusRun): Promise<
   const where = parseHubAddress(address).text;
   const given = await readToken(io, flags);
   const { token, trust = CERTIFICATE_AUTHORITY } = splitTrust(given ?? '');
-  // Without a token, the request contains nothing secret, so any hub may answer.
+  // Without a token the request contains no secrets, so the hub's identity doesn't need to be verified.
   const options = { timeoutMs: REQUEST_TIMEOUT_MS, trust: given === undefined ? undefined : trust };
   const stopped = (message: string, cause?: unknown): Report => ({
     state: 'stopped',
@@ -102,7 +104,7 @@ async function remoteReport(address: string, { io, flags }: StatusRun): Promise<
   } catch (error) {
     if (error instanceof HubError) return { state: 'stopped', where, error };
     const why = `${describeSocketError(error)}. Check the address, the firewall, and that the hub is running.`;
-    return stopped(`No hub answers at ${where}: ${why}`, error);
+    return stopped(`No hub is responding at ${where}: ${why}`, error);
   }
   const health = parseHealth(answer.body);
   if (health === undefined) return stopped(`The server at ${where} is not a ctx hub (HTTP ${answer.status}).`);
@@ -110,23 +112,23 @@ async function remoteReport(address: string, { io, flags }: StatusRun): Promise<
   const state = stateOf(health.degraded);
   if (given === undefined) return { state, where };
   const detailed = await sendHttpRequest(where, '/v1/status', { ...options, token });
-  if (detailed.status === 401) throw new HubError('unauthenticated', `The hub at ${where} does not accept the token.`);
+  if (detailed.status === 401) throw new HubError('unauthenticated', `The hub at ${where} rejected the token.`);
   return { state, where, status: parseStatus(detailed.body) };
 }
 
 function asText({ status, waiting, where, state, peers }: Report): string {
   if (waiting !== undefined) return `Hub at ${where}: not part of a cluster yet. ${waiting}\n`;
   if (status === undefined) {
-    return `Hub at ${where}: ${state === 'stopped' ? 'not running' : `${state} (details need a token: --token-file)`}\n`;
+    return `Hub at ${where}: ${state === 'stopped' ? 'not running' : `${state} (use --token-file for details)`}\n`;
   }
   const { engine, role, database, data_dir, problems, troubles } = status;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['Hub', `${status.address}  ${state}`],
-    ['Hub id', status.hub],
+    ['Hub ID', status.hub],
     ['Version', `${status.version}, engine ${engine}${engine === 'raft' ? `, ${role}` : ''}`],
     ['Database', database],
     ['Sequence', String(status.head.sequence)],
-    ['Sessions', `${status.sessions}, ${status.listeners} of them listening`],
+    ['Sessions', `${status.sessions} (${status.listeners} listening)`],
     ['Clients', `${status.clients} registered`],
     ['Data', data_dir],
     ['Process', `${status.pid}, since ${status.started_at}`],
@@ -142,7 +144,7 @@ async function statusOnce(run: StatusRun): Promise<void> {
   const { io, flags, exit } = run;
   const report = flags.addr === undefined ? await localReport(run) : await remoteReport(flags.addr, run);
   const { state, where, status, peers, waiting, error } = report;
-  // A script that asks for an exit code expects an answer, not an error.
+  // With --exit-code, an unreachable hub is a result to report, not an error.
   if (error !== undefined && flags.exitCode !== true) throw error;
   if (error !== undefined) io.stderr(`ctx: ${error.message}\n`);
   run.answer('hub_status', { state, address: status?.address ?? where, status, peers, waiting }, asText(report));
@@ -162,16 +164,22 @@ async function status(run: StatusRun): Promise<void> {
 }
 
 const HELP = `
-Exit codes with --exit-code: 0 healthy, 1 degraded or not part of a cluster yet, 3 not running.
+Checks the local hub, or the current project's hub if there is no local one. A
+remote hub reports its basic health without a token.
+
+Exit codes with --exit-code:
+  0  Healthy
+  1  Degraded, or not part of a cluster yet
+  3  Not running
 
 Examples:
-  $ ctx hub status                                this machine's hub; if there is none, that of the project here
-  $ ctx hub status --addr hub.example.org:9900    healthy or not, without a token
-  $ ctx hub status --exit-code > /dev/null        for monitoring
+  $ ctx hub status
+  $ ctx hub status --addr hub.example.org:9900
+  $ ctx hub status --exit-code > /dev/null
 `;
 
 export function addHubStatusCommand(hub: Command, context: HubCommandContext): void {
-  addRemoteFlags(addHubCommand(hub, context, 'status', 'show the state of a hub', HELP, status))
-    .option('--exit-code', 'also set the exit code')
-    .option('--watch', 'repeat every 2 seconds until interrupted');
+  addRemoteFlags(addHubCommand(hub, context, 'status', "Show the hub's status and health", HELP, status))
+    .option('--exit-code', "Report the hub's health in the exit code")
+    .option('--watch', 'Repeat every 2 seconds until interrupted');
 }

@@ -1,4 +1,4 @@
-/** `ctx hub open` and `ctx hub token rotate`: on the hub's own machine, they need no token. */
+/** `ctx hub open` and `ctx hub token rotate`. Both run on the hub's machine and need no token. */
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
@@ -8,7 +8,8 @@ import { resolveDataDir } from '../config/config';
 import { addHubCommand, type HubCommandContext, DATA_DIR_FLAG } from './command-helpers';
 
 const OPEN_HELP = `
-The page of an operator shows everything, until 12 hours after the code.
+Run this on the hub's machine. The session can read everything and expires after
+12 hours.
 
 Example:
   $ ctx hub open`;
@@ -16,9 +17,9 @@ Example:
 export function addHubOpenCommand(hub: Command, { io }: HubCommandContext): void {
   hub
     .command('open')
-    .description("open the page of this machine's hub in your browser, signed in as its operator")
+    .description('Open the web UI as an operator')
     .option(...DATA_DIR_FLAG)
-    .option('--no-browser', 'only print the address and a code to sign in with')
+    .option('--no-browser', 'Only print the URL and a sign-in code')
     .addHelpText('after', OPEN_HELP)
     .action(async (flags: { dataDir?: string; browser: boolean }) => {
       const answer = await requestLocalHub(resolveDataDir(flags.dataDir, io), 'page_code');
@@ -29,19 +30,18 @@ export function addHubOpenCommand(hub: Command, { io }: HubCommandContext): void
 }
 
 export function addTokenCommands(hub: Command, context: HubCommandContext): void {
-  const token = hub.command('token').description('manage the admin token');
-  const what = 'replace the admin token of the running hub; the old one ends at once';
+  const token = hub.command('token').description('Manage the admin token');
   addHubCommand(
     token,
     context,
     'rotate',
-    what,
-    '\nExample:\n  $ ctx hub token rotate\n',
+    'Replace the admin token',
+    '\nThe hub must be running. The old token stops working immediately.\n\nExample:\n  $ ctx hub token rotate',
     async ({ dataDir, answer }) => {
       const made = z
         .object({ token: z.string(), file: z.string() })
         .parse(await requestLocalHub(dataDir, 'token_rotate'));
-      answer('admin_token', made, `New admin token (shown once, kept in ${made.file}): ${made.token}\n`);
+      answer('admin_token', made, `New admin token (shown once, stored in ${made.file}): ${made.token}\n`);
     },
   );
 }

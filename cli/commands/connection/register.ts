@@ -1,4 +1,7 @@
-/** `ctx connection register` needs no secret after `ctx join`; otherwise the hub's admin token, which is not stored. */
+/**
+ * `ctx connection register`: connects a project to a hub. It uses the credentials from `ctx join`, or else the hub's
+ * admin token, which is never stored.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
@@ -47,7 +50,10 @@ function checkNames(project: string, client: string): void {
   }
 }
 
-/** It is used once and never stored, and need not be given as an argument. @returns also `what` it is, for messages */
+/**
+ * Reads the admin token from an option, standard input, a file or the environment.
+ * @returns the token, and in `what` its source for error messages
+ */
 async function givenToken({ token, tokenFile }: Flags, stdin: string | undefined, io: ProgramIo) {
   if (token !== undefined) return { text: token, what: 'The value of --token' };
   if (stdin === '-' || tokenFile === '-') return { text: await io.readStdin(), what: 'The text on standard input' };
@@ -60,9 +66,9 @@ async function givenToken({ token, tokenFile }: Flags, stdin: string | undefined
 }
 
 /**
- * The hub that this user runs on this machine, or whose admin token was read from a file before. Its operator can read
- * that file, so need not name it.
- * @param known the connection of this project, or of the folder to which this worktree belongs
+ * Finds a hub that this user operates: the default local hub, or one whose admin token file was used before. Operators
+ * can read that file, so they don't have to pass it.
+ * @param known the connection of this project, or of its main worktree
  */
 async function findOwnHub(env: Env, wanted: string | undefined, known: Connection | undefined) {
   for (const file of [known?.admin_token_file ?? '', path.join(defaultDataDir(env), 'admin.token')]) {
@@ -74,7 +80,7 @@ async function findOwnHub(env: Env, wanted: string | undefined, known: Connectio
 
 async function hubOf(file: string, wanted: string | undefined, known: Connection | undefined) {
   const hub = await findLocalHub(path.dirname(file));
-  // If it does not run, the attempt to connect says how to start it.
+  // If the hub isn't running, the connection error explains how to start it.
   const address = hub.kind === 'running' ? localAddress(hub.file) : wanted === undefined ? known?.hub_addr : undefined;
   if (address === undefined) return undefined;
   if (file !== known?.admin_token_file && !isLoopbackHost(parseHubAddress(address).host)) return undefined;
@@ -85,19 +91,19 @@ async function hubOf(file: string, wanted: string | undefined, known: Connection
 
 function requireAddress(address: string | undefined): string {
   if (address !== undefined) return parseHubAddress(address).text;
-  const here = 'Use the invitation that you were sent (ctx join <line>), or start a hub here (ctx hub start --daemon)';
-  const next = 'If you operate a hub elsewhere, give its address and --token-file with its admin.token.';
-  throw new HubError('usage', `This machine has not joined a hub, and runs none. ${here}. ${next}`);
+  const here = 'Join one with an invitation (ctx join <invitation>), or start one here (ctx hub start --daemon)';
+  const next = 'If you operate a remote hub, pass its address and --token-file with its admin.token.';
+  throw new HubError('usage', `This machine has not joined a hub and isn't running one. ${here}. ${next}`);
 }
 
 async function askForToken({ input }: Flags, io: ProgramIo) {
   if (io.stdinIsTty && input) {
-    const text = await promptSecret('Admin token of the hub: ', io.signal);
+    const text = await promptSecret('Hub admin token: ', io.signal);
     return { text, what: 'The text that you entered', file: undefined };
   }
-  const ways = '--token-file <file>, "-" to read it from standard input, or CTX_ADMIN_TOKEN in the environment';
-  const where = 'The hub printed it at its first start and keeps it in admin.token in its data directory.';
-  throw new HubError('usage', `Give the hub's admin token: ${ways}. ${where}`);
+  const ways = 'Use --token-file <file>, pass "-" to read standard input, or set CTX_ADMIN_TOKEN';
+  const where = "The token is in admin.token in the hub's data directory.";
+  throw new HubError('usage', `The hub's admin token is required. ${ways}. ${where}`);
 }
 
 async function register(address: string | undefined, stdin: string | undefined, flags: Flags, context: CommandContext) {
@@ -106,10 +112,10 @@ async function register(address: string | undefined, stdin: string | undefined, 
   const paths = requireCurrentProject(context);
   if (stdin !== undefined && stdin !== '-') {
     const next = 'Use --token-file, "-" or CTX_ADMIN_TOKEN.';
-    throw new HubError('usage', `Other users could see a token given as an argument. ${next}`);
+    throw new HubError('usage', `Don't pass the token as an argument, because other users could see it. ${next}`);
   }
   const before = await readPreviousConnection(paths, env);
-  // A linked worktree uses the same hub as its main folder.
+  // A linked worktree uses the same hub as its main worktree.
   const known = before ?? (await readPreviousConnection(projectPaths(findMainWorktreeRoot(paths.root)), env));
   const names = await getDefaultNames(paths, env);
   const project = flags.project ?? before?.project ?? names.project;
@@ -119,7 +125,7 @@ async function register(address: string | undefined, stdin: string | undefined, 
   const given = await givenToken(flags, stdin, io);
   const joined = given === undefined ? await findJoinedHub(env, address, known?.hub_addr) : undefined;
   if (joined !== undefined && flags.client !== undefined) {
-    throw new HubError('usage', `The hub knows this machine as ${joined.client}. --client needs the admin token.`);
+    throw new HubError('usage', `This machine joined the hub as ${joined.client}. --client requires the admin token.`);
   }
   const withToken = async (): Promise<RegistrationResult> => {
     const own = given === undefined ? await findOwnHub(env, address, known) : undefined;
@@ -139,12 +145,10 @@ async function register(address: string | undefined, stdin: string | undefined, 
   };
   const registered = await (joined === undefined ? withToken() : registerWithJoinedHub(paths, env, joined, wanted));
   report(registered, flags, io);
-  // A new container has a new key, but entries of the old one may still be waiting.
+  // A rebuilt container has a new key, but entries signed with the old key may still be pending.
   for (const { file, entries } of await findOrphanedOutboxes(ensureHubFolder(paths, env), project)) {
-    const what = `${pluralize(entries.length, 'entry waits', 'entries wait')} in ${file}, which belongs to another user, or to an earlier connection of yours`;
-    createNoticePrinter(io)(
-      `${what}. To send them: ctx connection publish --from ${file} (add --dry-run to see them first).`,
-    );
+    const pending = `${pluralize(entries.length, 'entry is', 'entries are')} pending in ${file}, which belongs to another user or a previous connection`;
+    createNoticePrinter(io)(`${pending}. To send them: ctx share --from ${file} (add --dry-run to preview).`);
   }
 }
 
@@ -156,45 +160,47 @@ function report({ connection, clientId, others, ...more }: RegistrationResult, f
   const { replaced, taken } = more;
   if (replaced) {
     io.stderr(
-      `ctx: warning: ${client} was already registered for project ${project} from another folder; that token no longer works. ` +
-        'If another person or machine used it, register again here with --client <name>, and then there.\n',
+      `ctx: warning: ${client} was already registered for project ${project} from another directory, and that token no longer works. ` +
+        'If another user or machine relied on it, register again here with --client <name>, then register again there.\n',
     );
   }
   if (taken !== undefined) {
-    const next = `To give this one a name of its own: ctx register --project ${taken.free}`;
-    io.stderr(`ctx: ${project} is also the name of another repository, which ${doing(taken.by, 'share')}. ${next}\n`);
+    const next = `To use a unique name: ctx connection register --project ${taken.free}`;
+    io.stderr(`ctx: ${doing(taken.by, 'share')} a different repository that is also named ${project}. ${next}\n`);
   } else if (others.length > 0) {
-    const next = 'If this is another project, give it a name of its own: ctx connection register --project <name>';
-    io.stderr(`ctx: ${doing(others, 'already share')} as ${project}, and will hear that you do too. ${next}\n`);
+    const next = 'If this is a different project, use a unique name: ctx connection register --project <name>';
+    io.stderr(`ctx: ${doing(others, 'already share')} as ${project} and will be notified that you do too. ${next}\n`);
   }
-  const members = { address, project, client, client_id: clientId, hub, others, ...more };
-  printResult(flags, io, 'registered', members, `Registered project ${project} as client ${client} at ${address}\n`);
+  const fields = { address, project, client, client_id: clientId, hub, others, ...more };
+  printResult(flags, io, 'registered', fields, `Registered project ${project} as client ${client} at ${address}\n`);
   if (flags.json === true) return;
-  io.stderr('Share entries with "ctx add … --share", receive those of others with "ctx connection listen".\n');
+  io.stderr('Share entries with "ctx add … --share". See entries from other projects with "ctx list --hub".\n');
 }
 
 const EXAMPLES = `
-On the hub's own machine and after "ctx join", this needs neither an address nor a token.
+You don't need an address or token after "ctx join", or on the hub's own
+machine. It's safe to run this command again.
 
 Examples:
   $ ctx connection register
   $ ctx connection register --project shop
   $ ctx connection register hub.example --token-file admin.token
-  $ ssh hub cat .ctx/hub-data/admin.token | ctx connection register hub.example:9900 -
+  $ ssh hub cat .ctx/hub-data/admin.token |
+      ctx connection register hub.example:9900 -
 `;
 
 export function addRegisterCommand(connection: Command, context: CommandContext): void {
-  const command = addCommand(connection, 'register', 'connect this project to a hub; safe to repeat', EXAMPLES)
-    .argument('[address]', 'host or host:port; not needed on the hub\'s machine and after "ctx join"')
-    .argument('[-]', 'read the admin token from standard input')
-    .option('--project <name>', "name that others see as origin (default: the repository folder's name)")
-    .option('--client <name>', 'name of this person and machine (default: user@host)')
-    .option('--token <token>', 'the admin token; other users of this machine may see it, so prefer --token-file')
-    .option('--token-file <file>', 'file that contains the admin token; - = standard input')
-    .option('--peers <addresses>', 'more addresses of the same hub, separated by commas');
+  const command = addCommand(connection, 'register', 'Connect this project to a hub', EXAMPLES)
+    .argument('[address]', 'Hub address, as host or host:port')
+    .argument('[-]', 'Read the admin token from standard input')
+    .option('--project <name>', "Project name that others see (default: the repository's directory name)")
+    .option('--client <name>', 'Name for this user and machine (default: user@host)')
+    .option('--token <token>', 'Admin token. Other local users can see it, so prefer --token-file')
+    .option('--token-file <file>', 'File with the admin token (- for standard input)')
+    .option('--peers <addresses>', 'Additional comma-separated addresses for the same hub');
   addSubscriptionFlags(command)
-    .option('--no-input', 'never ask')
-    .option('--json', 'print one line of JSON')
+    .option('--no-input', 'Never prompt')
+    .option('--json', 'Print the result as JSON')
     .action((address: string | undefined, stdin: string | undefined, flags: Flags) =>
       register(address, stdin, flags, context),
     );

@@ -17,24 +17,24 @@ export interface SubscriptionFlags extends JsonFlag {
 
 export const addSubscriptionFlags = (command: Command): Command =>
   command
-    .option('--from <projects>', 'receive only from these projects, separated by commas, or all')
-    .option('--days <number>', 'skip entries that are older than this now, or all');
+    .option('--from <projects>', 'Receive only from these comma-separated projects, or "all"')
+    .option('--days <number>', 'Skip entries that are already older than this, or "all"');
 
 const MAX_DAYS = 36_500;
 
-/** The limits that the flags set; `all` removes one. */
+/** Parses `--from` and `--days`. The value `all` removes a filter. */
 export function parseSubscriptionFlags({ from, days }: SubscriptionFlags): Subscription {
   const origins = from?.split(',').map((each) => each.trim()) ?? [];
-  const strange = origins.find((each) => !isProjectName(each));
-  if (strange !== undefined || origins.length > MAX_SUBSCRIBED_PROJECTS) {
-    const what =
-      strange === undefined ? `${origins.length} projects are too many` : `"${strange}" is not a valid project name`;
-    const next = `--from takes up to ${MAX_SUBSCRIBED_PROJECTS} names, separated by commas, or all.`;
-    throw new HubError('usage', `${what}. ${next}`);
+  const invalid = origins.find((origin) => !isProjectName(origin));
+  if (invalid !== undefined || origins.length > MAX_SUBSCRIBED_PROJECTS) {
+    const problem =
+      invalid === undefined ? `Too many projects (${origins.length})` : `"${invalid}" is not a valid project name`;
+    const advice = `--from takes up to ${MAX_SUBSCRIBED_PROJECTS} comma-separated names, or "all".`;
+    throw new HubError('usage', `${problem}. ${advice}`);
   }
   const count = Number(days);
   if (days !== undefined && days !== 'all' && !(Number.isInteger(count) && count >= 1 && count <= MAX_DAYS)) {
-    throw new HubError('usage', `--days ${days}: use a whole number from 1 to ${MAX_DAYS}, or all.`);
+    throw new HubError('usage', `--days must be a whole number from 1 to ${MAX_DAYS} or "all", not "${days}".`);
   }
   return {
     ...(from === undefined ? {} : { origins: from === 'all' ? undefined : origins }),
@@ -42,11 +42,11 @@ export function parseSubscriptionFlags({ from, days }: SubscriptionFlags): Subsc
   };
 }
 
-/** For example `decision, task from alpha, beta, of the last 90 days`. */
+/** Formats a subscription, for example `decision, task from alpha, beta, last 90 days`. */
 export function formatSubscription({ types = ENTRY_TYPES, origins, days }: Subscription): string {
   if (types.length === 0) return 'nothing';
   const from = origins === undefined ? '' : ` from ${origins.join(', ')}`;
-  return `${types.join(', ')}${from}${days === undefined ? '' : `, of the last ${pluralize(days, 'day')}`}`;
+  return `${types.join(', ')}${from}${days === undefined ? '' : `, last ${pluralize(days, 'day')}`}`;
 }
 
 async function change(words: readonly string[], isMore: boolean, flags: SubscriptionFlags, context: CommandContext) {
@@ -55,11 +55,11 @@ async function change(words: readonly string[], isMore: boolean, flags: Subscrip
   const connection = await requireConnection(paths, io.env);
   const limits = parseSubscriptionFlags(flags);
   if (words.length === 0 && Object.keys(limits).length === 0) {
-    throw new HubError('usage', 'Name the types to receive, or use --from or --days.');
+    throw new HubError('usage', 'Specify the types to receive, or use --from or --days.');
   }
   const named = words.flatMap((word) => (word.toLowerCase() === 'all' ? ENTRY_TYPES : parseType(word, ', or all')));
   const before = connection.types ?? ENTRY_TYPES;
-  // The first subscription replaces "everything". Later ones are added.
+  // The first subscription replaces the default of all types. Later ones add to it.
   const kept = isMore ? (connection.types ?? []) : before.filter((type) => !named.includes(type));
   const wanted = isMore ? [...kept, ...named] : kept;
   const types = words.length === 0 ? connection.types : ENTRY_TYPES.filter((type) => wanted.includes(type));
@@ -67,14 +67,15 @@ async function change(words: readonly string[], isMore: boolean, flags: Subscrip
   await replaceConnection(paths, io.env, connection, changed);
   const { origins = 'all', days = 'all' } = changed;
   const dropped = before.filter((type) => types?.includes(type) === false);
-  const no = dropped.length === 0 ? '' : ` (no longer to ${dropped.join(', ')})`;
-  const text = `Subscribed to ${formatSubscription(changed)}${no}\n`;
+  const note = dropped.length === 0 ? '' : ` (unsubscribed from ${dropped.join(', ')})`;
+  const text = `Subscribed to ${formatSubscription(changed)}${note}\n`;
   printResult(flags, io, 'subscription', { types: types ?? ENTRY_TYPES, from: origins, days }, text);
 }
 
 const SUBSCRIBE_HELP = `
-By default, a project receives everything. Once you subscribe to some types, it receives only those. --from and --days
-replace earlier values. With either, ctx fetches the received entries again.
+By default, a project receives every entry. Once you subscribe to specific
+types, it receives only those. --from and --days replace their previous values
+and make ctx download entries again.
 
 Examples:
   $ ctx connection subscribe decision learning
@@ -84,14 +85,15 @@ Examples:
 
 export function addSubscribeCommands(connection: Command, context: CommandContext): void {
   const types = `${ENTRY_TYPES.join(', ')}, or all`;
-  const choosing = 'choose which entries to receive: by type, project and age';
-  addSubscriptionFlags(addCommand(connection, 'subscribe', choosing, SUBSCRIBE_HELP))
+  addSubscriptionFlags(
+    addCommand(connection, 'subscribe', 'Choose entries to receive by type, project or age', SUBSCRIBE_HELP),
+  )
     .argument('[type...]', types)
-    .option('--json', 'print one line of JSON')
+    .option('--json', 'Print the result as JSON')
     .action((words: string[], flags: SubscriptionFlags) => change(words, true, flags, context));
   const example = '\nExample:\n  $ ctx connection unsubscribe task\n';
-  addCommand(connection, 'unsubscribe', 'stop receiving entries of these types, and remove those received', example)
+  addCommand(connection, 'unsubscribe', 'Stop receiving entry types and delete their local copies', example)
     .argument('<type...>', types)
-    .option('--json', 'print one line of JSON')
+    .option('--json', 'Print the result as JSON')
     .action((words: string[], flags: JsonFlag) => change(words, false, flags, context));
 }
