@@ -72,7 +72,10 @@ describe('T16 a text that was taken back', function () {
 
     const answer = succeeded(await shop.ctx(['retract', 'leaked'])).stdout;
     assert.match(answer, /2 versions/);
-    assert.match(answer, /Still in your own file: \.context\/DECISIONS\.md:\d+\nIf the text contained a secret, rotate it first/);
+    assert.match(
+      answer,
+      /Still in your file: \.context\/DECISIONS\.md:\d+\nIf the text contained a secret, rotate it first/,
+    );
     const began = performance.now();
     const reached = [
       first.dataDir,

@@ -101,7 +101,7 @@ describe('data directory of the original hub', () => {
     const hub = await startHub();
     const first = await hubCommand(hub.dataDir, 'import', log);
     assert.equal(first.code, 0, first.stderr);
-    assert.match(first.stdout, /^Imported 17 entries, 1 already there, 0 refused\.$/m);
+    assert.match(first.stdout, /^Imported 17 entries, 1 already present, 0 rejected\.$/m);
     assert.match(first.stdout, /"My App" is now my-app/);
     const again = await hubCommand(hub.dataDir, 'import', log, '--json');
     assert.deepEqual(counts(again.stdout), [0, 18, 0]);

@@ -173,7 +173,10 @@ describe('ctx agent --install', function () {
   it('without an agent it leaves the pointer; --client names one that is not found', async () => {
     const { stdout, stderr } = succeeded(await install());
     assert.match(stdout, /^Created AGENTS\.md \(all agents\)\n$/);
-    assert.match(stderr, /^No agent was found here\. Name yours: --client claude, copilot, cursor, codex, .*, zed\.$/m);
+    assert.match(
+      stderr,
+      /^No agents were detected\. Choose one with --client: claude, copilot, cursor, codex, .*, zed\.$/m,
+    );
     succeeded(await install('--client', 'cursor', 'zed'));
     assert.deepEqual(JSON.parse(read('.cursor/mcp.json')), { mcpServers: { ctx: SERVER } });
     assert.ok(fs.existsSync(path.join(home, '.config/zed/settings.json')));

@@ -78,7 +78,7 @@ describe('an agent', function () {
     const id = await idOf('Store timestamps in UTC');
     for (const new_text of ['Yes\n\n## [2026-01-02] Another', 'Yes\n\n<!-- no end']) {
       const two = { id, old_text: 'UTC has no clock changes', new_text };
-      assert.match(await agent.refusal('update_team_entry', two), /would end early or swallow the next one/);
+      assert.match(await agent.refusal('update_team_entry', two), /would end the entry early or merge it/);
     }
     const change = { old_text: 'UTC has no clock changes', new_text: 'UTC never changes its clock', holds: true };
     assert.match(await update('Store timestamps in UTC', change), /Its readers get the change\./);

@@ -307,8 +307,8 @@ describe('everyday stories of git', function () {
     await connect(shop, hub, ['--client', `ada@${number}`]);
     const register = ['connection', 'register', hub.address, '--token-file', hub.adminTokenFile];
     const { stderr } = succeeded(await other.ctx([...register, '--client', `eve@${number}`]));
-    assert.match(stderr, new RegExp(`${name} is also the name of another repository, which ada@${number} shares`));
-    assert.match(stderr, new RegExp(`ctx register --project acme-${name}\n`));
+    assert.match(stderr, new RegExp(`ada@${number} shares a different repository that is also named ${name}`));
+    assert.match(stderr, new RegExp(`ctx connection register --project acme-${name}\n`));
     const seen = await listed(other, 'convention');
     assert.deepEqual(titles(seen, 'hub').slice(-2), ['Ports start at 7000', 'Retry three times']);
     await add(other, 'Seats need locks', 'learning');

@@ -1,10 +1,11 @@
-/** The help of every command has an example, and the completion scripts know all commands. */
+/** Checks the help of every command, the generated command reference and the shell completion scripts. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { CTX, ctx, removeTempDirs, tempDir, userEnv, type Finished } from '../../support/processes';
-import { succeeded } from '../../support/projects';
+import { CTX, removeTempDirs, tempDir, userEnv, type Finished } from '../../support/processes';
+import { newProject, succeeded } from '../../support/projects';
+import { runCommand } from '../../support/run-command';
 
 describe('help and completion', function () {
   this.timeout(120_000);
@@ -14,9 +15,9 @@ describe('help and completion', function () {
   });
   after(removeTempDirs);
 
-  const run = (...args: string[]): Promise<Finished> => ctx(args, { cwd: home, env: userEnv(home) });
+  const run = (...args: string[]): Promise<Finished> => runCommand(args, { cwd: home, env: userEnv(home) });
 
-  /** Every position of the command line that the bash script knows. */
+  /** Every command that the bash script knows, including hidden ones. */
   async function places(): Promise<string[]> {
     const { stdout } = succeeded(await run('completion', 'bash'));
     const known = /^ {6}('init'.*)\) place=\$next ;;$/m.exec(stdout)?.[1] ?? '';
@@ -40,6 +41,72 @@ describe('help and completion', function () {
       }
     }
     assert.deepEqual(lacking, []);
+  });
+
+  it('all help fits in 80 columns, and each usage line shows the command as typed', async () => {
+    const topics = ['exit-codes', 'environment', 'file-format'].map((topic) => `help ${topic}`);
+    const tooLong: string[] = [];
+    for (const command of ['--help', ...topics, ...(await places()).map((place) => `${place} --help`)]) {
+      const { stdout } = succeeded(await run(...command.split(' ')));
+      if (topics.includes(command)) assert.doesNotMatch(stdout, /^Usage:/, command);
+      else assert.match(stdout, new RegExp(`^Usage: ctx ${command.replace(/ ?--help$/, '')}(?: |\\||\\[)`));
+      tooLong.push(...stdout.split('\n').flatMap((line) => (line.length > 80 ? [`${command}: ${line}`] : [])));
+    }
+    assert.deepEqual(tooLong, []);
+  });
+
+  it('help is grouped, and lists every command except the alternative spellings and servers', async () => {
+    const headings = async (...words: string[]): Promise<string> =>
+      (succeeded(await run(...words, '--help')).stdout.match(/^[A-Z][\w ]+(?=:$)/gm) ?? []).join(', ');
+    assert.equal(await headings(), 'Options, Get started, Work with entries, Share, Administer, Examples');
+    assert.equal(await headings('hub'), 'Options, Run, Users, Moderation, Data, Cluster');
+    assert.equal(await headings('hub', 'start'), 'Options, Network, TLS, Limits, Cluster, PostgreSQL, Examples');
+    const hidden: string[] = [];
+    for (const place of await places()) {
+      const words = place.split(' ');
+      const { stdout } = succeeded(await run(...words.slice(0, -1), '--help'));
+      if (!stdout.includes(`\n  ${words.at(-1)}  `)) hidden.push(place);
+    }
+    assert.equal(
+      hidden.sort().join(', '),
+      'connection publish, connection sync, convention, decision, hub show, learning, listen, lsp, mcp, publish, register',
+    );
+  });
+
+  it('ctx status and ctx connection status each have their own help', async () => {
+    assert.match((await run('status', '--help')).stdout, /^Show pending entries/m);
+    assert.match((await run('connection', 'status', '--help')).stdout, /^Show connection details/m);
+  });
+
+  it('the agent subcommands match their original flags, and reject unrelated options', async () => {
+    const project = await newProject('shop');
+    const output = async (...args: string[]): Promise<string> =>
+      succeeded(await project.ctx(['agent', ...args])).stdout;
+    const preview = ['--client', 'cursor', '--dry-run'];
+    assert.match(await output('install', ...preview), /^Would create/);
+    assert.equal(await output('install', ...preview), await output('--install', ...preview));
+    await output('install', '--client', 'cursor');
+    assert.match(await output('uninstall', ...preview), /^Would remove/);
+    assert.equal(await output('uninstall', ...preview), await output('--uninstall', ...preview));
+    assert.equal(await output('config', 'kiro'), await output('--print', 'kiro'));
+    for (const args of [
+      'install --for x',
+      'install --uninstall',
+      'install --client x',
+      'config x',
+      'config kiro --json',
+      '--print x',
+    ])
+      assert.equal((await project.ctx(['agent', ...args.split(' ')])).code, 64, args);
+  });
+
+  it('docs/commands.md is up to date', () => {
+    const { stdout, stderr, status } = spawnSync(process.execPath, ['scripts/command-reference.mjs', '--print'], {
+      encoding: 'utf8',
+    });
+    assert.equal(status, 0, stderr);
+    assert.match(stdout, /^#### ctx hub client grant$/m);
+    assert.ok(fs.readFileSync('docs/commands.md', 'utf8').replaceAll('\r\n', '\n') === stdout, 'Run "npm run docs".');
   });
 
   it('an unknown command or flag is 64 and points to the help', async () => {
@@ -76,6 +143,12 @@ describe('help and completion', function () {
     assert.deepEqual(offered(script, 'connection', 'subscribe', 'le'), ['learning']);
     assert.deepEqual(offered(script, 'hub', 'start', '--tls-c'), ['--tls-cert']);
     assert.deepEqual(offered(script, 'completion', ''), ['bash', 'zsh', 'fish']);
+    // Alternative spellings aren't suggested, but their options still complete.
+    assert.deepEqual(offered(script, 'sha'), ['share']);
+    assert.deepEqual(offered(script, 'pub'), []);
+    assert.deepEqual(offered(script, 'publish', '--ch'), ['--changed']);
+    assert.deepEqual(offered(script, 'agent', ''), ['install', 'uninstall', 'config']);
+    assert.deepEqual(offered(script, 'agent', '--ins'), []);
     // The value of an option that only looks like a command.
     assert.deepEqual(offered(script, 'list', '--type', 'hub', 'x'), []);
   });

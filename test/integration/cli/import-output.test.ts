@@ -140,17 +140,17 @@ describe('what ctx import writes', () => {
     put('docs/adr/0001-x.md', record('X', ...NYGARD));
     put('AGENTS.md', '# A\n\nThis is for agents.\n\n## Style\n\n- Four spaces\n');
     const first = succeeded(await project.ctx(['import', '--yes'])).stdout;
-    assert.match(first, /Look at these:\n {2}AGENTS\.md: Not imported: the text above its first section/);
+    assert.match(first, /Needs review:\n {2}AGENTS\.md: Not imported: the text above its first section/);
     assert.doesNotMatch(first, /README/);
     const [, id = ''] = /ctx:id=(\S+)/.exec(project.read('DECISIONS.md')) ?? [];
     const fields = ['--context', 'a new need', '--rationale', 'it fits', '--consequence', 'some work'];
     succeeded(await project.ctx(['add', 'decision', 'Do Y', ...fields, '--replaces', id]));
     assert.match(project.read('DECISIONS.md'), /\*\*Status\*\*: Superseded/);
-    assert.doesNotMatch(succeeded(await project.ctx(['import'])).stdout, /Look at these/);
+    assert.doesNotMatch(succeeded(await project.ctx(['import'])).stdout, /Needs review/);
     put('docs/adr/0001-x.md', record('X', ...NYGARD, 'More work.'));
     assert.match(
       succeeded(await project.ctx(['import'])).stdout,
-      /Look at these:\n {2}docs\/adr\/0001-x\.md: Already imported/,
+      /Needs review:\n {2}docs\/adr\/0001-x\.md: Already imported/,
     );
   });
 });

@@ -73,7 +73,7 @@ describe('ctx import', () => {
     const text = project.read('DECISIONS.md');
     assert.match(text, /\*\*Cost\*\*: None\.\n\n\*\*Source\*\*: docs\/adr\/0001-use-utc\.md/);
     const again = succeeded(await project.ctx(['import', 'docs/adr', 'docs/adr/0001-use-utc.md']));
-    assert.match(again.stdout, /^Added 0 entries, 3 already there\.$/m);
+    assert.match(again.stdout, /^Added 0 entries, 3 already imported\.$/m);
     assert.equal(project.read('DECISIONS.md'), text);
   });
 
@@ -176,7 +176,7 @@ describe('ctx import', () => {
     assert.match(first.stdout, new RegExp(`^Added ${count} entries\\.$`, 'm'));
     const text = project.read('CONVENTIONS.md');
     const again = succeeded(await project.ctx(['import', 'AGENTS.md']));
-    assert.match(again.stdout, new RegExp(`^Added 0 entries, ${count} already there\\.$`, 'm'));
+    assert.match(again.stdout, new RegExp(`^Added 0 entries, ${count} already imported\\.$`, 'm'));
     assert.equal(project.read('CONVENTIONS.md'), text);
   });
 
@@ -198,7 +198,10 @@ describe('ctx import', () => {
     succeeded(await project.ctx(['import', 'AGENTS.md']));
     const before = project.read('CONVENTIONS.md').split(/^(?=- |## )/m);
     put('AGENTS.md', rules('Auth', 'API', 'DB'));
-    assert.match(succeeded(await project.ctx(['import', 'AGENTS.md'])).stdout, /^Added 1 entry, 2 already there\.$/m);
+    assert.match(
+      succeeded(await project.ctx(['import', 'AGENTS.md'])).stdout,
+      /^Added 1 entry, 2 already imported\.$/m,
+    );
     const after = project.read('CONVENTIONS.md');
     for (const entry of before) assert.ok(after.includes(entry.trim()), entry);
     assert.match(after, /Auth errors have a code/);
@@ -247,12 +250,12 @@ describe('ctx import', () => {
     put('.clinerules', '- Ask first\n');
     const shown = succeeded(await project.ctx(['import'])).stdout;
     assert.match(shown, /docs\/adr\/ +2 files +2 decisions +2 new\n/);
-    assert.match(shown, /style\.mdc +1 file +1 convention +1 new\n[^]*Nothing was written\. "ctx import --yes"/);
+    assert.match(shown, /style\.mdc +1 file +1 convention +1 new\n[^]*Nothing was written\. Run "ctx import --yes"/);
     assert.match(shown, /\.clinerules +1 file +1 convention +1 new\n/);
     assert.deepEqual(titles(), []);
     assert.equal(answer(succeeded(await project.ctx(['import', '--json'])).stdout).dry_run, true);
     assert.match(succeeded(await project.ctx(['import', '--yes'])).stdout, /^Added 4 entries\.$/m);
-    assert.match(succeeded(await project.ctx(['import'])).stdout, /2 decisions +2 already there/);
+    assert.match(succeeded(await project.ctx(['import'])).stdout, /2 decisions +2 already imported/);
   });
 
   it('follows a source that has changed or got another number, and names a rule that is gone', async () => {
@@ -278,7 +281,7 @@ describe('ctx import', () => {
     fs.writeFileSync(project.file('DECISIONS.md'), text.slice(0, text.indexOf('## [2020-01-01]')));
     for (let time = 0; time < 2; time++) {
       const again = succeeded(await project.ctx(['import', 'docs/adr']));
-      assert.match(again.stdout, /^Added 0 entries, 1 already there\.$/m);
+      assert.match(again.stdout, /^Added 0 entries, 1 already imported\.$/m);
       assert.match(again.stderr, /note: docs\/adr\/0001-use-utc\.md: "Use UTC" was deleted here, so it stays out/);
     }
     assert.deepEqual(titles(), ['2021-01-01 Use tabs']);
@@ -301,7 +304,7 @@ describe('ctx import', () => {
     const hub = await startHub();
     await connect(project, hub);
     succeeded(await project.ctx(['import', '--yes']));
-    assert.match(succeeded(await project.ctx(['import'])).stdout, /^Nothing is new\.$/m);
+    assert.match(succeeded(await project.ctx(['import'])).stdout, /^Nothing new to import\.$/m);
     succeeded(await project.ctx(['import', '--share']));
     assert.equal(logOf(hub).length, 2);
     const [sample] = secretSamples(8);
@@ -319,11 +322,11 @@ describe('ctx import', () => {
     assert.ok(log.every(({ timestamp = '' }) => /^20(?:19|20|21)-/.test(timestamp)));
     assert.ok(!`${finished.stdout}${finished.stderr}`.includes(sample?.values[0] ?? ''));
     const again = succeeded(await project.ctx(['import', 'docs/adr/0001-use-utc.md', '--share']));
-    assert.match(again.stdout, /^1 entry was shared before\.$/m);
+    assert.match(again.stdout, /^1 entry was already shared\.$/m);
     assert.doesNotMatch(again.stdout, /Shared as/);
     assert.equal(logOf(hub).length, 2);
     put('docs/adr/0001-use-utc.md', record(1, 'Use UTC', '2020-01-01', 'Better reasons.'));
-    assert.match(succeeded(await project.ctx(['import', 'docs/adr/0001-use-utc.md'])).stderr, /ctx publish --changed/);
+    assert.match(succeeded(await project.ctx(['import', 'docs/adr/0001-use-utc.md'])).stderr, /ctx share --changed/);
     await hub.stop();
   });
 });

@@ -50,7 +50,7 @@ describe('listen, while the connection changes', function () {
     succeeded(await beta.ctx(['connection', 'subscribe', 'all']));
     await arrives();
     const other = succeeded(await beta.ctx(['connection', 'subscribe', '--from', 'gamma,delta', '--days', '30']));
-    assert.match(other.stdout, /^Subscribed to decision, .* from gamma, delta, of the last 30 days$/m);
+    assert.match(other.stdout, /^Subscribed to decision, .* from gamma, delta, last 30 days$/m);
     await until('entries of other projects are gone', () => mirroredIds(beta).length === 0);
     succeeded(await beta.ctx(['connection', 'subscribe', '--from', 'all']));
     await until('they are back', () => mirroredIds(beta).length === shared);

@@ -1,4 +1,4 @@
-/** An entry follows its file: `ctx status` says what others have of it, and `ctx publish --changed` sends new versions. */
+/** An entry follows its file: `ctx status` says what others have of it, and `ctx share --changed` sends new versions. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -39,7 +39,7 @@ describe('entries that follow their file', function () {
     succeeded(await shop.ctx(['add', 'task', 'Rotate the key', '--share']));
     assert.match(await status(shop), /: up to date$/m);
     edit(shop, 'CONVENTIONS.md', 'at 7000', 'at 8000');
-    assert.match(succeeded(await shop.ctx(['task', 'done', 'Rotate'])).stderr, /ctx publish --changed/);
+    assert.match(succeeded(await shop.ctx(['task', 'done', 'Rotate'])).stderr, /ctx share --changed/);
     assert.equal(succeeded(await shop.ctx(['task', 'done', 'Rotate'])).stderr, '');
     succeeded(await shop.ctx(['add', 'task', 'Only here']));
     assert.equal(succeeded(await shop.ctx(['task', 'done', 'Only here'])).stderr, '');
@@ -68,9 +68,9 @@ describe('entries that follow their file', function () {
 
   it('a task is named by any words of its title, and one that is again as others have it needs no sharing', async () => {
     succeeded(await shop.ctx(['add', 'task', 'Write the audit report', '--share']));
-    assert.match(succeeded(await shop.ctx(['task', 'done', 'report', 'write'])).stderr, /ctx publish --changed/);
+    assert.match(succeeded(await shop.ctx(['task', 'done', 'report', 'write'])).stderr, /ctx share --changed/);
     const { stdout, stderr } = succeeded(await shop.ctx(['task', 'reopen', 'write', 'report']));
-    assert.match(stdout, /^Open again: Write the audit report/);
+    assert.match(stdout, /^Reopened: Write the audit report/);
     assert.equal(stderr, '');
   });
 
@@ -108,7 +108,7 @@ describe('entries that follow their file', function () {
     const { sequence = 0 } = logOf(hub).at(-1) ?? {};
     assert.match(succeeded(await shop.ctx(['show', `#${sequence}`])).stdout, /Rotate the key/);
     assert.match(succeeded(await shop.ctx(['task', 'complete', `#${sequence}`])).stdout, /^Done: Rotate the key/);
-    assert.match(succeeded(await shop.ctx(['task', 'reopen', String(sequence)])).stdout, /^Open again: Rotate/);
+    assert.match(succeeded(await shop.ctx(['task', 'reopen', String(sequence)])).stdout, /^Reopened: Rotate/);
   });
 
   it('an older text on another branch is not a change, but a return to it is', async () => {

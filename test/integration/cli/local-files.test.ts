@@ -175,7 +175,7 @@ describe('ctx on local files', function () {
     fails(await run(['add', 'task', '--json-file', '-'], '{"title":'), 65, /not valid JSON/);
     fails(await run(['add', 'task', '--json-file', '-'], '[]'), 65, /one JSON object/);
     fails(await run(['add', 'task', '--json-file', '-'], '{"title":"a b","lesson":"x"}'), 65, /no field "lesson"/);
-    fails(await run(['add', 'task', '--json-file', '-'], '{"title":1}'), 65, /must be text/);
+    fails(await run(['add', 'task', '--json-file', '-'], '{"title":1}'), 65, /must be a string/);
     fails(await run(['add', 'task', '--json-file', 'x', '--file', 'y']), 64, /cannot be used with/);
     fails(await run(['add', 'task', '-', '--file', 'y']), 64, /standard input/);
     fs.writeFileSync(path.join(dir, 'latin1.md'), Buffer.from([0x61, 0xe9]));
@@ -230,7 +230,7 @@ describe('ctx on local files', function () {
     assert.match(ok(await run(['search', 'UTC', 'clocks'])), /^d-1 /);
     assert.match(ok(await run(['search', 'security'])), /^t-1 /);
     assert.deepEqual(listed(ok(await run(['search', 'nothing like it', '--json']))), []);
-    fails(await run(['show', 'nope']), 65, /No entry has the id/);
+    fails(await run(['show', 'nope']), 65, /No entry has the ID/);
     fails(await run(['search', ' ']), 64, /at least one word/);
     const empty = await (await project()).run(['list']);
     assert.deepEqual([empty.code, empty.stdout], [0, '']);

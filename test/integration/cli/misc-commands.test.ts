@@ -40,7 +40,7 @@ describe('small commands', function () {
     const done = succeeded(await project.ctx(['task', 'done', 'the', 'guide'])).stdout;
     assert.match(withSlashes(done), /^Done: Write the guide \(\.context\/TASKS\.md:\d+\)\n$/);
     assert.equal(project.read('TASKS.md'), before.replace('[ ] Write the guide', '[x] Write the guide'));
-    assert.match(succeeded(await project.ctx(['task', 'done', 'guide'])).stdout, /^Was already done/);
+    assert.match(succeeded(await project.ctx(['task', 'done', 'guide'])).stdout, /^Already done/);
     succeeded(await project.ctx(['task', 'reopen', 'guide']));
     assert.equal(project.read('TASKS.md'), before);
   });
@@ -94,7 +94,7 @@ describe('small commands', function () {
     );
     for (const round of [1, 2]) {
       const { stderr } = succeeded(await project.ctx(['connection', 'publish', '--from', file]));
-      assert.match(stderr, /1 entry is of other projects/, `round ${round}`);
+      assert.match(stderr, /Skipped 1 entry from other projects/, `round ${round}`);
     }
     const own = logEntries(hub.dataDir).filter(({ origin }) => origin === 'restoring');
     assert.deepEqual(

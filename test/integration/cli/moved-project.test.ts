@@ -90,7 +90,7 @@ describe('a project that was connected', function () {
     await restart();
     const register = ['connection', 'register', hub.address, '--token-file', path.join(hub.dataDir, 'admin.token')];
     const { stderr } = succeeded(await project.ctx(register));
-    const [, file = ''] = /1 entry waits in (\S+), .*ctx connection publish --from/.exec(stderr) ?? [];
+    const [, file = ''] = /1 entry is pending in (\S+), .*ctx share --from/.exec(stderr) ?? [];
     assert.doesNotMatch(stderr, /Waits/);
     const from = ['connection', 'publish', '--from', file];
     assert.match(succeeded(await project.ctx([...from, '--dry-run'])).stdout, /^\S+ {2}decision {4}Waits\n$/);

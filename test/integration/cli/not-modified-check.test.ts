@@ -133,7 +133,7 @@ describe('when nothing was new at the last search', function () {
 
   it('the next one says that the hub is away', async () => {
     await hub.stop();
-    assert.match((await search()).stderr, /received by .*connection refused/);
+    assert.match((await search()).stderr, /last synced at .*connection refused/);
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
   });
 

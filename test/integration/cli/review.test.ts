@@ -129,7 +129,7 @@ describe('ctx review', function () {
     succeeded(await shop.ctx(['connection', 'publish', '--id', payments.id]));
     assert.match(succeeded(await shop.ctx(['review', 'confirm', dates.id])).stdout, /^Confirmed: Dates are written/);
     const { stdout } = succeeded(await shop.ctx(['review', 'retire', payments.id, 'The gateway: it retries now']));
-    assert.match(stdout, /^Retired: Payments .*Readers in other projects get this\.$/m);
+    assert.match(stdout, /^Retired: Payments .*The change was shared\.$/m);
     assert.deepEqual(await answer(shop, 'review'), []);
     assert.match(shop.read('CONVENTIONS.md'), /^- Dates are .*\n\n {2}\*\*Confirmed\*\*: 20\d\d-\d\d-\d\d\n- Names/m);
     assert.match(shop.read('DECISIONS.md'), /^\*\*Status\*\*: Retired on 20.*: The gateway: it retries now$/m);
@@ -255,9 +255,9 @@ describe('ctx review', function () {
     ] as const) {
       const { code, stderr } = await web.ctx(args, input);
       assert.equal(code, 64, stderr);
-      assert.match(stderr, /This entry is shop's\. "ctx flag" says beside it/);
+      assert.match(stderr, /This entry belongs to shop.*"ctx flag"/);
     }
-    assert.match((await web.ctx(['review', 'confirm', 'none'])).stderr, /No entry has the id "none"/);
+    assert.match((await web.ctx(['review', 'confirm', 'none'])).stderr, /No entry has the ID "none"/);
   });
 
   it('an agent checks the entries, and changes only those that it names', async () => {
@@ -352,7 +352,7 @@ describe('ctx review', function () {
     const before = project.read('DECISIONS.md');
     const { code, stderr } = await project.ctx(['review', 'confirm', 'utc']);
     assert.deepEqual([code, project.read('DECISIONS.md')], [65, before]);
-    assert.match(stderr, /"Use UTC" says that it is past/);
+    assert.match(stderr, /"Use UTC" is marked as obsolete/);
   });
 
   it('a file of questions with a wrong line changes nothing', async () => {

@@ -94,7 +94,7 @@ describe('finding what other projects know', function () {
     assert.match(misspelled.stderr, /^Nothing found in the project "shopp"\./m);
     const limited = async (limit: string): Promise<string> =>
       succeeded(await own.ctx(['search', 'idempotency', 'timestamps', '--limit', limit])).stderr;
-    assert.match(await limited('1'), /^The best 1 hit; --limit shows more\.$/m);
+    assert.match(await limited('1'), /^Showing the top 1 result\. Raise --limit to see more\.$/m);
     assert.doesNotMatch(await limited('2'), /hits?;/, 'there are no more');
     for (const wrong of [
       ['--since', 'soon'],

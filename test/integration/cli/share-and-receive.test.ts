@@ -78,7 +78,7 @@ describe('the main job', function () {
     const gamma = await newProject('gamma');
     await connect(gamma, hub);
     const { stdout } = succeeded(await gamma.ctx(['connection', 'subscribe', 'decision']));
-    assert.match(stdout, /^Subscribed to decision \(no longer to learning, convention, task\)$/m);
+    assert.match(stdout, /^Subscribed to decision \(unsubscribed from learning, convention, task\)$/m);
     succeeded(await gamma.ctx(['connection', 'unsubscribe', 'learning', 'convention', 'task']));
     succeeded(await gamma.ctx(['connection', 'sync']));
     assert.deepEqual(mirroredIds(gamma, 'hub/learnings.jsonl'), []);

@@ -63,7 +63,7 @@ describe('an entry that another machine of its project has shared', function () 
     succeeded(await bob.ctx(['connection', 'publish', '--id', names]));
     await pull(bob, ada);
     const { stdout } = succeeded(await ada.ctx(['review', 'confirm', logs, names]));
-    assert.equal(stdout.match(/Readers in other projects get this\.$/gm)?.length, 2, stdout);
+    assert.equal(stdout.match(/The change was shared\.$/gm)?.length, 2, stdout);
     for (const title of ['Logs are JSON', 'Names are English']) {
       assert.match((await read(title)).content, /^\*\*Confirmed\*\*: 20/m);
     }
@@ -86,7 +86,7 @@ describe('an entry that another machine of its project has shared', function () 
     const mixed = await ada.ctx(['review', 'confirm', units, tabs]);
     assert.equal(mixed.code, 65);
     assert.match(mixed.stderr, /Another machine has shared entry .* with different text/);
-    assert.match(mixed.stdout, /^Confirmed: Units .*\nConfirmed: Tabs .* Readers in other projects get this\.$/m);
+    assert.match(mixed.stdout, /^Confirmed: Units .*\nConfirmed: Tabs .* The change was shared\.$/m);
     assert.match((await read('Tabs are two spaces')).content, /\*\*Confirmed\*\*/);
 
     const newer = ['add', 'convention', 'Units have types', '--section', 'Code', '--replaces', units, '--share'];

@@ -154,7 +154,7 @@ describe('what is new comes first', function () {
     for (let round = 0; round < 2; round++) {
       const { stdout, stderr } = succeeded(await own.ctx(['search', 'callbacks']));
       assert.match(stdout, /Callbacks arrive twice/);
-      assert.match(stderr, /received by \d{4}-\d\d-\d\d \d\d:\d\d UTC.*within 1 s/);
+      assert.match(stderr, /last synced at \d{4}-\d\d-\d\d \d\d:\d\d UTC.*within 1 s/);
     }
     assert.equal(proxy.accepted, before + 1);
     proxy.mute = false;
@@ -187,7 +187,7 @@ describe('what is new comes first', function () {
       git('clean', '-fdxq');
     }
     const { stderr } = succeeded(await other.ctx(['list']));
-    assert.match(stderr, /received by.*connection refused/);
+    assert.match(stderr, /last synced at.*connection refused/);
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', port] });
     succeeded(await other.ctx(['list']));
     assert.deepEqual(titles().slice(-2), ['Waits', 'Waits too']);

@@ -10,7 +10,7 @@ import { ctx, removeTempDirs, tempDir, until, userEnv } from '../../support/proc
 import { makeProject } from '../../support/test-project';
 import { hasTerminal, onTerminal, startOnTerminal, type OnTerminal } from '../../support/terminal';
 
-const PROMPT = /Admin token of the hub: /;
+const PROMPT = /Hub admin token: /;
 const DEADLINE_MS = 60_000;
 
 describe('on a terminal', function () {
@@ -84,8 +84,8 @@ describe('on a terminal', function () {
       assert.equal(code, 0, stdout);
       return stdout;
     };
-    assert.match(await retract('n'), /Nothing was taken back/);
-    assert.match(await retract('y'), /Took back the text/);
+    assert.match(await retract('n'), /Nothing was retracted/);
+    assert.match(await retract('y'), /Retracted entry/);
     await hub.stop();
   });
 

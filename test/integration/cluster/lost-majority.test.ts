@@ -57,9 +57,9 @@ describe('a cluster that loses nodes', function () {
     assert.match(entries[0]?.reason ?? '', /majority/);
     assert.doesNotMatch(logOf(leader).toString(), /"id":"lost-1"/);
     const replayed = await hubCommand(leader.dataDir, 'rejected', '--replay');
-    assert.match(replayed.stdout, /^1 entry published again; already there: 0; refused: 0\./);
+    assert.match(replayed.stdout, /^Replayed 1 entry, 0 already present, 0 rejected\./);
     const again = await hubCommand(leader.dataDir, 'rejected', '--replay');
-    assert.match(again.stdout, /^0 entries published again; already there: 1;/);
+    assert.match(again.stdout, /^Replayed 0 entries, 1 already present,/);
     assert.match((await sameLogs(cluster.nodes)).toString(), /"id":"lost-1".*"origin":"alpha"/);
     for (const node of cluster.nodes) assert.equal(fs.existsSync(rejectedFile(node)), node === leader);
   });
