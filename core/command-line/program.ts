@@ -14,6 +14,11 @@ class CompactHelp extends Help {
     super.prepareContext({ ...options, helpWidth: Math.min(options.helpWidth ?? HELP_WIDTH, HELP_WIDTH) });
   }
 
+  /** Omits Commander's implicit `help` subcommand, which duplicates `--help`. */
+  override visibleCommands(command: Command): Command[] {
+    return super.visibleCommands(command).filter((child) => command.commands.includes(child));
+  }
+
   override subcommandTerm(command: Command): string {
     return command.name();
   }

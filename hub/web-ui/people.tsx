@@ -77,7 +77,7 @@ const Invite = (): JSX.Element => (
 /** Hides a removed user's entries. Reports a failure as text, because the removal has already succeeded. */
 const hideAll = (person: string): Promise<string> =>
   state.sendAdminRequest('mark', { mark: 'hidden', reason: `${person} was removed`, of: { person } }).then(
-    ({ count }) => `Hid ${formatEntryCount(count)}. To unhide them, run: ctx hub show --person ${person}`,
+    ({ count }) => `Hid ${formatEntryCount(count)}. To unhide them, run: ctx hub unhide --person ${person}`,
     (error: unknown) => `Couldn’t hide the entries: ${getErrorMessage(error)}`,
   );
 

@@ -19,7 +19,7 @@ import { readLedger } from './share-ledger';
 
 export type ShareOutcome =
   | { readonly kind: 'shared'; readonly id: string; readonly sequence: number; readonly duplicate: boolean }
-  /** Queued in the outbox. `ctx listen`, the editor or `ctx share` sends it later. */
+  /** Queued in the outbox. `ctx connection listen`, the editor or `ctx share` sends it later. */
   | { readonly kind: 'pending'; readonly id: string; readonly reason: HubError }
   /** Not sent because it contains a secret, or permanently rejected by the hub and moved to the rejected list. */
   | { readonly kind: 'refused'; readonly id: string; readonly error: HubError };

@@ -215,7 +215,7 @@ describe('FM-20: disk full', () => {
     const failed = await ctx([...add, '--share'], { cwd: project.dir, env });
     assert.equal(failed.code, 75, failed.stderr);
     assert.match(failed.stderr, /saved locally, not shared: Cannot write .*outbox\.jsonl: no space left/);
-    const [, id = ''] = /Run "ctx connection publish --id (\S+)" later/.exec(failed.stderr) ?? [];
+    const [, id = ''] = /Run "ctx share --id (\S+)" later/.exec(failed.stderr) ?? [];
     assert.match(project.read('DECISIONS.md'), /Half/);
     assert.equal(project.read('hub/outbox.jsonl'), '');
     faults.clear();

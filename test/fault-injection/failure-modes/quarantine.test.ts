@@ -53,7 +53,7 @@ describe('FM-25: quarantine', () => {
     await session.close();
     await hub.stop();
     const verify = await hubCommand(dataDir, 'verify');
-    assert.deepEqual([verify.code, verify.stdout.includes('lost earlier: 3.')], [0, true]);
+    assert.deepEqual([verify.code, verify.stdout.includes('lost sequence numbers: 3.')], [0, true]);
   });
 
   it('the next start accepts and reports exactly the lines that an operator quarantined manually', async () => {
@@ -97,7 +97,7 @@ describe('FM-25: quarantine', () => {
     assert.deepEqual([failed.code, failed.stdout], [74, ''], failed.stderr);
     assert.match(
       failed.stderr,
-      /nothing is lost, and the same command can finish it: .*no space left.* Free some space/,
+      /Nothing was lost, and you can run the same command again: .*no space left.* Free some space/,
     );
     faults.clear();
     const done = await hubCommand(dataDir, 'repair', '--quarantine');

@@ -110,7 +110,7 @@ describe('FM-22: torn tail', () => {
     fs.appendFileSync(logFile(dataDir), '{"id":"half');
     const { code, stdout, stderr } = await hubCommand(dataDir, 'verify');
     assert.equal(code, 0, stderr);
-    assert.match(stdout, /sound, 2 entries/);
+    assert.match(stdout, /intact, 2 entries/);
     assert.match(stderr, /11 bytes .* never acknowledged/);
   });
 });

@@ -88,6 +88,10 @@ describe('help and completion', function () {
     await output('install', '--client', 'cursor');
     assert.match(await output('uninstall', ...preview), /^Would remove/);
     assert.equal(await output('uninstall', ...preview), await output('--uninstall', ...preview));
+    assert.match(
+      await output('uninstall', '--json'),
+      /^\{"schemaVersion":1,"kind":"agent_setup","installed":false,.*\}\n$/,
+    );
     assert.equal(await output('config', 'kiro'), await output('--print', 'kiro'));
     for (const args of [
       'install --for x',

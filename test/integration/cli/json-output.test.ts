@@ -128,7 +128,8 @@ const ROWS: Readonly<Record<string, Row>> = {
   'review retire': { kind: 'reviewed', run: inProject('review', 'retire', 'of-their-own'), wrong: ['nothing'] },
   agent: { kind: 'agent_packet', run: inProject('agent', '--include-hub') },
   'agent install': { kind: 'agent_setup', run: inProject('agent', 'install', '--client', 'cursor') },
-  'agent uninstall': { kind: 'agent_setup', run: inProject('agent', 'uninstall') },
+  // Its output is checked in help-and-completion.test.ts.
+  'agent uninstall': {},
   doctor: { kind: 'doctor', run: inProject('doctor'), reportsFailure: true },
   'connection register': {
     kind: 'registered',

@@ -284,7 +284,11 @@ describe('a node that finds less in its data directory than it had', function ()
     const line = fs.readFileSync(logFile(whole), 'utf8').split('\n')[0] ?? '';
     fs.writeFileSync(journal, `${line.replace('"e-1"', '"new-1"')}\n`);
     const before = data();
-    refused(await hubCommand(node.dataDir, 'import', journal), /belongs to a cluster node. Start it, then import/, 78);
+    refused(
+      await hubCommand(node.dataDir, 'import', journal),
+      /belongs to a cluster node. Start the node and import again/,
+      78,
+    );
     assert.deepEqual(data(), before);
     const hub = await node.restart();
     assert.match(succeeded(await hubCommand(node.dataDir, 'import', journal)).stdout, /^Imported 1 entry/);
@@ -297,7 +301,7 @@ describe('a node that finds less in its data directory than it had', function ()
     const before = data();
     refused(
       await hubCommand(node.dataDir, 'restore', backup, '--yes'),
-      /belongs to a cluster node\..*ctx hub peer remove.*whole cluster is gone.*--force/,
+      /belongs to a cluster node\..*ctx hub peer remove.*whole cluster is lost.*--force/,
       78,
     );
     assert.deepEqual(data(), before);
