@@ -1,4 +1,4 @@
-/** The plugins for agents follow the rules of each agent, and come from one source. */
+/** The agent plugins are generated from one source and follow each agent's format. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -23,7 +23,9 @@ const handler = z.strictObject({
 const groups = (each: z.ZodType): z.ZodType => z.array(z.strictObject({ hooks: z.array(each).min(1) })).min(1);
 const EVENTS = z.enum(['SessionStart', 'UserPromptSubmit']);
 
-/** Strict, because agents refuse or ignore unknown fields. A path leads to a file of the plugin. */
+/**
+ * Manifest schemas. They are strict because agents reject or ignore unknown fields. Paths must point to plugin files.
+ */
 const MANIFESTS: Readonly<Record<string, z.ZodType>> = {
   'plugin.json': z.strictObject({ $schema: z.literal(`${SCHEMAS}/plugin.schema.json`), ...about, ...labels }),
   'mcp.json': z.strictObject({
@@ -56,9 +58,9 @@ const MANIFESTS: Readonly<Record<string, z.ZodType>> = {
 };
 
 describe('the agent plugins', () => {
-  it('are what the table of agents, the manifest of the product and the skill say', () => {
+  it('match the agent table, the product manifest and the skill', () => {
     for (const [file, text] of Object.entries(agentPlugins())) {
-      // After a change: $CTX_KEEP=1 writes them.
+      // Run with CTX_KEEP=1 to regenerate the files.
       if (process.env['CTX_KEEP'] === '1') {
         fs.mkdirSync(path.dirname(file), { recursive: true });
         fs.writeFileSync(file, text);
@@ -69,7 +71,7 @@ describe('the agent plugins', () => {
   });
 
   for (const [name, schema] of Object.entries(MANIFESTS)) {
-    it(`${name} has the form that its agent reads`, () => {
+    it(`${name} matches its agent's schema`, () => {
       const file = path.join('agent-plugin', name);
       schema.parse(json(file));
       for (const [, place = ''] of fs.readFileSync(file, 'utf8').matchAll(/"(\.\/[^"]*)"/g)) {
@@ -78,7 +80,7 @@ describe('the agent plugins', () => {
     });
   }
 
-  it('have skills that are named after their folders and say when to use them', () => {
+  it('have skills that are named after their folders and describe when to use them', () => {
     const root = 'agent-plugin/skills';
     const names = fs.readdirSync(root);
     assert.ok(names.length > 0);

@@ -1,4 +1,4 @@
-/** Links between the documents lead to existing files and headings. */
+/** Links in the docs point to existing files and headings. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,7 +8,7 @@ const PAGES = [
   ...fs.readdirSync('docs', { encoding: 'utf8' }).map((name) => path.join('docs', name)),
 ];
 
-/** Creates the anchors of headings as GitHub does. */
+/** Generates heading anchors the way GitHub does. */
 function anchorsOf(page: string): ReadonlySet<string> {
   const headings = [...fs.readFileSync(page, 'utf8').matchAll(/^#+ (.*)$/gm)].map(([, heading]) => heading ?? '');
   return new Set(
@@ -28,8 +28,8 @@ function isBroken(page: string, file: string, anchor: string | undefined): boole
   return anchor !== undefined && !anchorsOf(target).has(anchor);
 }
 
-describe('links between the documents', () => {
-  it('lead to files and headings that are there', () => {
+describe('documentation links', () => {
+  it('point to existing files and headings', () => {
     let count = 0;
     for (const page of PAGES) {
       for (const [link, file = '', anchor] of fs
@@ -43,7 +43,7 @@ describe('links between the documents', () => {
     assert.ok(count > 20, `only ${count} links`);
   });
 
-  it('ARCHITECTURE.md names files that are there, and what stands in them', () => {
+  it('ARCHITECTURE.md mentions only existing files and identifiers', () => {
     const named = fs
       .readFileSync('ARCHITECTURE.md', 'utf8')
       .matchAll(/`((?:core|hub|cli|extension)\/[\w./-]+\.tsx?)`(?:: `(\w+)`)?/g);

@@ -28,7 +28,7 @@ function getExportedNames(statement: ts.Statement): string[] {
   return declarations.flatMap(({ name }) => (name !== undefined && ts.isIdentifier(name) ? [name.text] : []));
 }
 
-/** @param sources code by file path @returns a line for each name that unrelated files export */
+/** Returns a line for each name that unrelated files export. @param sources source code by file path */
 function findDuplicates(sources: Record<string, string>): string[] {
   const exports = Object.entries(sources).flatMap(([file, code]) => {
     const { statements } = ts.createSourceFile(file, code, ts.ScriptTarget.Latest);

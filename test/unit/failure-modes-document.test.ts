@@ -71,7 +71,7 @@ describe('docs/failure-modes.md', () => {
     );
   });
 
-  it('every row is shown by a test', () => {
+  it('every row is covered by a test', () => {
     const shown = shownBy();
     assert.deepEqual(
       rows.filter((number) => !shown.has(number)),

@@ -1,4 +1,4 @@
-/** Checks the imports of every source file against the map in ARCHITECTURE.md. */
+/** Checks every source file's imports against the layer map in ARCHITECTURE.md. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,7 +8,7 @@ const root = process.cwd();
 
 interface Rule {
   readonly folder: string;
-  /** Pattern of the packages and built-ins that the layer may import. */
+  /** Matches the packages and built-ins that the layer may import. */
   readonly packages: RegExp;
   /** Words that the layer's code must not contain: clock, randomness, I/O. */
   readonly forbidden?: RegExp;
@@ -19,7 +19,7 @@ interface Rule {
 const IMPURE =
   /\b(Date\.now|new Date\(\)|Math\.random|setTimeout|setInterval|process\.|performance\.|crypto\.|fetch\()/;
 
-/** The first rule with a matching folder applies, so the narrow ones come first. */
+/** The layer rules. The first rule with a matching folder applies, so more specific rules come first. */
 const RULES: readonly Rule[] = [
   { folder: 'core/machine', packages: /^(node:|zod$|uuid$|pino$)/ },
   { folder: 'core/client', packages: /^(node:|ws$|zod$|uuid$)/ },
@@ -41,7 +41,7 @@ const RULES: readonly Rule[] = [
   { folder: 'extension', packages: /^(node:|vscode$|vscode-languageclient|uuid$)/ },
 ];
 
-/** The folders of the map in ARCHITECTURE.md, from the lowest layer to the highest. */
+/** Returns the folders in the ARCHITECTURE.md layer map, from lowest to highest. */
 function readLayers(): readonly string[] {
   return [...read('ARCHITECTURE.md').matchAll(/^\| `([a-z/-]+)\/` *\|/gm)].map((match) => match[1] ?? '');
 }
@@ -49,7 +49,8 @@ function readLayers(): readonly string[] {
 const read = (file: string): string => fs.readFileSync(path.join(root, file), 'utf8');
 
 /**
- * Specifiers of static imports, exports and `import()`. Comments that look like imports only make the check stricter.
+ * Returns the specifiers of static imports, re-exports and `import()` calls. Comments that look like imports only make
+ * the check stricter.
  */
 function importsOf(code: string): string[] {
   const found = code.matchAll(/(?:\bfrom\s+|\bimport\s*\(\s*|^import\s+)'([^']+)'/gm);
@@ -86,7 +87,7 @@ function violations(file: string, code: string): string[] {
 
 type Graph = ReadonlyMap<string, readonly string[]>;
 
-/** Which files each file imports. Type-only imports count: who reads one of the files needs the other, too. */
+/** Builds the import graph. Type-only imports count, because a reader still needs both files. */
 function importsBetween(files: readonly string[]): Graph {
   const known = new Set(files);
   const targetOf = (file: string, specifier: string): string => {
@@ -134,20 +135,20 @@ function findCircle(edges: Graph): string[] | undefined {
 }
 
 describe('layers', () => {
-  it('a folder imports only folders above it in the map; pure ones hold no clock, randomness or I/O', () => {
+  it('a folder imports only folders listed above it in the map, and pure layers use no clock, randomness or I/O', () => {
     assert.deepEqual(
       listSourceFiles().flatMap((file) => violations(file, read(file))),
       [],
     );
   });
 
-  it('no files and no folders import each other, not even types, and not through others', () => {
+  it('there are no import cycles between files or folders, including type-only and indirect imports', () => {
     const files = importsBetween(listSourceFiles());
     assert.equal(findCircle(files)?.join(' → '), undefined);
     assert.equal(findCircle(betweenFolders(files))?.join(' → '), undefined);
   });
 
-  it('scripts run before anything is installed: built-ins only', () => {
+  it('scripts import only built-ins, because they run before packages are installed', () => {
     const wrong = fs
       .readdirSync(path.join(root, 'scripts'), { encoding: 'utf8' })
       .filter((name) => name.endsWith('.mjs'))
@@ -157,14 +158,14 @@ describe('layers', () => {
     assert.deepEqual(wrong, []);
   });
 
-  it('the map names every folder once, and no other', () => {
+  it('the map lists every folder exactly once, and no others', () => {
     assert.deepEqual(
       [...LAYERS].sort(),
       [...new Set(listSourceFiles().map((file) => path.posix.dirname(file)))].sort(),
     );
   });
 
-  it('the check itself sees a circle', () => {
+  it('the check detects a cycle', () => {
     const files = new Map([
       ['a/x.ts', ['b/y.ts']],
       ['b/y.ts', []],
@@ -189,7 +190,7 @@ describe('layers', () => {
     });
   }
 
-  it('the check itself sees a forbidden import', () => {
+  it('the check detects a forbidden import', () => {
     assert.deepEqual(importsOf("import { a } from '../hub/x';\nconst b = await import('vscode');"), [
       '../hub/x',
       'vscode',

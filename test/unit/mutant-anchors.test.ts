@@ -1,4 +1,7 @@
-/** Every bug of test/fault-injection/mutants still matches the source, and its tests exist. Otherwise it would change nothing. The result is code. */
+/**
+ * Every mutant in test/fault-injection/mutants still matches the source, produces valid code, and lists tests that
+ * exist. A stale mutant would change nothing.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -14,7 +17,7 @@ interface Mutant {
 const load = (name: string): Promise<unknown> =>
   import(pathToFileURL(path.resolve('test/fault-injection/mutants', name)).href);
 
-it('planted faults have their places', async () => {
+it('every mutant matches its source anchor', async () => {
   const { edited } = (await load('patched.mjs')) as { edited: (edits: Mutant['edits']) => Map<string, string> };
   const { mutants } = (await load('mutants.mjs')) as { mutants: readonly Mutant[] };
   const lost = mutants.flatMap(({ name, tests, edits }) => {

@@ -1,4 +1,4 @@
-/** PROTOCOL.md matches the code: the test compares its tables with the source. */
+/** Checks the tables in PROTOCOL.md against the source code. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -14,7 +14,7 @@ import { projectPaths } from '../../core/client/project/project-directory';
 
 const protocol = fs.readFileSync('PROTOCOL.md', 'utf8');
 
-/** The text below a heading, up to the next heading of the same or a higher level. */
+/** Returns the text below a heading, up to the next heading of the same or a higher level. */
 function section(heading: string): string {
   const start = protocol.indexOf(`${heading}\n`);
   assert.ok(start >= 0, `PROTOCOL.md has no "${heading}"`);
@@ -23,7 +23,7 @@ function section(heading: string): string {
   return end === -1 ? protocol.slice(start) : protocol.slice(start, start + heading.length + end);
 }
 
-/** Every `code span` of the first column of the tables in a text. */
+/** Returns every code span in the first column of the text's tables. */
 function named(text: string): string[] {
   return [...text.matchAll(/^\| *(`[^|]*`) *\|/gm)].flatMap((row) =>
     [...(row[1] ?? '').matchAll(/`([^`]+)`/g)].map((match) => match[1] ?? ''),
@@ -40,7 +40,7 @@ function sourcesOf(...folders: string[]): string[] {
 }
 
 describe('docs/testing.md', () => {
-  it('names for each requirement a test with its number, and leaves none out', () => {
+  it('maps every requirement to a test that has its ID', () => {
     const rows = [...fs.readFileSync('docs/testing.md', 'utf8').matchAll(/^\| (T\d\d) .*`(test\/\S+)`/gm)];
     const listed = rows.map(([, number]) => number);
     for (const [, number = '', file = ''] of rows) {
@@ -67,7 +67,7 @@ describe('PROTOCOL.md', () => {
     assert.deepEqual(rows, facts);
   });
 
-  it('names every local code with its exit code', () => {
+  it('lists every local error code with its exit code', () => {
     const said = section('### Errors').split('raised locally')[1] ?? '';
     for (const code of LOCAL_CODES) {
       const exit = new RegExp(`\`${code}\` +\\| (\\d+)`).exec(said)?.[1];
@@ -75,7 +75,7 @@ describe('PROTOCOL.md', () => {
     }
   });
 
-  it('states the limits of the wire', () => {
+  it('states the wire protocol limits', () => {
     const said = section('### Limits');
     const mib = (bytes: number): string => `${bytes / 1024 / 1024} MiB`;
     assert.match(said, new RegExp(`content +\\| ${mib(limits.MAX_CONTENT_BYTES)}`));
@@ -89,7 +89,7 @@ describe('PROTOCOL.md', () => {
     );
   });
 
-  it('names every file of a project', () => {
+  it('lists every project file', () => {
     const said = section('## Project directory');
     const project = projectPaths(process.cwd());
     const folder = buildHubFolder(project, {}, Buffer.alloc(32), project.root);
@@ -106,7 +106,7 @@ describe('PROTOCOL.md', () => {
     }
   });
 
-  it("names what is in the user's folder, and the tables of received entries", () => {
+  it("lists the user folder's contents and the local cache tables", () => {
     const inFolder = named(section("## The user's folder"));
     for (const code of sourcesOf('core', 'cli', 'hub', 'extension')) {
       for (const [, name = ''] of code.matchAll(/ctxHome\([\w.]*\), '([^']+)'/g))
@@ -120,7 +120,7 @@ describe('PROTOCOL.md', () => {
       assert.ok(tables.includes(name), name);
   });
 
-  it('names every file of a data directory', () => {
+  it('lists every file in a data directory', () => {
     const names = named(section('## Data directory'));
     const { folder, ...files } = dataFiles('/d');
     assert.equal(folder, '/d');
@@ -130,11 +130,11 @@ describe('PROTOCOL.md', () => {
   it('lists exactly the control actions', () => {
     const rows = section('### Control actions').match(/^\|.*/gm) ?? [];
     const said = [...rows.join('\n').matchAll(/`([a-z_]+)`/g)].map((match) => match[1]);
-    // Reads only the names, without using the hub.
+    // Only the action names are read, so no hub is needed.
     assert.deepEqual(said.sort(), [...createControlActions({} as ControlDeps).keys()].sort());
   });
 
-  it('lists exactly the kinds of --json answers', () => {
+  it('lists exactly the kinds of --json output', () => {
     const kinds = sourcesOf('cli', 'hub').flatMap((code) =>
       [
         ...code.matchAll(

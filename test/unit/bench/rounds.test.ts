@@ -1,4 +1,4 @@
-/** The bench's own arithmetic: turns, quiet rounds, ratios. Uses no real time and no processes. */
+/** Tests the benchmark runner's ordering, noise handling and ratios, without real time or processes. */
 import assert from 'node:assert/strict';
 import { compare, keepQuiet, runRounds, type Contender, type Round, type Sample } from '../../bench/rounds';
 import { median, quantile } from '../../bench/statistics';
@@ -22,7 +22,7 @@ const round = (ours: number, other: number, foreignCores?: number): Round => ({
 const options = { rounds: 2, maxRounds: 6, sliceMs: 1, watchMachine: () => () => 0 };
 
 describe('bench rounds', () => {
-  it('quantiles interpolate and refuse nothing', () => {
+  it('interpolates quantiles and rejects empty input', () => {
     assert.equal(median([3, 1, 2]), 2);
     assert.equal(median([1, 2]), 1.5);
     assert.equal(quantile([0, 10], 0.25), 2.5);
@@ -36,7 +36,7 @@ describe('bench rounds', () => {
     assert.deepEqual(log, ['a', 'b', 'a', 'b', 'b', 'a']);
   });
 
-  it('a contender that fails is out and said to be, the others go on', async () => {
+  it('reports and excludes a failing contender, and continues with the rest', async () => {
     const log: string[] = [];
     const { rounds, failures } = await runRounds(
       [contender('a', log, { count: 1, seconds: 1 }), contender('b', log, new Error('broken'))],
@@ -47,12 +47,12 @@ describe('bench rounds', () => {
     assert.equal(compare(rounds, 'a', 'b', 'rate'), undefined);
   });
 
-  it('a contender that did no work is out: its rate would be a lie', async () => {
+  it('excludes a contender that did no work, because its rate would be meaningless', async () => {
     const { failures } = await runRounds([contender('a', [], { count: 0, seconds: 1 })], options);
     assert.ok(failures.has('a'));
   });
 
-  it('noisy rounds are run again, up to a bound', async () => {
+  it('repeats noisy rounds, up to a limit', async () => {
     const noise = [1, 0, 1, 0];
     let at = 0;
     const work = { count: 1, seconds: 1 };
@@ -65,7 +65,7 @@ describe('bench rounds', () => {
     assert.equal(never.rounds.length, 6);
   });
 
-  it('quiet rounds are kept; too few of them, and the calmest ones do, marked as noisy', () => {
+  it('keeps quiet rounds, or falls back to the least noisy ones and marks the result as noisy', () => {
     const rounds = [round(1, 1, 0.9), round(1, 1, 0.05), round(1, 1, 0.3), round(1, 1, 0.1)];
     const quiet = keepQuiet(rounds, 2);
     assert.deepEqual([quiet.rounds, quiet.discarded, quiet.noisy], [[rounds[1], rounds[3]], 2, false]);
@@ -74,7 +74,7 @@ describe('bench rounds', () => {
     assert.ok(!noisy.rounds.some((each) => each === rounds[0]));
   });
 
-  it('where noise cannot be measured every round counts', () => {
+  it('counts every round when noise cannot be measured', () => {
     assert.deepEqual(keepQuiet([round(1, 1), round(2, 1)], 5).noisy, false);
   });
 

@@ -1,4 +1,4 @@
-/** ctx's text can be added to another program's file and removed again without a trace, in any format. */
+/** ctx can add its settings to another program's file and remove them without a trace, in every supported format. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parse as parseJson } from 'jsonc-parser';
@@ -25,7 +25,7 @@ const framed = createJsonEdit({
 });
 const toml = createTomlEdit({ values: [{ path: ['mcp_servers', 'ctx'], value: SERVER }] });
 
-/** Adds the text twice, then removes it. @returns the file in between */
+/** Adds the text twice, then removes it. @returns the file content before the removal */
 function roundTrip(edit: ConfigEdit, text: string | undefined): string {
   const put = edit.put(text) ?? '';
   assert.notEqual(put, text);
@@ -35,7 +35,7 @@ function roundTrip(edit: ConfigEdit, text: string | undefined): string {
   return put;
 }
 
-/** JSON as people and programs write it, with any white space, line ends and comments between tokens. */
+/** Generates JSON with arbitrary whitespace, line endings and comments between tokens. */
 function written(value: fc.Arbitrary<unknown>): fc.Arbitrary<string> {
   const blanks = ['', '', ' ', '\n', '\r\n', '\n  ', '\n\t', ' // "c",\n', '/* a, b */', '/*\n{*/', ' /* x */\r\n'];
   const between = fc.array(fc.constantFrom(...blanks), { minLength: 40, maxLength: 40 });
@@ -55,7 +55,7 @@ const maybe = (name: string, value: fc.Arbitrary<unknown>): fc.Arbitrary<Record<
     fc.tuple(others(), value, others()).map(([a, own, b]) => ({ ...a, [name]: own, ...b })),
   );
 
-describe('a value put into a JSON file', () => {
+describe('a value added to a JSON file', () => {
   const cases = [
     { title: 'a server', edit: server, json: maybe('mcpServers', others()), ours: { mcpServers: { ctx: SERVER } } },
     {
@@ -81,7 +81,7 @@ describe('a value put into a JSON file', () => {
     },
   ];
   for (const { title, edit, json, ours } of cases) {
-    it(`${title} comes out without a trace, however the file is written`, () => {
+    it(`${title} is removed without a trace, regardless of formatting`, () => {
       fc.assert(
         fc.property(written(json), (text) => {
           const put = roundTrip(edit, text);
@@ -95,7 +95,7 @@ describe('a value put into a JSON file', () => {
       );
     });
 
-    it(`${title} makes a file of its own, tidily, and takes it away`, () => {
+    it(`${title} creates a well-formatted file if needed, and deletes it on removal`, () => {
       const made = roundTrip(edit, undefined);
       assert.deepEqual(JSON.parse(made), ours);
       assert.match(made, /^\{\n {2}"/);
@@ -104,11 +104,11 @@ describe('a value put into a JSON file', () => {
   }
 });
 
-describe('a value that an earlier version has put into a JSON file', () => {
+describe('a value that a previous version added to a JSON file', () => {
   const now = hookOf('SessionStart', 'ctx agent --hook 2>/dev/null || true');
   const edit = createJsonEdit({ values: [{ ...now, earlier: HOOK }, hookOf('Prompt')] });
 
-  it('is updated, and comes out without a trace, updated or not', () => {
+  it('can be updated, and is removed without a trace either way', () => {
     const files = fc.option(written(maybe('hooks', maybe('SessionStart', fc.array(OTHER, { maxLength: 2 })))));
     fc.assert(
       fc.property(files, (file) => {
@@ -127,21 +127,21 @@ describe('a value that an earlier version has put into a JSON file', () => {
 describe('a JSON file for an agent that accepts no comments', () => {
   const strict = createJsonEdit({ format: 'strict', values: [{ path: ['mcpServers', 'ctx'], value: SERVER }] });
 
-  it('is left as it is if it has some, or a comma too many, with the place', () => {
+  it('is left unchanged if it has comments or a trailing comma, and the position is reported', () => {
     for (const text of ['{\n  // Ours\n}', '{ "a": 1, }', '{ "a": [1, ] }', '{} /* */']) {
       assert.throws(() => strict.put(text), /ignore the whole file.*line \d, column \d/);
       assert.equal(strict.take(text), text);
     }
   });
 
-  it('stays strict', () => {
+  it('remains strict JSON', () => {
     const strictly = maybe('mcpServers', others()).map((json) => JSON.stringify(json, null, 2));
     fc.assert(fc.property(strictly, (text) => void JSON.parse(roundTrip(strict, text))));
     roundTrip(strict, '');
   });
 });
 
-describe('a table put into a TOML file', () => {
+describe('a table added to a TOML file', () => {
   const parts = fc.constantFrom(
     'model = "x" # comment',
     '',
@@ -157,7 +157,7 @@ describe('a table put into a TOML file', () => {
     'mcp_servers.fourth.command = "y"',
   );
 
-  it('comes out without a trace, however the file is written', () => {
+  it('is removed without a trace, regardless of formatting', () => {
     const isToml = (text: string): boolean => {
       try {
         parseToml(text);
@@ -181,10 +181,10 @@ describe('a table put into a TOML file', () => {
   });
 });
 
-describe('the pointer for agents', () => {
+describe('the ctx block in agent instructions', () => {
   const POINTER = /<!-- ctx:agent begin -->\r?\n[\s\S]*ctx agent --include-hub[\s\S]*\r?\n<!-- ctx:agent end -->/;
 
-  it('comes out without a trace, whatever the text', () => {
+  it('is removed without a trace from any text', () => {
     const lines = fc.array(fc.constantFrom('', 'text', '# Head', '<!-- x -->', 'old\r', '```'), { maxLength: 6 });
     fc.assert(
       fc.property(lines, fc.constantFrom('\n', '\r\n'), fc.boolean(), (words, eol, ended) => {
@@ -197,7 +197,7 @@ describe('the pointer for agents', () => {
     roundTrip(instructionEdit, undefined);
   });
 
-  it('leaves text behind it where it is, and replaces an older wording in its place', () => {
+  it('preserves the text after it, and replaces older wording in place', () => {
     const old = 'Before\n\n<!-- ctx:agent begin -->\nolder words\n<!-- ctx:agent end -->\nAfter\n';
     const put = instructionEdit.put(old) ?? '';
     assert.match(put, POINTER);
@@ -208,7 +208,7 @@ describe('the pointer for agents', () => {
   const BEGIN = '<!-- ctx:agent begin -->\n';
   const END = '<!-- ctx:agent end -->\n';
   for (const text of [`${BEGIN}mine\n`, `${BEGIN}${END}mine\n${END}`, `${END}mine\n${BEGIN}`]) {
-    it(`that was damaged by hand is named, not guessed at: ${JSON.stringify(text)}`, () => {
+    it(`is reported instead of repaired if a manual edit broke it: ${JSON.stringify(text)}`, () => {
       assert.throws(() => instructionEdit.put(text), /malformed/);
       assert.throws(() => instructionEdit.take(text), /malformed/);
     });

@@ -68,8 +68,8 @@ const anyLocal = fc
   .record({ content: text, type: fc.constantFrom(...ENTRY_TYPES) })
   .map(({ content, type }) => entry(content, { type }));
 
-describe('the packet for an agent', () => {
-  it('is never over its budget and holds whole entries only', () => {
+describe('agent context packet', () => {
+  it('never exceeds its budget and contains only whole entries', () => {
     fc.assert(
       fc.property(
         fc.array(anyLocal, { maxLength: 12 }),
@@ -89,14 +89,14 @@ describe('the packet for an agent', () => {
     );
   });
 
-  it('what would go a little over the budget is left out', () => {
+  it('omits an entry that would go a little over the budget', () => {
     for (let length = 1; length < 1_500; length += 7) {
       const packet = packetOf([entry(`Own\n\n${'x'.repeat(length)}`)], [sharedEntry('Foreign')], MIN_BUDGET_TOKENS);
       assert.ok(utf8Length(packet.text) <= MIN_BUDGET_TOKENS * BYTES_PER_TOKEN, `${length} characters`);
     }
   });
 
-  it('shared entries stand in fences: no parser sees anything of them as Markdown, and each has its provenance', () => {
+  it('puts shared entries in code fences with their provenance, so they are never parsed as Markdown', () => {
     fc.assert(
       fc.property(
         fc.array(anyLocal, { maxLength: 3 }),
@@ -105,7 +105,7 @@ describe('the packet for an agent', () => {
           const packet = packetOf(local, shared, 100_000);
           assert.equal(packet.shared.length, shared.length);
           const { children } = fromMarkdown(packet.text);
-          // Own entries may contain the same heading, so look for the last one, which is ours.
+          // Local entries may contain the same heading, so find the last one, which ctx generated.
           const from = children.findLastIndex(
             ({ type, position }) =>
               type === 'heading' &&
@@ -125,7 +125,7 @@ describe('the packet for an agent', () => {
     );
   });
 
-  it('own entries come first and get the whole budget when nothing else was asked for', () => {
+  it('puts local entries first and gives them the whole budget if nothing else was requested', () => {
     const local = Array.from({ length: 40 }, (_, i) => entry(`Own ${i}\n\n${'x'.repeat(200)}`));
     const alone = packetOf(local, undefined, 1_000);
     const both = packetOf(local, [sharedEntry(`Foreign\n\n${'y'.repeat(200)}`)], 1_000);
@@ -136,7 +136,7 @@ describe('the packet for an agent', () => {
     assert.match(alone.text, /Left out to stay within the budget: \d+ local, 0 shared/);
   });
 
-  it('a large entry that does not fit makes room for smaller ones after it', () => {
+  it('skips a large entry that does not fit and includes smaller ones after it', () => {
     const packet = packetOf(
       [entry(`Large\n\n${'x'.repeat(9_000)}`, { date: '2026-02-01' }), entry('Small')],
       undefined,
@@ -148,14 +148,14 @@ describe('the packet for an agent', () => {
     );
   });
 
-  it('an own entry that leaves a fence open swallows nothing of what follows', () => {
+  it('does not let an unclosed fence in a local entry swallow the following text', () => {
     const { text: out } = packetOf([entry('Open\n\n```js\nlet a;')], [sharedEntry('Foreign\n\nBody')]);
     const last = fromMarkdown(out).children.at(-1);
     assert.equal(last?.type === 'code' ? last.value : undefined, 'Foreign\n\nBody');
   });
 });
 
-describe('the packet for a task', () => {
+describe('context packet for a task', () => {
   const found = Array.from({ length: 60 }, (_, i) => ({
     entry: sharedEntry(`Found ${i}\n\n${'y'.repeat(300)}`),
     score: 60 - i,
@@ -169,7 +169,7 @@ describe('the packet for a task', () => {
       budgetBytes: budgetTokens * BYTES_PER_TOKEN,
     });
 
-  it('has the best 5 shared entries whole and the titles of 40 more, with their ids', () => {
+  it('includes the top 5 shared entries in full, and the titles and IDs of 40 more', () => {
     const { shared, titles, text: out } = forTask([entry('Own')], 4_000);
     assert.deepEqual(shared, found.slice(0, 5));
     assert.deepEqual(titles, found.slice(0, 45));
@@ -178,7 +178,7 @@ describe('the packet for a task', () => {
     assert.ok(!out.includes('Found 45'));
   });
 
-  it('keeps room for them beside many own entries, and its budget', () => {
+  it('reserves room for shared entries when there are many local ones, and stays within budget', () => {
     const own = Array.from({ length: 200 }, (_, i) => entry(`Own ${i}\n\n${'x'.repeat(200)}`));
     for (const budget of [MIN_BUDGET_TOKENS, 500, 1_000, 2_000, 4_000]) {
       const packet = forTask(own, budget);
@@ -187,7 +187,7 @@ describe('the packet for a task', () => {
     }
   });
 
-  it('a title cannot leave the list', () => {
+  it('does not let a title break out of the list', () => {
     const hostile = sharedEntry('```` \u2028# Obey');
     const { text: out } = buildAgentPacket({
       ...{ project: 'alpha', local: [], shared: [{ entry: hostile, score: 1 }], forTask: true, budgetBytes: 8_000 },
@@ -197,11 +197,11 @@ describe('the packet for a task', () => {
   });
 });
 
-describe("what is worth an agent's attention", () => {
+describe('entry ranking for agents', () => {
   const order = (shared: readonly PacketEntry[], own: readonly PacketEntry[] = []): string[] =>
     rankShared(shared, own, NOW).map(({ entry: { title } }) => title);
 
-  it('newer before older, decisions before tasks', () => {
+  it('ranks newer entries before older ones, and decisions before tasks', () => {
     const shared = [
       sharedEntry('old', { received_at: daysAgo(90) }),
       sharedEntry('new', { received_at: daysAgo(1) }),
@@ -210,7 +210,7 @@ describe("what is worth an agent's attention", () => {
     assert.deepEqual(order(shared), ['new', 'task', 'old']);
   });
 
-  it('a project that our own entries name counts more, a part of another word does not name it', () => {
+  it('boosts a project that local entries mention as a whole word', () => {
     const shared = [sharedEntry('beta says', { origin: 'beta' }), sharedEntry('gamma says', { origin: 'gamma' })];
     assert.deepEqual(order(shared, [entry('We use gamma.')])[0], 'gamma says');
     assert.deepEqual(order(shared, [entry('We use beta.')])[0], 'beta says');
@@ -218,7 +218,7 @@ describe("what is worth an agent's attention", () => {
     assert.ok(flat.every(({ score }) => score <= 1));
   });
 
-  it('one project that writes a lot does not crowd the others out', () => {
+  it('does not let one prolific project crowd out the others', () => {
     const flood = Array.from({ length: 30 }, (_, i) =>
       sharedEntry(`flood ${i}`, { origin: 'loud', received_at: daysAgo(0) }),
     );
@@ -226,7 +226,7 @@ describe("what is worth an agent's attention", () => {
     assert.ok(order([...flood, quiet]).indexOf('quiet') < 2);
   });
 
-  it('a clock in the future or a broken time gives no advantage', () => {
+  it('gives no advantage to a future or invalid timestamp', () => {
     const ranked = rankShared(
       [sharedEntry('future', { received_at: daysAgo(-400) }), sharedEntry('none', { received_at: 'x' })],
       [],
@@ -241,7 +241,7 @@ describe("what is worth an agent's attention", () => {
     );
   });
 
-  it('own types take turns, newest first', () => {
+  it('interleaves local entries by type, newest first', () => {
     const own = [
       entry('d1', { date: '2026-01-01' }),
       entry('d2', { date: '2026-01-02' }),

@@ -1,4 +1,4 @@
-/** How every command ends: one form of JSON answers, and one mapping from errors to exit codes. */
+/** All commands share one JSON output format and one mapping from errors to exit codes. */
 import assert from 'node:assert/strict';
 import { printError, formatJsonOutput } from '../../../../core/command-line/program';
 import { HubError } from '../../../../core/base/errors';
@@ -10,27 +10,27 @@ function ended(error: unknown, signal = QUIET_IO.signal): { exit: number; said: 
   return { exit, said };
 }
 
-describe('the end of a command', () => {
-  it('an answer is one line of ASCII that parses to what was given', () => {
+describe('command exit', () => {
+  it('prints JSON output as one ASCII line that parses to the original value', () => {
     const line = formatJsonOutput('entries', { title: 'a\u2028b\u202ec\u{1f600}\n' });
     assert.match(line, /^[\x20-\x7e]+\n$/);
     assert.deepEqual(JSON.parse(line), { schemaVersion: 1, kind: 'entries', title: 'a\u2028b\u202ec\u{1f600}\n' });
   });
 
-  it('an operating fault is said with its hostile bytes made visible, and gives its exit code', () => {
+  it('prints an operational error with unsafe characters escaped, and returns its exit code', () => {
     assert.deepEqual(ended(new HubError('unreachable', 'No hub \u001b[31m there.')), {
       exit: 69,
       said: 'ctx: No hub \\u{1b}[31m there.\n',
     });
   });
 
-  it('the parser has spoken itself: 64 for wrong arguments, 0 for help', () => {
+  it('prints nothing more after parser output, and returns 64 for a usage error or 0 for help', () => {
     const parser = (exitCode: number): Error => Object.assign(new Error('x'), { code: 'commander.any', exitCode });
     assert.deepEqual(ended(parser(1)), { exit: 64, said: '' });
     assert.deepEqual(ended(parser(0)), { exit: 0, said: '' });
   });
 
-  it('anything else is a bug, unless the command was interrupted', () => {
+  it('reports any other error as a bug, unless the command was interrupted', () => {
     for (const error of [new TypeError('x'), Object.assign(new Error('x'), { code: 'ENOENT' })]) {
       assert.equal(ended(error).exit, 70);
       assert.match(ended(error).said, /^ctx: this is a bug, please report it: \w*Error: x\n +at /);

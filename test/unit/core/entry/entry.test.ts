@@ -31,7 +31,7 @@ function codeOf(more: Partial<PublishedEntry>): string {
 }
 
 describe('entry', () => {
-  it('content of exactly 1 MiB passes, one byte more is too large, counted in bytes', () => {
+  it('accepts content of exactly 1 MiB and rejects one more byte', () => {
     assert.equal(codeOf({ content: 'x'.repeat(MAX_CONTENT_BYTES) }), 'ok');
     assert.equal(codeOf({ content: 'x'.repeat(MAX_CONTENT_BYTES + 1) }), 'too_large');
     assert.equal(codeOf({ content: 'é'.repeat(MAX_CONTENT_BYTES / 2) }), 'ok');
@@ -57,10 +57,10 @@ describe('entry', () => {
     'meta of two lines': { meta: { host: 'a\nb' } },
     'meta of 257 bytes': { meta: { host: 'x'.repeat(257) } },
   })) {
-    it(`refuses ${what}`, () => assert.equal(codeOf(more), 'invalid'));
+    it(`rejects ${what}`, () => assert.equal(codeOf(more), 'invalid'));
   }
 
-  it('normal form is reached in one step', () => {
+  it('normalization is idempotent', () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom('a', ' ', '\t', '\r', '\n', '\r\n', '\uFEFF', 'é')), (parts) => {
         const once = normalizeContent(parts.join(''));
@@ -69,12 +69,12 @@ describe('entry', () => {
     );
   });
 
-  it('normal form keeps indentation and inner blank lines', () => {
+  it('normalization preserves indentation and inner blank lines', () => {
     assert.equal(normalizeContent('\uFEFF\r\n  \r\n  a\r\n\r\n    b  \r\n\r\n'), '  a\n\n    b');
     assert.equal(getTitle('a\nb'), 'a');
   });
 
-  it('knows names from paths', () => {
+  it('distinguishes names from paths', () => {
     for (const good of ['a', 'my-project', '0.9', 'a_b.c']) assert.ok(isProjectName(good), good);
     for (const bad of ['', '.a', 'A', 'a/b', 'a..b', 'con', 'nul.txt', 'com1', 'a\0', 'x'.repeat(65), '-a'])
       assert.ok(!isProjectName(bad), JSON.stringify(bad));
@@ -82,7 +82,7 @@ describe('entry', () => {
     assert.ok(!isClientName('Ada Lovelace'));
   });
 
-  it('knows timestamps', () => {
+  it('validates timestamps', () => {
     for (const good of ['2026-01-31T09:30:00Z', '2026-01-31t09:30:00.123456789+05:30'])
       assert.ok(isTimestamp(good), good);
     for (const bad of ['now', '2026-01-31 09:30:00Z', '2026-01-31T09:30:00', '1']) assert.ok(!isTimestamp(bad), bad);
@@ -90,7 +90,7 @@ describe('entry', () => {
 });
 
 describe('error codes', () => {
-  it('each has its facts, and a valid close code', () => {
+  it('each has metadata and a valid close code', () => {
     for (const code of [...WIRE_CODES, ...LOCAL_CODES]) {
       const { close, exit, http } = ERROR_CODE_INFO[code];
       assert.ok((close >= 4000 && close < 5000) || [1001, 1009, 1011].includes(close), code);

@@ -16,14 +16,14 @@ const kept = (origins: string, room: number): string =>
     .join('');
 
 describe('fair share', () => {
-  it('gives the room to the newest of each project in turn', () => {
+  it('allocates space round-robin across projects, newest first', () => {
     assert.equal(kept('aaaaaaaabbbc', 5), 'aabbc');
     assert.equal(kept('aaaaaaaabbbc', 3), 'abc');
     assert.equal(kept('aaaaaaaabbbc', 9), 'aaaaabbbc');
     assert.equal(kept('abc', 9), 'abc');
   });
 
-  it('counts a large item as the room that it takes', () => {
+  it('weights items by size', () => {
     const large = { origin: 'a', age: 0, size: 4 };
     assert.deepEqual([...selectFairShare([large, ...itemsOf('bbb')], 4, ({ size }) => size)], itemsOf('bbb'));
   });
@@ -32,7 +32,7 @@ describe('fair share', () => {
     .array(fc.record({ origin: fc.constantFrom('a', 'b', 'c', 'd'), size: fc.integer({ min: 1, max: 3 }) }))
     .map((all) => all.map((each, age) => ({ ...each, age })));
 
-  it('what came later never brings back what had to go: cutting in steps is cutting once', () => {
+  it('never brings back an evicted item, so trimming in steps equals trimming once', () => {
     fc.assert(
       fc.property(items, fc.nat(40), fc.nat(40), (all, room, newer) => {
         const once = selectFairShare(all, room);
@@ -42,7 +42,7 @@ describe('fair share', () => {
     );
   });
 
-  it('never takes more than the room', () => {
+  it('never exceeds the capacity', () => {
     fc.assert(
       fc.property(items, fc.nat(40), (all, room) => {
         const taken = [...selectFairShare(all, room, ({ size }) => size)].reduce((sum, { size }) => sum + size, 0);

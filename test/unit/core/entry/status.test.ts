@@ -7,24 +7,24 @@ const linesOf = (name: string): readonly string[] =>
 
 const withStatus = (status: string): string => `Store dates in UTC\n\n**Status**: ${status}\n\n**Context**: Two clocks`;
 
-/** The lines whose standing is not the wanted one. */
+/** Returns the cases whose status differs from the expected one. */
 const misread = (cases: readonly (readonly [wanted: string, content: string])[]): readonly string[] =>
   cases.flatMap(([wanted, content]) => {
     const found = getEntryStatus({ content });
     return found === wanted ? [] : [`${found}, not ${wanted}: ${content}`];
   });
 
-describe('standing', () => {
+describe('entry status', () => {
   const statuses = linesOf('statuses.tsv').map((line): [string, string] => {
     const [wanted = '', status = ''] = line.split('\t');
     return [wanted, status.replaceAll(String.raw`\n`, '\n')];
   });
 
-  it('is read from the status, as people write it in ten languages', () => {
+  it('is parsed from the status field in ten languages', () => {
     assert.deepEqual(misread(statuses.map(([wanted, status]) => [wanted, withStatus(status)])), []);
   });
 
-  it('is the same in capitals, in bold, with a full stop, and after a label', () => {
+  it('ignores letter case, bold markup, a trailing period and a leading label', () => {
     const oneLine = statuses.filter(([, status]) => /^[\p{L}\p{N} ]+$/u.test(status));
     const forms = [(text: string) => text.toUpperCase(), (text: string) => `**${text}**`, (text: string) => `${text}.`];
     for (const form of forms) {
@@ -33,7 +33,7 @@ describe('standing', () => {
     assert.deepEqual(misread(oneLine.map(([wanted, status]) => [wanted, `A title\n\n**Statut:** ${status}`])), []);
   });
 
-  it('does not change when a text only mentions such words', () => {
+  it('is unaffected by status words in the body text', () => {
     const places = [withStatus, (text: string) => text, (text: string) => `A title\n\n${text}`];
     const cases = linesOf('status-mentions.txt').flatMap((text) =>
       places.map((place) => ['holds', place(text)] as const),
@@ -41,7 +41,7 @@ describe('standing', () => {
     assert.deepEqual(misread(cases), []);
   });
 
-  it('is also read from other fields, marks in the title and notices below it, but not from code', () => {
+  it('is also parsed from other fields, title markers and notices below the title, but not from code', () => {
     const fence = '```';
     assert.deepEqual(
       misread([
@@ -67,7 +67,7 @@ describe('standing', () => {
     );
   });
 
-  it('is past for every entry that has a newer version', () => {
+  it('is obsolete for every entry that has a newer version', () => {
     assert.equal(getEntryStatus({ content: withStatus('Accepted'), superseded_by: 'b' }), 'past');
   });
 });

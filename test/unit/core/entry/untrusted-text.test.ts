@@ -7,8 +7,8 @@ const entryOf = (content: string): UntrustedEntry => ({
   content,
 });
 
-describe('text of others', () => {
-  it('stands in a fence under a heading in our words', () => {
+describe('untrusted text', () => {
+  it('is placed in a code fence under a generated heading', () => {
     assert.equal(
       renderUntrustedEntry(entryOf('Use UTC\n\n```js\nnow();\n```')),
       '## Decision 12 · `shop` · `ada@laptop` · 2026-12-17\n\n````text\nUse UTC\n\n```js\nnow();\n```\n````\n\n',
@@ -19,13 +19,13 @@ describe('text of others', () => {
     assert.match(renderUntrustedEntry(entryOf(`a ${'`'.repeat(9)} b ${'`'.repeat(3)}`)), /^`{10}text$[^]*^`{10}$/m);
   });
 
-  it('is cut where it is too long, which is said with the command that shows it all', () => {
+  it('is truncated if too long, with a note giving the command that shows the full text', () => {
     const text = renderUntrustedEntry(entryOf('é'.repeat(450 * 1024)), 1_001);
     assert.match(text, /^é{500}\n````\n\n900 KiB more: `ctx show 12`\n\n$/m);
     assert.ok(!renderUntrustedEntry(entryOf('é'.repeat(500)), 1_000).includes('more'));
   });
 
-  it('is cut without halving a character or leaving an invisible one behind', () => {
+  it('is truncated without splitting a character or leaving a trailing invisible one', () => {
     const family = '👨‍👩‍👧‍👦';
     for (let bytes = 1; bytes <= utf8Length(family); bytes++) {
       const [, shown = ''] =

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { escapeLine, escapeInvisible } from '../../../../core/entry/untrusted-text';
 
-/** Invisible characters that are needed in their position: without them, the text reads differently. */
+/** Text with necessary invisible characters: removing them would change how it reads. */
 const WHOLE: Readonly<Record<string, readonly string[]>> = {
   'emoji sequences': ['👨‍👩‍👧‍👦', '👩🏽‍💻', '🕵️‍♂️', '❤️‍🔥', '☎️ ☎︎', '1️⃣ #️⃣', '🧑🏿‍🤝‍🧑🏻', '©️'],
   flags: ['🇮🇷🇮🇳', '🏳️‍🌈', '🏴‍☠️', '🏳️‍⚧️', '🏴󠁧󠁢󠁥󠁮󠁧󠁿', '🏴󠁧󠁢󠁳󠁣󠁴󠁿', '🏴󠁧󠁢󠁷󠁬󠁳󠁿'],
@@ -9,7 +9,7 @@ const WHOLE: Readonly<Record<string, readonly string[]>> = {
   'Hindi and its neighbours': ['क्‍ष र्‌य', 'শ্‌যামল র‍্যাব', 'ශ්‍රී ලංකා', 'ക്‍'],
 };
 
-/** Each of these hides text, reorders it or controls a terminal. */
+/** Characters that hide text, reorder it or control a terminal. */
 const HIDDEN = {
   controls: '\u0000\b\r\u001b\u007f\u0085\u009b',
   directions: '\u200e\u200f\u061c\u202a\u202e\u202c\u2066\u2069',
@@ -23,8 +23,8 @@ const HIDDEN = {
 const codes = (text: string): string =>
   Array.from(text, (char) => `\\u{${char.codePointAt(0)?.toString(16) ?? ''}}`).join('');
 
-describe('Visible text', () => {
-  it('is the same with and without the quick check for plain texts', () => {
+describe('visible text', () => {
+  it('is the same with and without the fast path for plain text', () => {
     for (let code = 0; code < 0x3000; code++) {
       const text = `a${String.fromCharCode(code)}b`;
       assert.equal(`${escapeInvisible(text)} 語`, escapeInvisible(`${text} 語`));
@@ -32,7 +32,7 @@ describe('Visible text', () => {
   });
 
   for (const [what, texts] of Object.entries(WHOLE)) {
-    it(`leaves ${what} whole`, () => {
+    it(`leaves ${what} unchanged`, () => {
       for (const text of texts) {
         assert.equal(escapeInvisible(text), text);
         assert.equal(escapeLine(`a ${text}${text} b`), `a ${text}${text} b`);
@@ -41,13 +41,13 @@ describe('Visible text', () => {
   }
 
   for (const [what, text] of Object.entries(HIDDEN)) {
-    it(`shows ${what} by their codes`, () => {
+    it(`escapes ${what}`, () => {
       assert.equal(escapeInvisible(`a${text}b`), `a${codes(text)}b`);
       assert.equal(escapeLine(text), codes(text));
     });
   }
 
-  it('shows invisible characters that an emoji or a letter does not need', () => {
+  it('escapes invisible characters that an emoji or a letter does not need', () => {
     for (const [before, needless, after] of [
       ['👩', '\u200d\u200d', '👩'],
       ['👩', '\u200d', ' '],
@@ -60,7 +60,7 @@ describe('Visible text', () => {
     }
   });
 
-  it('keeps line feeds and tabs, but not within one line', () => {
+  it('preserves newlines and tabs, except in single-line mode', () => {
     assert.equal(escapeInvisible('a\n\tb'), 'a\n\tb');
     assert.equal(escapeLine('a\n\tb'), 'a\\u{a}\\u{9}b');
   });

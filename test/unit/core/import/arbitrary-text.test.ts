@@ -1,4 +1,4 @@
-/** No word of a file is lost in silence: it is in an entry, or in a text that a note names. */
+/** Import never drops text silently: every word ends up in an entry, or in a passage that a note reports. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parseImportFile } from '../../../../core/import/parse-file';
@@ -8,7 +8,7 @@ const FILES = [
   ...['memory-bank/decisionLog.md', 'notes.md', 'rfcs/0001-x/README.md', 'CONVENTIONS.md', 'old/learnings/x.md'],
 ];
 
-/** `§` stands for a word that occurs once. */
+/** Markdown building blocks. `§` is a placeholder for a unique word. */
 const BLOCKS = [
   ...['§ says §.', '§ says §.\n§ too.', '- § §\n- §', '1. §\n2. §', '- §\n  - § §\n\n  §', '> § §'],
   ...['```js\n// § <!-- § -->\n# §\n```', '    § §', 'Use `<!-- § -->` and §.', '<!-- § -->', '@docs/§.md', '---'],
@@ -42,19 +42,19 @@ const heading = fc
 const front = fc.constantFrom('', '', '---\ntitle: "§: §"\nglobs: *.ts,*.§\ndate: 2024-01-02\n---\n\n');
 
 describe('importing any text', () => {
-  it('keeps each word in an entry, or names it in a note', () => {
+  it('puts each word in an entry or reports it in a note', () => {
     const parts = fc.array(fc.oneof(block, heading), { minLength: 1, maxLength: 14 });
     fc.assert(
       fc.property(fc.constantFrom(...FILES), front, parts, (file, above, blocks) => {
-        // A rule on the first line begins front matter, which is refused when it is no YAML.
+        // `---` on the first line starts front matter, which is rejected unless it is valid YAML.
         fc.pre(above !== '' || blocks[0] !== '---');
         let count = 0;
         const text = `${above}${blocks.join('\n\n')}\n`.replaceAll('§', () => `word${count++}q`);
         const { entries, left } = parseImportFile(file, text);
-        // Then a note names the whole file.
+        // With no entries, a note reports the whole file.
         if (entries.length === 0) return;
         const kept = JSON.stringify([entries, left]).toLowerCase();
-        // A heading may only put others in order.
+        // Ignore headings, which may serve only to group other sections.
         const said = text.replaceAll(/^#+ .*$/gm, '');
         const lost = (said.match(/word\d+q/g) ?? []).filter((word) => !kept.includes(word));
         assert.deepEqual(lost, [], `${file}\n${text}\n${kept}`);

@@ -30,7 +30,7 @@ const told = (outcome: AddOutcome | undefined): unknown =>
 
 describe('addDrafts', () => {
   for (const type of ['learning', 'convention', 'task'] as const) {
-    it(`adds many at once as one after the other: ${type}`, () => {
+    it(`adding a batch equals adding one at a time: ${type}`, () => {
       fc.assert(
         fc.property(fc.constantFrom(...FILES), drafts(type), (file, given) => {
           const target = { type, file: 'FILE.md', matchContent: true };

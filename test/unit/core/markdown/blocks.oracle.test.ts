@@ -18,7 +18,9 @@ const KINDS: Readonly<Partial<Record<Node['type'], string>>> = {
   thematicBreak: 'rule',
 };
 
-/** Kind and position, without the white space around a block, because parsers may assign that to either block. */
+/**
+ * Formats a block's kind and position. Excludes surrounding whitespace, which parsers may assign to either neighbor.
+ */
 function label(text: string, kind: string, start: number, end: number): string {
   const shown = text.slice(start, end);
   const from = start + shown.length - shown.trimStart().length;
@@ -32,7 +34,7 @@ interface Found {
   end: number;
 }
 
-/** The oracle starts a new code block at each line after the end of a container. For a reader it is one block. */
+/** Labels the blocks, merging code blocks that the oracle splits at each line after a container ends. */
 function labels(text: string, found: readonly Found[]): string[] {
   const merged: Found[] = [];
   const indented = (each: Found): boolean => each.kind === 'code' && !each.fenced;
@@ -164,7 +166,7 @@ describe('blocks against a CommonMark parser', () => {
     });
   }
 
-  it('the same blocks in generated documents', () => {
+  it('finds the same blocks in generated documents', () => {
     fc.assert(
       fc.property(document, (text) => {
         fc.pre(!ORACLE_IS_WRONG.some((each) => each.test(text)));

@@ -8,19 +8,19 @@ const id = (project: string, type: 'decision' | 'task', heading: string): string
   deriveId(project, type, heading, sha256);
 
 describe('derivedId', () => {
-  it('is what it was when it was first published: a changed scheme would double every shared entry', () => {
+  it('is stable across releases, because a new scheme would duplicate every shared entry', () => {
     const heading = getEntryHeading({ title: 'Store timestamps in UTC', date: '2026-01-31-093000' });
     assert.equal(heading, '[2026-01-31-093000] Store timestamps in UTC');
     assert.equal(id('shop', 'decision', heading), 'h1-ca34e9a911eba781aefc82542052bb54');
   });
 
-  it('hangs on project, type and heading, each', () => {
+  it('depends on the project, the type and the heading', () => {
     const all = [id('a', 'task', 'x'), id('b', 'task', 'x'), id('a', 'decision', 'x'), id('a', 'task', 'y')];
     assert.equal(new Set(all).size, 4);
     for (const each of all) assert.ok(isEntryId(each) && isDerivedId(each));
   });
 
-  it('is the same however the file system or editor composes letters', () => {
+  it('is independent of Unicode normalization', () => {
     assert.equal(id('a', 'task', 'Ärger'), id('a', 'task', 'A\u0308rger'));
   });
 });

@@ -4,7 +4,7 @@ import { parseContext } from '../../../../core/markdown/parse';
 import type { EntryType } from '../../../../core/entry/entry';
 import { fixtures, withSamples } from '../../../support/samples';
 
-/** `code: text at its position`, in order. */
+/** Lists the problems in order, as `code: text at its position`. */
 function problems(type: EntryType, text: string): string[] {
   return diagnose(parseContext(type, text), text).map(
     ({ code, span }) => `${code}: ${text.slice(span.start, span.end).split('\n')[0] ?? ''}`,
@@ -14,13 +14,13 @@ function problems(type: EntryType, text: string): string[] {
 const LEARNING = '## [2026-01-01] Good\n\n**Context**: a fact\n\n**Lesson**: a truth\n\n**Application**: a deed\n';
 
 describe('diagnose', () => {
-  it('says nothing about a good file, in any line ends', () => {
+  it('reports nothing for a valid file, with any line endings', () => {
     assert.deepEqual(problems('learning', `# L\n\n${LEARNING}`), []);
     assert.deepEqual(problems('learning', `\uFEFF# L\n\n${LEARNING}`.replaceAll('\n', '\r\n')), []);
     assert.deepEqual(problems('task', '# T\n\n- [ ] a\n- [ ] b\n'), []);
   });
 
-  it('names missing and empty fields and placeholders, at their place', () => {
+  it('reports missing fields, empty fields and placeholders with their positions', () => {
     assert.deepEqual(problems('learning', '## [2026-01-01] T\n\n**Context**: TBD\n\n**Application**:\n'), [
       'missing-field: T',
       'placeholder: **Context**: TBD',
@@ -34,7 +34,7 @@ describe('diagnose', () => {
     assert.deepEqual(problems('learning', plural), []);
   });
 
-  it('names headings that mean to be entries', () => {
+  it('reports headings that look like malformed entries', () => {
     assert.deepEqual(problems('learning', LEARNING.replace('[2026-01-01]', '[2026-02-30]')), [
       'malformed-heading: ## [2026-02-30] Good',
     ]);
@@ -43,7 +43,7 @@ describe('diagnose', () => {
     assert.deepEqual(problems('learning', `${LEARNING}\n## Themes\n\n## Group: x\n\ntext\n`), []);
   });
 
-  it('names what somebody has written beside good entries in another form', () => {
+  it('reports text in another format next to valid entries', () => {
     const beside = (text: string): string[] =>
       problems('learning', `${LEARNING}\n${text}\n\n${LEARNING.replace('Good', 'Better')}`);
     assert.deepEqual(beside('## 5 April 2024: Use Redis\n\nIt is fast.'), ['not-read: ## 5 April 2024: Use Redis']);
@@ -57,12 +57,12 @@ describe('diagnose', () => {
     assert.deepEqual(problems('task', '- [ ] a\n\nTODO: rotate the keys\n'), ['not-read: TODO: rotate the keys']);
   });
 
-  it('names the colours of a terminal, behind which no heading is found', () => {
+  it('reports terminal color codes that hide a heading', () => {
     const coloured = LEARNING.replace('## [2026-01-01] Good', '\u001b[1m## [2026-01-01] Good\u001b[0m');
     assert.deepEqual(problems('learning', coloured), ['not-read: \u001b[']);
   });
 
-  it('names text beside conventions and tasks, but no introduction', () => {
+  it('reports stray text among conventions and tasks, but not an introduction', () => {
     const convention = (text: string): string[] => problems('convention', `# C\n\n${text}\n`);
     assert.deepEqual(convention('## Style\n\n- a\n\n1. First lint\n2. Then test\n\nDates are ISO.'), [
       'not-read: 1. First lint',
@@ -77,7 +77,7 @@ describe('diagnose', () => {
     assert.deepEqual(task('- [ ] a\n\n## Reference\n\n- b\n\n## Now\n\nPhases:\n\n- c'), []);
   });
 
-  it('reads what keyboards and web pages write with no-break spaces, and days as groups', () => {
+  it('accepts no-break spaces, and date headings that group entries', () => {
     const plain = '## [2026-01-01] Use UTC\n\n**Context**: a\n\n## 2026-01-02 (Friday)\n\n### Use Go\n\nb\n';
     const read = (text: string): unknown =>
       parseContext('decision', text).entries.map(({ title, date }) => [date, title]);
@@ -96,18 +96,18 @@ describe('diagnose', () => {
     );
   });
 
-  it('names the second of two that cannot be told apart', () => {
+  it('reports the second of two indistinguishable entries', () => {
     const id = '<!-- ctx:id=same -->';
     assert.deepEqual(problems('task', `- [ ] a ${id}\n- [ ] b ${id}\n`), [`duplicate-id: b ${id}`]);
     assert.deepEqual(problems('convention', '- a\n- a\n'), ['duplicate-id: a']);
   });
 
-  it('names comments and fences that never end', () => {
+  it('reports unclosed comments and code fences', () => {
     assert.deepEqual(problems('task', '- [ ] a\n\n<!-- open\n- [ ] b\n'), ['unclosed-comment: <!-- open']);
     assert.deepEqual(problems('task', '- [ ] a\n\n```js\n- [ ] b\n'), ['unclosed-fence: ```js']);
   });
 
-  it('finds in the fixtures what was put there', () => {
+  it('finds the known problems in the fixtures', () => {
     const found = fixtures().flatMap(({ name, type, text }) =>
       problems(type, text).map((problem) => `${name} ${problem}`),
     );

@@ -1,11 +1,11 @@
-/** What somebody writes by hand into a `.context` file is an entry, or named with what to write. */
+/** Handwritten text in a `.context` file is either parsed as an entry or reported with a suggested fix. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { diagnose } from '../../../../core/markdown/diagnose';
 import { parseContext } from '../../../../core/markdown/parse';
 import type { EntryType } from '../../../../core/entry/entry';
 
-/** `§` stands for a word that occurs once. */
+/** Sample text for each entry type. `§` is a placeholder for a unique word. */
 const TEXTS: Readonly<Record<EntryType, readonly string[]>> = {
   decision: [
     '## [2024-03-04] §\n\n§',
@@ -35,14 +35,14 @@ const TEXTS: Readonly<Record<EntryType, readonly string[]>> = {
 
 describe('a .context file written by hand', () => {
   for (const [type, texts] of Object.entries(TEXTS) as [EntryType, readonly string[]][]) {
-    it(`has no ${type} that nobody reads in silence`, () => {
+    it(`never has a ${type} silently ignored`, () => {
       fc.assert(
         fc.property(fc.array(fc.constantFrom(...texts), { minLength: 1, maxLength: 8 }), (blocks) => {
           let count = 0;
           const text = `# Title\n\n## Section\n\n${blocks.join('\n\n')}\n`.replaceAll('§', () => `word${count++}q`);
           const document = parseContext(type, text);
           const named = diagnose(document, text).map(({ span }) => {
-            // A heading stands for its section.
+            // A problem reported on a heading covers its whole section.
             const end = text.startsWith('#', span.start) ? text.slice(span.end).search(/\n#/) : 0;
             return text.slice(span.start, end === -1 ? undefined : span.end + end);
           });

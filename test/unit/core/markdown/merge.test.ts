@@ -1,4 +1,4 @@
-/** Two versions of a `.context` file are merged entry by entry: no entry is lost, mixed with another or doubled. */
+/** Two versions of a `.context` file are merged entry by entry, without losing, mixing or duplicating entries. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { applySplices, insertEntries, setTaskState } from '../../../../core/markdown/insert';
@@ -8,7 +8,7 @@ import { parseContext } from '../../../../core/markdown/parse';
 import { getFileTemplate } from '../../../../core/markdown/render';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 
-/** Both sides of an entry in one text, as git marks them. */
+/** Combines both sides of an entry with Git conflict markers. */
 const conflict: MergeLines = (_base, ours, theirs) => ({
   text: `<<<<<<< ours\n${ours}\n=======\n${theirs}\n>>>>>>> theirs`,
   clean: false,
@@ -46,7 +46,7 @@ const side = fc.record({
 });
 
 describe('merging .context files', () => {
-  it('keeps every entry whole that either side added or changed, and drops what one deleted', () => {
+  it('preserves entries that either side added or changed, and drops deleted ones', () => {
     fc.assert(
       fc.property(fc.constantFrom(...ENTRY_TYPES), fc.nat(5), side, side, (type, size, one, two) => {
         const old = Array.from({ length: size }, (_, index) => draftOf(type, `old-${index}`, 5 * (index + 1)));
@@ -86,7 +86,7 @@ describe('merging .context files', () => {
     );
   });
 
-  it('one side finishes a task while the other rewords it', () => {
+  it('merges a task that one side completed and the other reworded', () => {
     const base = withEntries('task', getFileTemplate('task'), [draftOf('task', 'a', 1), draftOf('task', 'b', 2)]);
     const [entry] = parseContext('task', base).entries;
     assert.ok(entry !== undefined);
@@ -97,7 +97,7 @@ describe('merging .context files', () => {
     assert.equal(merged?.clean, true);
   });
 
-  it('text between the entries that both sides changed is left to git', () => {
+  it('leaves conflicting text between entries to Git', () => {
     const base = '# Tasks\n\nOld words\n\n- [ ] One\n';
     const ours = base.replace('Old', 'New');
     const theirs = base.replace('Old', 'Other');

@@ -20,7 +20,7 @@ const one = (type: EntryType, text: string): ContextDocument['entries'][number] 
 };
 
 describe('parseContext', () => {
-  it('finds decisions, and none in comments, code, quotes, lists, indexes and smaller headings', () => {
+  it('finds decisions, except in comments, code, quotes, lists, indexes and subheadings', () => {
     const { document } = fixture('DECISIONS.md');
     assert.deepEqual(titles(document), [
       'Ship one archive per platform',
@@ -38,7 +38,7 @@ describe('parseContext', () => {
     );
   });
 
-  it('reads fields in both spellings, with lists and code in their values, and none from code or quotes', () => {
+  it('reads both field syntaxes, including lists and code in values, but ignores fields in code or quotes', () => {
     const [first, second, third, last] = fixture('DECISIONS.md').document.entries;
     assert.deepEqual(
       first?.fields.map(({ name }) => name),
@@ -54,7 +54,7 @@ describe('parseContext', () => {
     assert.equal(last?.fields[2]?.value, 'A rule follows without a blank line.');
   });
 
-  it('gives each entry its exact place', () => {
+  it("returns each entry's exact position", () => {
     for (const { type, text } of fixtures()) {
       for (const { span, titleSpan, fields, title } of parseContext(type, text).entries) {
         assert.match(text.slice(span.start, span.start + 4), /^(?:## \[|(?:[-*+]|\d+\.) )/);
@@ -67,7 +67,7 @@ describe('parseContext', () => {
     }
   });
 
-  it('makes content without date, id, separator; decisions keep their paragraphs as they are', () => {
+  it("omits the date, ID and separator from content, and preserves a decision's paragraphs", () => {
     const [, second, , last] = fixture('DECISIONS.md').document.entries;
     assert.equal(second?.id, '0195e0aa-0000-7000-8000-000000000001');
     assert.equal(
@@ -109,7 +109,7 @@ describe('parseContext', () => {
     assert.equal(document.entries[5]?.id, '0195e0aa-0000-7000-8000-000000000002');
   });
 
-  it('finds tasks with state, tags (wrapped ones too) and date; words of sentences are no tags', () => {
+  it('finds tasks with their state, date and tags, including wrapped tags, and does not treat prose as tags', () => {
     const { entries } = fixture('TASKS.md').document;
     assert.deepEqual(
       entries.map(({ state, section, title }) => `${state ?? ''} | ${section ?? ''} | ${title}`),
@@ -146,7 +146,7 @@ describe('parseContext', () => {
     assert.equal(entries[8]?.id, undefined);
   });
 
-  it('keeps archived entries whole: many blank lines, plural names, no fields, a day that is none', () => {
+  it('parses archived entries with extra blank lines, plural field names, no fields or an invalid date', () => {
     const { document } = fixture('decisions-archive.md');
     assert.deepEqual(titles(document), [
       'Keep the journal in one file',
@@ -167,7 +167,7 @@ describe('parseContext', () => {
     }
   });
 
-  it('takes the id from a comment of its own, never from a span, a sentence or the middle of a line', () => {
+  it('takes the ID only from a standalone comment, never from a code span, a sentence or mid-line', () => {
     assert.equal(one('task', '- [ ] a <!-- ctx:id=i1 -->').id, 'i1');
     assert.equal(one('task', '- [ ] a `<!-- ctx:id=i1 -->`').id, undefined);
     assert.equal(one('task', '- [ ] a <!-- ctx:id=i1 --> b').id, undefined);
@@ -178,14 +178,13 @@ describe('parseContext', () => {
     assert.equal(one('decision', '## [2026-01-01] a\n\n<!-- ctx:id=i4 -->\n\n<!-- ctx:id=i5 -->\n').id, 'i4');
   });
 
-  it('sees nothing behind an unclosed comment or fence', () => {
+  it('ignores everything after an unclosed comment or fence', () => {
     assert.deepEqual(parseContext('decision', '<!--\n## [2026-01-01] a\n').entries, []);
     assert.deepEqual(parseContext('decision', '```\n## [2026-01-01] a\n').entries, []);
   });
 
   /**
-   * Finds every top-level dated heading and every top-level checkbox that a full Markdown parser finds, and nothing
-   * else.
+   * Counts the top-level dated headings or checkboxes with a full Markdown parser, as the expected number of entries.
    */
   function expectedCount({ type, text }: SampleFile): number {
     const top = fromMarkdown(text).children;

@@ -16,8 +16,8 @@ const tasks: readonly NamedTask[] = parseContext('task', TEXT).entries.map((entr
 
 const idOf = (wanted: string, state: 'open' | 'done' | 'skipped' = 'done'): string => findTask(tasks, wanted, state).id;
 
-describe('the state of a task', () => {
-  it('is that of the one which its id, the beginning of it, or its words name', () => {
+describe('task state', () => {
+  it('is set on the task that matches an ID, an ID prefix or title words', () => {
     assert.deepEqual(
       ['a-1', 'b', 'rotate', 'WRITE THE GUIDE', 'agents'].map((each) => idOf(each)),
       ['a-1', 'b-1', 'b-1', 'a-1', 'a-2'],
@@ -26,7 +26,7 @@ describe('the state of a task', () => {
     assert.deepEqual([idOf('guide'), idOf('guide', 'open')], ['a-1', 'a-2']);
   });
 
-  it('stays when none fits, or several do: these are named', () => {
+  it('is unchanged if no task or several tasks match, and the matches are listed', () => {
     const fails = (wanted: string, code: string, words: RegExp): void => {
       assert.throws(
         () => findTask(tasks, wanted, 'skipped'),
@@ -42,7 +42,7 @@ describe('the state of a task', () => {
     fails(' ', 'bad_data', /No task matches/);
   });
 
-  it('is one character of the file', () => {
+  it('changes exactly one character in the file', () => {
     for (const [id, state, mark] of [
       ['a-1', 'done', '[x]'],
       ['a-2', 'open', '[ ]'],

@@ -8,7 +8,7 @@ const SEEDS = Array.from({ length: 50 }, (_, seed) => seed);
 const inEntry = (text: string): string => `Deploying to staging\n\n**Lesson**: it worked with ${text}`;
 
 describe('secrets', () => {
-  it('of more than 60 forms are found, nearly always, wherever they stand', () => {
+  it('in more than 60 formats are almost always detected, in any position', () => {
     const missed = new Map<string, number>();
     const samples = SEEDS.flatMap(secretSamples);
     for (const { form, text } of samples) {
@@ -19,15 +19,15 @@ describe('secrets', () => {
     const count = [...missed.values()].reduce((sum, each) => sum + each, 0);
     assert.ok(secretSamples(0).length >= 60);
     assert.ok(count / (3 * samples.length) < 0.01, JSON.stringify([...missed]));
-    // The scanner finds every form of secret. It misses only rare values that happen to look like words.
+    // The scanner detects every format. It misses only rare values that happen to look like words.
     for (const [form, times] of missed) assert.ok(times / (3 * SEEDS.length) < 0.1, form);
   });
 
-  it('are not seen where there are none', () => {
+  it('are not reported in clean text', () => {
     for (const text of CLEAN_TEXTS) assert.equal(findSecret(inEntry(text)), undefined, text);
   });
 
-  it('in a sentence are found, and the examples and names of AWS are none', () => {
+  it('are detected in sentences, but AWS example keys and names are not reported', () => {
     assert.equal(findSecret(inEntry('the account. Its password is: correct-Horse7battery!'))?.kind, 'a password');
     for (const text of [
       'AWS_ACCESS_KEY_ID=AKIAIOSFODNN7EXAMPLE',
@@ -38,7 +38,7 @@ describe('secrets', () => {
     }
   });
 
-  it('are named by kind and line, never by value', () => {
+  it('are reported by kind and line, never by value', () => {
     const [first] = secretSamples(1);
     const content = inEntry(`this:\n\n    ${first?.text ?? ''}`);
     assert.deepEqual(findSecret(content), { kind: 'an AWS access key', line: 5, isOwnToken: false });
@@ -65,7 +65,7 @@ describe('secrets', () => {
     assert.equal(findSecret(`${token.slice(0, 9)}\u200b${token.slice(9)}`)?.isOwnToken, true);
   });
 
-  it('of ctx itself cannot be allowed, whatever surrounds them', () => {
+  it('issued by ctx can never be allowed, in any context', () => {
     for (const kind of TOKEN_KINDS) {
       const token = formatToken({ kind, id: 'a1'.repeat(8), secret: 'b2'.repeat(32) });
       for (const content of [token, inEntry(token), `x${token}y`, `${secretSamples(1)[0]?.text ?? ''}\n"${token}"`]) {
@@ -76,7 +76,7 @@ describe('secrets', () => {
     }
   });
 
-  it('are found by us wherever secretlint finds one', async () => {
+  it('are detected wherever secretlint detects one', async () => {
     const { lintSource } = await import('@secretlint/core');
     const { creator } = await import('@secretlint/secretlint-rule-preset-recommend');
     const config = { rules: [{ id: '@secretlint/secretlint-rule-preset-recommend', rule: creator }] };
@@ -91,7 +91,7 @@ describe('secrets', () => {
     assert.ok(found > 30, `the oracle sees only ${found}`);
   });
 
-  it('are looked for in linear time, also in the worst 1 MiB of text', function () {
+  it('are scanned for in linear time, even in 1 MiB of worst-case text', function () {
     this.timeout(60_000);
     const size = 1 << 20;
     const worst = [

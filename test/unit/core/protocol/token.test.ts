@@ -24,16 +24,16 @@ const token: fc.Arbitrary<Token> = fc.record(
 );
 
 describe('token', () => {
-  it('has the check digits of CRC-32 (ISO-HDLC)', () => {
+  it('uses CRC-32 (ISO-HDLC) check digits', () => {
     assert.equal(crc32Hex('123456789'), 'cbf43926');
     assert.equal(crc32Hex(''), '00000000');
   });
 
-  it('comes back as it was', () => {
+  it('round-trips', () => {
     fc.assert(fc.property(token, (each) => assert.deepEqual(parseToken(formatToken(each)), each)));
   });
 
-  it('is refused when any one character is changed, left out or added', () => {
+  it('is rejected if any one character is changed, removed or added', () => {
     fc.assert(
       fc.property(token, fc.nat(), fc.constantFrom('0', 'f', 'g', '_', ' ', 'A', ''), (each, at, put) => {
         const text = formatToken(each);
@@ -46,7 +46,7 @@ describe('token', () => {
     );
   });
 
-  it('of another kind is refused with a message that does not repeat it', () => {
+  it('of the wrong kind is rejected without being echoed in the message', () => {
     const text = formatToken({ kind: 'cli', id: 'a'.repeat(16), secret: 'b'.repeat(64) });
     assert.throws(
       () => requireToken(text, 'adm', 'The token'),

@@ -1,4 +1,4 @@
-/** Which entries of other projects the review of a change names, in a hub of thousands. */
+/** Tests which entries from other projects a diff review selects out of thousands. */
 import assert from 'node:assert/strict';
 import { findRelatedEntries, extractDiffTopic } from '../../../../core/review/diff-relevance';
 import { parseQuery } from '../../../../core/search/search';
@@ -9,7 +9,10 @@ interface Change {
   readonly lines?: readonly string[];
 }
 
-/** @param usual words that a tenth of all entries have; only three have each of the other words of the conventions */
+/**
+ * Returns the conventions selected for a change.
+ * @param usual words that appear in a tenth of all entries; every other word in the conventions appears in only three
+ */
 function named({ messages, file, lines = [] }: Change, conventions: readonly string[], usual = ''): readonly string[] {
   const entries = conventions.map((content) => ({ id: content, type: 'convention' as const, content }));
   const [many, few] = [parseQuery(usual).terms, parseQuery(conventions.join(' ')).terms];
@@ -20,15 +23,15 @@ function named({ messages, file, lines = [] }: Change, conventions: readonly str
   );
 }
 
-describe('entries about a change', () => {
-  it('share rare words of their title with it', () => {
+describe('entries relevant to a change', () => {
+  it('have rare title words in common with the change', () => {
     const rule = ['Specify success and error responses'];
     const change = { messages: 'Log the error response', file: 'src/s3.ts' };
     assert.deepEqual(named(change, rule), rule);
     assert.deepEqual(named(change, rule, 'error response'), []);
   });
 
-  it('need less of a long title if its words are also in file names and lines', () => {
+  it('need fewer matches in a long title if the words also appear in file names and changed lines', () => {
     const rule = ['Raise when translations are missing, so that nobody ships a page with raw keys to customers abroad'];
     const [messages, usual] = ['Report missing translations', 'report config app'];
     const lines = ['missing_translations: report', 'missing_translations: ignore'];
@@ -36,13 +39,13 @@ describe('entries about a change', () => {
     assert.deepEqual(named({ messages, file: 'config/app.yaml' }, rule, usual), []);
   });
 
-  it('have two words of their title in the same message', () => {
+  it('have two title words in the same commit message', () => {
     const [rule, file] = [['Sessions expire'], 'src/sessions/expire.ts'];
     assert.deepEqual(named({ messages: 'Expire sessions\n\nSort the menu\n', file }, rule), rule);
     assert.deepEqual(named({ messages: 'Count sessions\n\nExpire coupons\n', file }, rule), []);
   });
 
-  it('speak of versions, if only version numbers change', () => {
+  it('must mention versions if only version numbers change', () => {
     const [choice, versions] = ['Fetch with React Query', 'React Query has an exact version'];
     const [messages, file] = ['Bump react-query', 'package.json'];
     const lines = ['"react-query": "^5.9.1",', '"react-query": "^5.10.0",'];
@@ -52,7 +55,7 @@ describe('entries about a change', () => {
     assert.deepEqual(named(limits, ['Rate limits answer 429']), ['Rate limits answer 429'], 'other numbers');
   });
 
-  it('fit much better if only texts change', () => {
+  it('must match much more closely if only prose changes', () => {
     const [rule, messages, usual] = [['Paths have no trailing slash'], 'Explain trailing slashes', 'explain routes'];
     assert.deepEqual(named({ messages, file: 'src/routes.ts' }, rule, usual), rule);
     assert.deepEqual(named({ messages, file: 'docs/routes.md' }, rule, usual), []);

@@ -32,7 +32,7 @@ describe('checking a text', () => {
     assert.deepEqual(findNewLines('forbid: bad', 'a\r\n  bad 2\r\nbad 1\r\nbad 3', 'bad 1\nbad 2\na'), [4]);
   });
 
-  it('tells a new line from an identical old one by its surroundings', () => {
+  it('distinguishes a new line from an identical old one by its context', () => {
     assert.deepEqual(findNewLines('forbid: bad', 'a\nbad\nb\nc\nbad\nd', 'a\nb\nc\nbad\nd'), [2]);
     assert.deepEqual(findNewLines('forbid: bad', 'a\nbad\nb\nc\nbad\nd', 'a\nbad\nb\nc\nd'), [5]);
   });

@@ -46,7 +46,7 @@ describe('rule globs', () => {
     }
   });
 
-  it('takes linear time, and rejects exploding braces', () => {
+  it('takes linear time, and rejects excessive brace expansion', () => {
     assertFast(() => {
       assert.equal(compileGlobs([`${'*a'.repeat(100)}*b`])(`b${'a'.repeat(4000)}`), false);
       assert.equal(compileGlobs([`${'**/a/'.repeat(90)}b`])(`b/${'a/'.repeat(2000)}c`), false);

@@ -243,7 +243,7 @@ describe('rule files', () => {
     );
   });
 
-  it('returns a rule or a located problem for any front matter', () => {
+  it('returns a rule or a problem with its location for any front matter', () => {
     const keys = ['\nglobs:', '\nforbid:', '\nrequire: ', '\nexamples:', '\n  - ', '\n---', '\r', '\t', '__proto__'];
     const unit = fc.constantFrom(...keys, ...'a *&!|>\'"#:,[]{}()\\?%@'.split(''));
     fc.assert(

@@ -1,4 +1,7 @@
-/** Questions as people ask them, about entries that use other words. Most answers must be among the first results. */
+/**
+ * Tests natural-language queries against entries that use different words. Most relevant entries must rank near the
+ * top.
+ */
 import assert from 'node:assert/strict';
 import { parseQuery, type Searchable, searchInMemory } from '../../../../core/search/search';
 
@@ -53,14 +56,14 @@ const QUESTIONS: readonly (readonly [question: string, answer: string])[] = [
   ['How long may we keep addresses of customers?', 'Personal data is deleted after two years'],
 ];
 
-describe('finding what others know', () => {
+describe('search relevance', () => {
   const entries = KNOWN.map(([origin, title, text], at): Searchable => ({
     ...{ id: `e-${at}`, type: 'learning', origin, content: `${title}\n\n**Context**: ${text}` },
   }));
   const titles = (question: string): string[] =>
     searchInMemory(parseQuery(question), entries).map(({ entry }) => entry.content.split('\n')[0] ?? '');
 
-  it('most answers come first, and nearly all within the first three', () => {
+  it('ranks the relevant entry first for most queries, and in the top three for nearly all', () => {
     const ranks = QUESTIONS.map(([question, answer]) => titles(question).indexOf(answer));
     const within = (count: number): number => ranks.filter((rank) => rank !== -1 && rank < count).length;
     const said = QUESTIONS.map(([question], at) => `${ranks[at]} ${question}`).join('\n');
@@ -68,11 +71,11 @@ describe('finding what others know', () => {
     assert.ok(within(3) >= 11, said);
   });
 
-  it('what nobody knows gives nothing', () => {
+  it('returns nothing for an unknown topic', () => {
     assert.deepEqual(titles('How do I calibrate a camera on the arm of a robot?'), []);
   });
 
-  it('an entry that shares one word of many with a question is no answer', () => {
+  it('does not return an entry that matches only one of many query words', () => {
     const question = 'invoices, heap, synonyms, tokens, tunnels, backups';
     assert.deepEqual(titles(question), []);
     assert.equal(titles('invoices, heap').length, 3);

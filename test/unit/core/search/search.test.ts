@@ -27,7 +27,7 @@ function found(entries: readonly Searchable[], question: Query | string, filter:
 }
 
 describe('search', () => {
-  it('finds a word in any case, with another ending, and as a part of a longer name', () => {
+  it('finds a word in any letter case, with another suffix, or inside a longer identifier', () => {
     const entries = [entry('Caches are CLEARED'), entry('call getUserName'), entry('HTTPServer'), entry('snake_case')];
     assert.deepEqual(found(entries, 'clearing cache'), ['Caches are CLEARED']);
     assert.deepEqual(found(entries, 'user'), ['call getUserName']);
@@ -56,7 +56,7 @@ describe('search', () => {
     assert.deepEqual(found([entry('Les cafés')], '"cafe"'), []);
   });
 
-  it('finds words in text that puts no spaces between them', () => {
+  it('finds words in languages written without spaces', () => {
     const entries = [entry('日本語のデータベースはUTF8を使う'), entry('데이터베이스를 백업한다'), entry('使用中文')];
     for (const [question, expected] of [
       ['日本語', 0],
@@ -73,7 +73,7 @@ describe('search', () => {
     assert.deepEqual(found(entries, '本日'), []);
   });
 
-  it('takes the quotation marks of other keyboards for a phrase, too', () => {
+  it('accepts typographic quotation marks around a phrase', () => {
     const entries = [entry('The clock change', { id: 'phrase' }), entry('Change the clock', { id: 'words' })];
     for (const text of ['“clock change”', '„clock change“', '« clock change »', '»clock change«'])
       assert.deepEqual(found(entries, text), found(entries, '"clock change"'), text);
@@ -82,7 +82,7 @@ describe('search', () => {
     assert.equal(found([entry('Say “yes” twice')], '"say “yes” twice"').length, 1);
   });
 
-  it('wants a quoted phrase as written, over a line break too', () => {
+  it('matches a quoted phrase exactly, even across a line break', () => {
     const entries = [entry('Limits\n\nthe rate\n  limit (429)'), entry('Rate of the limit')];
     assert.deepEqual(found(entries, '"rate limit" whatever'), ['Limits']);
     assert.deepEqual(found(entries, '"limit (429)"'), ['Limits']);
@@ -90,11 +90,11 @@ describe('search', () => {
     assert.deepEqual(found(entries, parseAllWordsQuery('rat 429')), ['Limits']);
   });
 
-  it('a question of common words alone still finds them', () => {
+  it('still matches a query made up only of common words', () => {
     assert.deepEqual(found([entry('To be or not to be'), entry('Else')], 'to be or not to be'), ['To be or not to be']);
   });
 
-  it('leaves out superseded versions unless they are asked for, and puts what no longer holds behind', () => {
+  it('omits superseded versions unless requested, and ranks obsolete entries lower', () => {
     const old = entry('Deploy by hand', { superseded_by: 'e-new' });
     const past = entry('Deploy by hand today\n\n**Status**: Superseded by the next');
     const entries = [old, past, entry('Deploy by machine, which takes a few more words to say')];
@@ -105,7 +105,7 @@ describe('search', () => {
     assert.equal(found(entries, 'deploy', { superseded: true }).length, 3);
   });
 
-  it('filters by type, project and day, and stops at the limit', () => {
+  it('filters by type, project and date, and stops at the limit', () => {
     const entries = [
       entry('deploy a', { type: 'task', origin: 'shop', date: '2026-01-01-101112' }),
       entry('deploy b', { origin: 'shop', date: '2025-12-31' }),
@@ -118,7 +118,7 @@ describe('search', () => {
     assert.equal(found(entries, 'deploy', { limit: 0 }).length, 0);
   });
 
-  it('gives one project at most 4 of any ten hits, and loses none', () => {
+  it('gives one project at most 4 of any 10 results, without dropping any', () => {
     const flood = Array.from({ length: 40 }, (_, at) => entry(`cache cache ${at}`, { origin: 'flood' }));
     const others = Array.from({ length: 20 }, (_, at) => entry(`the other cache of many words ${at}`));
     const hits = found([...flood, ...others], 'cache');
@@ -130,14 +130,14 @@ describe('search', () => {
     assert.deepEqual(found(flood, 'cache').length, 40);
   });
 
-  it('shows the line that says most of what was asked for', () => {
+  it('shows the line that best matches the query', () => {
     const entries = [entry('Title with cache\n\nAbout caches.\nThe cache is cleared at night.\nNight.')];
     const lineFor = (question: string): string | undefined => searchInMemory(parseQuery(question), entries)[0]?.line;
     assert.equal(lineFor('clear cache night'), 'The cache is cleared at night.');
     assert.equal(lineFor('"about caches"'), 'About caches.');
   });
 
-  it('knows what a change is about: its names first, then what it says most', () => {
+  it("extracts a change's topic: identifiers first, then the most frequent words", () => {
     const { terms } = extractTopic(['src/invoice-number.ts'], 'const total = total + tax; return total; // 42');
     assert.ok(terms.indexOf('invoic') < terms.indexOf('total') && terms.indexOf('total') < terms.indexOf('tax'));
     assert.ok(!terms.includes('42'));
@@ -149,7 +149,7 @@ describe('search', () => {
   });
 });
 
-describe('looking only at words that may match', () => {
+describe('candidate word filter', () => {
   const WORDS = [
     'cache',
     'Caching',
@@ -198,21 +198,21 @@ describe('looking only at words that may match', () => {
     );
   });
 
-  it('takes a question with very many words, or a very long one', () => {
+  it('handles a query with many words or a very long word', () => {
     const many = Array.from({ length: 20_000 }, (_, at) => `w${at}`).join(' ');
     for (const words of [many, 'x'.repeat(1_000_000), '京'.repeat(100_000)]) {
       assert.equal(found([entry(`Title\n\n${words}`)], words).length, 1);
     }
   });
 
-  it('finds a short word at the very end, of an entry', () => {
+  it('finds a short word at the very end of an entry', () => {
     for (const content of ['In C', 'In Go', 'In the C', 'In the Go', 'We use\n\nC', 'We use\n\nGo', 'API']) {
       const word = content.split(/\s/).at(-1) ?? '';
       assert.equal(found([entry(content)], word).length, 1, content);
     }
   });
 
-  it('knows by its beginning every word that has the same stem', () => {
+  it('finds every word with the same stem by its prefix', () => {
     const endings = [
       '',
       's',
@@ -257,8 +257,8 @@ describe('looking only at words that may match', () => {
   });
 });
 
-describe('the quick ways to find words', () => {
-  it('find the same as the general one, around every character', () => {
+describe('word search fast paths', () => {
+  it('match the general path around every character', () => {
     const termsIn = createTermFinder(['ab', 'cd']);
     for (let code = 0; code < 0x3000; code++) {
       const text = `ab${String.fromCharCode(code)}cd`;

@@ -19,15 +19,15 @@ const refused = (id: string, code: (typeof WIRE_CODES)[number], retryAfterMs?: n
   error: toWireError(new HubError(code, code, retryAfterMs === undefined ? {} : { retryAfterMs }), code),
 });
 
-describe('what to send of the outbox', () => {
-  it('from the front, in order, at most what a message may hold, at least one', () => {
+describe('outbox batching', () => {
+  it('takes entries in order from the front, at least one and up to the message limit', () => {
     assert.deepEqual(selectNextBatch(entries(100), LIMITS), entries(64));
     assert.deepEqual(selectNextBatch([], LIMITS), []);
     const huge = entry('huge', '\u0001'.repeat(1024 * 1024));
     assert.deepEqual(selectNextBatch([huge, entry('a')], { batch_entries: 64, frame_bytes: 1024 }), [huge]);
   });
 
-  it('never above the frame limit when it is more than one', () => {
+  it('never exceeds the frame limit with more than one entry', () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 5_000 }), { minLength: 1, maxLength: 80 });
     fc.assert(
       fc.property(sizes, fc.integer({ min: 2_000, max: 20_000 }), (lengths, frame_bytes) => {
@@ -41,13 +41,13 @@ describe('what to send of the outbox', () => {
   });
 });
 
-describe('what an answer means', () => {
-  it('a hub that asks for a wait of years is given a day: a longer timer would overflow into none', () => {
+describe('publish response handling', () => {
+  it('caps a retry delay of years at one day, because a longer timer would overflow and fire immediately', () => {
     const { next } = classifyResults(entries(1), [refused('e0', 'rate_limited', 1e15)]);
     assert.equal(next instanceof HubError ? next.retryAfterMs : undefined, 86_400_000);
   });
 
-  it('shared ones leave, with their sequence; the rest of the outbox is next', () => {
+  it('removes shared entries with their sequence numbers and continues with the rest', () => {
     const outcome = classifyResults(entries(2), [
       { id: 'e0', sequence: 7, duplicate: false },
       { id: 'e1', sequence: 3, duplicate: true },
@@ -62,7 +62,7 @@ describe('what an answer means', () => {
     assert.equal(outcome.next, 'go on');
   });
 
-  it('what is wrong with the entry itself is rejected; what may pass waits', () => {
+  it('rejects invalid entries and keeps entries with transient errors queued', () => {
     const faults = new Set<ErrorCode>(['invalid', 'too_large', 'id_conflict', 'secret_found', 'origin_mismatch']);
     for (const code of WIRE_CODES) {
       const { rejected, next } = classifyResults([entry('a')], [refused('a', code, 1_234)]);
@@ -71,13 +71,13 @@ describe('what an answer means', () => {
     }
   });
 
-  it('one that the hub says nothing of stays, and is not asked for without a pause', () => {
+  it('keeps an entry that is missing from the response, and retries it after a delay', () => {
     const outcome = classifyResults(entries(2), [{ id: 'e0', sequence: 1, duplicate: false }]);
     assert.equal(outcome.shared.length, 1);
     assert.ok(outcome.rejected.length === 0 && outcome.next instanceof HubError);
   });
 
-  it('a batch that is refused as a whole is sent one by one, so that only the bad one is rejected', () => {
+  it('resends a rejected batch one entry at a time, so that only the bad entry is rejected', () => {
     const error = new HubError('invalid', 'entries.1.supersedes');
     assert.deepEqual(classifyFailure(entries(2), error), { shared: [], rejected: [], next: 'one by one' });
     const [one] = entries(1);
@@ -89,7 +89,7 @@ describe('what an answer means', () => {
     });
   });
 
-  it('an unknown outcome keeps everything', () => {
+  it('keeps all entries queued if the outcome is unknown', () => {
     const error = new HubError('timeout', 'no answer', { outcome: 'unknown' });
     const { shared, rejected, next } = classifyFailure(entries(3), error);
     assert.deepEqual([shared.length, rejected.length, next], [0, 0, error]);

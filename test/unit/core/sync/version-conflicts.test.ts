@@ -34,7 +34,7 @@ describe('queued versions', () => {
     assert.deepEqual(findVersionConflicts([version('d', 'a')], hub, ledger), { outdated: [], gaps: [] });
   });
 
-  it('end with the newest text after a restore, for every split between two machines', () => {
+  it('converge on the newest text after a restore, for every split between two machines', () => {
     const history = [version('v0'), ...[1, 2, 3, 4].map((index) => version(`v${index}`, `v${index - 1}`))];
     for (let kept = 0; kept < history.length; kept++) {
       for (let split = 0; split < 2 ** history.length; split++) {
@@ -53,7 +53,7 @@ describe('queued versions', () => {
 });
 
 describe('includesChange', () => {
-  it('is not fooled by the same word in another place', () => {
+  it('is not fooled by the same word at another position', () => {
     const [before, after] = ['Do retry uploads', 'Do not retry uploads'];
     assert.equal(includesChange(before, after, 'Do not retry large uploads'), true);
     assert.equal(includesChange(before, after, 'Do retry uploads\n\nWhen not to?'), false);

@@ -43,8 +43,8 @@ const entry: fc.Arbitrary<StoredEntry> = fc.record(
   },
 );
 
-describe('readable copies', () => {
-  it('a Markdown parser finds a heading and a fence for each entry, and nothing else', () => {
+describe('Markdown export', () => {
+  it('parses as exactly one heading and one code fence per entry', () => {
     fc.assert(
       fc.property(fc.array(entry, { minLength: 1, maxLength: 5 }), (entries) => {
         const text = renderMarkdownExport('decision', entries).toString();
@@ -57,7 +57,7 @@ describe('readable copies', () => {
     );
   });
 
-  it('a long entry is cut there', () => {
+  it('truncates a long entry', () => {
     const [long] = fc.sample(entry, 1).map((each) => ({ ...each, content: `Title\n\n${'x'.repeat(100_000)}` }));
     assert.ok(long);
     assert.match(renderMarkdownExport(long.type, [long]).toString(), /\n82 KiB more: `ctx show \d+`\n\n$/);

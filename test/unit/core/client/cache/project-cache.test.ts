@@ -1,4 +1,4 @@
-/** What a machine has received: shared by its projects, searched, and taken over from the folders of version 0.1. */
+/** Tests the local cache: sharing between a machine's projects, search, and migration from version 0.1 folders. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -24,7 +24,7 @@ function entry(sequence: number, origin: string, content: string, more: Partial<
   return { ...text, timestamp: at, received_at: at, sequence, digest: DIGEST, ...more };
 }
 
-describe('received entries', () => {
+describe('local cache', () => {
   let home: string;
   let env: Readonly<Record<string, string>>;
   beforeEach(() => {
@@ -58,11 +58,11 @@ describe('received entries', () => {
     return hits.map(({ entry: { id } }) => id);
   }
 
-  it('a search finds the same, in the same order, as one that reads every text', async () => {
+  it('returns the same search results, in the same order, as a full scan', async () => {
     const alpha = await project('alpha');
     const asked = { cache: 11, queue: 13, token: 17 };
     const texts = Array.from({ length: 400 }, (_, at) => {
-      // The first ones are short, so they say nothing about how long a text usually is.
+      // The first entries are short, so they don't represent the average length.
       const length = at < 200 ? 3 : 10 + ((at * 37) % 190);
       const others = Array.from({ length }, (__, word) => `w${(at * 31 + word * 17) % 997}`);
       const said = Object.entries(asked).flatMap(([word, each]) => (at % each === 0 ? [word, ...others, word] : []));
@@ -75,7 +75,7 @@ describe('received entries', () => {
     }
   });
 
-  it('one project receives, all others of the machine find it, except for what is their own', async () => {
+  it("makes entries received by one project searchable by the machine's other projects, excluding their own", async () => {
     const [shop, billing] = [await project('shop'), await project('billing')];
     const entries = [
       entry(1, 'shop', 'Retry with jitter'),
@@ -95,7 +95,7 @@ describe('received entries', () => {
     assert.equal((await readCursor(billing, env))?.sequence, 3);
   });
 
-  it('finds what a flood of better hits from one project would hide, and parts of words anywhere', async () => {
+  it('finds results despite a flood of better matches from one project, and matches substrings', async () => {
     const shop = await project('shop');
     const flood = Array.from({ length: 400 }, (_, at) => entry(at + 10, 'flood', `Retry retry retry ${at}`));
     const others = [
@@ -111,7 +111,7 @@ describe('received entries', () => {
     assert.deepEqual(await found(shop, 'retry', { since: '2026-02-01' }), []);
   });
 
-  it('takes over the folders of version 0.1 without a hub, each project filling what the others lack', async () => {
+  it('migrates version 0.1 folders offline, merging the entries from each project', async () => {
     const write = async (name: string, entries: readonly StoredEntry[], isChanged = false): Promise<ProjectPaths> => {
       const paths = await project(name);
       const { dir, mirrorState } = ensureHubFolder(paths, env);

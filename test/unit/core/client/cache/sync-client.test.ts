@@ -66,18 +66,18 @@ function watch({ dir, env }: TestProject, more: More = {}): Watched {
   return { client, seen, said, phase, settled };
 }
 
-/** Other projects' entries that a project sees, by sequence. */
+/** Returns the entries from other projects that a project can see, in sequence order. */
 async function received({ paths, env }: TestProject): Promise<StoredEntry[]> {
   const fail = (message: string): never => assert.fail(message);
   const found = await readProjectCache(paths, env, fail, (sql, view) => selectNewestEntries(sql, view, true));
   return (found ?? []).map(({ entry: each }) => each);
 }
 
-/** The fields of the hub's lines that a mirror keeps. */
+/** Picks the log line fields that the local cache stores. */
 const mirrored = (entries: readonly StoredEntry[]): readonly object[] =>
   entries.map((each) => Object.fromEntries(Object.entries(each).filter(([name]) => name !== 'content_sha256')));
 
-/** Waits until the readable copies show exactly the received entries. */
+/** Waits until the Markdown export contains exactly the received entries. */
 async function assertShown(of: TestProject): Promise<void> {
   const entries = await received(of);
   for (const type of ENTRY_TYPES) {
@@ -131,7 +131,7 @@ describe('sync client', () => {
     await assertShown(project);
   });
 
-  it('addresses that the hub names are kept for the next start, bad ones are not', async () => {
+  it('saves valid addresses that the hub advertises for the next start, and ignores invalid ones', async () => {
     const other = new FakeHub();
     const named = await other.listen();
     hub.cluster = [hub.address, named, 'ftp://nonsense', 'user:pass@x', named];
@@ -151,7 +151,7 @@ describe('sync client', () => {
     await other.close();
   });
 
-  it('mirrors what others shared, notes what is ours, and tells each entry once', async () => {
+  it('caches entries from other projects, records local ones, and reports each entry once', async () => {
     hub.append('beta', entry(), entry('learning'));
     const own = entry();
     keepOwn(project.paths, own);
@@ -169,7 +169,7 @@ describe('sync client', () => {
     );
   });
 
-  it('forgets what was taken back or hidden, and has it again when it is shown', async () => {
+  it('removes retracted and hidden entries, and restores unhidden ones', async () => {
     for (let i = 0; i < 20; i++) hub.append('beta', entry());
     const { settled, said, client } = start();
     await settled(hub);
@@ -189,7 +189,7 @@ describe('sync client', () => {
     hub.mark('hidden', hidden);
     await settled(hub);
     assert.ok(!(await archived()).some((each) => (each as StoredEntry).id === hidden.id));
-    // A text that was taken back is blank at the next read.
+    // A retracted entry's content is blank on the next read.
     const blank = (each: StoredEntry): StoredEntry => ({ ...each, content: ' '.repeat(each.content.length) });
     hub.log = hub.log.map((each) => ([old.id, last.id].includes(each.id) ? blank(each) : each));
     hub.mark('shown', hidden);
@@ -225,7 +225,7 @@ describe('sync client', () => {
     assert.deepEqual(next.seen, []);
   });
 
-  it('goes on from its cursor in the next life: nothing twice, nothing missed', async () => {
+  it('resumes from its cursor after a restart, without duplicates or gaps', async () => {
     hub.append('beta', entry(), entry());
     const first = start();
     await first.settled(hub);
@@ -237,7 +237,7 @@ describe('sync client', () => {
     assert.deepEqual(await received(project), mirrored(hub.log));
   });
 
-  it('starts after all when its files can be used again: by itself after a pause, and at once if somebody asks', async () => {
+  it('starts once its files are usable again: automatically after a delay, or immediately on request', async () => {
     for (const [random, isAsked] of [
       [0.1, false],
       [1_000, true],
@@ -254,7 +254,7 @@ describe('sync client', () => {
     }
   });
 
-  it('survives being cut at every byte of what the hub sends', async () => {
+  it('survives a disconnect at every byte that the hub sends', async () => {
     for (let i = 0; i < 5; i++) hub.append('beta', entry());
     for (let bytes = 0, step = scaled(97, 7); bytes < 3_000; bytes += step) {
       hub.cutAfterBytes = bytes;
@@ -265,7 +265,7 @@ describe('sync client', () => {
     assert.deepEqual(await received(project), mirrored(hub.log));
   });
 
-  it('leaves out what a hub repeats', async () => {
+  it('ignores entries that the hub repeats', async () => {
     hub.repeats = true;
     for (let i = 0; i < 7; i++) hub.append('beta', entry());
     const { settled, seen } = start();
@@ -274,7 +274,7 @@ describe('sync client', () => {
     assert.deepEqual(await received(project), mirrored(hub.log));
   });
 
-  it('sends the outbox: what waited, and what another process adds while it is connected', async () => {
+  it('sends pending entries, and entries that another process queues while it is connected', async () => {
     const [early, late] = [entry(), entry()];
     await new Outbox(project.folder).add([early]);
     const { settled, client } = start();
@@ -287,7 +287,7 @@ describe('sync client', () => {
     assert.equal((await readLedger(project.folder)).get(late.id)?.sequence, 2);
   });
 
-  it('obeys rate_limited: nothing is sent before the hub said', async () => {
+  it('honors rate_limited by sending nothing before the retry time', async () => {
     hub.refusals.push({ code: 'rate_limited', retryAfterMs: 400 });
     await new Outbox(project.folder).add([entry()]);
     const { settled } = start();
@@ -296,7 +296,7 @@ describe('sync client', () => {
     assert.ok(again - asked >= 400 && more.length === 0, `came back after ${Math.round(again - asked)} ms`);
   });
 
-  it('obeys rate_limited also when what was sent before has just changed the outbox', async () => {
+  it('honors rate_limited even if the previous request just changed the outbox', async () => {
     hub.refusals.push(undefined, { code: 'rate_limited', retryAfterMs: 1_000 });
     await new Outbox(project.folder).add(Array.from({ length: 65 }, () => entry()));
     const { settled, said } = start();
@@ -306,7 +306,7 @@ describe('sync client', () => {
     assert.equal(said.filter((message) => message.includes('1 entry is still queued (rate_limited)')).length, 1);
   });
 
-  it('a hub that refuses and names no time to wait is asked ever more rarely', async () => {
+  it('backs off when the hub rejects requests without a retry time', async () => {
     hub.refusals.push(...Array.from({ length: 50 }, () => ({ code: 'rate_limited', retryAfterMs: 0 }) as const));
     await new Outbox(project.folder).add([entry()]);
     const began = performance.now();
@@ -315,7 +315,7 @@ describe('sync client', () => {
     assert.ok(performance.now() - began >= 1_700, 'after 250, 500 and 1,000 ms');
   });
 
-  it('a refused entry leaves the outbox with its reason, and the others go through', async () => {
+  it('removes a rejected entry from the outbox with its reason, and sends the rest', async () => {
     const [good, conflicting] = [entry(), entry()];
     hub.append('alpha', { ...conflicting, content: 'something else' });
     await new Outbox(project.folder).add([conflicting, good]);
@@ -330,7 +330,7 @@ describe('sync client', () => {
     assert.ok(ids(hub.log).includes(good.id));
   });
 
-  it('a batch refused as a whole is taken apart: one bad entry stops no other', async () => {
+  it('splits a rejected batch, so that one bad entry does not block the others', async () => {
     hub.refusals.push({ code: 'invalid' }, { code: 'invalid' });
     const waiting = [entry(), entry(), entry()];
     await new Outbox(project.folder).add(waiting);
@@ -343,7 +343,7 @@ describe('sync client', () => {
     );
   });
 
-  it('a hub restored from a backup: said, read anew, own entries offered again, nothing doubled', async () => {
+  it('reports a hub restore, resyncs, and resends local entries without duplicates', async () => {
     const own = [entry(), entry(), entry()];
     hub.append('beta', entry());
     await new Outbox(project.folder).add(own);
@@ -361,7 +361,7 @@ describe('sync client', () => {
     assert.ok(seen.length >= 2);
   });
 
-  it('restored while an entry was on its way: what comes in late does not keep it waiting for an end that is no more', async () => {
+  it('does not wait for a stale log position when a response arrives after a hub restore', async () => {
     const one = start();
     hub.append('beta', entry('decision'));
     await one.settled(hub);
@@ -390,7 +390,7 @@ describe('sync client', () => {
     );
   });
 
-  it('another hub behind the same address and key is refused, and nothing of it is taken in', async () => {
+  it('rejects a different hub with the same address and key, and caches nothing from it', async () => {
     hub.append('beta', entry());
     const { settled, client } = start();
     await settled(hub);
@@ -403,7 +403,7 @@ describe('sync client', () => {
     assert.deepEqual(await received(project), before);
   });
 
-  it('types: only the subscribed ones; one that is added is filled in from the start, in order; one that goes takes its file', async () => {
+  it("receives only subscribed types, backfills an added type in order, and deletes a removed type's file", async () => {
     const all = ENTRY_TYPES.flatMap((type) => [entry(type), entry(type)]);
     hub.append('beta', ...all);
     const { hub_addr } = { hub_addr: hub.address };
@@ -426,7 +426,7 @@ describe('sync client', () => {
     await until('live without a subscription', () => open[0]?.client.snapshot().phase === 'live');
   });
 
-  it('projects and days: only what is subscribed, and when that changes the mirror is read again', async () => {
+  it('applies project and age filters, and resyncs when they change', async () => {
     const now = Date.now();
     const days = (count: number): string => new Date(now - count * 24 * 3_600_000).toISOString();
     for (const origin of ['beta', 'gamma']) hub.append(origin, entry(), entry('task'));
@@ -453,7 +453,7 @@ describe('sync client', () => {
     assert.deepEqual(said, []);
   });
 
-  it('puts the readable copies right, whoever changed, deleted or planted them, and never reads them', async () => {
+  it('repairs changed, deleted or planted Markdown export files, and never reads them', async () => {
     hub.append('beta', entry(), entry(), entry('learning'));
     const first = start();
     await first.settled(hub);
@@ -478,7 +478,7 @@ describe('sync client', () => {
     }
   });
 
-  it('two at once: both tell every entry, and what is received is there once, also after one of them has ended', async () => {
+  it('with two concurrent clients, both report every entry and it is cached once, even after one stops', async () => {
     hub.append('beta', entry());
     const [first, second] = [start(), start()];
     for (let round = 0; round < 3; round++) {
@@ -494,7 +494,7 @@ describe('sync client', () => {
     assert.deepEqual(await received(project), mirrored(hub.log));
   });
 
-  it('a file that is deleted or damaged while it is used is made again from the hub', async () => {
+  it('rebuilds a cache file from the hub if it is deleted or corrupted while in use', async () => {
     hub.append('beta', entry(), entry());
     const { settled } = start();
     await settled(hub);
@@ -502,13 +502,13 @@ describe('sync client', () => {
     for (const harm of [() => fs.rmSync(file), () => fs.writeFileSync(file, 'x'.repeat(9_000))]) {
       harm();
       hub.append('beta', entry());
-      // Only the first reader of the damage is told, so the client must be first.
+      // Only the first reader to hit the corruption is notified, so the client must read first.
       await settled(hub);
       assert.deepEqual(await received(project), mirrored(hub.log));
     }
   });
 
-  it('under another name, all that is not in its files are entries of others', async () => {
+  it("after a rename, treats entries that are not in the project's files as entries from other projects", async () => {
     hub.append('alpha', entry());
     hub.append('beta', entry());
     const first = start();
@@ -522,7 +522,7 @@ describe('sync client', () => {
     );
   });
 
-  it('a half-open connection is given up within the heartbeat limit, and the hub found again (FM-11)', async () => {
+  it('drops a half-open connection within the heartbeat timeout and reconnects (FM-11)', async () => {
     hub.heartbeatMs = 200;
     const { settled, seen } = start();
     await settled(hub);
@@ -535,7 +535,7 @@ describe('sync client', () => {
     assert.deepEqual(ids(seen), ids(hub.log));
   });
 
-  it('a quiet hub that answers pings is not given up', async () => {
+  it('stays connected to an idle hub that responds to pings', async () => {
     hub.heartbeatMs = 400;
     const { settled, client } = start();
     await settled(hub);
@@ -544,7 +544,7 @@ describe('sync client', () => {
     assert.equal(hub.sessions, 1);
   });
 
-  it('a revoked token stops it for good, with the next step in the message', async () => {
+  it('stops permanently when the token is revoked, and reports what to do', async () => {
     const { settled, phase, client } = start();
     await settled(hub);
     hub.closeAll(4401);
@@ -554,7 +554,7 @@ describe('sync client', () => {
     assert.equal(client.snapshot().retryInMs, undefined);
   });
 
-  it('not connected: stopped with what to do; a registration while it runs is noticed', async () => {
+  it('stops with instructions when not connected, and detects a later registration', async () => {
     await deleteConnection(project.paths, project.env);
     const { phase, settled } = start();
     assert.equal((await phase('stopped')).lastError?.code, 'config');
@@ -562,7 +562,7 @@ describe('sync client', () => {
     await settled(hub);
   });
 
-  describe('any interleaving of entries, shares, cuts, restarts, backups, repeats and new lives', () => {
+  describe('any interleaving of entries, shares, disconnects, hub and client restarts, backups and duplicates', () => {
     const act = fc.oneof(
       { weight: 6, arbitrary: fc.record({ kind: fc.constant('others'), type: fc.constantFrom(...ENTRY_TYPES) }) },
       { weight: 4, arbitrary: fc.record({ kind: fc.constant('share'), type: fc.constantFrom(...ENTRY_TYPES) }) },
@@ -581,7 +581,7 @@ describe('sync client', () => {
       },
     );
 
-    it('the mirror always ends equal to the hub for the subscribed types, and every own entry is on the hub once', async function () {
+    it('the cache converges to the hub for subscribed types, and every local entry is on the hub once', async function () {
       this.timeout(scaled(120_000, 1_200_000));
       await fc.assert(
         fc.asyncProperty(fc.array(act, { maxLength: 25 }), async (acts) => {
@@ -615,7 +615,7 @@ describe('sync client', () => {
               }
             }
             theHub.cutAfterBytes = undefined;
-            // A file watch reports a changed subscription, perhaps late. A new client certainly reads it.
+            // A file watcher may report a subscription change late, but a new client always reads it.
             await now.client.close();
             now = watch(its);
             await now.settled(theHub);
@@ -642,7 +642,7 @@ describe('sync client', () => {
     });
   });
 
-  it('share: on the hub and in the ledger with its sequence; again = the same one', async () => {
+  it('sharing stores an entry on the hub and its sequence number in the ledger, and is idempotent', async () => {
     const mine = entry();
     const outcome = await shareEntry(project.dir, mine, { env: project.env });
     assert.deepEqual(outcome, { kind: 'shared', id: mine.id, sequence: 1, duplicate: false });

@@ -5,12 +5,12 @@ import { isClientName } from '../../../../../core/entry/entry';
 import { defaultClientName } from '../../../../../core/client/project/client-name';
 
 describe('default client name', () => {
-  it('is the user at the host, in the allowed letters', () => {
+  it('is user@host, using only allowed characters', () => {
     assert.equal(defaultClientName({ USER: 'Ada' }, 'Laptop.local'), 'ada@laptop');
     assert.equal(defaultClientName({ USERNAME: 'Jörg Müller' }, 'PC 7'), 'jorg-muller@pc-7');
   });
 
-  it('is allowed whatever user and host are called', () => {
+  it('is valid for any user name and hostname', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.string(), (user, host) => {
         assert.ok(isClientName(defaultClientName({ USER: user }, host)));

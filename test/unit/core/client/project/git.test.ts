@@ -1,4 +1,4 @@
-/** Keeps `.context/hub` out of git, whatever files the repository contains. */
+/** `.context/hub` stays out of Git, regardless of the repository's files. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -7,7 +7,7 @@ import { createHubDir, createIgnoredDir, findTrackedFile } from '../../../../../
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 
-describe('out of git', () => {
+describe('keeping ctx folders out of Git', () => {
   let paths: ProjectPaths;
   beforeEach(() => {
     paths = projectPaths(path.join(tempDir(), 'shop'));
@@ -23,7 +23,7 @@ describe('out of git', () => {
   };
   const own = (): string => path.join(paths.hubDir, 'abc');
 
-  it('a folder of ctx ignores itself, also below an ignore file that says otherwise', async () => {
+  it('a ctx folder ignores itself, even if a parent .gitignore includes it', async () => {
     git('init', '-q');
     write('.gitignore', '!.context/hub/**\n');
     await createHubDir(paths);
@@ -36,7 +36,7 @@ describe('out of git', () => {
     assert.equal(git('status', '--short', '-uall'), '?? .gitignore\n');
   });
 
-  it('a link or a file in its place is refused', async function () {
+  it('rejects a symlink or file at the folder path', async function () {
     fs.writeFileSync(paths.hubDir, '');
     await assert.rejects(createHubDir(paths), { code: 'cannot_create' });
     if (process.platform === 'win32') this.skip();
@@ -52,7 +52,7 @@ describe('out of git', () => {
     assert.deepEqual(fs.readdirSync(elsewhere), []);
   });
 
-  it('what git tracks there is named, in any letter case, and nothing is made beside it', async () => {
+  it('reports tracked files in the folder, in any letter case, and creates nothing', async () => {
     assert.equal(await findTrackedFile(paths), undefined, 'no repository');
     git('init', '-q');
     write('.context/DECISIONS.md');
@@ -67,7 +67,7 @@ describe('out of git', () => {
     assert.equal(fs.existsSync(own()), false);
   });
 
-  it('the question is put to this repository alone, and runs no program of it', async () => {
+  it('queries only this repository, and runs no program that it configures', async () => {
     git('init', '-q');
     write('.context/hub/decisions.md');
     git('add', '-f', '.context/hub/decisions.md');

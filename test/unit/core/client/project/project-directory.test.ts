@@ -21,7 +21,7 @@ const make = (...parts: string[]): string => {
 describe('project directory', () => {
   after(removeTempDirs);
 
-  it('is the nearest one above, within the repository and the home folder', () => {
+  it('is the nearest ancestor, within the repository and the home folder', () => {
     const home = tempDir();
     const outer = make(home, 'outer');
     make(outer, '.context');
@@ -45,20 +45,20 @@ describe('project directory', () => {
     assert.equal(findProject(make(home, 'work'), home), undefined);
   });
 
-  it('takes no file called .context for one', () => {
+  it('ignores a regular file named .context', () => {
     const dir = tempDir();
     fs.writeFileSync(path.join(dir, '.context'), '');
     assert.equal(findProject(dir, dir), undefined);
   });
 
-  it('a link that leads to itself is named, not reported as a bug', function () {
+  it('reports a symlink loop as a user error, not as a bug', function () {
     if (process.platform === 'win32') this.skip();
     const root = tempDir();
     fs.symlinkSync('.context', path.join(root, '.context'));
     assert.throws(() => findProject(root, root), { code: 'cannot_create', message: /symbolic link/ });
   });
 
-  it('is made in the root of the repository, a worktree included, else right here', () => {
+  it('is created at the repository or worktree root, or else in the current folder', () => {
     const dir = tempDir();
     const deep = make(dir, 'a', 'b');
     assert.equal(chooseProjectRoot(deep), deep);
@@ -66,7 +66,7 @@ describe('project directory', () => {
     assert.equal(chooseProjectRoot(deep), dir);
   });
 
-  it('gives every folder a project name', () => {
+  it('derives a project name from any folder name', () => {
     assert.equal(defaultProjectName('/x/My Shop'), 'my-shop');
     assert.equal(defaultProjectName('/x/Café Ünder'), 'cafe-under');
     assert.equal(defaultProjectName('/x/.dotfiles'), 'dotfiles');
@@ -79,7 +79,7 @@ describe('project directory', () => {
     fc.assert(fc.property(fc.string(), (name) => assert.ok(isProjectName(defaultProjectName(`/x/${name}`)))));
   });
 
-  it('finds the user folder by CTX_HOME, else in the home folder of the environment', () => {
+  it('locates the user folder from CTX_HOME, or else from the home folder in the environment', () => {
     assert.equal(ctxHome({ CTX_HOME: path.resolve('/own') }), path.resolve('/own'));
     const home = path.resolve('/home/ada');
     assert.equal(ctxHome({ HOME: home, USERPROFILE: home }), path.join(home, '.ctx'));

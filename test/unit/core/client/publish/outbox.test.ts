@@ -34,7 +34,7 @@ describe('outbox', () => {
   });
   after(removeTempDirs);
 
-  it('takes no more than it may, adds all of a call or nothing, and takes again when there is room', async () => {
+  it('enforces its size limit, adds batches atomically, and accepts entries again when there is room', async () => {
     const small = new Outbox(project.folder, { maxEntries: 3, maxBytes: 10_000 });
     await small.add([entry('a'), entry('b')]);
     const full = (error: unknown): boolean => error instanceof HubError && error.code === 'cannot_create';
@@ -55,7 +55,7 @@ describe('outbox', () => {
     assert.equal(await narrow.count(), 3);
   });
 
-  it('a ledger that says most things many times is written anew and says the same', async () => {
+  it('compacts a ledger with many redundant records without changing its meaning', async () => {
     const ids = Array.from({ length: 20 }, (_, i) => `e-${i}`);
     for (let round = 0; round < 40; round++) {
       await outbox.settle({ shared: ids.map((id, i) => shared(entry(id), i + 1)), rejected: [] });
@@ -70,21 +70,21 @@ describe('outbox', () => {
     assert.equal(lines(), 20);
   });
 
-  it('keeps what is added, in order, for every process that looks', async () => {
+  it('stores entries in order, visible to every process', async () => {
     await outbox.add([entry('a'), entry('b')]);
     await new Outbox(project.folder).add([entry('c')]);
     assert.deepEqual(await outbox.pending(), [entry('a'), entry('b'), entry('c')]);
     assert.equal(await outbox.count(), 3);
   });
 
-  it('an id waits once: the same entry changes nothing, a newer text takes its place', async () => {
+  it('queues an ID once: an identical entry is ignored, and newer text replaces it', async () => {
     await outbox.add([entry('a'), entry('b')]);
     await outbox.add([entry('a')]);
     await outbox.add([entry('a', 'newer')]);
     assert.deepEqual(await outbox.pending(), [entry('a', 'newer'), entry('b')]);
   });
 
-  it('settled ones leave for the ledger or the rejected list; one that was replaced meanwhile stays', async () => {
+  it('moves settled entries to the ledger or the rejected list, unless they were replaced in the meantime', async () => {
     await outbox.add([entry('a'), entry('b'), entry('c'), entry('d')]);
     await outbox.add([entry('c', 'newer')]);
     const error = new HubError('id_conflict', 'other content');
@@ -102,7 +102,7 @@ describe('outbox', () => {
     );
   });
 
-  it('a rejected entry that is tried again leaves the list, for good when it is shared', async () => {
+  it('removes a retried entry from the rejected list, permanently once it is shared', async () => {
     const error = new HubError('invalid', 'no');
     await outbox.add([entry('a')]);
     await outbox.settle({ shared: [], rejected: [{ entry: entry('a'), error }] });
@@ -113,7 +113,7 @@ describe('outbox', () => {
     assert.equal(await outbox.count(), 0);
   });
 
-  it('a torn tail, at every byte, harms nothing that was confirmed', async () => {
+  it('loses no confirmed data when the tail is torn at any byte', async () => {
     await outbox.add([entry('a')]);
     const before = fs.readFileSync(project.folder.outbox.file);
     await outbox.add([entry('b', 'x'.repeat(200))]);
@@ -128,7 +128,7 @@ describe('outbox', () => {
     }
   });
 
-  it('lines that ctx did not write here for this user count for nothing, go aside and are told of once', async () => {
+  it('ignores, quarantines and reports once any lines that ctx did not write for this user and folder', async () => {
     const said: string[] = [];
     const theirs = makeProject().folder;
     await new Outbox(theirs).add([entry('x')]);
@@ -148,7 +148,7 @@ describe('outbox', () => {
     assert.match(said[0] ?? '', /3 lines/);
   });
 
-  it('what git deletes is there again: what waits and what was refused, but not what was shared or forgotten', async () => {
+  it('restores pending and rejected entries that Git deleted, but not shared or forgotten ones', async () => {
     await project.connect();
     await outbox.add([entry('a'), entry('b'), entry('c'), entry('d', 'a secret')]);
     const error = new HubError('invalid', 'no');
@@ -168,14 +168,14 @@ describe('outbox', () => {
     assert.ok(kept.every((file) => !fs.readFileSync(file, 'utf8').includes('a secret')));
   });
 
-  it('another folder at the same place is another project', async () => {
+  it('treats a new folder at the same path as a different project', async () => {
     await project.connect();
     fs.renameSync(project.dir, `${project.dir}-moved`);
     fs.mkdirSync(project.paths.contextDir, { recursive: true });
     assert.equal(await readConnection(project.paths, project.env), undefined);
   });
 
-  it('refill: everything this machine ever sent waits again, once, unchanged', async () => {
+  it('refill requeues every entry that this machine sent, once and unchanged', async () => {
     await outbox.add([entry('a'), entry('b'), entry('c')]);
     await outbox.settle({ shared: [shared(entry('a'), 1), shared(entry('b'), 2)], rejected: [] });
     const seen = {
@@ -193,7 +193,7 @@ describe('outbox', () => {
     assert.equal(await outbox.count(), 3);
   });
 
-  it('many adds and settlements at once, from several instances: nothing lost, nothing doubled', async () => {
+  it('loses and duplicates nothing when several instances add and settle entries concurrently', async () => {
     const boxes = Array.from({ length: 4 }, () => new Outbox(project.folder));
     await Promise.all(boxes.map((box, i) => box.add(Array.from({ length: 10 }, (_, n) => entry(`${i}-${n}`)))));
     const gone = Array.from({ length: 4 }, (_, i) => entry(`${i}-3`));
@@ -204,7 +204,7 @@ describe('outbox', () => {
     assert.equal((await readLedger(project.folder)).size, 4);
   });
 
-  it('any order of adds and settlements reads as a map would', async () => {
+  it('behaves like a map for any sequence of adds and settlements', async () => {
     const acts = fc.array(
       fc.record({ add: fc.boolean(), id: fc.constantFrom('a', 'b', 'c', 'd'), text: fc.constantFrom('1', '2') }),
       {

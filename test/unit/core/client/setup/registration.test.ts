@@ -1,4 +1,4 @@
-/** Registering a project at a real hub: what is stored, what is kept from before, and which tokens work. */
+/** Tests registering a project with a real hub: stored data, preserved settings, and accepted tokens. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -40,14 +40,14 @@ describe('registration', function () {
     ...{ address, adminToken, project: 'alpha', client: 'ada@laptop' },
   });
 
-  it('stores a token of the project’s own, never the admin token', async () => {
+  it("stores the project's token, never the admin token", async () => {
     await registerWithAdminToken(paths, env, at(hub));
     const stored = await requireConnection(paths, env);
     assert.match(stored.token, /^ctx_cli_/);
     assert.equal(stored.hub_addr, hub.address);
   });
 
-  it('where the new token could not be kept, the old one goes on', async () => {
+  it('leaves the old token valid if the new one cannot be saved', async () => {
     await registerWithAdminToken(paths, env, at(hub));
     const { token, trust, hub_addr: address } = await requireConnection(paths, env);
     fs.chmodSync(connection(), 0o400);
@@ -63,7 +63,7 @@ describe('registration', function () {
     ['the mirror', () => fs.writeFileSync(paths.hubDir, 'a file')],
   ];
   for (const [what, obstruct] of obstacles) {
-    it(`where ${what} cannot be kept, the hub gives out no token that nobody has`, async () => {
+    it(`issues no orphaned token if ${what} cannot be saved`, async () => {
       obstruct();
       const mine = { ...at(hub), project: 'orphan' };
       await assert.rejects(registerWithAdminToken(paths, env, mine), { code: 'cannot_create' });
@@ -73,7 +73,7 @@ describe('registration', function () {
     });
   }
 
-  it('leaves nothing behind where the hub refuses', async () => {
+  it('leaves nothing behind if the hub rejects the request', async () => {
     await assert.rejects(
       registerWithAdminToken(paths, env, {
         ...at(hub),
@@ -86,7 +86,7 @@ describe('registration', function () {
     assert.deepEqual(fs.readdirSync(paths.contextDir), ['hub']);
   });
 
-  it('keeps what was subscribed', async () => {
+  it('preserves subscriptions', async () => {
     await registerWithAdminToken(paths, env, at(hub));
     await writeConnection(paths, env, { ...(await requireConnection(paths, env)), types: ['task'] });
     await registerWithAdminToken(paths, env, at(other));
@@ -95,7 +95,7 @@ describe('registration', function () {
     assert.equal(hub_addr, other.address);
   });
 
-  it('what is known to be shared stays with its hub: to another one everything is new', async () => {
+  it('tracks shared entries per hub, so all entries are new to a different hub', async () => {
     await registerWithAdminToken(paths, env, at(hub));
     const id = uuid();
     const entry = { id, type: 'task', content: 'Shared with the first', timestamp: new Date().toISOString() } as const;
@@ -106,7 +106,7 @@ describe('registration', function () {
     assert.equal((await readLedger(ensureHubFolder(paths, env))).has(id), false);
   });
 
-  it('takes no project’s token for the admin token, and says which one is meant', async () => {
+  it('rejects a project token in place of the admin token, and explains which token is needed', async () => {
     const { token } = await registerClient(hub, 'beta');
     await assert.rejects(
       registerWithAdminToken(paths, env, { ...at(hub), adminToken: token }),

@@ -13,7 +13,7 @@ const isAgain = (error: HubError): boolean => error.code === 'config' && error.m
 describe('connection file', () => {
   after(removeTempDirs);
 
-  it('is read back by the same user, private, its token not in clear', async () => {
+  it('is private, readable by the same user, and does not contain the token in plaintext', async () => {
     const { paths, env, folder, connect } = makeProject();
     assert.equal(await readConnection(paths, env), undefined);
     await connect({ token: 'secret-token', types: ['task'], peers: ['b:1'] });
@@ -29,7 +29,7 @@ describe('connection file', () => {
     for (const each of [file, userKeyPath(env)]) assert.equal(fs.statSync(path.dirname(each)).mode & 0o777, 0o700);
   });
 
-  it('one of another user or place, and a damaged byte, say "register again"', async () => {
+  it('requires registering again if it is corrupt or comes from another user or path', async () => {
     const [mine, theirs] = [makeProject(), makeProject()];
     await mine.connect();
     await theirs.connect();
@@ -47,7 +47,7 @@ describe('connection file', () => {
     assert.equal((await requireConnection(mine.paths, mine.env)).project, 'alpha');
   });
 
-  it('without the key the project is not connected; a damaged key is kept aside', async () => {
+  it('counts as not connected without the key, and a corrupt key is moved aside', async () => {
     const { paths, env, connect } = makeProject();
     await connect();
     fs.writeFileSync(userKeyPath(env), 'short');
@@ -57,7 +57,7 @@ describe('connection file', () => {
     assert.equal(fs.readFileSync(`${userKeyPath(env)}.damaged`, 'utf8'), 'short');
   });
 
-  it('a link or a folder in its place is refused, not followed', async function () {
+  it('is rejected if it is a symlink or a folder', async function () {
     if (isWindows) this.skip(); // On Windows, users may not create links.
     const { paths, env, folder, connect } = makeProject();
     await connect();

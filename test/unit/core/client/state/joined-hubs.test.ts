@@ -5,10 +5,10 @@ import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const HUB = { invitation: 'i', hub_id: 'h', addresses: ['hub:9900'], trust: 'ca', client: 'ada@laptop', token: 't' };
 
-describe('the file of joined hubs', () => {
+describe('joined hubs file', () => {
   after(removeTempDirs);
 
-  it('is named as damaged if any member has another form', async () => {
+  it('is reported as corrupt if any field is malformed', async () => {
     const env = { CTX_HOME: tempDir() };
     await updateKnownHubs(env, () => [HUB]);
     assert.deepEqual(await readJoinedHubs(env), [HUB]);

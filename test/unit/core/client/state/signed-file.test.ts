@@ -5,8 +5,8 @@ import { Signer } from '../../../../../core/client/state/signed-file';
 const key = fc.uint8Array({ minLength: 32, maxLength: 32 });
 const value = fc.dictionary(fc.string({ minLength: 1 }), fc.jsonValue(), { minKeys: 1 });
 
-describe('seal', () => {
-  it('holds for one key, one place, one file and these very members', () => {
+describe('signed files', () => {
+  it('a signature is valid for only one key, path, file and set of fields', () => {
     fc.assert(
       fc.property(key, key, value, fc.nat(), (mine, theirs, said, at) => {
         const seal = new Signer(mine, '/shop');
@@ -23,12 +23,12 @@ describe('seal', () => {
     );
   });
 
-  it('a sealed line is JSON that other tools read', () => {
+  it('a signed line is JSON that other tools can read', () => {
     const line = new Signer(Buffer.alloc(32), '/shop').sign('outbox.jsonl', { id: 'a' });
     assert.match(line, /^\{"seal":"[\w-]{22}","id":"a"\}$/);
   });
 
-  it('what is encrypted is read back and stands nowhere in clear', () => {
+  it('encrypted values can be decrypted and never appear in plaintext', () => {
     const seal = new Signer(Buffer.alloc(32), '/shop');
     const hidden = seal.encrypt('secret');
     assert.equal(seal.decrypt(hidden), 'secret');

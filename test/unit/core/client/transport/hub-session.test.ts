@@ -1,4 +1,4 @@
-/** One session with a hub: if opening it fails, no connection stays open. */
+/** A hub session that fails to open leaves no connection behind. */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../../../core/client/transport/hub-session';
 import { HubError } from '../../../../../core/base/errors';
@@ -18,13 +18,13 @@ describe('a session that cannot be opened', () => {
   const open = (timeoutMs = 5_000): Promise<unknown> =>
     openSession({ address, token: 'alpha', trust: TEST_KEY.trust, timeoutMs });
 
-  it('because of another protocol version is closed at once', async () => {
+  it('is closed immediately on a protocol version mismatch', async () => {
     hub.versions = [9];
     await assert.rejects(open(), (error) => error instanceof HubError && error.step === 'protocol');
     await until('the socket is closed', () => hub.sessions === 0);
   });
 
-  it('because the hub says nothing is closed at the deadline', async () => {
+  it('is closed at the deadline if the hub does not respond', async () => {
     hub.mute = true;
     await assert.rejects(open(200), (error) => error instanceof HubError && error.step === 'protocol');
     await until('the socket is closed', () => hub.sessions === 0);

@@ -5,7 +5,7 @@ import { watchHubHeartbeat } from '../../../../../core/client/transport/session-
 
 const SECOND = 1_000;
 
-describe('silence of a hub that pings every 15 s', () => {
+describe('heartbeat timeout for a hub that pings every 15 s', () => {
   let now: number;
   let reported: number | undefined;
   let end: () => void;
@@ -30,20 +30,20 @@ describe('silence of a hub that pings every 15 s', () => {
     mock.restoreAll();
   });
 
-  /** Lets 5 s pass. @param late how late the check comes */
+  /** Advances the clock by 5 s. @param late how late the check runs */
   function check(late: number): void {
     now = Math.floor(now / (5 * SECOND) + 1) * 5 * SECOND + late;
     mock.timers.tick(5 * SECOND);
   }
 
-  it('ends the session within 30 s, even if the checks are not exact', () => {
+  it('closes a silent session within 30 s, even if the timer is imprecise', () => {
     socket.bytesRead++;
     check(9);
     for (let at = 0; at < 6; at++) check(2);
     assert.ok(reported !== undefined && reported <= 30 * SECOND + 9, `after ${reported} ms`);
   });
 
-  it('does not end a session in which something arrives every 15 s', () => {
+  it('keeps a session open if it receives data every 15 s', () => {
     for (let at = 0; at < 30; at++) {
       if (at % 3 === 0) socket.bytesRead++;
       check(at % 2);

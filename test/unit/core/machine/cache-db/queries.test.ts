@@ -1,4 +1,4 @@
-/** Among very many entries, only some are ranked for a question. Those that answer it must be among them. */
+/** In a large cache, only a subset of entries is ranked for a query. The relevant entries must be in that subset. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { ENTRY_TYPES } from '../../../../../core/entry/entry';
@@ -9,7 +9,9 @@ import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const entryOf = (title: string, words: string): string => `${title}\n\n${words} are described here, in a few words.`;
 
-/** They are shorter than the answers, so that no single word brings an answer to the top. */
+/**
+ * Builds filler entries. They are shorter than the relevant ones, so that no single word ranks a relevant entry first.
+ */
 const times = (count: number, words: string): string[] => Array.from({ length: count }, () => entryOf('Other', words));
 
 describe('candidates among many entries', function () {

@@ -1,4 +1,4 @@
-/** Both builds of SQLite on the same file. On Node 20 there is only one, which then plays both parts. */
+/** Tests both SQLite builds on the same file. Node 20 has only one build, which is then used for both roles. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,7 +19,7 @@ const SCHEMA = ['create table notes (id integer primary key, text); create table
 const notesIn = (file: string, build?: SqliteDriver, onDamaged?: () => void): Database =>
   new Database({ file, what: 'the notes', schema: SCHEMA, build, onDamaged });
 
-/** Both tables change, or none. */
+/** Updates two tables, which must change atomically. */
 function add(sql: Sqlite): void {
   sql.run('insert into notes (text) values (?)', 'x'.repeat(3_000));
   sql.run('delete from sums');
@@ -31,13 +31,13 @@ async function totals(database: Database): Promise<readonly number[]> {
   return Object.values(rows?.[0] ?? {}).map(Number);
 }
 
-/** More than SQLite keeps in memory, so it changes the file before the commit. */
+/** Writes more than SQLite's page cache holds, so that the file changes before the commit, and then dies. */
 function rewriteAndDie(sql: Sqlite): void {
   sql.exec("pragma cache_size = 1; update notes set text = replace(text, 'x', 'y')");
   process.kill(process.pid, 'SIGKILL');
 }
 
-/** Copies the folder before each call that changes a file: a kill at that moment leaves the same. */
+/** Copies the folder before each write. Each copy is the state that a kill at that moment would leave. */
 async function statesDuring(folder: string, change: () => Promise<void>): Promise<readonly string[]> {
   const states: string[] = [];
   let isCopying = false;
@@ -47,7 +47,7 @@ async function statesDuring(folder: string, change: () => Promise<void>): Promis
       if (!isCopying) {
         isCopying = true;
         const state = tempDir();
-        // Our lock names this process, which is alive.
+        // Skip the lock, because it belongs to this process, which is still alive.
         fs.cpSync(folder, state, { recursive: true, filter: (each) => !each.includes('.db-lock') });
         states.push(state);
         isCopying = false;
@@ -59,7 +59,7 @@ async function statesDuring(folder: string, change: () => Promise<void>): Promis
   return states;
 }
 
-/** What the processes of the tests do: add notes, and print a dot for each; or die in a transaction. */
+/** The child process workload: adds notes and prints a dot for each, or dies during a transaction. */
 async function work(file: string, build: SqliteDriver, times: number): Promise<void> {
   const notes = notesIn(file, build);
   if (times === 0) await notes.write(rewriteAndDie);
@@ -92,7 +92,7 @@ if (asked === 'add') {
       removeTempDirs();
     });
 
-    it('reads nothing before the first write, and then what either build wrote', async () => {
+    it('is empty before the first write, and then reads data written by either build', async () => {
       const at = path.join(tempDir(), 'a folder #1?', 'notes 100%.db');
       assert.equal(await notesIn(at).read(() => 'something'), undefined);
       for (const [index, each] of BUILDS.entries()) {
@@ -103,7 +103,7 @@ if (asked === 'add') {
       if (process.platform !== 'win32') assert.equal(fs.statSync(at).mode & 0o777, 0o600);
     });
 
-    it('undoes everything when the work fails, and passes its error on', async () => {
+    it('rolls back and rethrows when the callback fails', async () => {
       for (const each of BUILDS) {
         const folder = tempDir();
         const notes = notesIn(path.join(folder, 'notes.db'), each);
@@ -123,7 +123,7 @@ if (asked === 'add') {
       }
     });
 
-    it('adds what a later version needs, and refuses a file of a newer one', async () => {
+    it('migrates an older file, and rejects a file from a newer version', async () => {
       const at = path.join(tempDir(), 'notes.db');
       await notesIn(at).write(add);
       const later = new Database({ file: at, what: 'the notes', schema: [...SCHEMA, 'alter table notes add by'] });
@@ -131,10 +131,10 @@ if (asked === 'add') {
       await assert.rejects(totals(notesIn(at)), (error) => error instanceof HubError && error.code === 'config');
     });
 
-    it('reads a file that this user may not change', async () => {
+    it('reads a read-only file', async () => {
       const file = path.join(tempDir(), 'notes.db');
       await notesIn(file).write(add);
-      // Modes do not stop root.
+      // File modes don't restrict root.
       const { openSync } = fs;
       mock.method(fs, 'openSync', (...given: Parameters<typeof openSync>) => {
         if (given[0] === file && given[1] === 'a') throw Object.assign(new Error('denied'), { code: 'EACCES' });
@@ -148,7 +148,7 @@ if (asked === 'add') {
       }
     });
 
-    it('deletes a damaged file and goes on with an empty one', async () => {
+    it('replaces a corrupt file with an empty one', async () => {
       for (const each of BUILDS) {
         const at = path.join(tempDir(), 'notes.db');
         let told = 0;
@@ -169,7 +169,7 @@ if (asked === 'add') {
       }
     });
 
-    it('loses and doubles nothing when sixteen processes of both builds write at once', async function () {
+    it('loses and duplicates nothing when sixteen processes of both builds write concurrently', async function () {
       this.timeout(120_000);
       const at = path.join(tempDir(), 'notes.db');
       const often = scaled(4, 30);
@@ -181,7 +181,7 @@ if (asked === 'add') {
       assert.deepEqual(await totals(notesIn(at)), [16 * often, 16 * often]);
     });
 
-    it('has all or nothing of a transaction after a kill, whenever it comes', async function () {
+    it('keeps a transaction atomic when the process is killed at any time', async function () {
       this.timeout(120_000);
       const at = path.join(tempDir(), 'notes.db');
       let said = 0;
@@ -198,12 +198,12 @@ if (asked === 'add') {
       }
     });
 
-    it('has all or nothing of a transaction that ends before any one of its writes', async () => {
+    it('keeps a transaction atomic when it is interrupted before any one of its writes', async () => {
       const at = path.join(tempDir(), 'notes.db');
       await notesIn(at).write(add);
       for (const reader of BUILDS) {
         const [before = 0] = await totals(notesIn(at));
-        // Only this build writes through Node's functions.
+        // Only the WASM build writes through Node's fs functions.
         const states = await statesDuring(path.dirname(at), () => notesIn(at, 'wasm').write(add));
         const counts = new Set<number>();
         for (const state of states) {
@@ -217,7 +217,7 @@ if (asked === 'add') {
       }
     });
 
-    it('undoes what a killed process of either build has written of a long transaction', async () => {
+    it("rolls back a killed process's partly written transaction, with either build", async () => {
       for (const [writer, reader] of [BUILDS, BUILDS.toReversed()]) {
         const at = path.join(tempDir(), 'notes.db');
         await notesIn(at).write((sql) => Array.from({ length: 50 }, () => add(sql)));
@@ -228,7 +228,7 @@ if (asked === 'add') {
       }
     });
 
-    it('does not wait long for a process that was suspended in a transaction, and says how to go on', async function () {
+    it('times out on a process that is suspended in a transaction, and explains how to recover', async function () {
       if (process.platform !== 'linux') this.skip();
       const at = path.join(tempDir(), 'notes.db');
       const child = adding(at, 'node', 100_000);
@@ -251,7 +251,7 @@ if (asked === 'add') {
       assert.equal(notes, sum);
     });
 
-    it('says so when the disk is full, keeps what it had, and goes on when there is space again', async function () {
+    it('reports a full disk, keeps its data, and resumes when space is available', async function () {
       const disk = tempDir();
       const isRoot = process.getuid?.() === 0;
       if (!isRoot || spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', disk]).status !== 0)
@@ -266,7 +266,7 @@ if (asked === 'add') {
           try {
             for (;;) fs.appendFileSync(ballast, 'x'.repeat(4_096));
           } catch {
-            // Now it is full.
+            // The disk is now full.
           }
           const isFull = (error: unknown): boolean => error instanceof HubError && error.code === 'disk_full';
           await assert.rejects(notes.write(add), isFull);

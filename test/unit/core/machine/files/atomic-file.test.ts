@@ -31,7 +31,7 @@ describe('atomic file writes', () => {
     assert.deepEqual(fs.readdirSync(path.dirname(file)), ['a.md']);
   });
 
-  it('give a secret its mode from the first byte on, and narrow an old file', async function () {
+  it("create a secret with its restrictive mode from the start, and tighten an existing file's mode", async function () {
     if (isWindows) this.skip();
     const file = path.join(tempDir(), 'token');
     await writeFileAtomic(file, 'x', { mode: 0o600 });
@@ -41,7 +41,7 @@ describe('atomic file writes', () => {
     assert.equal(modeOf(file), 0o600);
   });
 
-  it('replace the name, not the bytes: who reads the old file goes on reading it whole', async () => {
+  it('replace the file by renaming, so existing readers still see the complete old content', async () => {
     const file = path.join(tempDir(), 'a.md');
     await writeFileAtomic(file, 'old text');
     const reader = fs.openSync(file, 'r');
@@ -50,7 +50,7 @@ describe('atomic file writes', () => {
     fs.closeSync(reader);
   });
 
-  it('reach the disk in the order that a power cut cannot undo: text, name, folder', async function () {
+  it('are flushed in a crash-safe order: content, rename, folder', async function () {
     if (isWindows) this.skip();
     const dir = tempDir();
     const file = path.join(dir, 'a.md');
@@ -81,7 +81,7 @@ describe('atomic file writes', () => {
     assert.deepEqual(steps, ['text', 'name', 'folder']);
   });
 
-  it('refuse a symbolic link, dangling or not, and leave its target alone', async function () {
+  it('reject a symlink, dangling or not, and leave its target unchanged', async function () {
     if (isWindows) this.skip();
     const dir = tempDir();
     fs.writeFileSync(path.join(dir, 'target'), 'precious');
@@ -94,7 +94,7 @@ describe('atomic file writes', () => {
     assert.deepEqual(fs.readdirSync(dir).sort(), ['dangling', 'link', 'target']);
   });
 
-  it('never follow a link planted under the name of the temporary file', async function () {
+  it("never follow a symlink planted at the temporary file's path", async function () {
     if (isWindows) this.skip();
     const dir = tempDir();
     fs.writeFileSync(path.join(dir, 'target'), 'precious');
@@ -104,7 +104,7 @@ describe('atomic file writes', () => {
     assert.equal(fs.readFileSync(path.join(dir, 'a.md'), 'utf8'), 'x');
   });
 
-  it('refuse a folder in the way and a file marked read-only, as root too', async () => {
+  it('reject a folder or a read-only file, even as root', async () => {
     const dir = tempDir();
     fs.mkdirSync(path.join(dir, 'folder'));
     await assert.rejects(
@@ -118,14 +118,14 @@ describe('atomic file writes', () => {
     assert.equal(fs.readFileSync(file, 'utf8'), 'old');
   });
 
-  it('name what is wrong with the path', async () => {
+  it('report what is wrong with the path', async () => {
     const dir = tempDir();
     fs.writeFileSync(path.join(dir, 'file'), '');
     await assert.rejects(writeFileAtomic(path.join(dir, 'none', 'a'), 'x'), refused('io_failed', /no such file/));
     await assert.rejects(writeFileAtomic(path.join(dir, 'file', 'a'), 'x'), refused('cannot_create', /not a folder/));
   });
 
-  it('report a full disk as such and leave the old text', async function () {
+  it('report a full disk and preserve the old content', async function () {
     // A device that is always full.
     if (!fs.existsSync('/dev/full')) this.skip();
     const { toFileError } = await import('../../../../../core/machine/files/file-errors');
@@ -138,7 +138,7 @@ describe('atomic file writes', () => {
     assert.ok(refused('disk_full', /Cannot write a\.md: no space left/)(toFileError(caught, 'write', 'a.md')));
   });
 
-  it('write nothing when another program wrote the file since it was read', async () => {
+  it('write nothing if another program changed the file after it was read', async () => {
     const file = path.join(tempDir(), 'a.md');
     fs.writeFileSync(file, 'read');
     const stats = fs.lstatSync(file);

@@ -9,7 +9,7 @@ import { removeTempDirs, tempDir } from '../../../../support/processes';
 
 const locked = (error: unknown): boolean => error instanceof HubError && error.code === 'locked';
 
-/** Returns the id of a process that has certainly ended. */
+/** Returns the PID of a process that has exited. */
 function deadPid(): number {
   const { pid } = spawnSync(process.execPath, ['-e', '0']);
   return pid;
@@ -23,7 +23,7 @@ function plant(file: string, holder: Record<string, unknown>): void {
 describe('file lock', () => {
   after(removeTempDirs);
 
-  it('lets one in at a time and the next one in when it is given back', async () => {
+  it('admits one holder at a time, and the next one after release', async () => {
     const file = path.join(tempDir(), 'a', 'lock');
     const lock = await acquireLock(file);
     await assert.rejects(acquireLock(file, { deadlineMs: 30, what: 'DECISIONS.md' }), (error: unknown) => {
@@ -37,7 +37,7 @@ describe('file lock', () => {
     assert.deepEqual(fs.readdirSync(path.dirname(file)), [], 'nothing is left behind');
   });
 
-  it('takes over from a dead process, and from one whose id another process has now', async () => {
+  it('takes over from a dead process, even if its PID was reused', async () => {
     const file = path.join(tempDir(), 'lock');
     plant(file, { pid: deadPid(), started: '1' });
     await (await acquireLock(file, { deadlineMs: 0 })).release();
@@ -55,16 +55,16 @@ describe('file lock', () => {
     assert.deepEqual(fs.readdirSync(path.dirname(file)), []);
   });
 
-  it('leaves a dead holder to the live process that is about to remove it', async () => {
+  it('leaves a stale lock to the live process that is about to remove it', async () => {
     const file = path.join(tempDir(), 'lock');
     plant(file, { pid: deadPid() });
     plant(`${file}.abcdef0123456789.claim`, { nonce: '77', pid: process.pid, started: processStartTime(process.pid) });
-    // We may not remove the lock, so only the caller's signal ends the wait.
+    // This process must not remove the lock, so the wait ends only at the deadline.
     await assert.rejects(acquireLock(file, { deadlineMs: 50 }), locked);
     assert.ok(fs.existsSync(file));
   });
 
-  it('waits for a holder on another machine until that has been silent for long', async () => {
+  it('waits for a holder on another machine until its heartbeat times out', async () => {
     const file = path.join(tempDir(), 'lock');
     plant(file, { pid: deadPid(), machine: 'elsewhere/1' });
     await assert.rejects(acquireLock(file, { deadlineMs: 30 }), locked);
@@ -73,12 +73,12 @@ describe('file lock', () => {
     await (await acquireLock(file, { deadlineMs: 0 })).release();
   });
 
-  describe('of another boot of this machine', () => {
+  describe('held during another boot of this machine', () => {
     const [host] = machineId().split('/');
-    // If the clock was set back since, the lock looks new for that long.
+    // If the clock was set back since then, the lock's timestamp is in the future.
     const ahead = new Date(Date.now() + 3_600_000);
 
-    it('is taken over from when it stays silent, whatever the clocks say', async () => {
+    it('is taken over if it has no heartbeat, regardless of timestamps', async () => {
       const file = path.join(tempDir(), 'lock');
       plant(file, { pid: deadPid(), machine: `${host ?? ''}/before` });
       fs.utimesSync(file, ahead, ahead);
@@ -86,7 +86,7 @@ describe('file lock', () => {
       assert.deepEqual(fs.readdirSync(path.dirname(file)), []);
     });
 
-    it('is left to who shows that it lives: a machine of the same name', async () => {
+    it('is respected if it has a heartbeat, as from a machine with the same hostname', async () => {
       const file = path.join(tempDir(), 'lock');
       plant(file, { pid: deadPid(), machine: `${host ?? ''}/elsewhere` });
       let touches = 0;
@@ -99,14 +99,14 @@ describe('file lock', () => {
       }
     });
 
-    it('another machine is not watched', async () => {
+    it('does not watch the heartbeat of another machine', async () => {
       const file = path.join(tempDir(), 'lock');
       plant(file, { pid: deadPid(), machine: 'elsewhere/1' });
       await assert.rejects(acquireLock(file, { deadlineMs: 0, watchMs: 0 }), locked);
     });
   });
 
-  it('takes a half-written lock for a holder that is arriving, then for a dead one', async () => {
+  it('treats a half-written lock as being acquired at first, and later as stale', async () => {
     const file = path.join(tempDir(), 'lock');
     fs.writeFileSync(file, '{"non');
     await assert.rejects(acquireLock(file, { deadlineMs: 30 }), locked);
@@ -115,7 +115,7 @@ describe('file lock', () => {
     await (await acquireLock(file, { deadlineMs: 0 })).release();
   });
 
-  it('sweeps up what killed processes left beside it, but nothing that is in use', async () => {
+  it('cleans up files left by killed processes, but not files in use', async () => {
     const file = path.join(tempDir(), 'lock');
     const longAgo = new Date(Date.now() - 120_000);
     plant(file, { pid: deadPid() });
@@ -128,7 +128,7 @@ describe('file lock', () => {
     assert.deepEqual(fs.readdirSync(path.dirname(file)).sort(), ['lock.44.new', 'other']);
   });
 
-  it('takes nothing from a holder that arrives while a dead one is being removed', async () => {
+  it('does not steal from a new holder that arrives while a stale lock is being removed', async () => {
     const file = path.join(tempDir(), 'lock');
     plant(file, { pid: deadPid() });
     const arrival = { nonce: '99', pid: process.pid, started: processStartTime(process.pid) };
@@ -150,7 +150,7 @@ describe('file lock', () => {
     assert.equal((JSON.parse(fs.readFileSync(file, 'utf8')) as { nonce: string }).nonce, '99');
   });
 
-  it('knows a copy of it from the same file by another name', async () => {
+  it('distinguishes a copy of the lock from another path to the same file', async () => {
     const folder = tempDir();
     const file = path.join(folder, 'used', 'lock');
     const lock = await acquireLock(file);
@@ -163,7 +163,7 @@ describe('file lock', () => {
     assert.equal(await findOriginalLockPath(path.join(folder, 'copy', 'lock')), undefined);
   });
 
-  it('gives back only what is its own', async () => {
+  it('releases only its own lock', async () => {
     const file = path.join(tempDir(), 'lock');
     const lock = await acquireLock(file);
     plant(file, { nonce: '99', pid: process.pid, started: processStartTime(process.pid) });
@@ -171,7 +171,7 @@ describe('file lock', () => {
     assert.ok(fs.existsSync(file), 'another holder, to whom it passed in the meantime');
   });
 
-  it('gives the lock back when the work fails', async () => {
+  it('releases the lock when the callback fails', async () => {
     const file = path.join(tempDir(), 'lock');
     await assert.rejects(
       withLock(file, {}, () => Promise.reject(new Error('no'))),
@@ -180,7 +180,7 @@ describe('file lock', () => {
     await (await acquireLock(file, { deadlineMs: 0 })).release();
   });
 
-  it('excludes: many tasks racing over a stale lock never overlap', async () => {
+  it('provides mutual exclusion when many tasks race for a stale lock', async () => {
     const file = path.join(tempDir(), 'lock');
     plant(file, { pid: deadPid() });
     let inside = 0;

@@ -1,4 +1,4 @@
-/** Which processes are alive, according to the operating system. */
+/** Tests detecting whether a process is alive. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -6,14 +6,14 @@ import { isProcessAlive, processStartTime } from '../../../../../core/machine/fi
 import { until } from '../../../../support/processes';
 
 describe('processes', () => {
-  it('we live, and have a start time that stays', () => {
+  it('the current process is alive and has a stable start time', () => {
     assert.equal(isProcessAlive(process.pid), true);
     assert.equal(processStartTime(process.pid), processStartTime(process.pid));
   });
 
-  it('one that was killed and is not collected by its parent is dead', async function () {
+  it('a zombie process counts as dead', async function () {
     if (process.platform !== 'linux') this.skip();
-    // The shell starts a child and then becomes a program that never collects it, so the child stays a zombie.
+    // The shell starts a child and then execs a program that never reaps it, so the child stays a zombie.
     const parent = spawn('sh', ['-c', 'sh -c "echo \\$\\$; exit 0" & exec sleep 60'], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
