@@ -1,4 +1,4 @@
-/** A leader hands over, even if it is asked several times (FM-20, FM-30). */
+/** A leader transfers leadership correctly, even if it is asked several times (FM-20, FM-30). */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { ClusterAdmin } from '../../../../hub/cluster/cluster-admin';
@@ -29,11 +29,11 @@ function leading() {
   return { asked, follower, replica, admin };
 }
 
-describe('a leader that hands over', () => {
+describe('leadership transfer', () => {
   beforeEach(() => mock.timers.enable({ apis: ['setTimeout', 'setInterval'] }));
   afterEach(() => mock.timers.reset());
 
-  it('asks one voter at a time, also when it is told to again meanwhile', async () => {
+  it('asks one voter at a time, even if a second transfer is requested', async () => {
     const { asked, replica, admin } = leading();
     try {
       const requests = [admin.handOver(), admin.handOver()];
@@ -52,7 +52,7 @@ describe('a leader that hands over', () => {
     }
   });
 
-  it('waits for the next heartbeat if it has just forgotten who answers', async () => {
+  it('waits for the next heartbeat if follower activity was just reset', async () => {
     const { asked, follower, replica, admin } = leading();
     mock.timers.reset();
     try {

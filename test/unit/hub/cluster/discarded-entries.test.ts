@@ -1,6 +1,6 @@
 /**
- * Rejected entries wait in raft/discarded.jsonl until the node has caught up, whatever state a crash left these files
- * in (FM-32).
+ * Discarded entries stay in raft/discarded.jsonl until the node has caught up, regardless of the state that a crash
+ * left the files in (FM-32).
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -49,7 +49,7 @@ describe('entries that a node discards', () => {
     opened.start(() => caughtUp());
     return opened;
   }
-  /** Lets the time for the decision pass, and waits until the decision has been carried out. */
+  /** Advances past the decision delay and waits until the decision has been applied. */
   async function judged(rejected: RejectedEntries): Promise<void> {
     mock.timers.tick(SETTLE_MS);
     await rejected.close();
@@ -61,7 +61,7 @@ describe('entries that a node discards', () => {
       .slice(0, -1)
       .map((line) => (JSON.parse(line) as { id: string }).id);
 
-  it('are noted as rejected, each once, but for those that were committed after all', async () => {
+  it('are recorded as rejected once each, unless they were committed after all', async () => {
     const rejected = open();
     await rejected.save([entry('one', 'two')], AT);
     await rejected.save([entry('two', 'three')], AT);
@@ -73,7 +73,7 @@ describe('entries that a node discards', () => {
     assert.match(warned.join('\n'), /^Saved 2 entries that were never committed .*ctx hub rejected$/);
   });
 
-  it('are kept whole behind half a line that a crash left among those that wait', async () => {
+  it('are stored intact after a crash left a partial line in the pending file', async () => {
     fs.writeFileSync(pendingPath(folder), HALF);
     const rejected = open();
     await rejected.save([entry('one')], AT);
@@ -81,7 +81,7 @@ describe('entries that a node discards', () => {
     assert.deepEqual(idsIn(rejectedPath(folder)), ['one']);
   });
 
-  it('are noted whole behind half a line that a crash left among the rejected', async () => {
+  it('are recorded intact after a crash left a partial line in the rejected file', async () => {
     const before = open();
     await before.save([entry('one')], AT);
     await judged(before);
@@ -93,7 +93,7 @@ describe('entries that a node discards', () => {
     assert.ok(!fs.existsSync(pendingPath(folder)));
   });
 
-  it('wait on when more of them are kept while this node makes sure that it has caught up', async () => {
+  it('stay pending if more are added while the node confirms that it has caught up', async () => {
     let answer: ((isCaughtUp: boolean) => void) | undefined;
     caughtUp = () => new Promise((resolve) => (answer = resolve));
     const rejected = open();
@@ -107,7 +107,7 @@ describe('entries that a node discards', () => {
     assert.ok(!fs.existsSync(rejectedPath(folder)));
   });
 
-  it('are judged only by a node that has caught up', async () => {
+  it('are resolved only after the node has caught up', async () => {
     caughtUp = () => Promise.resolve(false);
     const rejected = open();
     await rejected.save([entry('one')], AT);

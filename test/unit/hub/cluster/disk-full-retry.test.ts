@@ -1,4 +1,4 @@
-/** A full disk: required work is retried until there is space, but a node that stops does not wait for it. */
+/** On a full disk, required work is retried until there is space, but retries don't delay shutdown. */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import { DiskFullRetry } from '../../../../hub/cluster/disk-full-retry';
@@ -16,7 +16,7 @@ describe('DiskFullRetry', () => {
     return { retry: made, warned, faults };
   }
 
-  it('tries again until there is room, and says once that there was none', async () => {
+  it('retries until there is space, and reports the full disk once', async () => {
     const { retry, warned, faults } = newRetry();
     let tries = 0;
     await retry.run(() => (++tries < 3 ? Promise.reject(full()) : Promise.resolve()));
@@ -24,7 +24,7 @@ describe('DiskFullRetry', () => {
     assert.deepEqual([faults[0], faults.at(-1)], ['The disk is full. Free space there.', undefined]);
   });
 
-  it('does not try again what failed for another reason', async () => {
+  it('does not retry other errors', async () => {
     const { retry } = newRetry();
     const failed = new HubError('store_failed', 'The disk failed.');
     await assert.rejects(
@@ -34,7 +34,7 @@ describe('DiskFullRetry', () => {
     assert.equal(retry.fault, undefined);
   });
 
-  it('gives up at a stop, in the middle of a wait and afterwards', async () => {
+  it('gives up on shutdown, both during a wait and afterward', async () => {
     const { retry, faults } = newRetry();
     const waiting = retry.run(() => Promise.reject(full()));
     waiting.catch(() => undefined);

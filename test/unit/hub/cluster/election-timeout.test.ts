@@ -1,4 +1,4 @@
-/** When a follower starts an election after the leader's connection closed. */
+/** Tests when a follower starts an election after the leader's connection closes. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import {
@@ -23,7 +23,7 @@ describe('an election after the leader’s connection closed', () => {
     return { election, campaigns: () => campaigns, elect: () => (hasLeader = true) };
   }
 
-  it('comes soon, but not at once: the others must have noticed too', () => {
+  it('starts after a short delay, so that the other nodes can notice too', () => {
     const { election, campaigns } = newElection(0);
     election.start();
     mock.timers.tick(CLOSED_LEADER_MIN_MS - 1);
@@ -32,7 +32,7 @@ describe('an election after the leader’s connection closed', () => {
     assert.equal(campaigns(), 1);
   });
 
-  it('comes again, after longer and longer waits, and then no more', () => {
+  it('is retried with increasing delays, a limited number of times', () => {
     const { election, campaigns } = newElection();
     election.start();
     for (let tries = 0; tries < CLOSED_LEADER_TRIES; tries++) {
@@ -44,7 +44,7 @@ describe('an election after the leader’s connection closed', () => {
     assert.equal(campaigns(), CLOSED_LEADER_TRIES);
   });
 
-  it('does not come when somebody leads, or when it is called off', () => {
+  it('does not start if there is a leader or it is canceled', () => {
     const led = newElection();
     led.election.start();
     led.elect();

@@ -1,6 +1,6 @@
 /**
- * A node refuses to start if its Raft log lacks entries that the node had confirmed, before it can vote (thesis §3.8,
- * FM-23). The watermark, an applied line, the clients or a snapshot can reveal the loss.
+ * A node whose Raft log is missing acknowledged entries refuses to start, before it can vote (thesis §3.8, FM-23). The
+ * watermark, an applied line, the client records or a snapshot can reveal the loss.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -14,7 +14,7 @@ import { removeTempDirs, tempDir, until } from '../../../support/processes';
 
 const BATCHES = 8;
 
-describe('a Raft log that lost its end', function () {
+describe('a truncated Raft log', function () {
   this.timeout(120_000);
   let nodes: readonly LabNode[];
   let peers: readonly string[];
@@ -47,13 +47,13 @@ describe('a Raft log that lost its end', function () {
 
   const head = ({ opened }: LabNode): number => opened?.engine.head().sequence ?? -1;
 
-  /** A follower that has all entries. */
+  /** Returns a follower that has all entries. */
   async function follower(): Promise<LabNode> {
     const ahead = head(await leader());
     return until('a follower has it all', () => nodes.find((node) => !isLeader(node) && head(node) >= ahead), 60_000);
   }
 
-  /** Simulates a kill -9: the data passed to the system survives, and no watermark is written. */
+  /** Simulates kill -9: data passed to the OS survives, and no watermark is written. */
   async function kill(node: LabNode): Promise<void> {
     node.faults.die();
     await node.close();
@@ -68,7 +68,7 @@ describe('a Raft log that lost its end', function () {
       .map((name) => path.join(log, name));
   };
 
-  /** Removes the last entry and what follows it, such as the mark of a new leader. */
+  /** Removes the last entry and any records after it, such as a new leader's no-op. */
   function cutLastEntry(node: LabNode): void {
     const file = segments(node).at(-1) ?? '';
     const at = fs.readFileSync(file).lastIndexOf(`"e-${count}"`);
@@ -94,7 +94,7 @@ describe('a Raft log that lost its end', function () {
     }
   }
 
-  it('is told by a line that was applied from it', async () => {
+  it('is detected from an applied line', async () => {
     await publishSome();
     const node = await follower();
     await kill(node);
@@ -105,7 +105,7 @@ describe('a Raft log that lost its end', function () {
     assert.equal(node.log().split('\n').length - 1, lines, 'nothing was changed');
   });
 
-  it('is told by the watermark', async () => {
+  it('is detected from the watermark', async () => {
     await publishSome();
     const node = await follower();
     await node.close();
@@ -113,7 +113,7 @@ describe('a Raft log that lost its end', function () {
     await refusedTwice(node, /but this node had applied entry \d+/);
   });
 
-  it('is told by the clients', async () => {
+  it('is detected from the client records', async () => {
     await publishSome(1);
     const client = record('1');
     const answer = await (await leader()).engine.propose({ kind: 'register', record: client });
@@ -130,16 +130,16 @@ describe('a Raft log that lost its end', function () {
     await refusedTwice(node, /clients\.json was written at entry \d+/);
   });
 
-  it('is told although a snapshot had been taken in, once the Raft log knew of that', async () => {
+  it('is detected after a snapshot was installed and recorded in the Raft log', async () => {
     const node = await follower();
     await node.close();
-    // More entries than a leader keeps.
+    // Publish more entries than a leader retains.
     await publishSome(40);
     await node.open(peers);
     await until('it has caught up by a snapshot', () => meta(node).includes('"installed"'), 60_000);
     await kill(node);
     await node.open(peers);
-    // Few enough that no other snapshot is needed.
+    // Publish few enough entries that no second snapshot is needed.
     await publishSome(2);
     await until('it follows', () => head(node) === 42, 60_000);
     await node.close();
@@ -148,12 +148,12 @@ describe('a Raft log that lost its end', function () {
     await refusedTwice(node, /lost acknowledged data/);
   });
 
-  it('is not suspected for lines of a snapshot that was not whole yet', async () => {
+  it('is not reported for lines from an incomplete snapshot', async () => {
     const node = await follower();
     await node.close();
     await publishSome(40);
     const lines = (await leader()).log().split('\n').slice(0, 20);
-    // The state of a node that ended during an installation: the mark of the beginning, and half of the lines.
+    // Simulate a crash during snapshot installation: the start marker and half of the lines.
     const begun = JSON.parse(meta(node)) as { raft: Record<string, unknown>; closed: boolean; checksum?: string };
     begun.raft['snapshot'] = 'begun';
     begun.closed = false;
@@ -164,7 +164,7 @@ describe('a Raft log that lost its end', function () {
     await until('it has caught up', () => head(node) === 40, 60_000);
   });
 
-  it('and a snapshot says so before its first line is there', async () => {
+  it('is distinguishable from a snapshot, which writes a marker before its first line', async () => {
     const node = await follower();
     await node.close();
     await publishSome(40);

@@ -12,19 +12,19 @@ const why = (head: number, more: Partial<MemberInfo>, roundTripMs: number): stri
   return toPeerRow({ ...member, roundTripMs }, true, head).why;
 };
 
-describe('FM-65: a follower that lags', () => {
-  it('is fine while it is nearly up to date, however slow it is', () => {
+describe('FM-65: a lagging follower', () => {
+  it('is healthy while it is nearly up to date, however slow it is', () => {
     assert.equal(why(101, { sync_ms: 900 }, 900), undefined);
   });
 
-  it('has a slow disk, a slow network, both, or neither', () => {
+  it('is diagnosed with a slow disk, a slow network, both, or neither', () => {
     assert.equal(why(200, { sync_ms: 812 }, 4), '100 entries behind; its disk is slow: 812 ms for a durable write');
     assert.equal(why(200, {}, 301), '100 entries behind; the network is slow: 301 ms round trip');
     assert.match(why(200, { sync_ms: 812 }, 301) ?? '', /disk is slow.*network is slow/);
     assert.equal(why(200, {}, 4), '100 entries behind; neither its disk nor the network is slow');
   });
 
-  it('cannot write at all', () => {
+  it('is reported if it cannot write at all', () => {
     assert.equal(why(200, { write_fault: 'The disk is full.', sync_ms: 900 }, 4), 'The disk is full.');
   });
 });

@@ -1,5 +1,5 @@
 /**
- * A leader's finding that a node lost its log is recorded. If the disk refuses that, the operator is told both (FM-23).
+ * A node records the leader's finding that it lost its log. If that write fails, both problems are reported (FM-23).
  */
 import assert from 'node:assert/strict';
 import { recordLostEntries, createNodeFile, readNodeFile, writeNodeFile } from '../../../../hub/cluster/node-data';
@@ -10,7 +10,7 @@ import { removeTempDirs, tempDir } from '../../../support/processes';
 const error = new LostEntriesError(9, 4);
 const VERDICT = 'ends at entry 4, but this node had acknowledged entry 9. This node lost acknowledged data';
 
-describe('a node that the leader found to have lost its log', () => {
+describe('a node whose log loss the leader detected', () => {
   after(removeTempDirs);
 
   async function nodeFolder(): Promise<string> {
@@ -19,14 +19,14 @@ describe('a node that the leader found to have lost its log', () => {
     return folder;
   }
 
-  it('keeps the verdict in its own file', async () => {
+  it('records the finding in a separate file', async () => {
     const folder = await nodeFolder();
     const told = await recordLostEntries(nodeDisk, folder, error);
     assert.deepEqual([told.code, told.message.includes(VERDICT)], ['bad_data', true], told.message);
     assert.match(String((await readNodeFile(nodeDisk, folder))?.lost), /had acknowledged entry 9/);
   });
 
-  it('says the verdict, and that it is not kept, when the disk refuses', async () => {
+  it('reports both the finding and the write failure if it cannot be saved', async () => {
     const folder = await nodeFolder();
     let refused = 0;
     const open: Disk['open'] = (file, mode) => {

@@ -1,4 +1,4 @@
-/** Messages from another node are checked like those of a client, before they get into this node's log. */
+/** Peer messages are validated like client messages before they enter this node's log. */
 import assert from 'node:assert/strict';
 import { IncomingEntryCheck } from '../../../../hub/cluster/peer-requests';
 import { encodeBatch } from '../../../../hub/cluster/command-batch';
@@ -24,7 +24,7 @@ const snapshot = (value: unknown): Message => ({
   snapshot: { term: 1, index: 9, configuration: EMPTY_CONFIGURATION, data: bytes(value) },
 });
 
-describe('what another node sends', () => {
+describe('a peer message', () => {
   function newCheck(): { check: IncomingEntryCheck; warned: string[]; remembered: number[] } {
     const warned: string[] = [];
     const remembered: number[] = [];
@@ -42,7 +42,7 @@ describe('what another node sends', () => {
     return Buffer.from(encodeBatch({ receivedAt: AT, commands })).toString();
   };
 
-  it('is taken when it could be applied, and decoded once only', () => {
+  it('is accepted if it is valid, and decoded only once', () => {
     const { check, warned, remembered } = newCheck();
     const commands: Command[] = [
       publish(entry('e-1', { meta: { host: 'here' } })),
@@ -88,7 +88,7 @@ describe('what another node sends', () => {
     ['a snapshot of something else', snapshot({ members: [] }), /Invalid snapshot/],
   ];
   for (const [what, message, why] of bad) {
-    it(`is refused by name, once, and kept out: ${what}`, () => {
+    it(`is rejected, reported once and not stored: ${what}`, () => {
       const { check, warned } = newCheck();
       assert.equal(check.accepts(message, LEADER), false);
       assert.equal(check.accepts(message, LEADER), false);

@@ -1,4 +1,4 @@
-/** What a follower reports about a forwarded command: refused only if it certainly had no effect. */
+/** A follower reports a forwarded command as rejected only if it definitely had no effect. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { HubError } from '../../../../core/base/errors';
@@ -10,7 +10,7 @@ import type { Frame } from '../../../../hub/cluster/peers/frame';
 import { entry, publish } from '../../../support/entries';
 
 const LEADER = 1;
-/** After this many requests there are no more answers, so that a test always ends. */
+/** The number of requests after which the leader stops responding, so that a test always terminates. */
 const MOST_ASKED = 1_000;
 
 type Answer = () => Promise<Frame>;
@@ -22,7 +22,7 @@ interface Follower {
   readonly follow: (leader: number) => void;
 }
 
-/** A follower whose leader gives these answers, one per request. The last one is repeated. */
+/** Creates a follower whose leader sends these responses, one per request. The last response repeats. */
 function follower(...answers: readonly [Answer, ...Answer[]]): Follower {
   let asked = 0;
   const replica = { role: 'follower', leader: LEADER, writeFault: undefined };
@@ -51,11 +51,11 @@ const fails = (code: 'unreachable' | 'timeout', outcome: 'refused' | 'unknown'):
 const stored: ForwardedResult = { kind: 'published', entries: [{ kind: 'stored', id: 'a', sequence: 7 }] };
 const noLeader = new HubError('no_leader', 'not me');
 
-describe('a command that a follower passes on', () => {
+describe('a command that a follower forwards', () => {
   beforeEach(() => mock.timers.enable({ apis: ['setTimeout'] }));
   afterEach(() => mock.timers.reset());
 
-  /** Runs everything that is pending until the command has a result. */
+  /** Runs pending work until the command has a result. */
   async function outcomeOf(engine: RaftEngine): Promise<string> {
     const told = engine.propose(publish(entry('a'))).then(
       () => 'stored',
@@ -68,32 +68,32 @@ describe('a command that a follower passes on', () => {
     return told;
   }
 
-  it('may still take effect when the deadline passes before the leader answers', async () => {
+  it('may still take effect if the deadline passes before the leader responds', async () => {
     const { engine, asked } = follower(silence);
     assert.equal(await outcomeOf(engine), 'no_leader unknown');
     assert.equal(asked(), 1);
   });
 
-  it('is refused when the leader said each time that it took nothing', async () => {
+  it('is rejected if the leader rejected every attempt', async () => {
     const { engine, asked } = follower(says(noLeader));
     assert.equal(await outcomeOf(engine), 'no_leader refused');
     const most = PROPOSE_DEADLINE_MS / RETRY_MS;
     assert.ok(asked() > 2 && asked() <= most, `asked ${asked()} times: at most one each ${RETRY_MS} ms`);
   });
 
-  it('is refused when it was never sent', async () => {
+  it('is rejected if it was never sent', async () => {
     const { engine } = follower(fails('unreachable', 'refused'));
     assert.equal(await outcomeOf(engine), 'no_leader refused');
   });
 
-  it('may still take effect when one try of several was lost, whatever the others were told', async () => {
+  it('may still take effect if any attempt was lost, regardless of the other responses', async () => {
     const { engine } = follower(fails('timeout', 'unknown'), says(noLeader));
     assert.equal(await outcomeOf(engine), 'no_leader unknown');
     const busy = follower(fails('timeout', 'unknown'), says(new HubError('rate_limited', 'later')));
     assert.equal(await outcomeOf(busy.engine), 'rate_limited unknown');
   });
 
-  it('goes to the next leader at once when the one that has it falls silent', async () => {
+  it('is sent to the next leader immediately if the old leader stops responding', async () => {
     const { engine, asked, follow } = follower(silence, says(stored));
     const told = engine.propose(publish(entry('a')));
     await new Promise((resolve) => setImmediate(resolve));
@@ -106,13 +106,13 @@ describe('a command that a follower passes on', () => {
   });
 
   for (const code of ['no_leader', 'going_away'] as const) {
-    it(`goes to the next leader when the one that was asked takes nothing any more, with ${code} (FM-30)`, async () => {
+    it(`is sent to the next leader if the old leader rejects it with ${code} (FM-30)`, async () => {
       const { engine } = follower(says(new HubError(code, 'not me')), says(stored));
       assert.equal(await outcomeOf(engine), 'stored');
     });
   }
 
-  it('and what the old leader says too late of it does not count, unless it is good news', async () => {
+  it('ignores a late response from the old leader, unless it reports success', async () => {
     let late: (frame: Frame) => void = () => undefined;
     const answer: Answer = () => new Promise((resolve) => (late = resolve));
     const { engine, follow } = follower(answer, silence);
@@ -126,7 +126,7 @@ describe('a command that a follower passes on', () => {
     await assert.rejects(told, { code: 'no_leader', outcome: 'unknown' });
   });
 
-  it('may have taken effect when the answer is not understood or missing', async () => {
+  it('may have taken effect if the response is malformed or missing', async () => {
     const strange = follower(() => Promise.resolve({ head: [{ kind: 'new' }], parts: [] }));
     assert.equal(await outcomeOf(strange.engine), 'no_leader unknown');
     const empty = follower(() => Promise.resolve({ head: [], parts: [] }));

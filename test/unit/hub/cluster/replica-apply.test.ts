@@ -1,4 +1,4 @@
-/** Every committed entry is applied, at whatever moment the previous one finishes. No other event is needed. */
+/** Every committed entry is applied without needing another event, no matter when the previous entry finishes. */
 import assert from 'node:assert/strict';
 import { Replica } from '../../../../hub/cluster/replica';
 import type { StateMachine } from '../../../../hub/cluster/state-machine';
@@ -8,14 +8,16 @@ import type { RaftLog } from '../../../../hub/cluster/raft-log/raft-log';
 
 const CONFIGURATION = { ...EMPTY_CONFIGURATION, voters: [1, 2, 3] };
 const entry = (index: number): RaftEntry => ({ kind: 'data', term: 1, index, data: Buffer.from('{}') });
-/** Turns of the microtask queue between two messages. The maximum is more than a write and an application take. */
+/**
+ * The maximum number of microtask turns between two messages, which is more than it takes to write and apply an entry.
+ */
 const MOST_TURNS = 40;
 
 const turns = async (count: number): Promise<void> => {
   for (let turn = 0; turn < count; turn++) await Promise.resolve();
 };
 
-describe('a node that applies', () => {
+describe('applying entries', () => {
   function open(): { replica: Replica; applied: number[] } {
     const applied: number[] = [];
     let now = { term: 1, index: 1, configuration: CONFIGURATION, members: [], nextId: 4 };
@@ -47,13 +49,13 @@ describe('a node that applies', () => {
     replica.on('applied', ({ index }) => void applied.push(index));
     return { replica, applied };
   }
-  /** An append of one entry that is committed at once. */
+  /** Builds an append message with one entry that is committed immediately. */
   const append = (index: number): Message => ({
     ...{ kind: 'append', from: 2, to: 1, term: 1, previous: { term: 1, index: index - 1 }, commit: index },
     entries: [entry(index)],
   });
 
-  it('applies the next entry whenever it comes while the one before is on its way', async () => {
+  it('applies an entry that arrives at any point while the previous one is in progress', async () => {
     for (let between = 0; between <= MOST_TURNS; between++) {
       const { replica, applied } = open();
       replica.step(append(2));

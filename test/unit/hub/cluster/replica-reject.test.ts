@@ -1,6 +1,5 @@
 /**
- * A node saves entries durably before it discards them: those of an overwritten suffix, and those that a snapshot
- * replaces (FM-32).
+ * A node durably saves entries before discarding them, whether they are overwritten or replaced by a snapshot (FM-32).
  */
 import assert from 'node:assert/strict';
 import { Replica } from '../../../../hub/cluster/replica';
@@ -22,7 +21,7 @@ const append = (
   entries,
 });
 
-describe('what a node has to discard', () => {
+describe('entries that a node must discard', () => {
   let done: string[];
   let discarding: { readonly entries: readonly RaftEntry[]; readonly kept: () => void } | undefined;
   let replica: Replica;
@@ -75,12 +74,12 @@ describe('what a node has to discard', () => {
 
   async function discarded(): Promise<readonly RaftEntry[]> {
     const { entries } = await until('it is about to be discarded', () => discarding);
-    // Gives everything that does not wait enough turns to run.
+    // Give all unblocked work enough event loop turns to run.
     for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
     return entries;
   }
 
-  it('is kept before another leader’s entries take its place', async () => {
+  it("are saved before another leader's entries replace them", async () => {
     await until('two are written', () => wrote().length === 2);
     replica.step(append(3, 3, { term: 2, index: 2 }, [entry(3, 3)]));
     const gone = await discarded();
@@ -94,7 +93,7 @@ describe('what a node has to discard', () => {
     assert.deepEqual(done, ['write 2.2', 'write 2.3', 'keep 2.3', 'write 3.3']);
   });
 
-  it('is kept before a snapshot takes its place', async () => {
+  it('are saved before a snapshot replaces them', async () => {
     await until('two are written', () => wrote().length === 2);
     const snapshot = { term: 3, index: 9, configuration: CONFIGURATION, data: Buffer.from('{}') };
     replica.step({ kind: 'snapshot', from: 3, to: 1, term: 3, snapshot });

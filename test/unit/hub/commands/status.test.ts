@@ -1,4 +1,4 @@
-/** `ctx hub status --watch` can run for weeks. */
+/** `ctx hub status --watch` can run for weeks without leaking listeners. */
 import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
 import { Command } from 'commander';
@@ -9,7 +9,7 @@ import { removeTempDirs, tempDir, until } from '../../../support/processes';
 describe('hub status --watch', () => {
   after(removeTempDirs);
 
-  it('waits for the interrupt with one listener, however often it has looked', async () => {
+  it('uses one interrupt listener, no matter how many times it polls', async () => {
     const interrupt = new AbortController();
     const { signal } = interrupt;
     const listeners: number[] = [];

@@ -1,14 +1,14 @@
-/** The space that a hub keeps for changes of clients on a full disk. */
+/** Tests the disk space that a hub reserves so that client changes can be saved on a full disk. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { DiskReserve } from '../../../../hub/data-dir/disk-reserve';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
-describe('the reserve of a data directory', () => {
+describe('disk reserve', () => {
   after(removeTempDirs);
 
-  it('stays free for a write although the disk is checked meanwhile, and is taken again even if that fails', async () => {
+  it('stays released during a write despite a concurrent disk check, and is reclaimed even if the write fails', async () => {
     const folder = tempDir('ctx-reserve');
     const isTaken = (): boolean => fs.existsSync(path.join(folder, 'reserve'));
     const reserve = new DiskReserve(folder);

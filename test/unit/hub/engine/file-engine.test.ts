@@ -15,7 +15,7 @@ describe('file engine', () => {
   const lines = (folder: string): string[] =>
     fs.readFileSync(path.join(folder, 'entries.jsonl'), 'utf8').split('\n').slice(0, -1);
 
-  it('keeps entries and clients over a restart, and answers a known id with its first sequence', async () => {
+  it('persists entries and clients across a restart, and returns the original sequence number for a known ID', async () => {
     const folder = path.join(tempDir(), 'hub-data');
     const first = await open(folder);
     const [a, b] = await Promise.all([
@@ -60,7 +60,7 @@ describe('file engine', () => {
     for (const name of fs.readdirSync(folder)) assert.equal(fs.statSync(path.join(folder, name)).mode & 0o777, 0o600);
   });
 
-  it('cuts and keeps a torn tail, refuses damage below it', async () => {
+  it('truncates and saves a torn tail, but rejects corruption before it', async () => {
     const folder = path.join(tempDir(), 'hub-data');
     const opened = await open(folder);
     for (const id of ['e-1', 'e-2', 'e-3']) await opened.propose(publish(entry(id)));

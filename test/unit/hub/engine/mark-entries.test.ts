@@ -1,4 +1,4 @@
-/** Who may mark which entries (T08, T16). */
+/** Tests permissions for retracting, hiding and flagging entries (T08, T16). */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import type { MarkRequest } from '../../../../core/protocol/requests';
@@ -16,7 +16,7 @@ const clientOf = (person: string, access?: ClientAccess): MarkAuthor => ({
   own: { project: 'alpha', wrote: (client) => isClientOf(client, person) },
 });
 
-describe('who may mark entries', () => {
+describe('permissions for marking entries', () => {
   let engine: LogEngine;
   let hidden: ReadonlySet<number>;
 
@@ -52,7 +52,7 @@ describe('who may mark entries', () => {
   });
   afterEach(() => engine.close());
 
-  it('a person takes back the own versions of an entry, from any machine, and hears of the others', async () => {
+  it('a user can retract their own versions of an entry from any machine, and is told about other versions', async () => {
     const report = await mark(clientOf('ada'), 'redacted', { origin: 'alpha', id: 'second' });
     assert.ok(typeof report !== 'string');
     assert.deepEqual(
@@ -68,7 +68,7 @@ describe('who may mark entries', () => {
     assert.equal(engine.head().sequence, sequence, 'the same request again writes nothing');
   });
 
-  it('a version that is shared while the others are taken back goes too', async () => {
+  it('a version that is shared during a retraction is retracted too', async () => {
     const real = engine;
     const late = entry('late', { supersedes: 'third', content: 'The same secret' });
     engine = {
@@ -84,7 +84,7 @@ describe('who may mark entries', () => {
     assert.ok(!lines.some((line) => line.includes('The same secret')));
   });
 
-  it('somebody who shares without end does not hold up the answer', async () => {
+  it('a user who shares continuously does not delay the response', async () => {
     const real = engine;
     let count = 0;
     engine = {
@@ -98,7 +98,7 @@ describe('who may mark entries', () => {
     assert.ok(count < 20, `${count} marks`);
   });
 
-  it('nobody but an operator takes back or hides what others wrote', async () => {
+  it("only an operator can redact or hide other users' entries", async () => {
     const ada = clientOf('ada');
     assert.equal(await counted(ada, 'redacted', { origin: 'alpha', id: 'other' }), 'forbidden');
     assert.equal(await counted(ada, 'redacted', { origin: 'beta', id: 'foreign' }), 'forbidden');
@@ -109,7 +109,7 @@ describe('who may mark entries', () => {
     assert.equal(await counted(OPERATOR, 'redacted', { origin: 'alpha', id: 'first' }), 3);
   });
 
-  it('a flag says nothing of entries that its writer may not read', async () => {
+  it('a flag reveals nothing about entries that its author may not read', async () => {
     const of = { origin: 'beta', type: 'task', id: 'foreign' } as const;
     assert.equal(await counted(clientOf('ada'), 'outdated', of), 1);
     assert.equal(await counted(clientOf('ada'), 'wrong', { ...of, id: 'nothing' }), 'invalid');
@@ -118,7 +118,7 @@ describe('who may mark entries', () => {
     }
   });
 
-  it('an operator hides by person, project and time, and shows again', async () => {
+  it('an operator can hide entries by user, project and time, and unhide them', async () => {
     assert.equal(await counted(OPERATOR, 'hidden', { person: 'bob' }), 2);
     assert.deepEqual([hidden.has(3), hidden.has(4), hidden.has(5)], [true, true, false]);
     assert.equal(await counted(OPERATOR, 'hidden', { origin: 'beta', since: '2999-01-01T00:00:00Z' }), 'invalid');

@@ -1,11 +1,11 @@
-/** What a node logs about refused connections: enough to act on, but a limited amount. */
+/** A node logs enough about rejected connections to act on, but limits the volume. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { RejectionLog } from '../../../../hub/monitoring/logger';
 
 const MINUTE_MS = 60_000;
 
-describe('refused peers and requests', () => {
+describe('rejected peers and requests', () => {
   let said: string[];
   let refusals: RejectionLog;
 
@@ -19,7 +19,7 @@ describe('refused peers and requests', () => {
     mock.timers.reset();
   });
 
-  it('are named at once, each reason of each address, and once a minute with how often they came', () => {
+  it('are logged immediately for each address and reason, then once a minute with a count', () => {
     for (let dial = 0; dial < 240; dial++) refusals.record('10.0.0.9', 'wrong secret');
     refusals.record('10.0.0.8', 'wrong secret');
     refusals.record('10.0.0.9', 'too long');
@@ -33,7 +33,7 @@ describe('refused peers and requests', () => {
     assert.deepEqual(said, ['10.0.0.9 wrong secret 1'], 'nothing is left unsaid');
   });
 
-  it('of any number of addresses fill neither log nor memory', () => {
+  it('use bounded log space and memory for any number of addresses', () => {
     for (let host = 0; host < 5_000; host++) refusals.record(`fd00::${host.toString(16)}`, 'not understood');
     assert.equal(said.length, 65);
     assert.equal(said.at(-1), 'other addresses not understood 1');

@@ -1,4 +1,4 @@
-/** Logs of a hub on a faulty disk. */
+/** Tests a hub's rotating log files on a failing disk. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -24,7 +24,7 @@ describe('a rotating log', () => {
   });
   after(removeTempDirs);
 
-  it('writes a line of which only a part fitted again, when there is space', () => {
+  it('rewrites a partially written line once there is space', () => {
     log.write('one\n');
     mock.method(fs, 'writeFileSync', (fd: number) => {
       fs.writeSync(fd, 'tw');
@@ -38,7 +38,7 @@ describe('a rotating log', () => {
     assert.equal(fs.readFileSync(file, 'utf8'), 'one\ntwo\nthree\nfour\n');
   });
 
-  it('goes on in a full file that cannot be moved, and tries again when it has taken as much again', () => {
+  it("keeps writing to a full file if rotation fails, and retries after another file's worth of data", () => {
     fs.writeFileSync(file, 'old\n');
     fs.truncateSync(file, FILE_BYTES);
     mock.method(fs, 'renameSync', () => {

@@ -1,4 +1,4 @@
-/** The small decision functions of the server: rates, guessing, browsers, roles, frames. */
+/** Tests the server's admission checks: rate limits, token guessing, browser origins, roles and frames. */
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import fc from 'fast-check';
@@ -32,8 +32,8 @@ import { sha256 } from '../../../support/sha256';
 
 const EVERYTHING = createLineFilter({});
 
-describe('publish rate', () => {
-  it('lets a burst through, then says when to come back, and that is true', () => {
+describe('publish rate limit', () => {
+  it('allows a burst, then returns an accurate retry time', () => {
     const rate = new RateLimiter(100, 10);
     assert.equal(rate.take('a', 64, 0), 0);
     assert.equal(rate.take('a', 36, 0), 0);
@@ -43,14 +43,14 @@ describe('publish rate', () => {
     assert.equal(rate.take('a', 5, wait), 0);
   });
 
-  it('keeps accounts apart', () => {
+  it('limits each account separately', () => {
     const rate = new RateLimiter(100, 10);
     rate.take('a', 100, 0);
     assert.ok(rate.take('a', 1, 0) > 0);
     assert.equal(rate.take('b', 1, 0), 0);
   });
 
-  it('never lets more through than burst plus rate', () => {
+  it('never allows more than the burst plus the rate', () => {
     const tries = fc.array(fc.tuple(fc.integer({ min: 1, max: 64 }), fc.nat(2_000)), { maxLength: 200 });
     fc.assert(
       fc.property(tries, (all) => {
@@ -66,7 +66,7 @@ describe('publish rate', () => {
     );
   });
 
-  it('counts what a person published in a day, also before a restart and from other machines', async () => {
+  it("counts a user's daily total across restarts and machines", async () => {
     const log = new MemoryLog();
     const ada = { name: 'ada', role: 'writer', created_at: '', machines: [], invitations: [] } as const;
     const clients = new ClientDirectory({ ...NO_CLIENTS, people: [ada] });
@@ -82,19 +82,19 @@ describe('publish rate', () => {
       await bytes.require('bob', 10_000);
     }
     now += 4 * 3_600_000;
-    // A new node of a cluster gets all entries of earlier days at once.
+    // A new cluster node receives all entries from earlier days in one batch.
     log.commit([9_000]);
     await first.require('ada', 10_000);
     await open().require('ada', 10_000);
   });
 
-  it('is off with a burst of 0', () => {
+  it('is disabled by a burst of 0', () => {
     const rate = new RateLimiter(0, 10);
     for (let i = 0; i < 1_000; i++) assert.equal(rate.take('a', 64, 0), 0);
   });
 });
 
-/** A request as the guard sees it. */
+/** Builds a request for the guard to check. */
 function received(headers: Record<string, string>, from = '127.0.0.1', to = '127.0.0.1'): ReceivedRequest {
   return { headers, socket: { remoteAddress: from, localAddress: to } };
 }
@@ -109,7 +109,7 @@ describe('web guard', () => {
   const why = (headers: Record<string, string>, from?: string): string | undefined =>
     findGuardViolation(guardOf('10.0.0.9'), received(headers, from));
 
-  it('accepts plain HTTP on this machine, under a name that only this machine has', () => {
+  it('accepts plain HTTP from this machine with a loopback hostname', () => {
     for (const host of ['localhost', 'localhost:9900', '127.0.0.1:1', '[::1]:9900', 'ctx-hub.localhost:9900']) {
       assert.equal(why({ host }), undefined, host);
     }
@@ -122,18 +122,18 @@ describe('web guard', () => {
     assert.equal(why({}), 'host');
   });
 
-  it('refuses plain HTTP from elsewhere, except through a proxy of the operator', () => {
+  it('rejects remote plain HTTP, except through a trusted proxy', () => {
     assert.equal(why({ host: 'localhost' }, '10.0.0.8'), 'plain');
     assert.equal(why({ host: 'hub.example.org' }, '10.0.0.9'), undefined);
     assert.equal(why({ host: 'hub.example.org' }, '::ffff:10.0.0.9'), undefined);
   });
 
-  it('never accepts the token of a client over plain HTTP, but that of the operator', () => {
+  it('accepts the admin token over plain HTTP, but never a client token', () => {
     assert.equal(why({ host: 'localhost', authorization: 'Bearer ctx_cli_1' }), 'plain');
     assert.equal(why({ host: 'localhost', authorization: 'Bearer ctx_adm_1' }), undefined);
   });
 
-  it('lets an origin in only when it is absent, exactly listed, or that of its own page', () => {
+  it("allows an origin only if it is absent, listed exactly, or the web UI's own", () => {
     assert.equal(why({ host: 'localhost', origin: 'https://ok.example.org' }), undefined);
     assert.equal(why({ host: 'ctx-hub.localhost:9900', origin: 'http://ctx-hub.localhost:9900' }), undefined);
     assert.equal(why({ host: 'evil.example', origin: 'http://evil.example' }), 'origin');
@@ -145,7 +145,7 @@ describe('web guard', () => {
     }
   });
 
-  it('believes a proxy of the operator, and nobody else, whom it speaks for', () => {
+  it('accepts a forwarded client address only from a trusted proxy', () => {
     const forwarded = { 'x-forwarded-for': '6.6.6.6, 1.2.3.4' };
     const sender = (from: string, headers = forwarded): string =>
       getRemoteAddress(guardOf('10.0.0.9'), received(headers, from));
@@ -155,8 +155,8 @@ describe('web guard', () => {
   });
 });
 
-describe('rights', () => {
-  it('T08: depend on the kind of token and on the role', () => {
+describe('permissions', () => {
+  it('T08: depend on the token kind and the role', () => {
     const reads: readonly RequestKind[] = ['listen', 'sync', 'status'];
     const manages: readonly RequestKind[] = [
       ...(['client_list', 'client_revoke', 'person_invite', 'person_list'] as const),
@@ -185,19 +185,19 @@ describe('rights', () => {
   });
 });
 
-/** @param access as the operator sets it */
+/** Builds a line filter. @param access the access that the operator granted */
 const filterFor = (asked: ReadLimits, access?: ClientAccess, project?: string): LineFilter =>
   createLineFilter(asked, toReadFilter(access, project), project);
 
 describe('frames and filters', () => {
-  it('are whole text frames at every length', () => {
+  it('frames are complete text frames at every length', () => {
     for (const length of [0, 1, 125, 126, 127, 65_535, 65_536, 70_000]) {
       assert.equal(payloadOf(encodeTextFrame('é'.repeat(length / 2))).length, Math.floor(length / 2));
       assert.equal(payloadOf(encodeTextFrame('x'.repeat(length))), 'x'.repeat(length));
     }
   });
 
-  it('hold lines as they are on disk', () => {
+  it('frames contain lines exactly as stored on disk', () => {
     const log = new MemoryLog();
     log.commit([1, 200, 70_000]);
     const cursor = log.cursorAt(3);
@@ -209,7 +209,7 @@ describe('frames and filters', () => {
     assert.deepEqual(JSON.parse(payloadOf(encodeEntriesFrame([], cursor))), { kind: 'entries', cursor, entries: [] });
   });
 
-  it('a filter holds back other types; a mark goes to whom may read what it names, whatever they ask for', () => {
+  it('a filter excludes other types, but sends a mark to anyone who may read its entries, regardless of subscription', () => {
     const log = new MemoryLog();
     log.commit([1, 1, 1, 1]);
     assert.deepEqual(filterFor({}), EVERYTHING);
@@ -229,7 +229,7 @@ describe('frames and filters', () => {
     assert.ok(matchesLine(filterFor({ origins: ['gamma'] }), line), 'the reader may still have it');
   });
 
-  it('finds the last entry before a time with a few reads, also next to a gap', async () => {
+  it('finds the last entry before a time in a few reads, even next to a gap', async () => {
     const received = [1, 2, 3, 10, 11, 12, 13, 20, 21, 22].map((sequence, day) => ({ sequence, day }));
     const lines = received.map(({ sequence, day }): LogLine => {
       const at = new Date(Date.UTC(2026, 0, 1 + day)).toISOString();
@@ -253,7 +253,7 @@ describe('frames and filters', () => {
     assert.ok(reads <= 6 * (lines.length + 1), `${reads} reads`);
   });
 
-  it('a filter never lets more through than is granted, and own entries of the granted types always', () => {
+  it("a filter never exceeds the granted access, and always includes the project's own entries of granted types", () => {
     const log = new MemoryLog();
     log.commit([1, 1, 1, 1, 1, 1, 1, 1]);
     const left = (...filter: Parameters<typeof filterFor>): readonly string[] =>
@@ -268,7 +268,7 @@ describe('frames and filters', () => {
     assert.deepEqual(left({ types: ['task'], origins: ['gamma'] }, { origins: ['gamma'] }, 'alpha'), ['task of alpha']);
   });
 
-  it('the origin is that of the line, whatever its content says', () => {
+  it('the origin comes from the log line, not from its content', () => {
     const text = 'a","origin":"beta","client":"b","timestamp":"t\\","origin":"beta","x":"';
     const fields = { id: 'e-1', type: 'task', content: text, origin: 'alpha', client: 'a', sequence: 1 } as const;
     const times = { timestamp: '2026-01-31T09:30:00Z', received_at: '2026-01-31T09:30:00.000Z' };
@@ -278,7 +278,7 @@ describe('frames and filters', () => {
     assert.ok(!matchesLine(filterFor({}, { origins: ['beta'] }), logLine));
   });
 
-  it('the same access in other words shares frames; other access never does', () => {
+  it('equivalent access shares frames, and different access never does', () => {
     const key = (...filter: Parameters<typeof filterFor>): string => filterFor(...filter).key;
     assert.equal(
       key({ types: ['task', 'decision'] }, { origins: ['b', 'a'] }, 'c'),
@@ -289,8 +289,8 @@ describe('frames and filters', () => {
   });
 });
 
-describe('who may control a hub with its control secret', () => {
-  it('is on the same machine: on loopback, or on the very address that the hub listens on', () => {
+describe('the control secret', () => {
+  it('is accepted only from the same machine: over loopback, or from the address that the hub listens on', () => {
     const isHere = (from: string, to: string, ...proxies: string[]): boolean =>
       isFromThisMachine(guardOf(...proxies), received({}, from, to));
     for (const address of ['127.0.0.1', '127.8.8.8', '::1', '::ffff:127.0.0.1', '10.0.0.1']) {

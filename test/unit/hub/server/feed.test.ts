@@ -120,7 +120,7 @@ async function act(each: Step, feed: Feed, log: MemoryLog, readers: Reader[]): P
 }
 
 describe('feed', () => {
-  it('gives every listener a gap-free, duplicate-free, ordered prefix, whatever happens in which order', async function () {
+  it('gives every listener an ordered prefix without gaps or duplicates, for any order of events', async function () {
     this.timeout(120_000);
     await fc.assert(
       fc.asyncProperty(
@@ -133,7 +133,7 @@ describe('feed', () => {
           const readers: Reader[] = [];
           for (const each of steps) await act(each, feed, log, readers);
           const open = readers.filter((reader) => reader.socket.isOpen());
-          // Afterwards all listeners read again and catch up.
+          // Finally, all listeners resume reading and catch up.
           await until('all have caught up', async () => {
             await turn();
             feed.sendCursors();
@@ -151,7 +151,7 @@ describe('feed', () => {
     );
   });
 
-  it('bounds what lies unsent for a listener that does not read, and loses nothing of it', async () => {
+  it('limits buffered data for a stalled listener without losing entries', async () => {
     const log = new MemoryLog();
     const feed = new Feed(log, new Set());
     const reader = new Reader(EVERYTHING, 0);
@@ -171,7 +171,7 @@ describe('feed', () => {
     feed.close();
   });
 
-  it('gathers what was committed in one turn into one frame', async () => {
+  it('batches entries committed in one event loop turn into one frame', async () => {
     const log = new MemoryLog();
     const feed = new Feed(log, new Set());
     const reader = new Reader(EVERYTHING, 0);
@@ -201,7 +201,7 @@ describe('feed', () => {
     feed.close();
   });
 
-  it('refuses a cursor of another history', async () => {
+  it('rejects a cursor from a different log history', async () => {
     const log = new MemoryLog();
     log.commit([10, 10]);
     const feed = new Feed(log, new Set());

@@ -1,4 +1,4 @@
-/** The port of a hub, with stand-ins for the hub behind it. */
+/** Tests the hub's network server against a stubbed hub. */
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import pino from 'pino';
@@ -15,7 +15,10 @@ const IDENTITY: SessionIdentity = {
 };
 const CONNECTIONS = 5;
 
-/** The tokens of all connections become known at once, as when a node has read the clients of another one. */
+/**
+ * Makes all connections' tokens valid simultaneously, as when a node catches up on client records.
+ * @returns the HTTP statuses
+ */
 async function statusesWith(limits: Partial<ServerLimits>): Promise<readonly number[]> {
   const waiting: ((identity: SessionIdentity) => void)[] = [];
   const identify = (): Promise<SessionIdentity> =>
@@ -48,12 +51,12 @@ async function statusesWith(limits: Partial<ServerLimits>): Promise<readonly num
   }
 }
 
-describe('connections whose tokens become known at the same moment', () => {
-  it('get no more sessions than the hub has', async () => {
+describe('connections whose tokens become valid simultaneously', () => {
+  it("cannot exceed the hub's session limit", async () => {
     assert.deepEqual(await statusesWith({ maxSessions: 2 }), [101, 101, 503, 503, 503]);
   });
 
-  it('get no more sessions than one token may have', async () => {
+  it('cannot exceed the per-token session limit', async () => {
     assert.deepEqual(await statusesWith({ maxSessionsPerToken: 2 }), [101, 101, 429, 429, 429]);
   });
 });

@@ -10,7 +10,7 @@ const IDENTITY: SessionIdentity = {
 };
 
 describe('session', () => {
-  it('takes the bytes of a publish off the quota as they came, not as characters', () => {
+  it('charges a publish request to the quota in bytes, not characters', () => {
     const taken: number[] = [];
     const context = {
       auth: { access: () => undefined, role: () => 'writer', isCurrent: () => true },
@@ -29,7 +29,7 @@ describe('session', () => {
     assert.deepEqual(taken, [message.length]);
   });
 
-  it('ends for the page when the right to read ends, also while it is open', () => {
+  it('closes an open web UI session when its read permission is revoked', () => {
     let now = 0;
     const said: string[] = [];
     const context = {

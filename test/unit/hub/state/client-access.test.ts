@@ -1,4 +1,4 @@
-/** How registering, approving and limiting change a client's record, and that the file keeps it. */
+/** Tests how registration, approval and read limits change a client's record, and that the record is persisted. */
 import assert from 'node:assert/strict';
 import type { ClientAccess } from '../../../../core/protocol/read-access';
 import { HubError } from '../../../../core/base/errors';
@@ -32,12 +32,12 @@ function granted(table: ClientTable, id: string, change: AccessChange): ClientTa
 const accessOf = (table: ClientTable, id: string): ClientAccess | undefined =>
   table.records.find((each) => each.id === id)?.access;
 
-describe('access of clients', () => {
+describe('client access', () => {
   const limited = granted(withRegistered(NO_CLIENTS, record(ONE)), ONE, {
     limits: { types: ['task', 'decision'], origins: ['beta'] },
   });
 
-  it('the token of a repository gets its current name from wherever it is read, and no other client does', () => {
+  it("only a repository token is granted its project's current name wherever it is read", () => {
     const named = (more: Partial<ClientRecord>): ClientRecord => ({
       ...record(ONE),
       client: 'repository@alpha',
@@ -54,7 +54,7 @@ describe('access of clients', () => {
     }
   });
 
-  it('approving clears "pending" and keeps the limits; limiting does not approve', () => {
+  it('approving clears "pending" and keeps the limits, but setting limits does not approve', () => {
     const pending = withRegistered(NO_CLIENTS, record(ONE, { pending: true }));
     const both = granted(pending, ONE, { limits: { types: ['task'] } });
     assert.deepEqual(accessOf(both, ONE), { pending: true, types: ['task'] });
@@ -62,7 +62,7 @@ describe('access of clients', () => {
     assert.deepEqual(accessOf(granted(both, ONE, { limits: { all: true } }), ONE), { pending: true });
   });
 
-  it('what is not named stays, "all" removes the limits of before, and no limits are no member', () => {
+  it('unspecified limits are kept, "all" clears previous limits, and empty limits are omitted', () => {
     assert.deepEqual(accessOf(limited, ONE), { types: ['decision', 'task'], origins: ['beta'] });
     const other = granted(limited, ONE, { limits: { types: ['learning'] } });
     assert.deepEqual(accessOf(other, ONE), { types: ['learning'], origins: ['beta'] });
@@ -72,7 +72,7 @@ describe('access of clients', () => {
     assert.ok(!Object.hasOwn(free.records[0] ?? {}, 'access'));
   });
 
-  it('registering again never widens: limits and "pending" stay, whatever the new id', () => {
+  it('registering again never widens access: limits and "pending" are kept for any new ID', () => {
     assert.deepEqual(accessOf(withRegistered(limited, record(ONE)), ONE), accessOf(limited, ONE));
     const anew = withRegistered(limited, record(TWO, { pending: true }));
     assert.deepEqual(anew.records.length, 1);
@@ -93,7 +93,7 @@ describe('access of clients', () => {
     }
   });
 
-  it('clients.json keeps it: what the hub wrote reads as written by the hub, revoked afterwards or not', () => {
+  it('is persisted in clients.json and recognized as written by the hub, even after revocation', () => {
     const revoked = withRevoked(granted(limited, ONE, { limits: { types: ['task'] } }), ONE, AT);
     assert.ok(!(revoked instanceof HubError));
     for (const table of [limited, revoked, withRegistered(revoked, record(TWO, { pending: true }))]) {
@@ -103,7 +103,7 @@ describe('access of clients', () => {
     }
   });
 
-  it('reaches the other nodes', () => {
+  it('is replicated to the other nodes', () => {
     const grant = { kind: 'grant', clientId: ONE, access: { limits: { types: ['task'], all: true } } } as const;
     const commands = [grant, { kind: 'grant', clientId: ONE, access: { approve: true } }] as const;
     assert.deepEqual(decodeBatch(encodeBatch({ receivedAt: AT, commands })).commands, commands);

@@ -23,7 +23,7 @@ const client = (id: string, name: string, access: ClientAccess): ClientRecord =>
 });
 
 describe('an invitation', () => {
-  it('from an operator who was removed meanwhile is none', () => {
+  it('is invalid if the operator who created it was removed', () => {
     let table = done(withInvited(NO_CLIENTS, { name: 'ada', role: 'operator', invitation: invitation('1') }));
     const machine = { id: '2'.repeat(16), name: 'laptop', token_digest: '2'.repeat(64), joined_at: AT };
     table = done(withJoined(table, { invitationId: '1'.repeat(16), machine, from: 'here' }));
@@ -39,7 +39,7 @@ describe('an invitation', () => {
     }
   });
 
-  it('does not extend what the clients of that name may read', () => {
+  it('does not widen the read access of existing clients with that name', () => {
     const types = ['decision', 'task'] as const;
     const limited = [
       client('1', 'bob@laptop', { types }),
@@ -50,7 +50,7 @@ describe('an invitation', () => {
     assert.deepEqual(people[0]?.access, { types: ['task'], origins: ['shop'] });
   });
 
-  it('and a removal have one effect, even if the command comes twice', () => {
+  it('is idempotent, as is a removal', () => {
     const invite = { name: 'ada', invitation: invitation('1') };
     const once = done(withInvited(NO_CLIENTS, invite));
     assert.equal(done(withInvited(once, invite)), once);

@@ -1,6 +1,6 @@
 /**
- * Damage while a hub runs: a start from the checkpoint reads the tail first and verifies the rest in the background.
- * Damaged lines are never served.
+ * Tests corruption in a running hub. Starting from a checkpoint reads the tail first and verifies the rest in the
+ * background. Corrupt lines are never served.
  */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
@@ -14,7 +14,7 @@ import { seeded, SimulatedDisk } from '../../../support/simulated-disk';
 
 const FOLDER = '/srv/data';
 const LOG = `${FOLDER}/entries.jsonl`;
-/** Enough for several slices of the background check. */
+/** Enough entries for the background check to need several slices. */
 const ENTRIES = 3000;
 
 interface Reads {
@@ -88,8 +88,8 @@ async function damagedRange(work: Promise<unknown>): Promise<void> {
   );
 }
 
-describe('a start from the checkpoint', () => {
-  it('reads the tail before it serves, and the rest once, behind', async () => {
+describe('starting from a checkpoint', () => {
+  it('reads the tail before serving, and the rest once in the background', async () => {
     const disk = await filled();
     const size = disk.peek(LOG)?.length ?? 0;
     const { disk: noted, at } = noting(disk);
@@ -104,7 +104,7 @@ describe('a start from the checkpoint', () => {
     await opened.close();
   });
 
-  it('never serves a range that is bad before the search behind has come there', async () => {
+  it('never serves a corrupt range that the background check has not reached yet', async () => {
     const disk = await filled();
     await damage(disk, 'e-2500');
     const warnings: string[] = [];
@@ -115,7 +115,7 @@ describe('a start from the checkpoint', () => {
     await opened.close();
   });
 
-  it('finds what is bad behind by itself, and says so once', async () => {
+  it('finds corruption in the background and reports it once', async () => {
     const disk = await filled();
     await damage(disk, 'e-1200');
     const warnings: string[] = [];
@@ -133,13 +133,13 @@ describe('a start from the checkpoint', () => {
     await opened.close();
   });
 
-  it('whose tail is bad is refused like any other', async () => {
+  it('fails on a corrupt tail, like any other start', async () => {
     const disk = await filled();
     await damage(disk, `e-${ENTRIES - 1}`);
     await assert.rejects(open(disk), /line 3000 at byte \d+: its content does not match its hash/);
   });
 
-  it('believes no checkpoint of a longer, another or a changed log', async () => {
+  it('ignores a checkpoint from a longer, different or modified log', async () => {
     const disk = await filled();
     const { disk: noted, at } = noting(disk);
     const index = disk.peek(`${FOLDER}/entries.index`) ?? new Uint8Array(0);
@@ -157,8 +157,8 @@ describe('a start from the checkpoint', () => {
   });
 });
 
-describe('damage under a running hub', () => {
-  it('is found at the next read: that range is not served, the rest is, writing goes on, the next start refuses', async () => {
+describe('corruption in a running hub', () => {
+  it('is detected on the next read: other ranges and writes still work, but the next start fails', async () => {
     const disk = await filled();
     const warnings: string[] = [];
     const opened = await open(disk, warnings);
@@ -176,7 +176,7 @@ describe('damage under a running hub', () => {
     assert.equal((await opened.readAfter(1000, 1))[0]?.sequence, 1001);
     const stored = await opened.propose(publish(entry('new')));
     assert.deepEqual(stored, { kind: 'published', entries: [{ kind: 'stored', id: 'new', sequence: ENTRIES + 1 }] });
-    // The hub can no longer tell whether it is the same entry, so it neither stores it again nor reports a duplicate.
+    // The hub can't tell whether this is the same entry, so it neither stores it again nor reports a duplicate.
     const unsure = await opened.propose(publish(entry('e-640')));
     assert.ok(unsure.kind === 'published' && unsure.entries[0]?.kind === 'refused');
     assert.equal(unsure.entries[0].error.code, 'store_failed');
@@ -185,7 +185,7 @@ describe('damage under a running hub', () => {
     await assert.rejects(open(disk), /line 641 at byte \d+: its content does not match its hash/);
   });
 
-  it('a log that was cut under the hub is damage, not an end', async () => {
+  it('a log truncated while the hub runs is treated as corrupt, not as shorter', async () => {
     const disk = await filled();
     const opened = await open(disk);
     const file = await disk.open(LOG, 'update');

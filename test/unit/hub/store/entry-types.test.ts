@@ -1,14 +1,14 @@
-/** Entry types are defined in one list. The hub can read every type that it accepts because of that list. */
+/** Entry types are defined in a single list, so the hub can read back every type that it accepts. */
 import assert from 'node:assert/strict';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { entry, publish } from '../../../support/entries';
 import { seeded, SimulatedDisk } from '../../../support/simulated-disk';
 
 describe('a new entry type', () => {
-  it('is stored and read again once it stands in the list of types', async () => {
+  it('can be stored and read back once it is added to the type list', async () => {
     const added = 'note' as EntryType;
     (ENTRY_TYPES as unknown as EntryType[]).push(added);
-    // Loaded only now, to simulate a build whose list has the new type.
+    // Import late, to simulate a build whose list includes the new type.
     const { openFileEngine } = await import('../../../../hub/engine/file-engine');
     const disk = new SimulatedDisk(undefined, seeded(1));
     disk.poke('/srv', 'folder');

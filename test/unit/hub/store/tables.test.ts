@@ -4,13 +4,13 @@ import v8 from 'node:v8';
 import { fingerprint, IdTable } from '../../../../hub/store/id-table';
 import { LineTable } from '../../../../hub/store/line-table';
 
-/** More than a chunk of the line table, and several entries in every part of the id table. */
+/** Enough lines to exceed one line table chunk and put several entries in every part of the ID table. */
 const LINES = 70_000;
 const SEED = 12_345;
 const LENGTHS = Array.from({ length: LINES }, (_, i) => 100 + ((i * 7919) % 4_000));
 
 describe('the index of a long log', () => {
-  it('takes at most 64 bytes an entry, however it was filled', () => {
+  it('uses at most 64 bytes per entry, however it was filled', () => {
     const ENTRIES = 300_000;
     const lines = new LineTable();
     const ids = new IdTable(SEED);
@@ -26,7 +26,7 @@ describe('the index of a long log', () => {
 });
 
 describe('a line table from a checkpoint', () => {
-  it('has the lines and blocks of the one it was taken of, and goes on as that one does', () => {
+  it('has the same lines and blocks as the original, and appends identically', () => {
     const filled = new LineTable();
     filled.append(new Uint8Array(0), LENGTHS);
     const { lengths, crcs } = filled.snapshot();
@@ -40,13 +40,13 @@ describe('a line table from a checkpoint', () => {
     }
   });
 
-  it('is none when the numbers do not fit together', () => {
+  it('is rejected if its counts are inconsistent', () => {
     assert.equal(LineTable.restore(Uint32Array.from(LENGTHS), new Uint32Array(3)), undefined);
   });
 });
 
-describe('an id table from a checkpoint', () => {
-  it('finds every id under its ordinal', () => {
+describe('an ID table from a checkpoint', () => {
+  it('maps every ID to its ordinal', () => {
     const prints = Uint32Array.from({ length: LINES }, (_, i) => fingerprint(`e-${i}`, SEED));
     const restored = new IdTable(SEED, LINES);
     restored.addPrints(prints);

@@ -18,10 +18,10 @@ const hiding = (id: string): { mark: Mark } => ({
   mark: { kind: 'hidden', origin: 'shop', type: 'decision', ids: [id] },
 });
 
-describe('index of the page', () => {
+describe('web UI entry index', () => {
   after(removeTempDirs);
 
-  it('what needs a look is not among what was decided lately', async () => {
+  it('excludes entries that need review from recent decisions', async () => {
     const index = new EntryIndex(path.join(tempDir(), 'index.db'));
     await index.begin({ sequence: 0, digest }, Buffer.alloc(0));
     const mark: Mark = { kind: 'outdated', origin: 'shop', type: 'decision', ids: ['e-1'] };
@@ -33,7 +33,7 @@ describe('index of the page', () => {
     );
   });
 
-  it('keeps its counts right through every kind of change', async () => {
+  it('keeps its counts correct through every kind of change', async () => {
     const index = new EntryIndex(path.join(tempDir(), 'index.db'));
     let last = 10;
     await index.begin({ sequence: last, digest }, Buffer.alloc(0));

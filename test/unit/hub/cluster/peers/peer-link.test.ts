@@ -1,4 +1,4 @@
-/** The reason that a link to a peer reports while it is down: why it was last closed. While it is up, there is none. */
+/** A peer link reports why it last closed while it is down, and reports no reason while it is up. */
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import type { Socket } from 'node:net';
@@ -12,7 +12,7 @@ import { until } from '../../../../support/processes';
 const SECRET = '5ec2e7'.repeat(10);
 const DEADLINE_MS = 30_000;
 
-/** Starts a peer that knows a secret. @returns a function that closes all connections and the port */
+/** Starts a peer with the given secret. @returns a function that closes all connections and the port */
 async function peerAt(
   port: number,
   secret: string,
@@ -41,10 +41,10 @@ async function peerAt(
   };
 }
 
-describe('a link to a peer', function () {
+describe('a peer link', function () {
   this.timeout(2 * DEADLINE_MS);
 
-  it('names the newest reason why it is down, and none while it is up', async () => {
+  it('reports the latest error while it is down, and none while it is up', async () => {
     const [port = 0] = await freePorts(1);
     const link = new PeerLink({
       ...{ address: `127.0.0.1:${port}`, channel: 'bulk', secret: SECRET, check: () => undefined },
@@ -70,7 +70,7 @@ describe('a link to a peer', function () {
     }
   });
 
-  it('without the secret is named once where it dials, however often it does', async () => {
+  it('with the wrong secret is reported once by the node it dials, however often it retries', async () => {
     const [port = 0] = await freePorts(1);
     const said: string[] = [];
     let dials = 0;

@@ -1,4 +1,7 @@
-/** The Raft log on disk: confirmed data survives any crash, damage is reported, and a full disk loses nothing. */
+/**
+ * Tests the on-disk Raft log: acknowledged data survives any crash, corruption is reported, and a full disk loses
+ * nothing.
+ */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../../core/base/errors';
 import type { RaftEntry } from '../../../../../hub/cluster/raft/message';
@@ -39,7 +42,7 @@ class Model {
   vote = 0;
   base = 0;
   entries: RaftEntry[] = [];
-  /** A write or compaction without a confirmation, so either state is correct. */
+  /** An unacknowledged write or compaction, for which either outcome is valid. */
   pending: RaftWrite | { readonly compact: number } | undefined;
 
   confirm({ hardState, restore, entries }: RaftWrite): void {
@@ -83,7 +86,7 @@ async function workload(log: RaftLog, model: Model, retry: () => void): Promise<
       await log.write(whole);
     } catch (error) {
       if (!(error instanceof HubError) || error.code !== 'disk_full') throw error;
-      // Repeat the same write, including the truncation that belongs to it. A prototype lost truncations here.
+      // Retry the same write, including its truncation, which is easy to lose on a retry.
       retry();
       await log.write(whole);
     }
@@ -119,7 +122,7 @@ async function workload(log: RaftLog, model: Model, retry: () => void): Promise<
 }
 
 describe('the Raft log on disk', () => {
-  it('finds everything again, in order, after a clean close', async () => {
+  it('reloads everything in order after a clean close', async () => {
     const disk = newDisk();
     const { log } = await open(disk);
     const model = new Model();
@@ -138,7 +141,7 @@ describe('the Raft log on disk', () => {
     model.check(recovered, 'after a clean close');
   });
 
-  it('keeps configuration changes and no-ops as they are', async () => {
+  it('preserves configuration changes and no-ops', async () => {
     const disk = newDisk();
     const { log } = await open(disk);
     const entries: readonly RaftEntry[] = [
@@ -154,17 +157,17 @@ describe('the Raft log on disk', () => {
     assert.deepEqual((await open(disk)).recovered.entries, entries);
   });
 
-  describe('a change of members', () => {
+  describe('a membership change', () => {
     const position = { term: 1, index: 2, kind: 'configuration' } as const;
     const bytes = Buffer.from(encodeEntry({ ...position, change: { kind: 'remove', node: 3 } }));
     const head = bytes.subarray(0, bytes.indexOf('{'));
 
-    it('has the form of ctx 0.1.0', () => {
+    it('uses the ctx 0.1.0 format', () => {
       const text = bytes.toString('utf8', head.length);
       assert.equal(text, '{"transition":"auto","changes":[{"kind":"remove","node":3}]}');
     });
 
-    it('is refused if it enters or leaves a joint consensus', () => {
+    it('is rejected if it enters or leaves joint consensus', () => {
       const [two, three] = [2, 3].map((node) => ({ kind: 'add-voter', node }));
       for (const change of [
         { transition: 'auto', changes: [two, three] },
@@ -177,7 +180,7 @@ describe('the Raft log on disk', () => {
     });
   });
 
-  it('at every disk operation: crash, power cut, I/O error, full disk; nothing promised is lost', async function () {
+  it('loses no acknowledged data on a crash, power loss, I/O error or full disk at any disk operation', async function () {
     this.timeout(120_000);
     const probe = newDisk();
     await workload((await open(probe)).log, new Model(), neverFull);
@@ -198,7 +201,7 @@ describe('the Raft log on disk', () => {
           });
         happened += disk.happened.length;
         disk.freeSpace();
-        // After the node has ended, the power fails too, even after a failed sync.
+        // Simulate power loss after the node exits, even after a failed sync.
         if (!disk.isDead) disk.crash('lost');
         disk.restart();
         const { recovered } = await open(disk).catch((error: unknown) => {
@@ -211,7 +214,7 @@ describe('the Raft log on disk', () => {
     assert.ok(happened > recoveries / 2, `${happened} faults happened in ${recoveries} lives`);
   });
 
-  it('refuses damage below what a later write proves to be durable, and cuts a torn end', async () => {
+  it('rejects corruption in data that a later write proves durable, and truncates a torn tail', async () => {
     const disk = newDisk();
     const { log } = await open(disk, 1_000_000);
     for (let index = 1; index <= 20; index++) await log.write({ entries: [entry(1, index)], sync: true });
@@ -235,7 +238,7 @@ describe('the Raft log on disk', () => {
     assert.match(warnings.join(), /truncated \d+ bytes/);
   });
 
-  it('a full disk: refused as a whole, the next try succeeds and cuts what it must', async () => {
+  it('rejects a whole write on a full disk, and the retry succeeds with its truncation', async () => {
     const disk = newDisk();
     const { log } = await open(disk);
     await log.write({ entries: [entry(1, 1), entry(1, 2), entry(1, 3)], sync: true });
@@ -266,7 +269,7 @@ describe('the Raft log on disk', () => {
     },
   ];
   for (const { name, write } of WRITES) {
-    it(`a write ${name}, torn anywhere: what it was to replace does not count as committed, nor an entry without its term`, async () => {
+    it(`a write ${name}, torn at any point, commits neither the entries it replaces nor an entry without its term`, async () => {
       const disk = newDisk();
       const { log } = await open(disk, 100_000);
       const entries = [entry(1, 1), entry(1, 2), entry(1, 3)];
@@ -294,7 +297,7 @@ describe('the Raft log on disk', () => {
     });
   }
 
-  it('a log that ends before what it says is committed is refused', async () => {
+  it('rejects a log that ends before its commit index', async () => {
     const disk = newDisk();
     const { log } = await open(disk);
     await log.write({ entries: [entry(1, 1)], sync: true });
@@ -306,7 +309,7 @@ describe('the Raft log on disk', () => {
     });
   });
 
-  it('what a full disk refuses does not count as written', async () => {
+  it('does not count a write that failed on a full disk', async () => {
     const disk = newDisk();
     const { log } = await open(disk, Infinity);
     const large: RaftEntry = { kind: 'data', term: 1, index: 1, data: Buffer.alloc(20 * 1024 * 1024) };
@@ -317,7 +320,7 @@ describe('the Raft log on disk', () => {
     assert.equal(log.isLarge, false);
   });
 
-  it('after a failed fsync nothing more is written', async () => {
+  it('stops writing after a failed fsync', async () => {
     const disk = newDisk();
     const { log } = await open(disk);
     disk.failAt({ at: disk.operations.length + 1, what: 'eio' });

@@ -35,7 +35,7 @@ function lead(server: TestServer): TestServer {
 describe('raft election', () => {
   describe('terms (§3.3)', () => {
     for (const role of ['follower', 'candidate', 'leader'] as const) {
-      it(`a ${role} that sees a higher term follows it, without having voted in it`, () => {
+      it(`a ${role} that sees a higher term becomes a follower with no vote in that term`, () => {
         const server = three();
         if (role === 'candidate') server.core.campaign();
         if (role === 'leader') lead(server);
@@ -46,7 +46,7 @@ describe('raft election', () => {
       });
     }
 
-    it('a message of an older term changes nothing and is answered only where an old leader must learn of it', () => {
+    it('a message from an older term changes nothing, and gets a response only to inform a stale leader', () => {
       const server = three(1, {}, { term: 5 });
       const append = { kind: 'append', previous: { term: 0, index: 0 }, entries: logOf(4), commit: 1 } as const;
       assert.deepEqual(server.receive(2, 4, append), []);
@@ -58,7 +58,7 @@ describe('raft election', () => {
       );
     });
 
-    it('a vote of an older term does not count', () => {
+    it('a vote from an older term does not count', () => {
       const server = three();
       server.core.campaign();
       server.core.campaign();
@@ -69,8 +69,8 @@ describe('raft election', () => {
     });
   });
 
-  describe('beginning (§3.4)', () => {
-    it('a server begins as follower, and stands when it hears nobody for its election time', () => {
+  describe('starting an election (§3.4)', () => {
+    it('a server starts as a follower, and campaigns when its election timeout expires', () => {
       const server = three(3);
       assert.equal(server.role, 'follower');
       server.tick(ELECTION_TICKS + 2);
@@ -82,7 +82,7 @@ describe('raft election', () => {
       assert.deepEqual(kinds(sent), ['request-vote to 1', 'request-vote to 2']);
     });
 
-    it('draws its election time from [electionTicks, 2 × electionTicks), and anew for each term', () => {
+    it('picks a new election timeout from [electionTicks, 2 × electionTicks) for each term', () => {
       const drawn = [0, 0.5, 0.999];
       const server = three(1, { random: () => drawn.shift() ?? 0 });
       assert.equal(electionTicksLeft(server.core), ELECTION_TICKS);
@@ -92,7 +92,7 @@ describe('raft election', () => {
       assert.equal(electionTicksLeft(server.core), 2 * ELECTION_TICKS - 1);
     });
 
-    it('a candidate without a result stands again in a new term', () => {
+    it('a candidate campaigns again in a new term if the election is undecided', () => {
       const server = three();
       server.core.campaign();
       server.work();
@@ -101,7 +101,7 @@ describe('raft election', () => {
       assert.equal(server.role, 'candidate');
     });
 
-    it('a heartbeat starts the wait anew; a refused vote request does not', () => {
+    it('a heartbeat resets the election timer, but a denied vote request does not', () => {
       const server = three(1, {}, { term: 2, entries: logOf(2) });
       server.tick(ELECTION_TICKS);
       server.receive(2, 2, { kind: 'heartbeat', commit: 0 });
@@ -112,7 +112,7 @@ describe('raft election', () => {
       assert.equal(electionTicksLeft(server.core), waiting - 3);
     });
 
-    it('a leader sends heartbeats each heartbeat time, empty and to everyone', () => {
+    it('a leader sends an empty heartbeat to every server at each heartbeat interval', () => {
       const server = lead(three());
       server.work();
       server.tick(1);
@@ -134,7 +134,7 @@ describe('raft election', () => {
       [4, [2, 3], [], 'leader'],
     ];
     for (const [size, granted, refused, role] of cases) {
-      it(`of ${size}, with itself and [${granted.join()}] for and [${refused.join()}] against: ${role}`, () => {
+      it(`${size} voters, with itself and [${granted.join()}] in favor and [${refused.join()}] against: ${role}`, () => {
         const server = new TestServer(1, voters(...[1, 2, 3, 4, 5].slice(0, size)));
         server.core.campaign();
         server.work();
@@ -144,7 +144,7 @@ describe('raft election', () => {
       });
     }
 
-    it('the same voter counts once, its first word holds', () => {
+    it("only a voter's first response counts", () => {
       const server = new TestServer(1, voters(1, 2, 3, 4, 5));
       server.core.campaign();
       server.work();
@@ -152,7 +152,7 @@ describe('raft election', () => {
       assert.equal(server.role, 'candidate');
     });
 
-    it('somebody who is not a voter does not count', () => {
+    it('a vote from a non-voter does not count', () => {
       const server = three();
       server.core.campaign();
       server.work();
@@ -163,28 +163,28 @@ describe('raft election', () => {
   });
 
   describe('granting votes', () => {
-    it('one vote in a term, first come first served; the same candidate may ask again (§3.4)', () => {
+    it('one vote per term, first come, first served; the same candidate may ask again (§3.4)', () => {
       const server = three();
       assert.deepEqual(grantsIn(server.receive(2, 1, askVote())), [true]);
       assert.deepEqual(grantsIn(server.receive(3, 1, askVote())), [false]);
       assert.deepEqual(grantsIn(server.receive(2, 1, askVote())), [true]);
     });
 
-    it('the vote is remembered over a restart (§3.8)', () => {
+    it('the vote persists across a restart (§3.8)', () => {
       const server = three();
       server.receive(2, 1, askVote());
       server.restart();
       assert.deepEqual(grantsIn(server.receive(3, 1, askVote())), [false]);
     });
 
-    it('a new term brings a new vote (§3.4)', () => {
+    it('a new term allows a new vote (§3.4)', () => {
       const server = three();
       server.receive(2, 1, askVote());
       assert.deepEqual(grantsIn(server.receive(3, 2, askVote())), [true]);
       assert.deepEqual(server.hardState, { term: 2, vote: 3, commit: 0 });
     });
 
-    it('no vote in a term whose leader is known (§3.4)', () => {
+    it('no vote is granted in a term whose leader is known (§3.4)', () => {
       const server = three();
       server.receive(2, 1, { kind: 'heartbeat', commit: 0 });
       assert.deepEqual(grantsIn(server.receive(3, 1, askVote())), [false]);
@@ -203,7 +203,7 @@ describe('raft election', () => {
     ];
     for (const [own, candidate, granted] of rows) {
       const what = `${candidate.term}/${candidate.index}`;
-      it(`log of terms [${own.join()}], candidate's ends at ${what}: ${granted ? 'granted' : 'refused'} (§3.6.1)`, () => {
+      it(`log with terms [${own.join()}], candidate's log ends at ${what}: ${granted ? 'granted' : 'refused'} (§3.6.1)`, () => {
         const server = three(1, {}, { entries: logOf(...own) });
         assert.deepEqual(grantsIn(server.receive(2, 3, askVote(candidate))), [granted]);
         const preVoter = three(1, {}, { entries: logOf(...own) });
@@ -213,7 +213,7 @@ describe('raft election', () => {
   });
 
   describe('one leader (§3.4, figure 3.2)', () => {
-    it('a candidate that hears the leader of its term follows it', () => {
+    it('a candidate that hears from the leader of its term becomes a follower', () => {
       for (const body of [
         { kind: 'heartbeat', commit: 0 },
         { kind: 'append', previous: { term: 0, index: 0 }, entries: [], commit: 0 },
@@ -227,14 +227,14 @@ describe('raft election', () => {
       }
     });
 
-    it('a new leader appends a no-op of its term at once (§6.4, step 1)', () => {
+    it('a new leader immediately appends a no-op in its term (§6.4, step 1)', () => {
       const server = lead(three(1, {}, { entries: logOf(1, 1) }));
       server.work();
       assert.deepEqual(server.log, ['1/1', '1/2', '2/3']);
       assert.equal(server.entries[2]?.kind, 'no-op');
     });
 
-    it('split votes end by different election times', () => {
+    it('randomized election timeouts resolve split votes', () => {
       const cluster = Cluster.of(4);
       cluster.passes = ({ kind, from, to }) => kind !== 'request-vote' || from % 2 === to % 2;
       cluster.server(1).core.campaign();
@@ -246,7 +246,7 @@ describe('raft election', () => {
       assert.equal(cluster.leaders().length, 1);
     });
 
-    it('a leader cannot stand against itself, whoever calls for it', () => {
+    it('a leader ignores any request to campaign', () => {
       const server = lead(three());
       assert.equal(server.core.campaign(), false);
       assert.equal(server.core.status().term, 1);
@@ -256,7 +256,7 @@ describe('raft election', () => {
   describe('pre-vote (§9.6)', () => {
     const preVote = { preVote: true, checkQuorum: true };
 
-    it('asks first, with the next term, and neither raises its term nor votes', () => {
+    it('requests pre-votes for the next term without incrementing its term or voting', () => {
       const server = three(1, preVote);
       server.core.campaign();
       const sent = server.work();
@@ -268,7 +268,7 @@ describe('raft election', () => {
       );
     });
 
-    it('stands when a majority would vote for it', () => {
+    it('campaigns if a majority would vote for it', () => {
       const server = three(1, preVote);
       server.core.campaign();
       server.work();
@@ -276,7 +276,7 @@ describe('raft election', () => {
       assert.deepEqual({ role: server.role, term: server.core.status().term }, { role: 'candidate', term: 1 });
     });
 
-    it('goes back to following when a majority would not', () => {
+    it('returns to follower if a majority would not vote for it', () => {
       const server = three(1, preVote);
       server.core.campaign();
       server.work();
@@ -285,7 +285,7 @@ describe('raft election', () => {
       assert.deepEqual({ role: server.role, term: server.core.status().term }, { role: 'follower', term: 0 });
     });
 
-    it('a voter answers without changing its term or its vote, as often as it is asked', () => {
+    it('a voter responds to any number of requests without changing its term or vote', () => {
       const server = three(1, preVote, { term: 3, vote: 3 });
       for (const from of [2, 3, 2]) {
         const [answer] = server.receive(from, 4, askVote({ term: 0, index: 0 }, true));
@@ -295,7 +295,7 @@ describe('raft election', () => {
       assert.equal(server.core.status().term, 3);
     });
 
-    it('a pre-vote of an older term is refused with the newer one, which the asker takes over', () => {
+    it('a pre-vote for an older term is denied with the current term, which the requester adopts', () => {
       const server = three(1, preVote, { term: 5 });
       const [answer] = server.receive(2, 3, askVote({ term: 0, index: 0 }, true));
       assert.deepEqual(answer && { kind: answer.kind, term: answer.term }, { kind: 'vote', term: 5 });
@@ -306,7 +306,7 @@ describe('raft election', () => {
       assert.deepEqual({ role: asker.role, term: asker.core.status().term }, { role: 'follower', term: 5 });
     });
 
-    it('a grant for a pre-vote is no vote', () => {
+    it('a granted pre-vote does not count as a vote', () => {
       const server = three(1);
       server.core.campaign();
       server.work();
@@ -314,7 +314,7 @@ describe('raft election', () => {
       assert.equal(server.role, 'candidate');
     });
 
-    it('a server that comes back from isolation does not disturb the cluster', () => {
+    it('a server that rejoins after a partition does not disrupt the cluster', () => {
       const cluster = Cluster.of(3, preVote);
       cluster.elect(1);
       cluster.isolate(3);
@@ -325,7 +325,7 @@ describe('raft election', () => {
       assert.deepEqual({ leaders: cluster.leaders(), terms }, { leaders: [1], terms: [1, 1, 1] });
     });
 
-    it('a server that is stuck in a newer term brings the others to it', () => {
+    it('a server that is stuck in a newer term advances the others to that term', () => {
       const cluster = Cluster.of(3, preVote, { 3: { term: 9 } });
       cluster.elect(1);
       cluster.tick(4 * ELECTION_TICKS);
@@ -339,7 +339,7 @@ describe('raft election', () => {
   describe('lease and quorum check (§4.2.3, §6.2)', () => {
     const checked = { checkQuorum: true };
 
-    it('who hears a leader grants no vote and keeps its term', () => {
+    it('a server with an active leader denies votes and keeps its term', () => {
       for (const preVote of [false, true]) {
         const server = three(1, checked);
         server.receive(2, 1, { kind: 'heartbeat', commit: 0 });
@@ -349,21 +349,21 @@ describe('raft election', () => {
       }
     });
 
-    it('after the shortest election time of silence it votes', () => {
+    it('a server votes after the minimum election timeout passes without a leader', () => {
       const server = three(1, checked);
       server.receive(2, 1, { kind: 'heartbeat', commit: 0 });
       server.tick(ELECTION_TICKS);
       assert.deepEqual(grantsIn(server.receive(3, 5, askVote({ term: 9, index: 9 }))), [true]);
     });
 
-    it('a vote that the leader itself asked for is granted at once (§3.10)', () => {
+    it('a vote for a leadership transfer is granted immediately (§3.10)', () => {
       const server = three(1, checked);
       server.receive(2, 1, { kind: 'heartbeat', commit: 0 });
       const request = { kind: 'request-vote', preVote: false, last: { term: 9, index: 9 }, transfer: true } as const;
       assert.deepEqual(grantsIn(server.receive(3, 5, request)), [true]);
     });
 
-    it('a leader that hears no majority for an election time steps down, and one that does stays', () => {
+    it('a leader steps down only if it loses contact with a majority for an election timeout', () => {
       const cluster = Cluster.of(3, checked);
       const leader = cluster.elect(1);
       cluster.isolate(3);
@@ -375,7 +375,7 @@ describe('raft election', () => {
       assert.deepEqual({ role, term, known }, { role: 'follower', term: 1, known: 0 });
     });
 
-    it('who is told that the leader is gone votes at once; the next word of the leader restores its lease', () => {
+    it("a server notified that the leader is gone votes immediately, until the leader's next message restores the lease", () => {
       const server = three(1, checked);
       server.receive(2, 1, { kind: 'heartbeat', commit: 0 });
       server.core.forgetLeader();

@@ -1,4 +1,4 @@
-/** How fast a leader sends: probing, pipelining, windows (thesis §3.5, §10.2.1). */
+/** Leader flow control: probing, pipelining and in-flight windows (thesis §3.5, §10.2.1). */
 import assert from 'node:assert/strict';
 import { Progress } from '../../../../../hub/cluster/raft/progress';
 import { bytes, Cluster, type TestServer } from '../../../../support/raft/cluster';
@@ -9,7 +9,7 @@ const appendsTo = (server: TestServer, to: number): number[] =>
   server.work().flatMap((message) => (message.kind === 'append' && message.to === to ? [message.entries.length] : []));
 
 describe('raft flow control', () => {
-  it('a window is full by messages or by bytes, and freed by the answer to the newest', () => {
+  it('a window fills by message count or bytes, and acknowledging the newest message frees it', () => {
     const progress = new Progress(1, { maxInflightMessages: 3, maxInflightBytes: 100 });
     progress.becomeReplicate();
     progress.sentEntries(1, 60);
@@ -24,7 +24,7 @@ describe('raft flow control', () => {
     assert.equal(progress.inflight.length, 0);
   });
 
-  it('next stays above match, whatever answers come', () => {
+  it('the next index stays above the match index for any responses', () => {
     const progress = new Progress(10, LIMITS);
     assert.equal(progress.reject(5, 3), false, 'not the append that is under way');
     assert.equal(progress.reject(9, 3), true);
@@ -39,7 +39,7 @@ describe('raft flow control', () => {
     assert.deepEqual([progress.match, progress.next], [3, 4]);
   });
 
-  it('tells a commit index only to those it is news for', () => {
+  it('sends a commit index only to followers that do not have it yet', () => {
     const progress = new Progress(5, LIMITS);
     assert.equal(progress.canUseCommit(3), true);
     progress.toldCommit = 3;
@@ -49,7 +49,7 @@ describe('raft flow control', () => {
     assert.equal(progress.canUseCommit(9), false, 'it has nothing more to commit');
   });
 
-  it('a probe is one append at a time, until it is answered or a heartbeat is', () => {
+  it('probing sends one append at a time, until an append or heartbeat response arrives', () => {
     const cluster = Cluster.of(3);
     const leader = cluster.elect(1);
     leader.core.reportUnreachable(2);
@@ -63,7 +63,7 @@ describe('raft flow control', () => {
     assert.equal(leader.core.status().followers.get(2)?.mode, 'replicate');
   });
 
-  it('pipelined appends stop when the window is full, and go on with the answers', () => {
+  it('pipelined appends pause when the window is full, and resume as responses arrive', () => {
     const cluster = Cluster.of(3, { limits: { maxInflightMessages: 2 } });
     const leader = cluster.elect(1);
     for (const each of ['a', 'b', 'c', 'd']) leader.core.propose(bytes(each));
@@ -76,7 +76,7 @@ describe('raft flow control', () => {
     );
   });
 
-  it('a full window whose messages were all lost is found out by an empty append after a heartbeat', () => {
+  it('an empty append after a heartbeat recovers a full window whose messages were all lost', () => {
     const cluster = Cluster.of(3, { limits: { maxInflightMessages: 2 } });
     const leader = cluster.elect(1);
     cluster.isolate(3);
@@ -87,7 +87,7 @@ describe('raft flow control', () => {
     assert.deepEqual(cluster.server(3).texts, ['a', 'b', 'c', 'd']);
   });
 
-  it('large backlogs go in portions, a large entry alone', () => {
+  it('a large backlog is sent in batches, and a large entry is sent alone', () => {
     const cluster = Cluster.of(3, { limits: { maxAppendBytes: 100, maxInflightMessages: 3 } });
     const sizes: number[] = [];
     cluster.elect(1);

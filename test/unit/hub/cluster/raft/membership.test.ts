@@ -27,7 +27,7 @@ describe('raft membership (chapter 4)', () => {
       assert.equal(quorumIndex(voters(), acknowledged([])), Infinity);
     });
 
-    it('an index a majority has is exactly one for which a vote of its holders would be won', () => {
+    it('an index is on a majority exactly when the servers that have it would win a vote', () => {
       const sample = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 7 });
       fc.assert(
         fc.property(sample, (indexes) => {
@@ -72,7 +72,7 @@ describe('raft membership (chapter 4)', () => {
       );
     });
 
-    it('the last voter stays one', () => {
+    it('the last voter cannot be removed or demoted', () => {
       for (const kind of ['remove', 'add-learner'] as const) {
         assert.throws(
           () => applyConfigurationChange({ ...voters(1), learners: [2] }, change(kind, 1)),
@@ -98,7 +98,7 @@ describe('raft membership (chapter 4)', () => {
       assert.deepEqual(leader.core.status().configuration, voters(1, 2));
     });
 
-    it('a new leader changes nothing until its own no-op is applied (the bug of §4.1 that was found later)', () => {
+    it('a new leader makes no change until its no-op is applied (erratum to §4.1)', () => {
       const leader = new TestServer(1, voters(1, 2, 3));
       leader.core.campaign();
       leader.work();
@@ -112,7 +112,7 @@ describe('raft membership (chapter 4)', () => {
       assert.equal(leader.entries.at(-1)?.kind, 'configuration');
     });
 
-    it('a tail of an earlier leader, which may hold a change, must be applied first', () => {
+    it("a previous leader's tail, which may contain a change, must be applied first", () => {
       const pending = { term: 1, index: 1, kind: 'configuration', change: change('remove', 3) } as const;
       const leader = new TestServer(1, voters(1, 2, 3), {}, { entries: [pending], term: 1 });
       leader.core.campaign();
@@ -123,7 +123,7 @@ describe('raft membership (chapter 4)', () => {
       assert.equal(leader.entries.at(-1)?.kind, 'no-op');
     });
 
-    it('nobody stands while a committed change is not applied', () => {
+    it('a server does not campaign while a committed change is unapplied', () => {
       const entry = { term: 1, index: 1, kind: 'configuration', change: change('add-voter', 2) } as const;
       const server = new TestServer(1, voters(1), {}, { entries: [entry], term: 1, commit: 1 });
       assert.equal(server.core.campaign(), false);
@@ -134,7 +134,7 @@ describe('raft membership (chapter 4)', () => {
   });
 
   describe('growing and shrinking', () => {
-    it('a learner receives everything and counts for nothing (§4.2.1)', () => {
+    it('a learner receives all entries but does not count toward a quorum (§4.2.1)', () => {
       const cluster = Cluster.of(2, {}, { 1: FROM_SNAPSHOT, 2: FROM_SNAPSHOT });
       const leader = cluster.elect(1);
       cluster.add(3);
@@ -150,7 +150,7 @@ describe('raft membership (chapter 4)', () => {
       assert.equal(cluster.server(3).role, 'follower');
     });
 
-    it('a learner that answers is no quorum for its leader (§6.2)', () => {
+    it("a learner's responses do not satisfy the leader's quorum check (§6.2)", () => {
       const cluster = new Cluster({ ...voters(1, 2), learners: [3] }, { checkQuorum: true });
       const leader = cluster.elect(1);
       cluster.isolate(2);
@@ -158,7 +158,7 @@ describe('raft membership (chapter 4)', () => {
       assert.equal(leader.role, 'follower');
     });
 
-    it('a learner becomes a voter, a voter a learner', () => {
+    it('a learner can be promoted, and a voter can be demoted', () => {
       const cluster = new Cluster({ ...voters(1, 2), learners: [3] });
       const leader = cluster.elect(1);
       leader.core.proposeChange(change('add-voter', 3));
@@ -169,7 +169,7 @@ describe('raft membership (chapter 4)', () => {
       assert.deepEqual(cluster.server(2).core.status().configuration, { ...voters(1, 3), learners: [2] });
     });
 
-    it('a removed leader goes on until its removal is committed, without counting itself (§4.2.2)', () => {
+    it('a removed leader continues until its removal is committed, without counting itself (§4.2.2)', () => {
       const cluster = Cluster.of(3);
       const leader = cluster.elect(1);
       leader.core.proposeChange(change('remove', 1));
@@ -184,7 +184,7 @@ describe('raft membership (chapter 4)', () => {
       assert.equal(other.core.campaign(), false);
     });
 
-    it('a smaller quorum commits at once what waited for the larger one', () => {
+    it('a smaller quorum immediately commits entries that were waiting for the larger one', () => {
       const leader = new TestServer(1, voters(1, 2, 3, 4));
       leader.core.campaign();
       leader.work();
@@ -200,7 +200,7 @@ describe('raft membership (chapter 4)', () => {
       assert.deepEqual(leader.texts, ['a']);
     });
 
-    it('a removed server does not disturb those that hear their leader (§4.2.3)', () => {
+    it('a removed server does not disrupt servers that have an active leader (§4.2.3)', () => {
       const cluster = Cluster.of(3, { checkQuorum: true, preVote: true });
       const leader = cluster.elect(1);
       cluster.passes = ({ to }) => to !== 3;

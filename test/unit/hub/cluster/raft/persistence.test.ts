@@ -1,4 +1,7 @@
-/** What must be durable first (thesis §3.8, §10.2.1), and the order in which an output is processed. */
+/**
+ * Tests which state must be durable before messages are sent (thesis §3.8, §10.2.1), and the order in which output is
+ * processed.
+ */
 import assert from 'node:assert/strict';
 import { RaftInvariantError } from '../../../../../hub/cluster/raft/message';
 import { type Output, RawNode } from '../../../../../hub/cluster/raft/raw-node';
@@ -35,7 +38,7 @@ function done(core: RawNode, output: Output): void {
 }
 
 describe('raft persistence (§3.8)', () => {
-  it('a vote leaves only after term and vote are on the disk', () => {
+  it('a vote is sent only after the term and vote are durable', () => {
     const core = node([1, 2, 3]);
     core.step({ from: 2, to: 1, term: 4, ...askVote });
     const output = core.takeOutput();
@@ -44,7 +47,7 @@ describe('raft persistence (§3.8)', () => {
     assert.deepEqual(kindsOf(output), { now: [], afterPersist: ['vote'] });
   });
 
-  it('a vote in a term that is durable already must be synced too', () => {
+  it('a vote must be synced even if its term is already durable', () => {
     const core = node([1, 2, 3], {}, { term: 4 });
     core.step({ from: 2, to: 1, term: 4, ...askVote });
     const { persist } = core.takeOutput();
@@ -52,7 +55,7 @@ describe('raft persistence (§3.8)', () => {
     assert.equal(persist.mustSync, true);
   });
 
-  it('a request for votes leaves only after the candidate has made its term and log durable', () => {
+  it("a vote request is sent only after the candidate's term and log are durable", () => {
     const core = node([1, 2, 3]);
     core.campaign();
     assert.deepEqual(kindsOf(core.takeOutput()), { now: [], afterPersist: ['request-vote', 'request-vote'] });
@@ -67,7 +70,7 @@ describe('raft persistence (§3.8)', () => {
     assert.equal(core.status().role, 'leader');
   });
 
-  it('entries are acknowledged only after they are on the disk; new terms as well', () => {
+  it('entries and new terms are acknowledged only after they are durable', () => {
     const core = node([1, 2, 3]);
     core.step({ from: 2, to: 1, term: 1, ...append(0, 2) });
     const output = core.takeOutput();
@@ -76,7 +79,7 @@ describe('raft persistence (§3.8)', () => {
     assert.equal(output.persist.entries.length, 2);
   });
 
-  it('a leader sends entries while its own disk still writes them (§10.2.1)', () => {
+  it('a leader sends entries while it is still writing them to disk (§10.2.1)', () => {
     const core = node([1, 2, 3]);
     core.campaign();
     done(core, core.takeOutput());
@@ -84,7 +87,7 @@ describe('raft persistence (§3.8)', () => {
     assert.deepEqual(kindsOf(core.takeOutput()), { now: ['append', 'append'], afterPersist: [] });
   });
 
-  it('a moved commit index alone need not be synced', () => {
+  it('a change to only the commit index needs no sync', () => {
     const core = node([1, 2, 3], {}, { entries: logOf(1, 1), term: 1 });
     core.step({ from: 2, to: 1, term: 1, kind: 'heartbeat', commit: 1 });
     const { persist } = core.takeOutput();
@@ -92,8 +95,8 @@ describe('raft persistence (§3.8)', () => {
     assert.equal(persist.mustSync, false);
   });
 
-  describe('while a write is under way', () => {
-    it('there is no second one; messages that promise nothing go, the others wait for the next write', () => {
+  describe('while a write is in progress', () => {
+    it('no second write starts, and only messages that require durability wait for the next write', () => {
       const core = node([1, 2, 3]);
       core.step({ from: 2, to: 1, term: 1, ...append(0, 1) });
       const first = core.takeOutput();
@@ -112,7 +115,7 @@ describe('raft persistence (§3.8)', () => {
       assert.deepEqual(kindsOf(second).afterPersist, ['append-accepted']);
     });
 
-    it('what needs no write any more goes at once after it', () => {
+    it('messages that need no further write are sent as soon as it completes', () => {
       const core = node([1, 2, 3]);
       core.step({ from: 2, to: 1, term: 1, ...append(0, 1) });
       const first = core.takeOutput();
@@ -122,7 +125,7 @@ describe('raft persistence (§3.8)', () => {
       assert.deepEqual(kindsOf(core.takeOutput()), { now: ['append-accepted'], afterPersist: [] });
     });
 
-    it('committed entries are handed out as far as they are durable', () => {
+    it('committed entries are delivered only up to the durable index', () => {
       const core = node([1, 2, 3], {}, { entries: logOf(1, 1), term: 1 });
       core.step({ from: 2, to: 1, term: 1, ...append(2, 3, 1) });
       const first = core.takeOutput();
@@ -140,7 +143,7 @@ describe('raft persistence (§3.8)', () => {
       );
     });
 
-    it('entries that replace those being written are written again, and acknowledged only then', () => {
+    it('entries that replace in-flight ones are acknowledged only after their own write', () => {
       const core = node([1, 2, 3]);
       core.step({ from: 2, to: 1, term: 1, ...append(0, 3) });
       const first = core.takeOutput();
@@ -157,7 +160,7 @@ describe('raft persistence (§3.8)', () => {
       assert.equal(stateOf(core).log.stable, 2);
     });
 
-    it('an entry that was replaced and came back meanwhile counts as durable: it is the same', () => {
+    it('an entry that was replaced and then restored counts as durable, because it is identical', () => {
       const core = node([1, 2, 3]);
       core.step({ from: 2, to: 1, term: 1, ...append(0, 2) });
       const first = core.takeOutput();
@@ -167,7 +170,7 @@ describe('raft persistence (§3.8)', () => {
       assert.equal(stateOf(core).log.stable, 2);
     });
 
-    it('the answer to an older leader keeps its old term', () => {
+    it('a response to a previous leader keeps its original term', () => {
       const core = node([1, 2, 3]);
       core.step({ from: 2, to: 1, term: 1, ...append(0, 1) });
       core.step({ from: 3, to: 1, term: 5, kind: 'heartbeat', commit: 0 });
@@ -178,7 +181,7 @@ describe('raft persistence (§3.8)', () => {
       );
     });
 
-    it("a leader's own acknowledgement is void in a later term", () => {
+    it("a leader's own acknowledgment is ignored in a later term", () => {
       const core = node([1]);
       core.campaign();
       done(core, core.takeOutput());
@@ -188,7 +191,7 @@ describe('raft persistence (§3.8)', () => {
       assert.equal(core.status().commit, 0);
     });
 
-    it('only the write under way can be reported', () => {
+    it('only the current write can be reported as complete', () => {
       const core = node([1, 2, 3]);
       assert.throws(() => core.persisted(1), RaftInvariantError);
       core.campaign();
@@ -200,7 +203,7 @@ describe('raft persistence (§3.8)', () => {
   });
 
   describe('applying', () => {
-    it('an entry committed by the very write that holds it is applied after it', () => {
+    it('an entry that is stored and committed in one write is applied after that write', () => {
       const core = node([1, 2, 3]);
       core.step({ from: 2, to: 1, term: 1, ...append(0, 2, 1) });
       const output = core.takeOutput();
@@ -211,7 +214,7 @@ describe('raft persistence (§3.8)', () => {
       );
     });
 
-    it('each entry is handed out once, in bounded portions', () => {
+    it('each entry is delivered once, in bounded batches', () => {
       const core = node([1, 2, 3], { limits: { maxApplyBytes: 80 } }, { entries: logOf(1, 1, 1, 1, 1), term: 1 });
       core.step({ from: 2, to: 1, term: 1, kind: 'heartbeat', commit: 5 });
       const portions: number[][] = [];
@@ -225,7 +228,7 @@ describe('raft persistence (§3.8)', () => {
       assert.throws(() => core.applied(6), RaftInvariantError);
     });
 
-    it('after a restart what was committed and not applied is handed out again', () => {
+    it('committed but unapplied entries are delivered again after a restart', () => {
       const core = node([1, 2, 3], {}, { entries: logOf(1, 1, 1), commit: 3, applied: 1 });
       assert.deepEqual(
         core.takeOutput().now.apply.map(({ index }) => index),
@@ -233,13 +236,13 @@ describe('raft persistence (§3.8)', () => {
       );
     });
 
-    it('what is applied counts as committed, even if the commit index got lost', () => {
+    it('applied entries count as committed, even if the commit index was lost', () => {
       const core = node([1, 2, 3], {}, { entries: logOf(1, 1, 1), commit: 1, applied: 2 });
       assert.equal(core.status().commit, 2);
     });
   });
 
-  it('a node without news has no output', () => {
+  it('an idle node produces no output', () => {
     const core = node([1, 2, 3], {}, { entries: logOf(1), term: 1 });
     assert.equal(core.hasOutput(), false);
     const { persist, softState, now } = core.takeOutput();
@@ -250,7 +253,7 @@ describe('raft persistence (§3.8)', () => {
     assert.equal(core.propose(bytes('x')), undefined);
   });
 
-  it('a broken log on restart is refused', () => {
+  it('an inconsistent log is rejected on restart', () => {
     assert.throws(() => node([1], {}, { entries: logOf(1, 1).slice(1) }), RaftInvariantError);
     assert.throws(() => node([1], {}, { entries: logOf(1), commit: 2 }), RaftInvariantError);
   });

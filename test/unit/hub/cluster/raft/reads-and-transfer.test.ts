@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { bytes, Cluster, ELECTION_TICKS, logOf, TestServer, voters, stateOf } from '../../../../support/raft/cluster';
 
 describe('raft reads (§6.4)', () => {
-  it('are answered with the commit index once a majority confirmed the leader', () => {
+  it('return the commit index once a majority confirms the leader', () => {
     const cluster = Cluster.of(3);
     const leader = cluster.elect(1);
     cluster.propose(1, 'a');
@@ -13,7 +13,7 @@ describe('raft reads (§6.4)', () => {
     assert.deepEqual(leader.reads, [{ read: 'r1', index: 2 }]);
   });
 
-  it('are never answered by a leader that lost its majority', () => {
+  it('are never served by a leader that lost its majority', () => {
     const cluster = Cluster.of(3);
     const old = cluster.elect(1);
     cluster.isolate(1);
@@ -28,7 +28,7 @@ describe('raft reads (§6.4)', () => {
     assert.deepEqual(old.reads, []);
   });
 
-  it('get the end of the log from a new leader, which does not know what is committed (step 1)', () => {
+  it('return the last log index on a new leader, which does not know the commit index yet (step 1)', () => {
     const cluster = Cluster.of(3);
     cluster.passes = ({ kind }) => kind !== 'append';
     const leader = cluster.elect(1);
@@ -38,7 +38,7 @@ describe('raft reads (§6.4)', () => {
     assert.deepEqual(leader.reads, [{ read: 'r1', index: 1 }]);
   });
 
-  it('do so at a server that is alone too: after a restart it may have forgotten what was committed', () => {
+  it('return the last log index on a single server too, which may lose its commit index on restart', () => {
     const server = new TestServer(1, voters(1), {}, { entries: logOf(1, 1), term: 1, commit: 1 });
     server.core.campaign();
     server.core.persisted(server.core.takeOutput().persist?.number ?? 0);
@@ -48,7 +48,7 @@ describe('raft reads (§6.4)', () => {
     assert.deepEqual(server.reads, [{ read: 'r1', index: 3 }]);
   });
 
-  it('asked at a follower go to the leader and come back', () => {
+  it('on a follower are forwarded to the leader', () => {
     const cluster = Cluster.of(3);
     cluster.server(2).core.askRead('early');
     cluster.elect(1);
@@ -58,7 +58,7 @@ describe('raft reads (§6.4)', () => {
     assert.deepEqual(cluster.server(1).reads, []);
   });
 
-  it('one confirmation answers all that were asked before', () => {
+  it('are all served by one confirmation if they were requested before it', () => {
     const cluster = Cluster.of(3);
     const leader = cluster.elect(1);
     for (const read of ['r1', 'r2', 'r3']) leader.core.askRead(read);
@@ -76,14 +76,14 @@ describe('raft reads (§6.4)', () => {
     );
   });
 
-  it('need no round of messages at a leader that is alone', () => {
+  it('need no message round on a single-node cluster', () => {
     const alone = Cluster.of(1).elect(1);
     alone.core.askRead('r1');
     alone.work();
     assert.deepEqual(alone.reads, [{ read: 'r1', index: 1 }]);
   });
 
-  it('confirmations of a learner, or of one voter twice, are no majority', () => {
+  it("do not count a learner's confirmation or a duplicate one toward a majority", () => {
     const leader = new TestServer(1, { ...voters(1, 2, 3, 4, 5), learners: [6] });
     leader.core.campaign();
     leader.work();
@@ -98,7 +98,7 @@ describe('raft reads (§6.4)', () => {
     leader.receive(4, 1, { kind: 'heartbeat-response', read: 'unknown' });
   });
 
-  it('waiting when the leader steps down are never answered', () => {
+  it('are never served if they are pending when the leader steps down', () => {
     const cluster = Cluster.of(3);
     const leader = cluster.elect(1);
     leader.core.askRead('r1');
@@ -110,7 +110,7 @@ describe('raft reads (§6.4)', () => {
 });
 
 describe('raft leadership transfer (§3.10)', () => {
-  it('an up-to-date target leads at once, against lease and pre-vote', () => {
+  it('an up-to-date target becomes leader immediately, bypassing the lease and pre-vote', () => {
     const cluster = Cluster.of(3, { preVote: true, checkQuorum: true });
     const leader = cluster.elect(1);
     leader.core.transferLeadership(2);
@@ -119,7 +119,7 @@ describe('raft leadership transfer (§3.10)', () => {
     assert.equal(cluster.server(2).core.status().term, 2);
   });
 
-  it('a target that lags is brought up to date first', () => {
+  it('a lagging target is brought up to date first', () => {
     const cluster = Cluster.of(3);
     const leader = cluster.elect(1);
     cluster.isolate(3);
@@ -132,7 +132,7 @@ describe('raft leadership transfer (§3.10)', () => {
     assert.deepEqual(cluster.server(3).texts, ['a', 'b']);
   });
 
-  it('only a leader can hand over', () => {
+  it('only a leader can transfer leadership', () => {
     const cluster = Cluster.of(3);
     cluster.elect(1);
     cluster.server(2).core.transferLeadership(3);
@@ -140,7 +140,7 @@ describe('raft leadership transfer (§3.10)', () => {
     assert.deepEqual(cluster.leaders(), [1]);
   });
 
-  it('meanwhile no proposals are taken in; after one election time it is given up', () => {
+  it('blocks proposals, and is aborted after one election timeout', () => {
     const cluster = Cluster.of(3);
     const leader = cluster.elect(1);
     cluster.isolate(3);
@@ -153,7 +153,7 @@ describe('raft leadership transfer (§3.10)', () => {
     assert.notEqual(leader.core.propose(bytes('a')), undefined);
   });
 
-  it('not to itself, a learner or a stranger; another target replaces the first', () => {
+  it('cannot target the leader, a learner or a non-member, and a new target replaces the previous one', () => {
     const cluster = new Cluster({ ...voters(1, 2, 3), learners: [4] });
     const leader = cluster.elect(1);
     cluster.isolate(2, 3, 4);
@@ -166,7 +166,7 @@ describe('raft leadership transfer (§3.10)', () => {
     assert.equal(stateOf(leader.core).transferTarget, 0, 'to itself: the one under way is called off');
   });
 
-  it('is called off when the target is removed, or a higher term appears', () => {
+  it('is aborted if the target is removed or a higher term appears', () => {
     const cluster = Cluster.of(3);
     const leader = cluster.elect(1);
     leader.core.proposeChange({ kind: 'remove', node: 3 });
@@ -179,7 +179,7 @@ describe('raft leadership transfer (§3.10)', () => {
     assert.equal(stateOf(leader.core).transferTarget, 0);
   });
 
-  it('who may not lead does not stand when asked', () => {
+  it('a server that is not eligible to lead does not campaign when asked', () => {
     const server = new TestServer(4, { ...voters(1, 2, 3), learners: [4] });
     assert.deepEqual(
       server.receive(1, 1, { kind: 'timeout-now' }).map(({ kind }) => kind),

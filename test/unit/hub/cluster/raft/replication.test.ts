@@ -36,7 +36,7 @@ describe('raft replication', () => {
     ];
     for (const [own, previous, terms, after] of checks) {
       const outcome = after === 'rejected' ? after : `[${after.join()}]`;
-      it(`log [${own.join()}], append of [${terms.join()}] behind ${previous.join('/')}: ${outcome}`, () => {
+      it(`log [${own.join()}], appending [${terms.join()}] after ${previous.join('/')}: ${outcome}`, () => {
         const server = follower(...own);
         const [answer] = server.receive(2, 3, append(previous, terms));
         if (after === 'rejected') {
@@ -63,7 +63,7 @@ describe('raft replication', () => {
       assert.equal(server.core.status().commit, 3);
     });
 
-    it('commits no further than the leader has', () => {
+    it("commits no further than the leader's commit index", () => {
       const server = follower();
       server.receive(2, 3, append([0, 0], [3, 3, 3], 2));
       assert.equal(server.core.status().commit, 2);
@@ -73,7 +73,7 @@ describe('raft replication', () => {
       );
     });
 
-    it('a late append below the commit index is answered with the commit index, its entries are not looked at', () => {
+    it('responds to a late append below the commit index with the commit index, and ignores its entries', () => {
       const server = follower(1, 1, 1);
       server.receive(2, 3, append([1, 3], [], 3));
       const [answer] = server.receive(2, 3, append([1, 1], [3], 1));
@@ -104,7 +104,7 @@ describe('raft replication', () => {
       assert.deepEqual(other.log, ['1/1', '1/2', '2/3']);
     });
 
-    it('a rejection says where the logs may meet, skipping whole terms', () => {
+    it('a rejection hints where the logs may match, skipping whole terms', () => {
       const server = follower(1, 1, 1, 4, 4, 4);
       const [answer] = server.receive(2, 6, append([3, 6], [6]));
       assert.deepEqual(answer?.kind === 'append-rejected' && [answer.index, answer.hint], [6, { term: 1, index: 3 }]);
@@ -113,7 +113,7 @@ describe('raft replication', () => {
       assert.deepEqual(other?.kind === 'append-rejected' && [other.index, other.hint], [6, { term: 1, index: 2 }]);
     });
 
-    it('a heartbeat moves the commit index; one beyond the log means that this disk lost what was promised (§3.8)', () => {
+    it('a heartbeat advances the commit index, and an index beyond the log reveals lost data (§3.8)', () => {
       const server = follower(1, 1, 1);
       server.receive(2, 1, { kind: 'heartbeat', commit: 2 });
       assert.equal(server.core.status().commit, 2);
@@ -124,7 +124,7 @@ describe('raft replication', () => {
   });
 
   describe('a leader and its followers (§3.5)', () => {
-    it('sends new entries to all at once, with the position before them and its commit index', () => {
+    it('broadcasts new entries with the previous log position and its commit index', () => {
       const cluster = Cluster.of(3);
       const leader = cluster.elect(1);
       leader.core.propose(bytes('a'));
@@ -141,7 +141,7 @@ describe('raft replication', () => {
       );
     });
 
-    it('an entry is applied everywhere once a majority holds it, on followers when they learn of it', () => {
+    it('an entry is applied once a majority has it, and on followers once they learn of the commit', () => {
       const cluster = Cluster.of(3);
       cluster.elect(1);
       cluster.isolate(3);
@@ -165,7 +165,7 @@ describe('raft replication', () => {
       assert.deepEqual(cluster.server(1).texts, ['a']);
     });
 
-    it('counts itself only when its own disk holds the entry (§10.2.1)', () => {
+    it('counts itself only after the entry is on its own disk (§10.2.1)', () => {
       const { core } = new TestServer(1, voters(1, 2));
       core.campaign();
       core.persisted(core.takeOutput().persist?.number ?? 0);
@@ -181,14 +181,14 @@ describe('raft replication', () => {
       assert.equal(core.status().commit, 1);
     });
 
-    it('a single server commits by itself, once its disk holds the entry', () => {
+    it('a single server commits once the entry is on its disk', () => {
       const cluster = Cluster.of(1);
       cluster.elect(1);
       cluster.propose(1, 'a');
       assert.deepEqual(cluster.server(1).texts, ['a']);
     });
 
-    it('heartbeats carry only what the follower is known to hold', () => {
+    it("heartbeats carry a commit index no higher than the follower's match index", () => {
       const cluster = Cluster.of(3);
       const leader = cluster.elect(1);
       cluster.isolate(3);
@@ -212,7 +212,7 @@ describe('raft replication', () => {
       ['f', [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3]],
     ];
     for (const [name, terms] of DIFFERING) {
-      it(`brings follower (${name}) of figure 3.6 in line, in few rounds`, () => {
+      it(`repairs follower (${name}) from figure 3.6 in a few rounds`, () => {
         const starts = {
           1: { entries: logOf(...LEADER), term: 7 },
           2: { entries: logOf(...terms), term: 7 },
@@ -233,7 +233,7 @@ describe('raft replication', () => {
       });
     }
 
-    it('a late or repeated answer never makes a follower look worse than it is', () => {
+    it("a late or duplicate response never moves a follower's progress backward", () => {
       const cluster = Cluster.of(3);
       const leader = cluster.elect(1);
       cluster.propose(1, 'a', 'b', 'c');
@@ -246,7 +246,7 @@ describe('raft replication', () => {
   });
 
   describe('commitment (§3.6.2)', () => {
-    it('an entry of an earlier term is not committed by counting, only along with one of the current term (figure 3.7)', () => {
+    it('an entry from an earlier term is committed only with one from the current term, not by counting replicas (figure 3.7)', () => {
       const leader = follower(1, 2);
       leader.core.campaign();
       leader.work();
@@ -261,7 +261,7 @@ describe('raft replication', () => {
       );
     });
 
-    it('what a majority of acknowledgements is for each size', () => {
+    it('requires a majority of acknowledgments at each cluster size', () => {
       const rows: [size: number, acknowledged: number[], committed: boolean][] = [
         [2, [], false],
         [2, [2], true],
@@ -282,7 +282,7 @@ describe('raft replication', () => {
       }
     });
 
-    it('a new leader starts from what it knows itself: nothing about the others', () => {
+    it("a new leader assumes nothing about its followers' progress", () => {
       const cluster = Cluster.of(3);
       const first = cluster.elect(1);
       cluster.propose(1, 'a', 'b');
@@ -299,7 +299,7 @@ describe('raft replication', () => {
   });
 
   describe('proposals', () => {
-    it('only a leader takes them', () => {
+    it('only a leader accepts proposals', () => {
       const cluster = Cluster.of(3);
       assert.deepEqual(cluster.server(2).core.propose(bytes('a')), undefined);
       cluster.elect(1);
@@ -309,14 +309,14 @@ describe('raft replication', () => {
       assert.equal(server.core.propose(bytes('a')), undefined);
     });
 
-    it('a leader says where an entry will be', () => {
+    it('a leader returns the log position of a proposed entry', () => {
       const cluster = Cluster.of(3);
       cluster.elect(1);
       assert.deepEqual(cluster.server(1).core.propose(bytes('a')), { term: 1, index: 2 });
       assert.deepEqual(cluster.server(1).core.propose(bytes('b')), { term: 1, index: 3 });
     });
 
-    it('without a majority a leader takes in only a bounded tail, and more once it is committed', () => {
+    it('a leader limits its uncommitted tail, and accepts more once it is committed', () => {
       const cluster = Cluster.of(3, { limits: { maxUncommittedBytes: 10 } });
       const { core } = cluster.elect(1);
       cluster.isolate(2, 3);
@@ -330,7 +330,7 @@ describe('raft replication', () => {
       assert.notEqual(core.propose(bytes('12345678901234')), undefined, 'one of any size passes when nothing waits');
     });
 
-    it('a tail left by an earlier leader counts too', () => {
+    it("a previous leader's tail counts toward the limit", () => {
       const starts = { 1: { entries: logOf(1, 1) } };
       const cluster = new Cluster(voters(1), { limits: { maxUncommittedBytes: 6 } }, starts);
       const { core } = cluster.server(1);

@@ -36,7 +36,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.deepEqual(late.texts, ['d']);
   });
 
-  it('one snapshot at a time: nothing else is sent to that follower until it is answered', () => {
+  it('sends nothing else to a follower until it responds to the snapshot', () => {
     const cluster = behind();
     cluster.passes = ({ kind }) => kind !== 'snapshot';
     cluster.tick(2);
@@ -54,7 +54,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.deepEqual(cluster.server(3).texts, ['d']);
   });
 
-  it('a snapshot that was carried by somebody else is probed from its end', () => {
+  it('probing resumes from the end of a snapshot that was transferred out of band', () => {
     const cluster = behind();
     cluster.passes = ({ kind }) => kind !== 'snapshot';
     cluster.tick(2);
@@ -65,7 +65,7 @@ describe('raft snapshots (chapter 5)', () => {
     cluster.server(2).core.reportSnapshot(3);
   });
 
-  it('none is sent to somebody who does not answer, or before there is one', () => {
+  it('no snapshot is sent to an unresponsive follower, or before one exists', () => {
     const cluster = behind();
     cluster.isolate(3);
     const sent: string[] = [];
@@ -80,7 +80,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.ok(!sent.includes('snapshot'));
   });
 
-  it('replaces the log, is durable before it is acknowledged, and leaves nothing to apply twice', () => {
+  it('a snapshot replaces the log, is durable before it is acknowledged, and applies nothing twice', () => {
     const { core } = follower(1, 1);
     core.step({ from: 2, to: 1, term: 3, kind: 'snapshot', snapshot: snapshotAt(2, 5) });
     const output = core.takeOutput();
@@ -114,7 +114,7 @@ describe('raft snapshots (chapter 5)', () => {
     );
   });
 
-  it('its configuration takes effect after changes that were handed out before', () => {
+  it("a snapshot's configuration takes effect after previously delivered changes", () => {
     const change = { kind: 'remove', node: 3 } as const;
     const { core } = follower(1);
     const entries = [{ term: 1, index: 2, kind: 'configuration', change } as const];
@@ -129,7 +129,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.deepEqual(core.status().configuration, voters(1, 2, 4));
   });
 
-  it('a newer snapshot that arrives while one is written is written next', () => {
+  it('a newer snapshot that arrives during a snapshot write is written next', () => {
     const { core } = follower(1);
     core.step({ from: 2, to: 1, term: 2, kind: 'snapshot', snapshot: snapshotAt(2, 5) });
     const first = core.takeOutput();
@@ -142,7 +142,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.equal(stateOf(core).log.applied, 9);
   });
 
-  it('one that is older than what is committed is ignored, and answered with the commit index', () => {
+  it('a snapshot older than the commit index is ignored, and the response has the commit index', () => {
     const server = follower(1, 1, 1);
     server.receive(2, 1, { kind: 'heartbeat', commit: 3 });
     const [answer] = server.receive(2, 1, { kind: 'snapshot', snapshot: snapshotAt(1, 2) });
@@ -151,7 +151,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.equal(server.core.status().commit, 3);
   });
 
-  it('one that arrives after its end was compacted away takes nothing back', () => {
+  it('a snapshot that arrives after its last entry was compacted rolls nothing back', () => {
     const server = follower(1, 1, 1, 1);
     server.receive(2, 1, { kind: 'heartbeat', commit: 4 });
     server.compact(3);
@@ -160,7 +160,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.deepEqual([server.core.status().commit, server.core.status().last.index], [4, 4]);
   });
 
-  it('one whose end the log holds only commits; what follows is kept (§5.3)', () => {
+  it('a snapshot whose last entry is in the log only advances the commit index, and later entries are kept (§5.3)', () => {
     const server = follower(1, 1, 1);
     server.receive(2, 1, { kind: 'snapshot', snapshot: snapshotAt(1, 2) });
     assert.deepEqual(server.log, ['1/1', '1/2', '1/3']);
@@ -168,14 +168,14 @@ describe('raft snapshots (chapter 5)', () => {
     assert.equal(server.snapshot, undefined);
   });
 
-  it('one that does not know this server is not taken', () => {
+  it('a snapshot whose configuration lacks this server is ignored', () => {
     const server = follower(1);
     const [answer] = server.receive(2, 1, { kind: 'snapshot', snapshot: snapshotAt(1, 9, [2, 3]) });
     assert.deepEqual(answer?.kind === 'append-accepted' && answer.index, 0);
     assert.deepEqual(server.log, ['1/1']);
   });
 
-  it('brings its configuration along, also for a server that had none', () => {
+  it('a snapshot installs its configuration, even on a server that had none', () => {
     const server = new TestServer(3, voters());
     server.receive(1, 2, {
       kind: 'snapshot',
@@ -184,7 +184,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.deepEqual(server.core.status().configuration, { ...voters(1), learners: [3] });
   });
 
-  it('only what is durable and applied can be compacted (§5.1)', () => {
+  it('only durable, applied entries can be compacted (§5.1)', () => {
     const cluster = Cluster.of(3);
     const { core } = cluster.elect(1);
     cluster.propose(1, 'a', 'b');
@@ -196,7 +196,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.deepEqual(cluster.server(2).texts, ['a', 'b', 'c']);
   });
 
-  it('a server restarts from snapshot and log', () => {
+  it('a server restarts from its snapshot and log', () => {
     const cluster = Cluster.of(3);
     cluster.elect(1);
     cluster.propose(1, 'a', 'b');
@@ -209,7 +209,7 @@ describe('raft snapshots (chapter 5)', () => {
     assert.deepEqual(cluster.server(1).texts, ['a', 'b', 'c']);
   });
 
-  it('a snapshot source that does not fit the log is a bug that must be seen', () => {
+  it('a snapshot source that does not match the log is reported as a bug', () => {
     const cluster = behind();
     cluster.server(1).snapshot = snapshotAt(1, 1);
     assert.throws(() => cluster.tick(2), RaftInvariantError);
