@@ -1,4 +1,4 @@
-/** The configuration of a node of a cluster: checks the flags and returns one value. */
+/** Validates the cluster flags and builds a node's cluster configuration. */
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { isLoopbackHost, parseHubAddress } from '../../core/protocol/hub-address';
@@ -10,7 +10,7 @@ export type ClusterFlags = Readonly<
 
 /** The maximum number of members, including learners. More nodes would make every write slower without being safer. */
 export const MAX_NODES = 7;
-/** The Raft log keeps this many entries below the watermark, for followers that are slightly behind. */
+/** The number of Raft log entries retained below the watermark, for followers that are slightly behind. */
 const DEFAULT_KEEP_ENTRIES = 1_000;
 
 const MIN_SECRET_CHARACTERS = 32;
@@ -19,7 +19,7 @@ const UNIT_MS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 export function parseDuration(text: string, flag: string): number {
   const [, digits, unit] = /^([1-9]\d{0,5})([smhd])$/.exec(text) ?? [];
   if (digits !== undefined && unit !== undefined) return Number(digits) * UNIT_MS[unit as keyof typeof UNIT_MS];
-  throw new HubError('usage', `${flag} must be a time such as 30s, 10m, 1h or 7d, not "${text}".`);
+  throw new HubError('usage', `${flag} must be a duration such as 30s, 10m, 1h or 7d, not "${text}".`);
 }
 
 export const parseMaxAuthAge = (text = '10m'): number => parseDuration(text, '--max-auth-age');
@@ -32,31 +32,33 @@ export function formatDuration(ms: number): string {
 function secretOf(file: string): string {
   const secret = readSmallFile(file).trim();
   if (secret.length >= MIN_SECRET_CHARACTERS) return secret;
-  const what = `${file} must contain at least ${MIN_SECRET_CHARACTERS} characters, the same on all nodes`;
-  throw new HubError('config', `${what}. Create one: openssl rand -hex 32`);
+  const what = `${file} must contain a secret of at least ${MIN_SECRET_CHARACTERS} characters, identical on all nodes`;
+  throw new HubError('config', `${what}. Generate one with: openssl rand -hex 32`);
 }
 
-/** Why other machines cannot reach a node that listens there. Only a hint, because a tunnel or proxy may forward. */
+/**
+ * Explains why other machines may be unable to reach this node. Only a hint, because a tunnel or proxy may be in use.
+ */
 export function getUnreachableHint(host: string, address: string, peers: readonly string[]): string | undefined {
   const hostOf = (text: string): string => parseHubAddress(text).host;
   const own = hostOf(address);
   if (isLoopbackHost(own)) {
     const other = peers.find((each) => !isLoopbackHost(hostOf(each)));
     if (other === undefined) return undefined;
-    return `${other} cannot reach this node at ${address} from another machine. Give --advertise, and --host, an address of this machine.`;
+    return `${other} cannot reach this node at ${address} from another machine. Set --advertise and --host to this machine's network address.`;
   }
   if (!isLoopbackHost(host)) return undefined;
   return (
-    `listening on ${host} only, but the other nodes connect to ${address}. Give --host ${own}, or --host 0.0.0.0, ` +
+    `listening on ${host} only, but the other nodes connect to ${address}. Use --host ${own} or --host 0.0.0.0, ` +
     'unless a tunnel or proxy on this machine forwards connections.'
   );
 }
 
-/** Other nodes connect to this address, so it cannot be the wildcard address. */
+/** Parses a node's address. Other nodes connect to it, so the wildcard address is rejected. */
 export function parseNodeAddress(text: string): string {
   const { text: address, host } = parseHubAddress(text);
   if (host !== '0.0.0.0' && host !== '::') return address;
-  const what = `"${text}" is not an address that other nodes can reach. Use one of that machine's own addresses.`;
+  const what = `Other nodes cannot connect to "${text}". Use one of that machine's network addresses.`;
   throw new HubError('usage', what);
 }
 
@@ -66,27 +68,29 @@ export function parseClusterConfig(flags: ClusterFlags, cwd: string) {
   const { peers, advertise, clusterSecretFile, raftKeepEntries = DEFAULT_KEEP_ENTRIES, maxAuthAge } = flags;
   if (clusterSecretFile === undefined) {
     if (peers === undefined) return undefined;
-    throw new HubError('usage', 'A node of a cluster needs --cluster-secret-file, the same on all nodes.');
+    throw new HubError('usage', 'A cluster node requires --cluster-secret-file, with the same secret on all nodes.');
   }
   const own = advertise === undefined ? undefined : parseNodeAddress(advertise);
   const addresses = new Set(
     (peers ?? '').split(',').flatMap((each) => (each.trim() === '' ? [] : parseNodeAddress(each))),
   );
   if (addresses.size > 0 && own !== undefined) addresses.add(own);
-  if (addresses.size > MAX_NODES) throw new HubError('usage', `A cluster has at most ${MAX_NODES} nodes.`);
+  if (addresses.size > MAX_NODES) throw new HubError('usage', `A cluster can have at most ${MAX_NODES} nodes.`);
   const keepEntries = Number(raftKeepEntries);
   if (!Number.isSafeInteger(keepEntries) || keepEntries < 1) {
-    throw new HubError('usage', '--raft-keep-entries must be a whole number above 0.');
+    throw new HubError('usage', '--raft-keep-entries must be a positive integer.');
   }
   const nodes: readonly string[] = [...addresses].sort();
   return {
-    /** The address at which the other nodes reach this one. Undefined on later starts. */
+    /** The address that other nodes use to reach this node. Undefined on later starts. */
     advertise: own,
-    /** The addresses of all nodes of the new cluster. Empty on later starts. */
+    /** The addresses of all nodes in the new cluster. Empty on later starts. */
     peers: nodes,
     secret: secretOf(path.resolve(cwd, clusterSecretFile)),
     keepEntries,
-    /** After this time without a leader, a node trusts no client's token, because it may have been revoked. */
+    /**
+     * After this long without a leader, the node rejects all client tokens, because it may have missed a revocation.
+     */
     maxAuthAgeMs: parseMaxAuthAge(maxAuthAge),
   };
 }

@@ -1,4 +1,4 @@
-/** The configuration of a hub: checks the flags and returns one value. */
+/** Validates the flags of `ctx hub start` and builds the hub configuration. */
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
@@ -15,13 +15,13 @@ import { DEFAULT_SERVER_LIMITS, type ServerLimits } from './limits';
 type NumberFlag = 'port' | 'maxSessions' | 'maxSessionsPerToken' | 'publishBurst' | 'publishRate' | 'publishPerDay';
 type FileFlag = 'tlsCert' | 'tlsKey' | 'dataDir' | 'secrets' | 'metricsTokenFile' | 'engineUrlFile';
 
-/** Flags as commander passes them. A flag that was not given is absent. */
+/** The flags as parsed by commander. Omitted flags are absent. */
 export type StartFlags = ClusterFlags &
   Readonly<
     Partial<
       Record<NumberFlag | FileFlag | 'host' | 'audit' | 'engine', string> &
         Record<'behindProxy' | 'allowOrigin', readonly string[]> &
-        // `rateLimit` is false when `--no-rate-limit` was given; commander defines it this way.
+        // Commander sets `rateLimit` to false for `--no-rate-limit`.
         Record<'rateLimit' | 'approveRegistrations' | 'daemon' | 'newKey', boolean>
     >
   >;
@@ -34,7 +34,7 @@ function wholeNumber(flags: StartFlags, name: NumberFlag, fallback: number, min 
   const value = /^\d{1,9}$/.test(text) ? Number(text) : NaN;
   if (value >= min && value <= max) return value;
   const flag = name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-  throw new HubError('usage', `--${flag} must be a whole number from ${min} to ${max}, not "${text}".`);
+  throw new HubError('usage', `--${flag} must be an integer from ${min} to ${max}, not "${text}".`);
 }
 
 const MIB = 1024 * 1024;
@@ -66,22 +66,25 @@ function proxiesOf(ranges: readonly string[]): net.BlockList {
     const limit = family === 4 ? 32 : 128;
     const length = Number(bits ?? limit);
     if (family === 0 || more.length > 0 || !/^\d{0,3}$/.test(bits ?? '') || length > limit) {
-      throw new HubError('usage', `--behind-proxy must be an address or a range such as 10.0.0.0/8, not "${range}".`);
+      throw new HubError(
+        'usage',
+        `--behind-proxy must be an IP address or a range such as 10.0.0.0/8, not "${range}".`,
+      );
     }
     list.addSubnet(address, length, family === 4 ? 'ipv4' : 'ipv6');
   }
   return list;
 }
 
-/** The data directory of a command: from the flag, or the user's default. Links are resolved. */
+/** Returns the data directory from the flag, or the user's default, with symlinks resolved. */
 export function resolveDataDir(flag: string | undefined, io: Surroundings): string {
-  // The flag was probably an unset variable of a script. The current folder is certainly not intended.
+  // An empty value usually comes from an unset shell variable, so don't treat it as the current directory.
   if (flag === '') throw new HubError('usage', '--data-dir must not be empty.');
   const named = flag === undefined ? ctxHome(io.env, 'hub-data') : path.resolve(io.cwd, flag);
   try {
     return fs.realpathSync(named);
   } catch {
-    return named; // It does not exist or cannot be read. Opening it reports that.
+    return named; // The directory is missing or unreadable. The error is reported when it is opened.
   }
 }
 
@@ -91,26 +94,26 @@ function metricsTokenIn(file: string): string {
   const token = readSmallFile(file).trim();
   if (token.length >= MIN_TOKEN_LENGTH && !/\s/.test(token)) return token;
   const what = `${file} must contain a token of at least ${MIN_TOKEN_LENGTH} characters without spaces`;
-  throw new HubError('config', `${what}. Make one with: openssl rand -hex 32`);
+  throw new HubError('config', `${what}. Generate one with: openssl rand -hex 32`);
 }
 
 function auditsToStdout({ audit, daemon }: StartFlags): boolean {
   if (audit === undefined) return false;
   if (audit !== 'stdout') throw new HubError('usage', `--audit must be stdout, not "${audit}".`);
   if (daemon !== true) return true;
-  throw new HubError('usage', 'In the background a hub has no standard output. Leave out --daemon or --audit.');
+  throw new HubError('usage', 'A background hub has no standard output. Remove --daemon or --audit.');
 }
 
 function databaseOf({ engine, engineUrlFile, maxAuthAge, peers, clusterSecretFile }: StartFlags, io: Surroundings) {
   if (engine === undefined) {
     if (engineUrlFile === undefined) return undefined;
-    throw new HubError('usage', '--engine-url-file belongs to --engine postgres.');
+    throw new HubError('usage', '--engine-url-file requires --engine postgres.');
   }
-  if (engine !== 'postgres') throw new HubError('usage', `--engine takes postgres, not "${engine}".`);
-  // As in a cluster, a hub without its database may have missed a revocation.
+  if (engine !== 'postgres') throw new HubError('usage', `--engine must be postgres, not "${engine}".`);
+  // Like an isolated cluster node, a hub that can't reach its database may have missed a revocation.
   const database = { url: requireDatabaseUrl(engineUrlFile, io), maxAuthAgeMs: parseMaxAuthAge(maxAuthAge) };
   if ((peers ?? clusterSecretFile) === undefined) return database;
-  const what = 'Hubs that share a database need no cluster: leave out --peers and --cluster-secret-file.';
+  const what = "Hubs that share a database don't form a cluster. Remove --peers and --cluster-secret-file.";
   throw new HubError('usage', what);
 }
 
@@ -127,43 +130,50 @@ export function parseHubConfig(flags: StartFlags, io: Surroundings) {
       ? undefined
       : { certFile: resolve(tlsCert), keyFile: resolve(tlsKey) };
   if (certificate === undefined && (tlsCert ?? tlsKey) !== undefined) {
-    throw new HubError('usage', 'A certificate needs its key: give both --tls-cert and --tls-key.');
+    throw new HubError('usage', '--tls-cert and --tls-key must be used together.');
   }
   return {
     dataDir,
-    /** The folder of `hub.key` and `admin.token`, which hubs over one database share. */
+    /** The directory that contains `hub.key` and `admin.token`. Hubs that share a database also share these files. */
     secrets: flags.secrets === undefined ? dataDir : resolve(flags.secrets),
     host,
     port: wholeNumber(flags, 'port', DEFAULT_PORT, 0, 65_535),
-    /** The operator's certificate, for browsers. Clients recognize the hub by its key. */
+    /** The operator's certificate, for browsers. Clients authenticate the hub by the hub key instead. */
     certificate,
     behindProxy: flags.behindProxy !== undefined,
     guard: { proxies: proxiesOf(flags.behindProxy ?? []), origins: new Set((flags.allowOrigin ?? []).map(originOf)) },
     limits: limitsOf(flags),
-    /** Whether a newly registered client can read nothing until the operator approves it. */
+    /** Whether newly registered clients need operator approval before they can read. */
     approveRegistrations: flags.approveRegistrations ?? false,
     auditToStdout: auditsToStdout(flags),
-    /** Gives access to the metrics and to nothing else. */
+    /** A token that grants access to the metrics only. */
     metricsToken: flags.metricsTokenFile === undefined ? undefined : metricsTokenIn(resolve(flags.metricsTokenFile)),
-    /** Whether to go on with a new key although clients know another one. */
+    /** Whether to start with a new hub key even though clients have pinned the old key. */
     newKey: flags.newKey ?? false,
-    /** The address at which clients find this hub, even after it has moved. Hubs over one database each have their own. */
+    /**
+     * The address that clients use to find this hub, even after it moves. Hubs that share a database each have their
+     * own.
+     */
     advertise: advertise === undefined ? undefined : parseNodeAddress(advertise),
     cluster: database === undefined ? parseClusterConfig(flags, io.cwd) : undefined,
     database,
   };
 }
 
-// Every flag can also be an environment variable: `$CTX_HUB_DATA_DIR` for `--data-dir`. Flags take precedence.
+// Every flag can also be set by an environment variable, such as `$CTX_HUB_DATA_DIR`. Flags take precedence.
 
 const ON: ReadonlySet<string> = new Set(['1', 'true', 'yes', 'on']);
 const OFF: ReadonlySet<string> = new Set(['0', 'false', 'no', 'off', '']);
-/** Kubernetes sets `CTX_HUB_PORT` to such a URL in every container next to a service named ctx-hub. */
+/** Matches the URL that Kubernetes injects as `CTX_HUB_PORT` when the namespace has a service named ctx-hub. */
 const SERVICE_LINK = /^(?:tcp|udp):\/\//;
 
 export const flagToEnvName = (flag: string): string => `CTX_HUB_${flag.slice(2).toUpperCase().replaceAll('-', '_')}`;
 
-/** @returns the value as commander has it; undefined if the variable is not set @throws HubError `usage` */
+/**
+ * Reads a flag from its environment variable.
+ * @returns the value in commander's format, or undefined if unset
+ * @throws HubError `usage`
+ */
 export function readFlagFromEnv(flag: Option, env: ProgramIo['env']): unknown {
   const name = flagToEnvName(flag.long ?? '--');
   const text = env[name];

@@ -1,4 +1,4 @@
-/** Checks the URL of a hub's database. The URL contains a password, so it never appears in a message. */
+/** Parses and validates the database URL. The URL contains a password, so it must never appear in a message. */
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
@@ -13,23 +13,23 @@ export type DatabaseServer = Readonly<ReturnType<typeof serverOf>>;
 const DEFAULT_SCHEMA = 'ctx_hub';
 const DEFAULT_PORT = '5432';
 const EXAMPLE = 'postgres://user:password@db.example.org/ctx?sslmode=verify-full';
-/** Scheme and user, hosts, path, query. A path with an @ is the rest of a password that contains a slash. */
+/** Captures scheme and user, hosts, path and query. An @ in the path indicates an unescaped slash in the password. */
 const FORM = /^(postgres(?:ql)?:\/\/(?:[^@/?#]*@)?)([^@/?#]*)(\/[^@?#]*)?(\?[^#]*)?$/;
-/** Away from this machine. */
+/** The `sslmode` values allowed for remote servers. */
 const SAFE_MODES: ReadonlySet<string> = new Set(['verify-full', 'verify-ca', 'disable']);
 const SCHEMA = /^[a-z_][a-z0-9_]{0,62}$/;
 
 const bad = (why: string): HubError =>
-  new HubError('config', `The URL of the database ${why}. It looks like ${EXAMPLE} (write a / in the password as %2F)`);
+  new HubError('config', `The database URL ${why}. Use the form ${EXAMPLE} (encode a / in the password as %2F)`);
 
-/** Where systems keep the authorities that they trust: Debian, Red Hat, Alpine and macOS. */
+/** System CA bundle locations on Debian, Red Hat, Alpine and macOS. */
 const SYSTEM_AUTHORITIES = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
   '/etc/ssl/cert.pem',
 ];
 
-/** Says to the client library what `sslmode` and `sslrootcert` mean to PostgreSQL's own programs. */
+/** Rewrites `sslmode` and `sslrootcert` so that the client library interprets them the way libpq does. */
 function asLibraryReads(query: URLSearchParams, env: ProgramIo['env']): void {
   const [mode, root] = [query.get('sslmode'), query.get('sslrootcert')];
   if (root === 'system') {
@@ -37,7 +37,8 @@ function asLibraryReads(query: URLSearchParams, env: ProgramIo['env']): void {
     const found = [env['SSL_CERT_FILE'], ...SYSTEM_AUTHORITIES].find(
       (file) => file !== undefined && fs.existsSync(file),
     );
-    if (found === undefined) throw bad('says sslrootcert=system, but this machine has no such file: name one instead');
+    if (found === undefined)
+      throw bad('sets sslrootcert=system, but no system CA bundle was found: specify a CA file instead');
     query.set('sslrootcert', found);
   }
   if (mode !== 'verify-ca') return;
@@ -48,8 +49,8 @@ function asLibraryReads(query: URLSearchParams, env: ProgramIo['env']): void {
 function serverOf(start: string, host: string, rest: string, query: URLSearchParams) {
   const url = `${start}${host}${rest}?${query.toString()}`;
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
-  // The message does not repeat it: in a URL without a host, this is the user and the password.
-  if (parsed === undefined) throw bad('names a host that cannot be one');
+  // Don't echo the value: if the URL has no host, this text is the user name and password.
+  if (parsed === undefined) throw bad('has an invalid host');
   const name = query.get('host') ?? decodeURIComponent(parsed.hostname).replace(/^\[(.*)\]$/, '$1');
   const isSocket = name === '' || name.startsWith('/');
   const port = query.get('port') ?? (parsed.port === '' ? DEFAULT_PORT : parsed.port);
@@ -57,23 +58,23 @@ function serverOf(start: string, host: string, rest: string, query: URLSearchPar
   if (!isSocket && !isLoopbackHost(name) && !SAFE_MODES.has(mode)) {
     throw new HubError(
       'config',
-      `Refusing the database at ${name}: passwords and entries would cross the network to an unproven server. Add sslmode=verify-full to its URL ` +
-        '(and sslrootcert=<file> for an authority of your own); or sslmode=disable if the network itself is private.',
+      `Refusing to connect to the database at ${name}: passwords and entries would be sent to an unverified server. Add sslmode=verify-full to the URL ` +
+        '(and sslrootcert=<file> for a private CA), or use sslmode=disable if the network is private.',
     );
   }
   const at = net.isIPv6(name) ? `[${name}]` : name;
-  // The place is for messages, without user and password.
+  // `place` appears in messages, so it omits the user name and password.
   return { url, place: `${isSocket ? name : `${at}:${port}`}${rest}` };
 }
 
 export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
   const [, start, hosts = '', rest = '', search = ''] = FORM.exec(text) ?? [];
-  if (start === undefined) throw bad('was not understood');
-  if (rest.length < 2) throw bad('names no database');
+  if (start === undefined) throw bad('is invalid');
+  if (rest.length < 2) throw bad('has no database name');
   const query = new URLSearchParams(search);
   const schema = query.get('schema') ?? DEFAULT_SCHEMA;
   query.delete('schema');
-  if (!SCHEMA.test(schema)) throw bad(`names the schema "${schema}", which must be of a-z, 0-9 and _`);
+  if (!SCHEMA.test(schema)) throw bad(`has the invalid schema name "${schema}" (allowed characters: a-z, 0-9 and _)`);
   asLibraryReads(query, env);
   const servers: readonly DatabaseServer[] = hosts.split(',').map((host) => serverOf(start, host, rest, query));
   return {
@@ -84,7 +85,10 @@ export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
   };
 }
 
-/** From `--engine-url-file` or `$CTX_HUB_ENGINE_URL`. Every process of the machine can see arguments. */
+/**
+ * Reads the URL from `--engine-url-file` or `$CTX_HUB_ENGINE_URL`. It isn't an argument, which any local process could
+ * see.
+ */
 export function readDatabaseUrl(file: string | undefined, io: Pick<ProgramIo, 'env' | 'cwd'>): DatabaseUrl | undefined {
   const text = file === undefined ? io.env['CTX_HUB_ENGINE_URL'] : readSmallFile(path.resolve(io.cwd, file));
   return text === undefined || text.trim() === '' ? undefined : parseDatabaseUrl(text.trim(), io.env);
@@ -93,5 +97,5 @@ export function readDatabaseUrl(file: string | undefined, io: Pick<ProgramIo, 'e
 export function requireDatabaseUrl(file: string | undefined, io: Pick<ProgramIo, 'env' | 'cwd'>): DatabaseUrl {
   const url = readDatabaseUrl(file, io);
   if (url !== undefined) return url;
-  throw new HubError('usage', 'Say where the database is: --engine-url-file <file>, or set CTX_HUB_ENGINE_URL.');
+  throw new HubError('usage', 'No database URL was provided. Use --engine-url-file <file> or set CTX_HUB_ENGINE_URL.');
 }

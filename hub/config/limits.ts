@@ -1,4 +1,4 @@
-/** Limits of a hub. Those of the wire protocol are in core/base/limits, those between nodes in hub/cluster/peers/frame. */
+/** Hub limits. Wire protocol limits are in core/base/limits, and node-to-node limits are in hub/cluster/peers/frame. */
 import { MAX_FRAME_BYTES } from '../../core/base/limits';
 
 export type ServerLimits = Readonly<typeof DEFAULT_SERVER_LIMITS>;
@@ -7,47 +7,52 @@ export type ServerLimits = Readonly<typeof DEFAULT_SERVER_LIMITS>;
 export const DEFAULT_SERVER_LIMITS = {
   maxSessions: 5_000,
   maxSessionsPerToken: 8,
-  /** Entries that a person may publish before the rate limit applies. 0 turns off rate limiting completely. */
+  /** The number of entries a user can publish before the rate limit applies. 0 disables rate limiting. */
   publishBurst: 5_000,
   publishPerSecond: 50,
   publishBytesPerDay: 1024 * 1024 * 1024,
 };
 
-/** A person has a token for each project and machine, so a limit per token alone would leave no room for others. */
+/** The session limit per user. A user has one token per project and machine, so a per-token limit isn't enough. */
 export const MAX_SESSIONS_PER_PERSON = 100;
 
-/** Connections without a valid token. Above this number, the oldest idle ones are closed. */
+/** The maximum number of unauthenticated connections. Beyond it, the oldest idle connections are closed. */
 export const MAX_UNAUTHENTICATED = 100;
-/** They stay at least this long: after a restart, all clients come back at once, and each needs a TLS handshake. */
+/**
+ * The minimum time a connection gets to authenticate. After a restart, all clients do their TLS handshakes together.
+ */
 export const UNAUTHENTICATED_GRACE_MS = 5_000;
-/** The request headers, including those of an upgrade, must be complete within this time. */
+/** The timeout for receiving the request headers, including for WebSocket upgrades. */
 export const UPGRADE_TIMEOUT_MS = 5_000;
 export const MAX_HEADER_BYTES = 8 * 1024;
-/** A batch of an import is at most one frame. */
+/** The maximum size of a control request. An import batch is at most one frame. */
 export const MAX_CONTROL_BODY_BYTES = MAX_FRAME_BYTES;
 
-/** Pending requests of a session, and their bytes. At this limit, the hub stops reading from the session's socket. */
+/** The limits on a session's pending requests, by count and size. At either limit, the hub stops reading the socket. */
 export const MAX_PENDING_REQUESTS = 256;
 export const MAX_PENDING_REQUEST_BYTES = 16 * 1024 * 1024;
-/** Unsent answers of a session. At this limit, the hub stops reading requests from the session. */
+/** The limit on a session's unsent responses. At this limit, the hub stops reading the session's requests. */
 export const MAX_UNSENT_RESPONSE_BYTES = 1024 * 1024;
 
 /** The hub stops writing to a listener with more unsent bytes than this. At most one more frame is pending. */
 export const MAX_UNSENT_FEED_BYTES = 1024 * 1024;
 export const MIN_UNSENT_FEED_BYTES = 64 * 1024;
-/** Shared by all listeners that are behind: the more there are, the fewer unsent bytes each may have. */
+/** The total buffer budget for lagging listeners. The more listeners lag, the smaller each one's share. */
 export const MAX_UNSENT_FEED_BYTES_TOTAL = 64 * 1024 * 1024;
-/** The maximum size of a feed frame with several lines. A longer line is sent alone. */
+/** The maximum size of a multi-line feed frame. A longer line is sent in its own frame. */
 export const MAX_FEED_FRAME_BYTES = 512 * 1024;
-/** If a listener's unsent bytes do not decrease for this long, the hub closes the connection. It resumes later. */
+/** The hub disconnects a listener whose send buffer hasn't drained for this long. The client resumes later. */
 export const STALLED_LISTENER_MS = 60_000;
 
-/** After this many failed authentications of an address in a minute, the hub delays the answer to each further one. */
+/**
+ * After this many authentication failures per minute from one address, the hub delays its responses to further
+ * failures.
+ */
 export const FREE_AUTH_FAILURES_PER_MINUTE = 10;
 export const AUTH_FAILURE_DELAY_MS = 1_000;
 export const MAX_DELAYED_AUTH_FAILURES = 100;
 
-/** How long a stopping hub tries to answer the requests that it has accepted. Clients repeat the others. */
+/** How long the hub waits for in-flight requests during shutdown. Clients retry any that don't finish. */
 export const SHUTDOWN_DRAIN_MS = 5_000;
-/** How long a stopping hub waits for the client's part of the closing handshake. */
+/** How long the hub waits during shutdown for a client to complete the closing handshake. */
 export const CLOSE_TIMEOUT_MS = 2_000;

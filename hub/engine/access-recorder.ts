@@ -1,7 +1,7 @@
 /**
  * Writes the result of every access change to the audit log, so that a restore can replay it (PROTOCOL.md, section
- * "Recovery records"). It follows the engine's state instead of requests: no kind of change can be forgotten, and each
- * node records the changes that were made through other nodes.
+ * "Recovery records"). The recorder watches engine state instead of requests, so it can't miss a kind of change, and
+ * each node also records changes made through other nodes.
  */
 import { onHubError } from '../../core/base/errors';
 import { ACCESS_EVENTS, ACCESS_STATE, type AuditLog, MARK_STATE } from '../monitoring/audit-log';
@@ -18,12 +18,12 @@ function writeMarks({ hubId: hub }: LogEngine, audit: AuditLog, lines: readonly 
   }
 }
 
-/** Records redactions and hidden entries from now on. */
+/** Starts recording redactions and hidden entries. */
 export function recordMarks(engine: LogEngine, audit: AuditLog): void {
   engine.onCommit((lines) => writeMarks(engine, audit, lines));
 }
 
-/** Records the whole client table, then each change. @returns a function that gives the last recorded version */
+/** Records the whole client table, then each change. @returns a getter for the last recorded version */
 function recordClients(engine: LogEngine, audit: AuditLog, key: string): () => number {
   let last: { rows: ReadonlyMap<string, string>; state: string; version: number } | undefined;
   const write = (): void => {
@@ -45,7 +45,11 @@ function recordClients(engine: LogEngine, audit: AuditLog, key: string): () => n
   return () => last?.version ?? 0;
 }
 
-/** @param key the hash of the hub key @returns the engine and the audit log for the hub to use from now on */
+/**
+ * Starts recording access changes.
+ * @param key the hash of the hub key
+ * @returns the wrapped engine and audit log that the hub must use
+ */
 export async function recordAccess(
   engine: LogEngine,
   audit: AuditLog,
@@ -53,11 +57,14 @@ export async function recordAccess(
 ): Promise<{ readonly engine: LogEngine; readonly audit: AuditLog }> {
   const recordedVersion = recordClients(engine, audit, key);
   recordMarks(engine, audit);
-  // Other nodes may have marked entries while this one was stopped.
+  // Other nodes may have marked entries while this node was stopped.
   writeMarks(engine, audit, await engine.marks());
 
   let isBehind = false;
-  /** A follower can get a result before it applies the command. It must record the change before it responds. */
+  /**
+   * Proposes a command and waits for it to apply locally. A follower may get the result first, but must record the
+   * change before responding.
+   */
   const proposeAndCatchUp = async (command: Command): Promise<CommandResult> => {
     const result = await engine.propose(command);
     isBehind =

@@ -1,11 +1,13 @@
-/** How engines collect commands into batches, and when they write the watermark. */
+/** Command batching and watermark scheduling, shared by all engines. */
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
 import { type Command, type CommandResult, getCommandVersion } from '../state/commands';
 import type { LogLine } from '../state/hub-state';
 
 const MAX_BATCH_COMMANDS = 1_024;
-/** Limits the sum of all sessions' pending requests. Above it, commands are refused with `rate_limited`. */
+/**
+ * The maximum total size of pending requests across all sessions. Further commands are rejected with `rate_limited`.
+ */
 export const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
 
 export interface PendingCommand {
@@ -15,21 +17,24 @@ export interface PendingCommand {
   readonly reject: (error: unknown) => void;
 }
 
-/** About how many bytes the command adds to the log. */
+/** Estimates how many bytes the command adds to the log. */
 export function estimateCommandSize(command: Command): number {
   if (command.kind !== 'publish') return 0;
   return command.entries.reduce((sum, entry) => sum + entry.content.length, 0);
 }
 
 export const createOverloadError = (what: 'disk' | 'cluster'): HubError =>
-  new HubError('rate_limited', `The ${what} is too slow for the number of requests. Try again in a moment.`, {
+  new HubError('rate_limited', `The ${what} cannot keep up with the request rate. Try again in a moment.`, {
     retryAfterMs: 200,
   });
 
 const sortOf = ({ command: { kind } }: PendingCommand): string =>
   kind === 'publish' || kind === 'mark' ? kind : 'clients';
 
-/** A batch has entries, marks or client changes: a single durable step. One command may exceed `maxBytes`. */
+/**
+ * Dequeues a batch of entries, marks or client changes, written in one durable step. A single command may exceed
+ * `maxBytes`.
+ */
 export function takeBatch<T extends PendingCommand>(queue: T[], maxBytes: number): readonly T[] {
   let bytes = 0;
   let count = 0;
@@ -44,9 +49,11 @@ export function takeBatch<T extends PendingCommand>(queue: T[], maxBytes: number
 
 export interface RunningNode {
   readonly address: string;
-  /** The newest version of commands that it understands. */
+  /** The newest command version that the node supports. */
   readonly commandVersion: number;
-  /** The node has not reported its version, so `commandVersion` is the oldest one that it could take part with. */
+  /**
+   * Whether the node hasn't reported its version. If so, `commandVersion` is the oldest version it could be running.
+   */
   readonly isUnknown?: boolean;
 }
 
@@ -63,7 +70,7 @@ function unsupportedBy(nodes: readonly RunningNode[]): HubError {
   return new HubError('unsupported_version', sentences.filter((sentence) => sentence !== false).join(' '));
 }
 
-/** Refuses the commands that one of these nodes is too old to understand. @returns the others */
+/** Rejects commands that any of the nodes is too old to apply. @returns the remaining commands */
 export function rejectUnsupported<T extends PendingCommand>(batch: readonly T[], nodes: readonly RunningNode[]) {
   return batch.filter(({ command, reject }) => {
     const old = nodes.filter(({ commandVersion }) => commandVersion < getCommandVersion(command));
@@ -76,26 +83,28 @@ export function rejectUnsupported<T extends PendingCommand>(batch: readonly T[],
 export function resolveBatch(batch: readonly PendingCommand[], results: readonly CommandResult[]): void {
   batch.forEach((pending, i) => {
     const result = results[i];
-    if (result === undefined) throw new Error('a plan answers every command');
+    if (result === undefined) throw new Error('the plan has no result for a command');
     pending.resolve(result);
   });
 }
 
 export interface QueuedCommand extends PendingCommand {
-  /** When it arrived; monotonic, ms. */
+  /** The arrival time in monotonic milliseconds. */
   readonly since: number;
 }
 
 export interface EngineLoopDeps {
   readonly maxBatchBytes: number;
-  /** Makes a batch durable and answers its commands. */
+  /** Makes a batch durable and settles its commands. */
   readonly write: (batch: readonly QueuedCommand[]) => Promise<void>;
-  /** Called when all commands are answered after {@link EngineLoop.close}. */
+  /** Called after {@link EngineLoop.close}, once all commands have settled. */
   readonly finish: () => Promise<void>;
   readonly elapsed?: () => number;
 }
 
-/** The loop of an engine that writes one batch at a time. Commands that arrive meanwhile share the next one. */
+/**
+ * An engine's write loop. It writes one batch at a time, and commands that arrive during a write form the next batch.
+ */
 export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]]; clients: [] }> {
   private readonly waiting: QueuedCommand[] = [];
   private bytes = 0;
@@ -114,7 +123,7 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
   readonly members = {
     propose: (command: Command): Promise<CommandResult> => {
       if (this.isClosing) {
-        return Promise.reject(new HubError('going_away', 'The hub is stopping. Try again when it is back.'));
+        return Promise.reject(new HubError('going_away', 'The hub is stopping. Try again after it restarts.'));
       }
       if (this.bytes > MAX_QUEUED_BYTES) return Promise.reject(createOverloadError('disk'));
       const since = this.parts.elapsed?.() ?? performance.now();
@@ -133,7 +142,7 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
     close: (): Promise<void> => (this.closing ??= this.drain()),
   };
 
-  /** Does this job before the next batch, or the one after it; once, however often it is asked for meanwhile. */
+  /** Schedules a job to run before one of the next two batches. Repeated calls with the same job are coalesced. */
   soon(job: () => Promise<void>): void {
     this.jobs.add(job);
     this.start();
@@ -144,14 +153,14 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
     await this.parts.finish();
   }
 
-  /** Waits for one microtask, so that commands that arrive in the same event share a batch. */
+  /** Starts the loop after one microtask, so that commands from the same event share a batch. */
   private start(): void {
     this.running ??= Promise.resolve().then(() => this.run());
   }
 
   private async run(): Promise<void> {
     while (this.jobs.size > 0 || this.waiting.length > 0) {
-      // What these jobs ask for waits until after the batch. Otherwise busy neighbours could hold it up for ever.
+      // Jobs scheduled by these jobs run after the batch. Otherwise other busy processes could starve the batch.
       const jobs = [...this.jobs];
       this.jobs.clear();
       for (const job of jobs) await job();
@@ -163,12 +172,12 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
   }
 }
 
-/** The watermark is written this long after the last batch. */
+/** The idle time after the last batch before the watermark is written. */
 const WATERMARK_IDLE_MS = 1_000;
-/** It is written at the latest this long after the first batch that it does not cover. */
+/** The maximum time that a batch can remain uncovered by the watermark. */
 const WATERMARK_MAX_AGE_MS = 30_000;
 
-/** Runs a function once after a delay, if the process still runs. @returns a function that cancels it */
+/** Runs a function after a delay, without keeping the process alive. @returns a function that cancels the timer */
 const afterDelay = (run: () => void, delayMs: number): (() => void) => {
   const timer = setTimeout(run, delayMs).unref();
   return () => clearTimeout(timer);

@@ -1,4 +1,4 @@
-/** The log file itself is the durable record: plan → write → fdatasync → commit → answer. */
+/** The single-node engine, where the log file is the durable record: plan → write → fdatasync → commit → respond. */
 import { HubError, onHubError } from '../../core/base/errors';
 import { dataFiles, RepairableError } from '../data-dir/data-directory';
 import { nodeDisk } from '../data-dir/disk';
@@ -10,11 +10,11 @@ import type { Store } from '../store/store';
 import { resolveBatch, EngineLoop, type Scheduler, type QueuedCommand, WatermarkTimer } from './batch';
 import { type LogEngine, createStoreAccessors } from './log-engine';
 
-/** The caller holds the lock of the folder. */
+/** Options for the file engine. The caller must hold the data directory lock. */
 export type FileEngineOptions = Omit<StoreOptions, 'disk' | 'now' | 'refuseClientEdits'> &
   Partial<Pick<StoreOptions, 'disk' | 'now'>> & { readonly later?: Scheduler };
 
-/** @throws HubError that explains why the hub must not start, and what to do */
+/** Opens the file engine. @throws HubError that explains why the hub can't start and what to do */
 export async function openFileEngine(options: FileEngineOptions): Promise<LogEngine> {
   const { folder, warn, disk = nodeDisk, now = Date.now } = options;
   const open = (): Promise<Store> => openStore({ ...options, disk, now });
@@ -23,13 +23,13 @@ export async function openFileEngine(options: FileEngineOptions): Promise<LogEng
     if (!(error instanceof RepairableError) || !(await acceptMovedByHand(repair))) throw error;
     return open();
   });
-  // A restored backup of a cluster may still contain a Raft log.
+  // A restored cluster backup may still contain a Raft log.
   await store.forgetRaftLog();
   await store.redactMarked();
   if (await store.isRedacting()) await store.endRedaction();
   const engine = new FileEngine(store, { ...options, now });
   const { state, loop } = engine;
-  // Recovery may have found entries that were acknowledged. With this watermark, no later recovery can cut them.
+  // Recovery may have found acknowledged entries. Advance the watermark so that a later recovery can't truncate them.
   await engine.mark();
   return {
     ...createStoreAccessors(store, state),
@@ -68,7 +68,7 @@ class FileEngine {
 
   private async finish(): Promise<void> {
     this.watermark.close();
-    await this.store.close().catch(onHubError(this.unmarked(' at the stop')));
+    await this.store.close().catch(onHubError(this.unmarked(' during shutdown')));
   }
 
   private async runBatch(batch: readonly QueuedCommand[]): Promise<void> {
@@ -84,7 +84,7 @@ class FileEngine {
     }
     plan.commit();
     const { lines, redacted } = plan;
-    // If the texts cannot be taken back, the commands get the error, and the next start finishes the work.
+    // If the redaction fails, the commands get the error and the next start completes the redaction.
     if (redacted.length > 0) {
       const done = this.store.redact(redacted).then(() => this.store.endRedaction());
       await done.catch((error: unknown) => refuse(batch, error));
@@ -100,18 +100,20 @@ class FileEngine {
     return this.state.plan(commands, new Date(this.options.now()).toISOString(), (key) => known.get(key));
   }
 
-  /** If it fails, the store has failed, and says so. */
+  /** Checks for free disk space. Errors are ignored here because the store reports its own failure. */
   readonly trySpace = (): Promise<void> => this.store.log.trySpace().catch(onHubError(() => undefined));
 
-  /** Moves the watermark to the end of the log. If that fails, recovery starts from the older one. */
+  /** Moves the watermark to the end of the log. If that fails, recovery starts from the previous watermark. */
   readonly mark = (): Promise<void> => this.store.writeWatermark('in use').catch(onHubError(this.unmarked('')));
 
   private unmarked(when: string): (error: HubError) => void {
-    return ({ message }) => this.options.warn(`The watermark was not written${when}: ${message}`);
+    return ({ message }) => this.options.warn(`Failed to write the watermark${when}: ${message}`);
   }
 }
 
-/** An unexpected error must stop the hub, because its state may differ from the disk. */
+/**
+ * Fails every command in the batch. An unexpected error stops the hub, because its state may no longer match the disk.
+ */
 function refuse(batch: readonly QueuedCommand[], error: unknown): void {
   for (const { reject } of batch) reject(error);
   if (!(error instanceof HubError)) throw error;

@@ -1,6 +1,6 @@
 /**
- * The entries that readers do not get, because an operator has hidden them or their text was taken back. A page that was
- * read just before may still contain such a text, and would reach a reader after the mark.
+ * Tracks the entries withheld from readers because they were hidden or redacted. Without this filter, a page read just
+ * before a mark could deliver the text after the mark.
  */
 import { entryKey, type StampedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
@@ -8,19 +8,19 @@ import { HOUR_MS } from '../../core/base/units';
 import { type LogLine, parseMark, parseLineTail } from '../store/log-reader';
 import type { LogEngine } from './log-engine';
 
-/** Versions of an entry that waited arrive soon after one another. */
+/** The maximum number of rejected versions to remember. Queued versions of an entry arrive close together. */
 const MAX_REFUSED = 10_000;
 
 export class HiddenEntries {
   private readonly hiddenSequences = new Set<number>();
   readonly sequences: ReadonlySet<number> = this.hiddenSequences;
-  /** Redacted entries can never be shown again. */
+  /** The sequences of redacted entries, which can never be unhidden. */
   private readonly redacted = new Set<number>();
-  /** When the text of each entry was taken back, by the entry's key; ms. */
+  /** Redaction times in milliseconds, by entry key. */
   private readonly takenBack = new Map<string, number>();
-  /** The same for versions that were refused because of that. Newer ones may still come. */
+  /** The same times for versions rejected by {@link checkVersion}, because even newer versions may follow. */
   private readonly refused = new Map<string, number>();
-  /** Those of the last hour, and perhaps some older ones; `at` in ms. */
+  /** The redactions of at least the last hour. `at` is in milliseconds. */
   private redactions: { readonly client: string; readonly at: number; readonly entries: number }[] = [];
 
   static async follow(engine: Pick<LogEngine, 'marks' | 'onCommit'>): Promise<HiddenEntries> {
@@ -36,18 +36,18 @@ export class HiddenEntries {
   }
 
   /**
-   * Refuses a new version that was written before the older one was taken back: it may have the same secret.
+   * Rejects a new version written before its predecessor was redacted, because it may contain the same secret.
    * @throws HubError `invalid`
    */
   checkVersion({ id, origin, supersedes, timestamp }: Omit<StampedEntry, 'content'>): void {
-    // What was taken back itself is known, and brings nothing back.
+    // An entry that is already redacted is a duplicate, so resending it can't restore its text.
     if (supersedes === undefined || this.isRedacted({ origin, id })) return;
     const before = entryKey({ origin, id: supersedes });
     const at = this.takenBack.get(before) ?? this.refused.get(before);
     if (at === undefined || Date.parse(timestamp) > at) return;
     if (this.refused.size >= MAX_REFUSED) this.refused.clear();
     this.refused.set(entryKey({ origin, id }), at);
-    const why = `Entry ${id} was written before its older version ${supersedes} was taken back. Check that it has no secret, then share it again.`;
+    const why = `Entry ${id} was written before its previous version ${supersedes} was retracted. Check that it contains no secrets, then share it again.`;
     throw new HubError('invalid', why);
   }
 
@@ -55,7 +55,7 @@ export class HiddenEntries {
     return this.takenBack.has(entryKey(entry));
   }
 
-  /** What was taken back within the last hour, on any node. */
+  /** Returns the redactions made on any node within the last hour. */
   recentlyRedacted() {
     const since = Date.now() - HOUR_MS;
     return (this.redactions = this.redactions.filter(({ at }) => at > since));

@@ -1,4 +1,4 @@
-/** What an engine does: it orders commands, makes them durable, and returns their results. */
+/** The engine interface. An engine orders commands, makes them durable and returns their results. */
 import { entryKey } from '../../core/entry/entry';
 import type { HubError } from '../../core/base/errors';
 import type { AlertCause } from '../monitoring/alerts';
@@ -12,46 +12,48 @@ import type { Store } from '../store/store';
 export interface EngineStatus {
   readonly engine: string;
   readonly role: 'leader' | 'follower';
-  /** Where the entries are and how they are protected there, for people. Absent if they are in the data directory. */
+  /** A human-readable description of the database and its durability. Absent if entries are in the data directory. */
   readonly database?: string;
-  /** Why writes are refused now, for the operator. Undefined when they are accepted. */
+  /** The reason that writes are currently rejected, for the operator. Undefined while writes are accepted. */
   readonly writeFault: string | undefined;
 }
 
 export interface LogEngine extends LogReader {
   /**
-   * Resolves when the effect of the command is durable. Commands proposed during a write share the next one.
-   * @throws HubError whose `outcome` says whether the command may still take effect: `disk_full`, `store_failed`,
+   * Resolves when the command's effect is durable. Commands proposed during a write are batched into the next write.
+   * @throws HubError whose `outcome` indicates whether the command may still take effect: `disk_full`, `store_failed`,
    * `no_leader`, `going_away`, …
    */
   readonly propose: (command: Command) => Promise<CommandResult>;
-  /** Resolves when everything that is in the log now was read here. @throws HubError */
+  /** Resolves when this process has read everything currently in the log. @throws HubError */
   readonly caughtUp: () => Promise<void>;
   readonly status: () => EngineStatus;
   readonly clients: ClientDirectory;
-  /** Reads the latest changes of other hub processes. Absent when there are none. @throws HubError */
+  /** Loads client changes made by other hub processes. Absent if there are no other processes. @throws HubError */
   readonly refreshClients?: () => Promise<void>;
-  /** Calls the listener after clients or people were added, changed or removed on any node. */
+  /** Calls the listener after clients or users are added, changed or removed on any node. */
   readonly onClients: (listener: () => void) => void;
-  /** Why no client's token can be trusted now: this node may have missed a revocation. */
+  /** Returns an error if client tokens can't be trusted because this node may have missed a revocation. */
   readonly tokensUntrustedBecause: () => HubError | undefined;
-  /** The addresses that clients remember: those of all nodes, or the one that a single hub announces. May be empty. */
+  /**
+   * Returns the addresses for clients to remember: every node's, or a single hub's advertised address. May be empty.
+   */
   readonly addresses: () => readonly string[];
-  /** The addresses of the other nodes, the best one first. */
+  /** Returns the addresses of the other nodes, in order of preference. */
   readonly otherAddresses: () => readonly string[];
-  /** What an operator should know of, such as a failed store or damage found at run time. */
+  /** Returns the engine's alerts, such as a failed store or corruption detected at run time. */
   readonly alerts: () => readonly AlertCause[];
-  /** Looks for what no request would show: the log was removed, or a disk that was full has space again. */
+  /** Checks for changes that no request would reveal, such as a deleted log or a full disk that has space again. */
   readonly check: () => Promise<void>;
-  /** The end of the log on disk. Everything before it never changes. */
+  /** Returns the end of the log on disk. Data before that point never changes. */
   readonly durableEnd: () => Watermark;
-  /** Transfers the leadership before a stop, if another node can take it. */
+  /** Transfers leadership before shutdown, if another node can take over. */
   readonly handOver: () => Promise<unknown>;
-  /** Refuses new commands with `going_away`, finishes the current ones and closes the store. */
+  /** Rejects new commands with `going_away`, finishes in-flight commands and closes the store. */
   readonly close: () => Promise<void>;
 }
 
-/** What every engine with a data directory answers from it. */
+/** Creates the read methods shared by all engines that use a data directory. */
 export const createStoreAccessors = (store: Store, state: HubState) =>
   ({
     hubId: store.hubId,
@@ -67,7 +69,11 @@ export const createStoreAccessors = (store: Store, state: HubState) =>
     durableEnd: () => store.durableEnd,
   }) satisfies Partial<LogEngine>;
 
-/** @param kind of its result @throws HubError why the command is refused */
+/**
+ * Proposes a command and returns its result.
+ * @param kind the expected result kind
+ * @throws HubError if the command is rejected
+ */
 export async function executeCommand<K extends CommandResult['kind']>(
   { propose }: Pick<LogEngine, 'propose'>,
   command: Command,
@@ -75,6 +81,6 @@ export async function executeCommand<K extends CommandResult['kind']>(
 ): Promise<Extract<CommandResult, { kind: K }>> {
   const result = await propose(command);
   if (result.kind === 'refused') throw result.error;
-  if (result.kind !== kind) throw new Error(`${command.kind} was answered ${result.kind}`);
+  if (result.kind !== kind) throw new Error(`unexpected result ${result.kind} for command ${command.kind}`);
   return result as Extract<CommandResult, { kind: K }>;
 }

@@ -1,6 +1,6 @@
 /**
- * What is known of the whole log: which entries are versions of one another, and who has written for which project. It
- * reads the log once, when first asked, and then only what is new, so no request makes the hub read everything again.
+ * An in-memory summary of the log: which entries are versions of each other, and which clients have published for each
+ * project. It scans the log on first use and then reads only new lines, so no request triggers a full rescan.
  */
 import { entryKey, isEntryType, type StoredEntry } from '../../core/entry/entry';
 import { SerialQueue } from '../../core/base/serial-queue';
@@ -11,7 +11,7 @@ import { type LogLine, type LogReader, readPages, parseLineTail } from '../store
 const MAX_QUOTES = 100;
 
 export class LogSummary {
-  /** Keys of the versions directly before and after an entry, by its key. */
+  /** The keys of each entry's previous and next versions, by entry key. */
   private readonly near = new Map<string, string[]>();
   private readonly clients = new Map<string, Set<string>>();
   /** The entries that contain a copy of another entry's title or text, by that entry's key; see `findQuotedKeys`. */
@@ -22,7 +22,7 @@ export class LogSummary {
   constructor(private readonly log: Pick<LogReader, 'head' | 'readAfter'>) {}
 
   /**
-   * Keys of the entry and of all versions before and after it.
+   * Returns the keys of the entry and all of its earlier and later versions.
    * @throws HubError if the log cannot be read
    */
   async versionsOf(key: string): Promise<ReadonlySet<string>> {
@@ -33,13 +33,16 @@ export class LogSummary {
     return versions;
   }
 
-  /** The clients that have published entries of a project. @throws HubError if the log cannot be read */
+  /** Returns the clients that have published entries for a project. @throws HubError if the log cannot be read */
   async clientsOf(project: string): Promise<ReadonlySet<string>> {
     await this.catchUp();
     return this.clients.get(project) ?? new Set();
   }
 
-  /** The entries that quoted one of these keys when they were read. @throws HubError if the log cannot be read */
+  /**
+   * Returns the entries that quoted any of these keys when they were scanned.
+   * @throws HubError if the log cannot be read
+   */
   async copiesOf(keys: readonly string[]): Promise<readonly Pick<LogLine, 'origin' | 'id'>[]> {
     await this.catchUp();
     return [...new Set(keys.flatMap((key) => this.copies.get(key) ?? []))];

@@ -1,4 +1,4 @@
-/** Marks entries: takes them back, hides them, shows them again, or flags them. */
+/** Applies marks to entries: redact, hide, unhide and flag. */
 import { randomUUID } from 'node:crypto';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import { changesFlag, checkContent, entryKey, isEntryType, type Mark, normalizeContent } from '../../core/entry/entry';
@@ -18,24 +18,24 @@ import { LogSummary } from './log-summary';
 type Selection = MarkRequest['of'];
 
 export interface MarkAuthor {
-  /** The client that the log names for the mark. */
+  /** The client recorded in the log as the mark's author. */
   readonly client: string;
-  /** Entries that it may read. To others, the answer is as if they did not exist. */
+  /** The entries that the author can read. Any other entry is treated as nonexistent. */
   readonly readable: ReadFilter;
-  /** Absent for an operator, who may mark everything that is readable. */
+  /** The author's ownership limits. Absent for operators, who can mark any entry they can read. */
   readonly own?: {
     readonly project: string;
-    /** Whether this client, or another client of the same person, wrote the entries of the given client. */
+    /** Whether the given client is this client or belongs to the same user. */
     readonly wrote: (client: string) => boolean;
   };
-  /** Called with the number of texts that are about to be taken back. It may refuse with a HubError. */
+  /** Called with the number of entries about to be redacted. It can throw a HubError to deny the request. */
   readonly redacting?: (count: number) => void;
 }
 
-/** On the hub's own machine. */
+/** The author of marks made through local control on the hub host. */
 export const OPERATOR: MarkAuthor = { client: 'operator', readable: {} };
 
-/** Whether the client belongs to this person, or is the given client itself. */
+/** Whether the client belongs to the given user, or has exactly that name. */
 export const isClientOf = (client: string, person: string): boolean =>
   client === person || getPersonName(client) === person;
 
@@ -43,7 +43,7 @@ interface FoundEntry extends MarkedEntry {
   readonly isRedacted: boolean;
 }
 
-/** @returns undefined for a line that is no entry, or is not selected by anything except the id */
+/** Parses a line. @returns undefined if the line isn't an entry or doesn't match the selection (ignoring the ID) */
 function entryIn(line: LogLine, { origin, person, since, type }: Selection): FoundEntry | undefined {
   if (!isEntryType(line.type) || (type !== undefined && line.type !== type)) return undefined;
   if (origin !== undefined && line.origin !== origin) return undefined;
@@ -55,14 +55,14 @@ function entryIn(line: LogLine, { origin, person, since, type }: Selection): Fou
   return { id, origin: line.origin, type: line.type, client, sequence, isRedacted: isRedactedLine(bytes, parts) };
 }
 
-/** So often it looks for entries that were shared meanwhile. */
+/** The maximum number of passes that look for entries shared while marking was in progress. */
 const MAX_ROUNDS = 5;
-/** An answer names so many entries, and counts the others. */
+/** The maximum number of entries listed in a response. The rest are only counted. */
 const NAMED_ENTRIES = 100;
-/** An operator may shorten an id as git does, but not so much that a slip of the finger names another entry. */
+/** The minimum length of an abbreviated ID, so that a typo is unlikely to match a different entry. */
 const SHORTEST_ID = 6;
 
-/** Reads the whole log, which only operators can ask for. */
+/** Scans the whole log. Only operators can trigger this. */
 async function scan(engine: LogEngine, of: Selection, isWanted: (entry: FoundEntry) => boolean = () => true) {
   const found: FoundEntry[] = [];
   for await (const lines of readPages(engine)) {
@@ -80,7 +80,7 @@ interface Search {
 const isVisible = ({ readable, own }: MarkAuthor, entry: FoundEntry): boolean =>
   canRead(readable, entry) || own?.wrote(entry.client) === true;
 
-/** The entries that an order names, in the order of the log. With an id, all versions of that entry. */
+/** Finds the selected entries in log order. An ID selects all versions of that entry. */
 async function find(search: Search, of: Selection): Promise<readonly FoundEntry[]> {
   const { engine, summary, marker } = search;
   await engine.caughtUp();
@@ -98,7 +98,7 @@ async function find(search: Search, of: Selection): Promise<readonly FoundEntry[
   return found.sort((a, b) => a.sequence - b.sequence);
 }
 
-/** Finds the readable entries that still contain a copy of the title or text of these. */
+/** Finds the readable entries that still contain a copy of the originals' title or text. */
 async function findCopiesOnHub({ engine, summary, marker }: Search, originals: readonly FoundEntry[]) {
   const copies: FoundEntry[] = [];
   for (const name of await summary.copiesOf(originals.flatMap(getQuoteKeys))) {
@@ -110,7 +110,7 @@ async function findCopiesOnHub({ engine, summary, marker }: Search, originals: r
   return copies.sort((a, b) => a.sequence - b.sequence);
 }
 
-/** @throws HubError `invalid` if the beginning of an id fits several entries */
+/** Finds an entry by ID or ID prefix. @throws HubError `invalid` if the prefix is ambiguous */
 async function entryWith({ engine, summary, marker }: Search, origin: string | undefined, id: string) {
   const exact = origin === undefined ? undefined : await engine.find({ origin, id });
   if (exact !== undefined || marker.own !== undefined) return exact;
@@ -124,20 +124,23 @@ async function entryWith({ engine, summary, marker }: Search, origin: string | u
   const others = named.filter((entry) => !versions.has(entryKey(entry)));
   if (others.length === 0) return first;
   const names = [first, ...others].slice(0, 5).map((entry) => `${entryKey(entry)} (${entry.type}, ${entry.client})`);
-  const why = `Several entries begin with ${origin ?? ''}/${id}. Nothing was marked. Give more of the id: ${names.join(', ')}`;
+  const why = `Several entries match ${origin ?? ''}/${id}, so nothing was marked. Use a longer ID: ${names.join(', ')}`;
   throw new HubError('invalid', why);
 }
 
 function checkMarker({ own }: MarkAuthor, { mark, of }: MarkRequest): void {
   if (own === undefined || changesFlag(mark)) return;
-  if (mark !== 'redacted') throw new HubError('forbidden', 'Only an operator of the hub may hide and show entries.');
+  if (mark !== 'redacted') throw new HubError('forbidden', 'Only a hub operator can hide or unhide entries.');
   if (of.origin === own.project && of.id !== undefined) return;
-  throw new HubError('forbidden', 'A client takes back its own entries. An operator can take back all: ctx hub redact');
+  throw new HubError(
+    'forbidden',
+    'You can only retract your own entries. An operator can redact any entry: ctx hub redact',
+  );
 }
 
 type About = Omit<Mark, 'kind'>;
 
-/** Groups the entries for the marks: each mark names entries of one project and type, and not too many. */
+/** Groups entries into marks. Each mark covers a limited number of entries from one project and type. */
 function marksFor(entries: readonly FoundEntry[]): readonly About[] {
   const marks: (About & { readonly ids: string[] })[] = [];
   for (const { origin, type, id } of entries) {
@@ -166,9 +169,9 @@ async function propose(
 async function flag(engine: LogEngine, order: MarkRequest, marker: MarkAuthor): Promise<MarkReport> {
   const { origin, type, id } = order.of;
   if (origin === undefined || type === undefined || id === undefined) {
-    throw new HubError('invalid', `Name one entry to mark it ${order.mark}: its project, type and id.`);
+    throw new HubError('invalid', `To mark an entry as ${order.mark}, specify its project, type and ID.`);
   }
-  // Gives the same answer as for an id that does not exist.
+  // Respond as if the ID didn't exist, to avoid revealing the entry.
   if (!canRead(marker.readable, { origin, type })) throw createUnknownEntryError(origin, id);
   await propose(engine, order, marker, { origin, type, ids: [id] });
   return { count: 1, entries: [], others: [] };
@@ -179,7 +182,7 @@ const named = (entries: readonly FoundEntry[]): readonly MarkedEntry[] =>
     .slice(0, NAMED_ENTRIES)
     .map(({ id, type, origin, client, sequence }) => ({ id, type, origin, client, sequence }));
 
-/** Skips entries that already have the mark, so that a request can be repeated. @throws HubError */
+/** Marks the selected entries. Already marked entries are skipped, so requests are idempotent. @throws HubError */
 export async function markEntries(
   engine: LogEngine,
   hidden: ReadonlySet<number>,
@@ -194,13 +197,14 @@ export async function markEntries(
   const done = new Set<number>();
   const isDone = ({ sequence, isRedacted }: FoundEntry): boolean =>
     isRedacted || done.has(sequence) || (mark !== 'redacted' && hidden.has(sequence) === (mark === 'hidden'));
-  // Somebody may share a new version meanwhile, but must not hold up the answer for ever.
+  // New versions may be shared in the meantime. Limit the passes so that they can't delay the response forever.
   for (let rounds = 1; ; rounds++) {
     const found = await find({ engine, summary, marker }, of);
     if (found.length === 0) throw noEntries(of);
     const mine = found.filter(mayMark);
     if (mine.length === 0) {
-      const why = 'Other people wrote this entry. They can take it back, or an operator: ctx hub redact';
+      const why =
+        'This entry was written by another user. Ask them to retract it, or ask an operator to run: ctx hub redact';
       throw new HubError('forbidden', why);
     }
     const open = mine.filter((entry) => !isDone(entry));
@@ -221,17 +225,17 @@ export async function markEntries(
 
 function noEntries({ origin, id, person }: Selection): HubError {
   if (id !== undefined) return createUnknownEntryError(origin ?? '', id);
-  const whose = [origin && `of project ${origin}`, person && `by ${person}`].filter(Boolean).join(' ');
+  const whose = [origin && `from project ${origin}`, person && `by ${person}`].filter(Boolean).join(' ');
   return new HubError('invalid', `This hub has no entries ${whose}.`);
 }
 
-/** Repeats the marks of another log of this hub after a restore. @returns the number of marked entries */
+/** Reapplies the marks from a log that a restore replaced. @returns the number of marked entries */
 export async function reapplyWithdrawals(engine: LogEngine, withdrawn: Withdrawn): Promise<number> {
   const found = (await scan(engine, {})).filter(({ isRedacted }) => !isRedacted);
   let count = 0;
   for (const mark of ['redacted', 'hidden'] as const) {
     const open = found.filter((entry) => withdrawn.get(entryKey(entry)) === mark);
-    const order = { mark, reason: 'As before the restore', of: {} };
+    const order = { mark, reason: 'Reapplied after a restore', of: {} };
     for (const about of marksFor(open)) await propose(engine, order, OPERATOR, about);
     count += open.length;
   }

@@ -1,4 +1,7 @@
-/** Every entry reaches an engine through this file, which checks all rules. Engines and logs take it as it is. */
+/**
+ * Validates entries and proposes them to the engine. All entries pass through here, so engines and logs don't
+ * revalidate.
+ */
 import * as z from 'zod';
 import { checkPublishedEntry, type PublishedEntry, type StampedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
@@ -8,7 +11,12 @@ import { stampedFields } from '../../core/protocol/requests';
 import type { AcceptedEntry, EntryResult } from '../state/commands';
 import { executeCommand, type LogEngine } from './log-engine';
 
-/** @param stamp may refuse an entry @returns one result per entry @throws HubError if the whole batch failed */
+/**
+ * Proposes a batch.
+ * @param stamp can reject an entry
+ * @returns one result per entry
+ * @throws HubError if the whole batch fails
+ */
 export async function proposeEntries<T extends PublishedEntry>(
   engine: LogEngine,
   entries: readonly T[],
@@ -35,7 +43,7 @@ export async function proposeEntries<T extends PublishedEntry>(
   });
 }
 
-/** Parameters of the control action `import`: entries that already have a project and a client. */
+/** The parameters of the `import` control action: entries that already have a project and a client. */
 export const importSchema = z.object({ entries: z.array(z.strictObject(stampedFields)).max(MAX_BATCH_ENTRIES) });
 
 export const importResultSchema = z.object({
@@ -44,7 +52,7 @@ export const importResultSchema = z.object({
 });
 export type ImportEntry = Readonly<z.infer<typeof importResultSchema>>;
 
-/** @throws HubError when the whole batch failed */
+/** Imports a batch of stamped entries. @throws HubError if the whole batch fails */
 export async function importEntries(
   engine: LogEngine,
   entries: readonly StampedEntry[],

@@ -1,4 +1,4 @@
-/** Redacts and hides again, in a restored log, the entries that were redacted or hidden after the backup. */
+/** Reapplies to a restored log the redactions and hides that were made after the backup. */
 import * as z from 'zod';
 import { entryKey } from '../../core/entry/entry';
 import { onHubError } from '../../core/base/errors';
@@ -30,7 +30,7 @@ const COMMANDS = { redacted: 'redact', hidden: 'hide' } as const;
 
 function foldMarks(marks: readonly MarkRecord[]): Withdrawn {
   const unique = [...new Map(marks.map((mark) => [mark.id, mark])).values()];
-  // A restore reuses sequences, so they only order marks of the same time.
+  // A restore reuses sequence numbers, so use them only to break timestamp ties.
   unique.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at) || a.sequence - b.sequence);
   const withdrawn = new Map<string, 'redacted' | 'hidden'>();
   for (const { kind, origin, ids } of unique) {
@@ -43,26 +43,26 @@ function foldMarks(marks: readonly MarkRecord[]): Withdrawn {
   return withdrawn;
 }
 
-/** When the hub received the last line of its log; '' if there is none. */
+/** Returns the time that the last log line was received, or '' if the log is empty. */
 async function lastReceived(engine: LogEngine): Promise<string> {
   const { sequence } = engine.head();
   const [line] = sequence === 0 ? [] : await engine.readAfter(sequence - 1, 1);
   return line === undefined ? '' : parseLineTail(line).received_at;
 }
 
-/** The author's client sends a missing entry again, and only an entry in the log can be marked. */
+/** Builds a reminder for the operator. A missing entry can't be marked now, but its author's client will resend it. */
 function redoMark(mark: keyof typeof COMMANDS, subject: string): RedoItem {
-  const message = `The backup lacks an entry that was ${mark}. If its author sends it again, run: ctx hub ${COMMANDS[mark]} ${subject}`;
+  const message = `An entry that was ${mark} is not in the backup. If its author resends it, run: ctx hub ${COMMANDS[mark]} ${subject}`;
   return { code: 'mark', subject, message };
 }
 
-/** Repeats a request that has no `mark_state` record. It may select more entries than the original did. */
+/** Replays a request that has no `mark_state` record. The replay may select more entries than the original did. */
 async function repeatEvent(engine: LogEngine, hidden: HiddenEntries, line: AuditLine): Promise<readonly RedoItem[]> {
   const [origin, id, person, since] = ['origin', 'entry_id', 'person', 'since'].map((field) =>
     getTextField(line, field),
   );
   const of = { origin, id, person, since };
-  const order = orderSchema.safeParse({ mark: line['mark'], reason: 'Repeated after a restore', of }).data;
+  const order = orderSchema.safeParse({ mark: line['mark'], reason: 'Reapplied after a restore', of }).data;
   if (order?.mark !== 'redacted' && order?.mark !== 'hidden') return [];
   const flags = Object.entries({ project: origin, person }).flatMap(([flag, value]) =>
     value === undefined ? [] : `--${flag} ${value}`,
@@ -74,7 +74,11 @@ async function repeatEvent(engine: LogEngine, hidden: HiddenEntries, line: Audit
   );
 }
 
-/** @param replaced what the logs that the restore replaced had withdrawn @returns `count`: the newly marked entries */
+/**
+ * Replays the marks.
+ * @param replaced the entries withdrawn in the replaced logs
+ * @returns `count`, the number of newly marked entries
+ */
 export async function replayMarks(
   engine: LogEngine,
   replaced: Withdrawn,

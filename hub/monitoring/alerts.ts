@@ -1,22 +1,22 @@
-/** The one list of a hub's troubles. Status, health, metrics, the log and answers to clients are made from it. */
+/** The hub's alerts: the single source for status, health checks, metrics, log messages and error responses. */
 import type { Logger } from 'pino';
 import type { HubError } from '../../core/base/errors';
 
-/** Everything that can be wrong with a running hub, and what to do then. A test makes each of them on a real hub. */
+/** Every alert that a hub can raise, with the recommended action. A test triggers each alert on a real hub. */
 export const ALERTS = {
-  disk_full: 'Free space there. Writing then goes on by itself.',
-  disk_low: 'Free space or use a larger disk.',
-  disk_silent: 'Check the disk, or the network drive.',
+  disk_full: 'Free up disk space. Writes will resume automatically.',
+  disk_low: 'Free up space or use a larger disk.',
+  disk_silent: 'Check the disk or network drive.',
   write_failed: 'Check the disk, then restart the hub.',
   log_damaged: 'Stop the hub and run: ctx hub repair --quarantine',
-  hub_log: 'Free space, or check who owns the file. The missing lines then follow.',
-  search_index: 'Check the permissions of the index file, or delete it: the hub rebuilds it from the log.',
-  certificate: 'Replace it: the hub uses the new one within a minute.',
-  sessions: 'Start the hub with a larger --max-sessions.',
-  database: 'Check the database and the way there. The hub goes on by itself.',
-  versions: 'Update them all.',
+  hub_log: "Free up space or check the file's permissions. Buffered lines will then be written.",
+  search_index: "Check the index file's permissions, or delete it and the hub will rebuild it from the log.",
+  certificate: 'Replace the certificate. The hub will load it within a minute.',
+  sessions: 'Restart the hub with a higher --max-sessions.',
+  database: 'Check the database and the network connection. The hub will reconnect automatically.',
+  versions: 'Upgrade all of them to the same version.',
   no_leader: 'Start or reconnect the missing nodes.',
-  membership: 'Wait until it has caught up.',
+  membership: 'Wait for the node to catch up.',
 } as const;
 
 export type AlertName = keyof typeof ALERTS;
@@ -24,13 +24,13 @@ export type AlertName = keyof typeof ALERTS;
 export interface AlertCause {
   readonly name: AlertName;
   readonly what: string;
-  /** If the usual advice does not fit. */
+  /** Overrides the default recommended action. */
   readonly next?: string | undefined;
 }
 
 interface Alert extends AlertCause {
   readonly next: string;
-  /** RFC 3339. */
+  /** When the alert was raised, in RFC 3339 format. */
   readonly since: string;
 }
 
@@ -40,10 +40,10 @@ export const toAlertCause = (name: AlertName, { fact, advice }: HubError): Alert
   next: advice,
 });
 
-/** For people, on one line. */
+/** Formats an alert as one human-readable line. */
 export const formatAlert = ({ name, what, next = ALERTS[name] }: AlertCause): string => `${what} ${next}`;
 
-/** How often to look. Somebody who asks gets the state of that moment. */
+/** The polling interval for alerts. Explicit queries always get the current state. */
 const LOOK_MS = 1_000;
 
 export class Alerts {
@@ -54,7 +54,10 @@ export class Alerts {
 
   constructor(private readonly log: Logger) {}
 
-  /** @param subject each has at most one fault; `undefined` ends it */
+  /**
+   * Raises an alert, or clears it if `fault` is undefined.
+   * @param subject the component, which has at most one alert
+   */
   report(subject: string, fault: AlertCause | undefined): void {
     if (fault === undefined) this.reported.delete(subject);
     else this.reported.set(subject, fault);
@@ -73,7 +76,7 @@ export class Alerts {
       const since = before.get(name)?.since ?? new Date().toISOString();
       now.set(name, { name, what: same === undefined ? what : `${same.what} ${what}`, next, since });
     }
-    // First, because a log that fails reports that here.
+    // Update this before logging, because a logging failure calls back into this class.
     this.known = now;
     for (const trouble of now.values()) {
       if (before.get(trouble.name)?.next !== trouble.next)

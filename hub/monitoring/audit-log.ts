@@ -1,4 +1,7 @@
-/** `audit.jsonl`: who did what to whom, who was admitted and who was refused. It has no tokens, codes or entries. */
+/**
+ * The audit log, `audit.jsonl`. It records who did what, and who was admitted or denied, but never tokens, codes or
+ * entry text.
+ */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
@@ -12,7 +15,7 @@ type AuditFields = Readonly<Record<string, string | number>>;
 
 export interface AuditQuery {
   readonly since?: string | undefined;
-  /** Only actions by this person, or that affected this person. */
+  /** Selects only actions performed by or affecting this user. */
   readonly person?: string | undefined;
 }
 
@@ -28,7 +31,7 @@ export const ACCESS_EVENTS: ReadonlySet<string> = new Set([
 ]);
 
 export const MAX_VALUE_LENGTH = 256;
-/** This many lines fit into a frame. */
+/** The maximum number of lines per response, chosen to fit in one frame. */
 export const MAX_AUDIT_LINES = 2_000;
 
 function line(event: string, info: AuditFields = {}): string {
@@ -37,7 +40,7 @@ function line(event: string, info: AuditFields = {}): string {
   return `${JSON.stringify({ at: new Date().toISOString(), event, ...info }, short)}\n`;
 }
 
-/** Unlike {@link line}, it keeps long values whole. */
+/** Formats recovery records. Unlike {@link line}, it doesn't truncate long values. */
 function recordLines(event: string, lines: readonly AuditFields[]): string {
   const at = new Date().toISOString();
   return lines.map((info) => `${JSON.stringify({ at, event, ...info })}\n`).join('');
@@ -55,14 +58,14 @@ export function openAuditLog(dataDir: string, failed: WriteErrorHandler) {
   };
 }
 
-/** For containers, whose logs are collected from standard output. */
+/** Creates an audit log that writes to standard output, for containers. */
 export function createStdoutAuditLog(): AuditLog {
   return {
     note: (event, info) => void process.stdout.write(line(event, info)),
     record: (event, lines) => void process.stdout.write(recordLines(event, lines)),
     read: () => {
-      const where = 'This hub writes its audit log to standard output (--audit stdout), so it cannot read it';
-      return Promise.reject(new HubError('invalid', `${where}. Look in the logs of its container.`));
+      const where = 'This hub writes its audit log to standard output (--audit stdout) and cannot read it back';
+      return Promise.reject(new HubError('invalid', `${where}. Check the container logs instead.`));
     },
     close: () => undefined,
   };
@@ -73,19 +76,19 @@ function isAbout(entry: AuditLine, person: string): boolean {
   return by === person || whom === person || (typeof client === 'string' && getPersonName(client) === person);
 }
 
-/** Skips incomplete lines, which a crash may have left. */
+/** Parses an audit log, skipping any incomplete lines left by a crash. */
 function parseAuditLog(text: string): readonly AuditLine[] {
   return text.split('\n').flatMap((each) => (tryParseJson(each) as AuditLine | undefined) ?? []);
 }
 
-/** Omits what only a restore needs. */
+/** Removes the data that only a restore needs. */
 function toEvents(lines: readonly AuditLine[]): readonly AuditLine[] {
   return lines
     .filter(({ event }) => event !== ACCESS_STATE && event !== MARK_STATE)
     .map((entry) => Object.fromEntries(Object.entries(entry).filter(([field]) => field !== 'recorded')) as AuditLine);
 }
 
-/** The newest lines, oldest first. Reads only as many files as needed. */
+/** Returns the most recent lines, oldest first. Reads only as many files as needed. */
 async function readAuditLog(dataDir: string, { since = '', person }: AuditQuery): Promise<readonly AuditLine[]> {
   let found: readonly AuditLine[] = [];
   for (let age = 0; age < LOG_FILES && found.length < MAX_AUDIT_LINES; age++) {

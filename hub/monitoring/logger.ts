@@ -1,12 +1,12 @@
-/** The hub's log. Lines are written synchronously, so that the last ones before a crash are not lost. */
+/** Hub logging. Lines are written synchronously, so that the last messages before a crash aren't lost. */
 import fs from 'node:fs';
 import { type DestinationStream, type Logger, pino } from 'pino';
 import { NO_FOLLOW, NO_WAIT, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
 
-/** Gets `undefined` when everything could be written again. */
+/** Called with a write error, or with `undefined` once writing has recovered. */
 export type WriteErrorHandler = (error: Error | undefined) => void;
 
-/** @param failed called when a line could not be written. A full disk or a closed pipe must not end the hub. */
+/** Creates a logger. @param failed called when a write fails. A full disk or closed pipe must not stop the hub. */
 export function createLogger(destination: string | number, failed: WriteErrorHandler): Logger {
   const stream: DestinationStream =
     typeof destination === 'number'
@@ -17,20 +17,20 @@ export function createLogger(destination: string | number, failed: WriteErrorHan
 
 export const LOG_FILES = 10;
 const FILE_BYTES = 10 * 1024 * 1024;
-/** Length of the lines that wait for space on the disk. Later ones are lost. */
+/** The maximum amount of text buffered while the disk is full. Further lines are dropped. */
 const MAX_WAITING = 1024 * 1024;
 const RETRY_MS = 1_000;
 
 const { O_WRONLY, O_APPEND, O_CREAT } = fs.constants;
 const FLAGS = O_WRONLY | O_APPEND | O_CREAT | NO_FOLLOW | NO_WAIT;
 
-/** A log file of limited size. A full one is renamed to `<name>.1`, that one to `<name>.2`, and so on. */
+/** A size-limited log file. On rotation, the file becomes `<name>.1`, `<name>.1` becomes `<name>.2`, and so on. */
 export class RotatingFile {
   private fd: number | undefined;
   private size = 0;
-  /** What was written to it since the last attempt to rename it. */
+  /** The number of bytes written since the last rotation attempt. */
   private bytes = 0;
-  /** Lines that are not written yet, because the disk is full. */
+  /** Lines buffered because the disk is full. */
   private waiting = '';
   private retry: NodeJS.Timeout | undefined;
   private isClosed = false;
@@ -74,12 +74,12 @@ export class RotatingFile {
     }
   }
 
-  /** A failed write may have left some of its lines, and they are written again. */
+  /** Truncates the partial output of a failed write, because the whole write will be retried. */
   private removeRest(): void {
     try {
       if (this.fd !== undefined) fs.ftruncateSync(this.fd, this.size);
     } catch {
-      // The error of the write is reported.
+      // The original write error is reported instead.
     }
   }
 
@@ -101,7 +101,7 @@ export class RotatingFile {
       this.failed(error as Error);
     }
     const fd = this.open();
-    // If the file could not be renamed, it grows by the same size again before the next attempt.
+    // If rotation failed, let the file grow by the same amount before trying again.
     this.bytes = 0;
     return fd;
   }
@@ -112,16 +112,19 @@ export class RotatingFile {
 }
 
 const REPEAT_INTERVAL_MS = 60_000;
-/** Refusals of further addresses within a minute are counted together. */
+/** The maximum number of rejection sources tracked per minute. Further addresses are counted together. */
 const MAX_KEPT = 64;
 const OTHERS = 'other addresses';
 
-/** `times` counts those in this report; `facts` are of the last one. */
+/** A rejection report. `times` is the number of rejections it covers, and `facts` describes the latest one. */
 type Refusal = Readonly<{ from: string; why: string; times: number; facts: Readonly<Record<string, string>> }>;
 
-/** Clients may retry many times a second: each refusal is logged at once, and then once a minute with its number. */
+/**
+ * Throttles rejection logging, because clients may retry rapidly: logs the first immediately, then a count every
+ * minute.
+ */
 export class RejectionLog {
-  /** Includes the number of refusals since the last report. */
+  /** The tracked rejections, each with its count since the last report. */
   private readonly kept = new Map<string, Refusal>();
   private readonly timer = setInterval(() => this.logRepeats(), REPEAT_INTERVAL_MS).unref();
 

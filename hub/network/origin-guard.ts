@@ -1,11 +1,11 @@
-/** Refuses foreign `Origin`s, and plain HTTP except from this machine or from the operator's proxy. */
+/** Rejects untrusted origins, and plain HTTP unless it comes from this machine or the operator's proxy. */
 import type { IncomingMessage } from 'node:http';
 import net, { type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { WEB_UI_HOST } from '../../core/protocol/web-api';
 
 export interface OriginGuard {
-  /** Proxies that terminate TLS for the hub, and name the client's address. */
+  /** Trusted proxies, which terminate TLS and forward the client's address. */
   readonly proxies: net.BlockList;
   /** Exact origins (`scheme://host:port`) of web pages that may connect. */
   readonly origins: ReadonlySet<string>;
@@ -17,19 +17,19 @@ export interface ReceivedRequest extends Pick<IncomingMessage, 'headers'> {
 
 const plainIp = (address: string): string => address.replace(/^::ffff:(?=\d+\.)/, '');
 const LOOPBACK = /^(127\.|::1$)/;
-/** Browsers resolve these names only on this machine. */
+/** Matches host names that browsers always resolve to loopback. */
 const LOOPBACK_HOST = /^((?:[a-z0-9-]+\.)*localhost|127\.0\.0\.1|\[::1\])(:\d{1,5})?$/i;
 
 const isEncrypted = ({ socket }: ReceivedRequest): boolean => socket instanceof TLSSocket;
 
 function comesByProxy({ proxies }: OriginGuard, request: ReceivedRequest): boolean {
   const address = plainIp(request.socket.remoteAddress ?? '');
-  // The address is unknown if the connection has just ended.
+  // The address is unknown if the connection has just closed.
   const family = net.isIP(address);
   return !isEncrypted(request) && family !== 0 && proxies.check(address, family === 6 ? 'ipv6' : 'ipv4');
 }
 
-/** The address of the sender. Only the operator's proxy may name an address other than its own. */
+/** Returns the sender's address. A forwarded address is trusted only from the operator's proxy. */
 export function getRemoteAddress(guard: OriginGuard, request: ReceivedRequest): string {
   const own = plainIp(request.socket.remoteAddress ?? '');
   if (!comesByProxy(guard, request)) return own;
@@ -38,17 +38,17 @@ export function getRemoteAddress(guard: OriginGuard, request: ReceivedRequest): 
   return net.isIP(last) === 0 ? own : last;
 }
 
-/** If both ends of a connection have the same address, only this machine receives the answers. */
+/** Whether the request is local. If both ends have the same address, the response can't leave this machine. */
 export function isFromThisMachine(guard: OriginGuard, request: ReceivedRequest): boolean {
   const { remoteAddress = '', localAddress } = request.socket;
   return !comesByProxy(guard, request) && (LOOPBACK.test(plainIp(remoteAddress)) || remoteAddress === localAddress);
 }
 
-/** Whether a request comes from the hub's own page. Only the guard knows whether the host is this hub. */
+/** Whether a request comes from the web UI's own origin. The guard separately validates the host. */
 export const isSameOrigin = (origin: string, host = ''): boolean =>
   origin === `https://${host}` || (LOOPBACK_HOST.test(host) && origin === `http://${host}`);
 
-/** Whether a `Host` header has a name that all programs on this machine share, rather than the page's own name. */
+/** Whether the `Host` header is a name shared by all local programs, rather than the web UI's dedicated name. */
 export const isSharedHostName = (host: string): boolean =>
   LOOPBACK_HOST.test(host) && host.replace(/:\d+$/, '').toLowerCase() !== WEB_UI_HOST;
 
@@ -58,7 +58,7 @@ export function findGuardViolation(
 ): 'origin' | 'host' | 'plain' | undefined {
   const { origin, host = '', authorization = '' } = request.headers;
   if (origin !== undefined && !guard.origins.has(origin) && !isSameOrigin(origin, host)) return 'origin';
-  // Over TLS, the browser has checked that this is the host that the page named.
+  // Over TLS, the browser has already verified the host name.
   if (isEncrypted(request) || comesByProxy(guard, request)) return undefined;
   if (!LOOPBACK.test(plainIp(request.socket.remoteAddress ?? ''))) return 'plain';
   // Only clients use these tokens, and clients always use TLS.

@@ -1,4 +1,7 @@
-/** The hub's key, by which clients recognize it, its own certificate, and for everybody else the operator's. */
+/**
+ * TLS setup: the hub key that clients pin, its self-signed certificate, and the operator's certificate for other
+ * callers.
+ */
 import crypto, { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -18,7 +21,7 @@ import type { AlertCause } from '../monitoring/alerts';
 
 export type CertificateFiles = Readonly<Record<'certFile' | 'keyFile', string>>;
 
-/** Both in PEM. */
+/** A certificate and its private key, both PEM-encoded. */
 export interface Certificate {
   readonly cert: string;
   readonly key: string;
@@ -38,13 +41,13 @@ export function generateHubKey(): string {
 export const writeSecret = (file: string, text: string): Promise<void> =>
   writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, forceMode: true });
 
-/** Writes a file that several hubs may share, unless another hub has already written it. */
+/** Creates a secret file that several hubs may share, unless another hub has already created it. */
 export async function createSecret(file: string, text: string): Promise<void> {
   const isNew = withFileErrors('write', file, () => createOnce(file, text, true));
   if (isNew) await syncDirectory(path.dirname(file)).catch(rethrowFileError('write', file));
 }
 
-/** Reads such a file, or creates it at the first start. */
+/** Reads a secret file, creating it on first start. */
 export async function readSecret(file: string, make: () => string): Promise<string> {
   const found = await fs.promises
     .readFile(file, 'utf8')
@@ -60,8 +63,8 @@ export async function openHubKey(file: string): Promise<HubKey> {
   try {
     return parseHubKey(pem);
   } catch (error) {
-    const what = `${file} does not contain the hub's key (an EC key on P-256, in PEM)`;
-    const next = 'Copy it back from a backup: with another key, every client has to join again.';
+    const what = `${file} does not contain a valid hub key (a P-256 EC key in PEM format)`;
+    const next = 'Restore it from a backup. If the key changes, every client must join again.';
     throw new HubError('config', `${what}. ${next}`, { cause: error });
   }
 }
@@ -86,7 +89,7 @@ const NAME = der(SEQUENCE, der(0x31, der(SEQUENCE, COMMON_NAME, der(0x0c, Buffer
 /** Clients check only the key, so the certificate never expires (RFC 5280, 4.1.2.5). */
 const ALWAYS = der(SEQUENCE, der(0x17, Buffer.from('700101000000Z')), der(0x18, Buffer.from('99991231235959Z')));
 
-/** Creates a certificate (RFC 5280) for the key, because TLS requires one. */
+/** Creates a self-signed certificate (RFC 5280) for the key, because TLS requires one. */
 function certificateOf(key: crypto.KeyObject): string {
   const version = der(0xa0, der(0x02, Buffer.from([2])));
   const serial = der(0x02, Buffer.from([1]), crypto.randomBytes(8));
@@ -96,7 +99,10 @@ function certificateOf(key: crypto.KeyObject): string {
   return new X509Certificate(der(SEQUENCE, body, ECDSA_WITH_SHA256, signature)).toString();
 }
 
-/** An expired one must not keep everybody else out: see {@link checkExpiry}. @throws HubError `config` */
+/**
+ * Loads the operator's certificate. Expiry only raises an alert ({@link checkExpiry}), so the hub can still start.
+ * @throws HubError `config`
+ */
 export function openCertificate({ certFile, keyFile }: CertificateFiles) {
   const cert = readSmallFile(certFile);
   const key = readSmallFile(keyFile);
@@ -107,14 +113,14 @@ export function openCertificate({ certFile, keyFile }: CertificateFiles) {
       throw new HubError('config', `${file} cannot be used for TLS: ${why}.`, { cause: error });
     }
   };
-  const parsed = usable(certFile, () => new X509Certificate(cert), 'it does not contain a certificate in PEM form');
-  const why = 'it does not contain an unencrypted private key in PEM form';
+  const parsed = usable(certFile, () => new X509Certificate(cert), 'it does not contain a certificate in PEM format');
+  const why = 'it does not contain an unencrypted private key in PEM format';
   const privateKey = usable(keyFile, () => crypto.createPrivateKey(key), why);
   if (!parsed.checkPrivateKey(privateKey)) {
-    throw new HubError('config', `${keyFile} cannot be used for TLS: it is not the private key of ${certFile}.`);
+    throw new HubError('config', `${keyFile} cannot be used for TLS: it is not the private key for ${certFile}.`);
   }
-  // The rest of its chain may be only half written.
-  usable(certFile, () => tls.createSecureContext({ cert, key }), 'its chain is damaged, or its key is too weak');
+  // Validate the whole chain, because the file may be only partly written.
+  usable(certFile, () => tls.createSecureContext({ cert, key }), 'its chain is corrupt or its key is too weak');
   return { cert, key, validFrom: new Date(parsed.validFrom), validTo: new Date(parsed.validTo) };
 }
 
@@ -126,21 +132,21 @@ export function checkExpiry({ validFrom, validTo }: OperatorCertificate, now: Da
   return days >= EXPIRY_WARNING_DAYS ? undefined : is(`expires in ${days} days (${validTo.toISOString()})`);
 }
 
-/** The first byte of a TLS record that begins a handshake. No HTTP request begins with it. */
+/** The first byte of a TLS handshake record. No HTTP request starts with this byte. */
 const HANDSHAKE = 0x16;
 const SERVER_NAME = 0;
 const ALPN = 16;
 
-/** A length or type in a TLS message; 0 after its end. */
+/** Reads a length or type field from a TLS message. Returns 0 past the end. */
 const numberAt = (data: Buffer, at: number, size: number): number =>
   data.subarray(at, at + size).reduce((sum, byte) => sum * 256 + byte, 0);
 
 /**
- * Whether the first message of a TLS client (RFC 8446, 4.1.2) asks for a name or offers HTTP/2, as all browsers do.
- * Clients of ctx that know the hub's key do neither.
+ * Whether the ClientHello (RFC 8446, 4.1.2) uses SNI or offers HTTP/2, as all browsers do. ctx clients that have pinned
+ * the hub key do neither.
  */
 function isStranger(hello: Buffer): boolean {
-  let at = 43; // The session id, the ciphers and the compressions follow, each after its length.
+  let at = 43; // Next come the length-prefixed session ID, cipher suites and compression methods.
   for (const size of [1, 2, 1]) at += size + numberAt(hello, at, size);
   at += 2;
   while (at < hello.length) {
@@ -153,9 +159,9 @@ function isStranger(hello: Buffer): boolean {
 }
 
 /**
- * Makes the HTTP server answer TLS and plain HTTP on one port. Call this before you add listeners for connections.
- * @param own certificate for ctx clients, which recognize the hub by its key
- * @returns a function that sets the operator's certificate, which everybody else gets
+ * Makes the HTTP server accept TLS and plain HTTP on one port. Call this before adding connection listeners.
+ * @param own the certificate for ctx clients, which pin the hub key
+ * @returns a function that sets the operator's certificate, which is served to all other callers
  */
 export function addTls(server: http.Server, own: Certificate): (given: Certificate) => void {
   const answer = server.listeners('connection') as ((this: http.Server, socket: Socket) => void)[];
@@ -168,7 +174,7 @@ export function addTls(server: http.Server, own: Certificate): (given: Certifica
     minVersion: MIN_TLS_VERSION,
   });
   const options = { ...secured(own), handshakeTimeout: UPGRADE_TIMEOUT_MS, ALPNProtocols: ['http/1.1'] };
-  // One server with both certificates would choose by the types of their keys.
+  // Use two servers, because a single server would choose between the certificates by key type.
   const [forClients, forStrangers] = [tls.createServer(options, serve), tls.createServer(options, serve)];
   for (const each of [forClients, forStrangers]) each.on('tlsClientError', (_error, socket) => socket.destroy());
   server.on('connection', (socket: Socket) => {
@@ -180,7 +186,7 @@ export function addTls(server: http.Server, own: Certificate): (given: Certifica
       if (more === null) return drop();
       first = Buffer.concat([first, more]);
       const isTls = first[0] === HANDSHAKE;
-      // The first message may come in parts.
+      // The ClientHello may arrive in several chunks.
       if (isTls && first.length < 5 + numberAt(first, 3, 2)) return void socket.once('readable', read);
       clearTimeout(late);
       socket.unshift(first);
@@ -191,7 +197,7 @@ export function addTls(server: http.Server, own: Certificate): (given: Certifica
   });
   return (given) => {
     forStrangers.setSecureContext(secured(given));
-    // Clients recognize the key in any certificate.
+    // Clients accept any certificate that contains the hub key.
     const isForAll = new X509Certificate(given.cert).checkPrivateKey(crypto.createPrivateKey(own.key));
     if (isForAll) forClients.setSecureContext(secured(given));
   };

@@ -1,4 +1,7 @@
-/** `admin.token`: created at the first start, in plain text for the operator. The hub itself needs only its digest. */
+/**
+ * Manages `admin.token`, which is created on first start. It is plain text for the operator; the hub only needs its
+ * digest.
+ */
 import fs from 'node:fs';
 import { HubError } from '../../core/base/errors';
 import { getErrno } from '../../core/machine/files/file-errors';
@@ -8,7 +11,7 @@ import { readSecret, writeSecret } from '../network/tls-certificate';
 import { dataFiles } from '../data-dir/data-directory';
 import { type StoredToken, mintToken } from '../server/authenticator';
 
-/** How soon a hub uses a token that another process made. */
+/** The polling interval for detecting a token replaced by another process. */
 const CHECK_INTERVAL_MS = 500;
 
 export const adminTokenPath = (folder: string): string => dataFiles(folder).adminToken;
@@ -25,14 +28,18 @@ export async function createAdminToken(folder: string, trust: Trust) {
   return { kept: { id, digest }, made };
 }
 
-/** @returns also the token if it was created just now: it is shown once @throws HubError `config` */
+/**
+ * Loads or creates the admin token.
+ * @returns the token text only if it is new, so that it is shown once
+ * @throws HubError `config`
+ */
 export async function openAdminToken(folder: string, trust: Trust) {
   const file = adminTokenPath(folder);
   const fresh = withTrust(mintToken('adm').text(), trust);
   const text = (await readSecret(file, () => `${fresh}\n`)).trim();
   const kept = keptToken(text);
   if (kept === undefined) {
-    const what = `${file} does not contain an admin token. Remove it: the next start creates a new one.`;
+    const what = `${file} does not contain a valid admin token. Delete the file and start the hub to create a new token.`;
     throw new HubError('config', what);
   }
   const current = withTrust(splitTrust(text).token, trust);
@@ -40,7 +47,7 @@ export async function openAdminToken(folder: string, trust: Trust) {
   return { kept, made: text === fresh ? fresh : undefined };
 }
 
-/** Any process that shares the folder may replace the token. @returns a function that ends the watch */
+/** Watches the token, which any process sharing the directory can replace. @returns a function that stops watching */
 export function watchAdminToken(folder: string, replaced: (admin: StoredToken) => void): () => void {
   const file = adminTokenPath(folder);
   const check = (): void => {
@@ -52,7 +59,7 @@ export function watchAdminToken(folder: string, replaced: (admin: StoredToken) =
       if (getErrno(error) === undefined) throw error;
     }
   };
-  // Polls, because the folder may be on a network drive, which reports no changes.
+  // Poll, because network drives don't emit change events.
   fs.watchFile(file, { persistent: false, interval: CHECK_INTERVAL_MS }, check);
   return () => fs.unwatchFile(file, check);
 }

@@ -1,4 +1,4 @@
-/** A node that waits to become part of a cluster. Its port answers health requests and can be asked to stop. */
+/** A minimal server for a node that is waiting to join a cluster. It handles only health checks and stop requests. */
 import { createHubAddress } from '../../core/protocol/hub-address';
 import { deriveInstanceId, removeHubFile } from '../../core/machine/local-hub/hub-file';
 import { SerialQueue } from '../../core/base/serial-queue';
@@ -36,7 +36,9 @@ export function createBootstrapView(parts: FormingHubParts): BootstrapView {
       const at = { address: createHubAddress(config.host, config.port), port: config.port, waiting: message };
       writes
         .run(() => writeFile(at))
-        .catch((error: unknown) => log.warn({ err: error }, 'hub.json was not written: only a signal ends this node'));
+        .catch((error: unknown) =>
+          log.warn({ err: error }, 'failed to write hub.json; this node can only be stopped by a signal'),
+        );
     },
     done: async () => {
       gate.close();

@@ -1,4 +1,4 @@
-/** Local control: what the operator on the hub's own machine can request (PROTOCOL.md, section "Wire"). */
+/** Local control: the actions available to an operator on the hub host (PROTOCOL.md, section "Wire"). */
 import * as z from 'zod';
 import { limitsSchema, parseWithSchema } from '../../core/protocol/schemas';
 import type { StampedEntry } from '../../core/entry/entry';
@@ -18,17 +18,17 @@ const query = z.object({ since: z.string().optional(), person: z.string().option
 
 export interface ControlDeps extends Pick<SessionContext, 'people' | 'clients' | 'audit'> {
   readonly opened: OpenedEngine;
-  /** Starts to stop the hub; the answer is sent before it ends. */
+  /** Begins shutdown. The response is sent before the hub exits. */
   readonly stop: () => void;
   readonly rotateAdmin: () => Promise<{ readonly token: string; readonly file: string }>;
-  /** Creates a code that signs the operator's browser in to the page once. */
+  /** Creates a one-time code that signs the operator in to the web UI. */
   readonly pageCode: () => { readonly code: string; readonly port: number };
 }
 
 const taking =
   <T>(schema: z.ZodType<T>, act: (given: T) => Promise<object>): ControlAction =>
   (parameters) =>
-    act(parseWithSchema(schema, parameters, 'invalid', 'The request was not understood'));
+    act(parseWithSchema(schema, parameters, 'invalid', 'Invalid request'));
 
 export const createStopAction =
   (stop: () => void): ControlAction =>
@@ -54,7 +54,7 @@ export function createControlActions(parts: ControlDeps): ReadonlyMap<string, Co
     if (parts.opened.cluster !== undefined) return parts.opened.cluster;
     throw new HubError(
       'invalid',
-      'This hub is not part of a cluster. Start it with --peers, --advertise and --cluster-secret-file to make it a cluster.',
+      'This hub is not part of a cluster. To create one, start it with --peers, --advertise and --cluster-secret-file.',
     );
   };
   const change = async (request: AdminRequest): Promise<object> => {
@@ -67,7 +67,7 @@ export function createControlActions(parts: ControlDeps): ReadonlyMap<string, Co
     client_approve: taking(client, ({ client_id }) => grant(client_id, { approve: true })),
     client_grant: taking(client.extend(limitsSchema.shape), ({ client_id, ...limits }) => grant(client_id, { limits })),
     audit_here: taking(query, async (asked) => ({ lines: await parts.audit.read(asked) })),
-    // The log only grows, so the files can be copied up to this point while the hub runs.
+    // The log is append-only, so the files can be copied up to this point while the hub is running.
     backup_point: () => Promise.resolve(parts.opened.engine.durableEnd()),
     import: taking(importSchema, async ({ entries }) => ({
       results: await importEntries(parts.opened.engine, entries as readonly StampedEntry[]),

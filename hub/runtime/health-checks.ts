@@ -1,4 +1,4 @@
-/** Looks regularly for troubles that no request would show. */
+/** Periodic health checks for problems that no request would reveal. */
 import fsp from 'node:fs/promises';
 import { HubError } from '../../core/base/errors';
 import {
@@ -21,14 +21,14 @@ export function watchDisk(engine: LogEngine, dataDir: string, reserve: DiskReser
       const { bavail, blocks, bsize } = await fsp.statfs(dataDir);
       const free = bavail * bsize;
       const isLow = free < LOW_DISK_BYTES || bavail < blocks * LOW_DISK_SHARE;
-      const what = `The disk of ${dataDir} is nearly full: ${Math.floor(free / (1024 * 1024))} MiB free.`;
+      const what = `The disk containing ${dataDir} is nearly full: ${Math.floor(free / (1024 * 1024))} MiB free.`;
       alerts.report('disk', isLow ? { name: 'disk_low', what } : undefined);
       reserve.keep();
       await engine.check();
     } catch (error) {
       alerts.report('disk', {
         name: 'disk_silent',
-        what: `The disk of ${dataDir} does not answer: ${String(error)}.`,
+        what: `The disk containing ${dataDir} is not responding: ${String(error)}.`,
       });
     }
   };
@@ -57,7 +57,7 @@ export function watchCertificate(
       current = found.cert;
       report(checkExpiry(found, new Date()));
     } catch (error) {
-      // While key and certificate do not match, the old certificate stays in use.
+      // Keep using the old certificate until the new key and certificate match.
       if (!(error instanceof HubError)) throw error;
       report({ name: 'certificate', what: error.fact });
     }

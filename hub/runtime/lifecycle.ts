@@ -1,4 +1,4 @@
-/** Starts a hub. Everything is closed in reverse order, at a stop and after a failed start. */
+/** Starts a hub. On shutdown or a failed start, resources are closed in reverse order. */
 import { randomBytes } from 'node:crypto';
 import fsp from 'node:fs/promises';
 import type { Logger } from 'pino';
@@ -29,10 +29,10 @@ interface StartOptions {
   readonly version: string;
   readonly openLog: (failed: WriteErrorHandler) => Logger;
   readonly onProgress: (doneBytes: number, allBytes: number) => void;
-  /** Which nodes the first start of a cluster waits for, in words. */
+  /** Called with a message that lists the nodes a new cluster is still waiting for. */
   readonly onWaiting: (message: string) => void;
   readonly signal: AbortSignal;
-  /** For unexpected errors: logs them and ends the process, which acknowledges nothing more. */
+  /** Logs an unexpected error and exits, so that nothing more is acknowledged. */
   readonly crash: (error: unknown) => void;
 }
 
@@ -51,26 +51,26 @@ export async function startHub(options: StartOptions) {
   }
 }
 
-/** A hub that gets an empty folder for its secrets keeps those that it has: clients refuse a hub with another key. */
+/** Copies existing secrets into an empty secrets directory, because clients would reject a hub with a different key. */
 async function copySecrets(dataDir: string, secrets: string): Promise<void> {
   const [own, shared] = [dataFiles(dataDir), dataFiles(secrets)];
   if (secrets === dataDir || (await nodeDisk.stat(shared.hubKey)) !== undefined) return;
-  // The key comes last, because an interrupted copy is repeated only without it.
+  // Copy the key last, because an interrupted copy is retried only if the key is missing.
   for (const name of ['adminToken', 'hubKey'] as const) {
     const bytes = await readWholeFile(nodeDisk, own[name]);
     if (bytes !== undefined) await createSecret(shared[name], bytes.toString());
   }
 }
 
-/** Clients recognize the hub by its key, so a hub with another one is of no use to anybody who is connected. */
+/** Refuses to start with a new hub key if existing clients have pinned the old key. */
 async function refuseNewKey(file: string, { engine }: OpenedEngine): Promise<void> {
   const connected = engine.clients.list().filter(({ revoked_at }) => revoked_at === undefined).length;
   if (connected === 0) return;
   await fsp.unlink(file);
-  const what = `${file} is missing, and the ${connected} clients of this hub would refuse it with another key`;
+  const what = `${file} is missing, and this hub's ${connected} clients would reject a new key`;
   const advice =
-    'Copy it back from a backup, or from another hub on the same database. If it is lost for good, start the hub with ' +
-    '--new-key; then every project has to connect again.';
+    'Restore it from a backup or from another hub on the same database. If it is permanently lost, start the hub with ' +
+    '--new-key. Every project must then reconnect.';
   throw new HubError('config', `${what}.`, { advice });
 }
 
@@ -79,7 +79,7 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
   const { dataDir, secrets } = config;
   process.umask(0o077);
   const reserve = new DiskReserve(dataDir);
-  // A hub starts on a full disk, too, because its entries can still be read.
+  // Start even on a full disk, because entries can still be read.
   reserve.release();
   await prepareDataDirectory(nodeDisk, dataDir);
   const lock = await lockDataDirectory(dataDir, crash);
@@ -88,13 +88,13 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
     (what: string) =>
     (error: Error | undefined): void =>
       alerts.report(what, error && { name: 'hub_log', what: `${what} cannot be written: ${error.message}.` });
-  // The log reports a failure only when it writes, and nothing writes before `alerts` exists.
+  // The logger reports failures only when it writes, and nothing is logged before `alerts` exists.
   const log = options.openLog(unwritten("The hub's log"));
   const alerts = new Alerts(log);
   atEnd(() => alerts.close());
   const audit = config.auditToStdout ? createStdoutAuditLog() : openAuditLog(dataDir, unwritten('audit.jsonl'));
   atEnd(audit.close);
-  // Done before the log is read, which may take a while, so that a wrong certificate is reported at once.
+  // Validate the certificate first, because reading the log may take a while.
   if (config.certificate !== undefined) openCertificate(config.certificate);
   await copySecrets(dataDir, secrets);
   const { hubKey } = dataFiles(secrets);
@@ -143,7 +143,7 @@ async function open(options: StartOptions, atEnd: (step: Step) => void, cleanUp:
   const { parts, reserve, adminToken, stopRequested, writeFile } = await prepare(options, atEnd);
   const { config, version, log, audit, opened, alerts } = parts;
   const { dataDir } = config;
-  // Loaded only here, because it is large and other commands do not need it.
+  // Import lazily, because the module is large and other commands don't need it.
   const { RunningHub } = await import('./running-hub');
   const hub = new RunningHub(parts);
   // Closing the hub closes its server and engine, in the right order.
@@ -155,7 +155,7 @@ async function open(options: StartOptions, atEnd: (step: Step) => void, cleanUp:
   const port = await hub.listen(config.host, config.port);
   const { address } = hub;
   await writeFile({ address, port });
-  // Takes the reserve again, which the start may have needed until here.
+  // Reacquires the disk space reserve, which startup may have used.
   atEnd(watchDisk(opened.engine, dataDir, reserve, alerts));
   atEnd(() => removeHubFile(dataDir));
   if (config.database !== undefined) atEnd(watchAdminToken(config.secrets, (admin) => hub.replaceAdmin(admin)));
@@ -164,7 +164,7 @@ async function open(options: StartOptions, atEnd: (step: Step) => void, cleanUp:
   atEnd(() => audit.note('hub_stop'));
   return {
     address,
-    /** The admin token with the trust, if this start created it: it is shown once. */
+    /** The admin token with its trust suffix, if this start created it. It is shown only once. */
     adminToken,
     /** Aborted when local control asks the hub to stop. */
     stopRequested,

@@ -1,4 +1,4 @@
-/** Metrics of the hub and its process in the Prometheus text format. They contain no names and no content. */
+/** Hub and process metrics in the Prometheus text format. They contain no names or entry content. */
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { ErrorCode } from '../../core/base/errors';
 import type { ClusterNode } from '../cluster/open';
@@ -9,15 +9,15 @@ export class Metrics {
   private readonly registry = new Registry();
   private readonly requests = new Counter(this.named('requests_total', 'Requests received.'));
   private readonly errors = new Counter({
-    ...this.named('errors_total', 'Requests answered with an error, by code.'),
+    ...this.named('errors_total', 'Requests that failed, by error code.'),
     labelNames: ['code'],
   });
   private readonly refused = new Counter({
-    ...this.named('refused_entries_total', 'Entries that were not stored, by code.'),
+    ...this.named('refused_entries_total', 'Rejected entries, by error code.'),
     labelNames: ['code'],
   });
   private readonly publishing = new Histogram({
-    ...this.named('publish_seconds', 'Time until published entries were stored, or refused.'),
+    ...this.named('publish_seconds', 'Publish latency, until the entries are stored or rejected.'),
     buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
   });
 
@@ -30,7 +30,7 @@ export class Metrics {
     else (event === 'error' ? this.errors : this.refused).inc({ code });
   };
 
-  /** Adds a value that is read whenever the metrics are requested. */
+  /** Registers a metric whose value is read on every scrape. */
   follow(name: string, help: string, read: () => number | Promise<number>): void {
     const Kind = name.endsWith('_total') ? Counter : Gauge;
     new Kind({
@@ -45,7 +45,7 @@ export class Metrics {
 
   followAlerts(alerts: Alerts): void {
     new Gauge({
-      ...this.named('trouble', '1 while the hub has this trouble.'),
+      ...this.named('trouble', '1 if this alert is active, otherwise 0.'),
       labelNames: ['name'],
       collect() {
         for (const name of Object.keys(ALERTS)) this.set({ name }, 0);
@@ -54,17 +54,17 @@ export class Metrics {
     });
   }
 
-  /** Adds the values of this node, and how far it is behind the newest one. */
+  /** Registers this node's cluster metrics, including its replication lag. */
   followCluster({ identity, members }: ClusterNode): void {
     let asked: ReturnType<typeof members> | undefined;
     const own = async (member: 'term' | 'lag' | 'sync_ms'): Promise<number> => {
-      // One answer provides all values of a request.
+      // Share one lookup across all metrics in a scrape.
       const all = await (asked ??= members().finally(() => (asked = undefined)));
       return all.find(({ node }) => node === identity.node)?.[member] ?? 0;
     };
-    this.follow('raft_term', 'Term of the Raft log.', () => own('term'));
-    this.follow('lag_entries', 'Entries behind the newest node.', () => own('lag'));
-    this.follow('sync_seconds', 'Time of a durable write.', async () => (await own('sync_ms')) / 1_000);
+    this.follow('raft_term', 'Current Raft term.', () => own('term'));
+    this.follow('lag_entries', 'Entries by which this node lags the most up-to-date node.', () => own('lag'));
+    this.follow('sync_seconds', 'Durable write latency.', async () => (await own('sync_ms')) / 1_000);
   }
 
   timed(propose: LogEngine['propose'], published: (ms: number) => void): LogEngine['propose'] {

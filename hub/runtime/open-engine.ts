@@ -1,4 +1,4 @@
-/** Opens the engine of a single hub, of a node of a cluster, or of a hub over a database. */
+/** Opens the configured engine: single node, Raft cluster or PostgreSQL. */
 import { assertNotClusterNode } from '../cluster/node-data';
 import { type ClusterNode, openRaftEngine, type RaftEngineOptions } from '../cluster/open';
 import type { HubConfig } from '../config/config';
@@ -16,7 +16,7 @@ type Options = Omit<RaftEngineOptions, 'disk' | 'folder' | 'config' | 'host' | '
 
 export interface OpenedEngine {
   readonly engine: LogEngine;
-  /** Undefined for a single hub. */
+  /** The cluster node. Undefined unless the hub is part of a cluster. */
   readonly cluster?: ClusterNode;
   readonly hidden: HiddenEntries;
 }
@@ -30,7 +30,7 @@ async function openParts(options: Options): Promise<Omit<OpenedEngine, 'hidden'>
   const { dataDir, cluster, database, advertise, host, port } = options.config;
   if (database !== undefined) {
     await assertNoLocalEntries(nodeDisk, dataDir);
-    // Loaded only here, because it is large and hubs without a database do not need it.
+    // Import lazily, because the module is large and only PostgreSQL hubs need it.
     const { openPostgresEngine } = await import('../engine/postgres/open');
     const own = { version: options.version, address: advertise };
     const engine = await openPostgresEngine({ ...options, ...database, own });

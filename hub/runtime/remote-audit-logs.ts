@@ -1,4 +1,4 @@
-/** Reads the audit logs of the hub's other processes, so that an operator can ask any of them. */
+/** Fetches the audit logs of the hub's other processes, so that an operator can query any process for all of them. */
 import { createHmac } from 'node:crypto';
 import { sendHttpRequest } from '../../core/machine/local-hub/control-client';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -39,7 +39,7 @@ export async function fetchRemoteAuditLogs(
         const { status, body } = await sendHttpRequest(address, url, { ...options, token, trust: key.trust });
         return status === 200 ? (JSON.parse(body) as { readonly lines: readonly AuditLine[] }).lines : undefined;
       } catch {
-        return undefined; // The answer names the address.
+        return undefined; // The response lists this address as missing.
       }
     }),
   );

@@ -1,4 +1,4 @@
-/** A hub that serves: engine, clients, feed, gate and server. It closes everything that it opens. */
+/** Wires together a running hub (engine, clients, feed, request gate and server) and closes everything it opens. */
 import type { Logger } from 'pino';
 import { createHubAddress, parseHubAddress } from '../../core/protocol/hub-address';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -59,10 +59,10 @@ export interface RunningHubDeps {
   readonly crash: (error: unknown) => void;
 }
 
-/** How often open sessions are checked after this node lost contact with the leader. */
+/** How often open sessions are rechecked after this node loses contact with the leader. */
 const TRUST_CHECK_MS = 500;
 
-/** Share of the sessions from which on the hub warns. */
+/** The fraction of the session limit at which the hub raises an alert. */
 const NEARLY_ALL = 0.9;
 
 const rfc3339 = (): string => new Date().toISOString();
@@ -91,12 +91,12 @@ export class RunningHub {
   private readonly trustCheck = setInterval(() => {
     if (this.given.opened.engine.tokensUntrustedBecause() !== undefined) this.sessions.recheck();
   }, TRUST_CHECK_MS).unref();
-  /** In the order in which they are closed, after the server. */
+  /** The components to close after the server, in order. */
   private readonly parts: readonly ({ close: () => void | Promise<void> } | undefined)[];
   private stopping = false;
   private admin: StoredToken;
   private certificate: OperatorCertificate | undefined;
-  /** `host:port`, once listening. */
+  /** The `host:port` address, set once the server is listening. */
   address = '';
 
   constructor(private readonly given: RunningHubDeps) {
@@ -117,7 +117,7 @@ export class RunningHub {
       file: dataFiles(config.dataDir).pageIndex,
       log: engine,
       hidden: hidden.sequences,
-      warn: (err) => log.error({ err }, 'the thread of the page has failed; the next question starts it again'),
+      warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
       report: (fault) => alerts.report('search index', fault),
     });
     this.server = new HubServer({
@@ -136,7 +136,7 @@ export class RunningHub {
     alerts.follow(() => this.sessionAlerts());
   }
 
-  /** What sessions, the page and local control all work with. */
+  /** Creates the context shared by sessions, the web UI and local control. */
   private openContext(samples: HubStats): SessionContext {
     const { audit, log, config, crash, key, opened } = this.given;
     const { engine, hidden } = opened;
@@ -150,7 +150,7 @@ export class RunningHub {
       clients,
       reach: () => ({
         addresses: findAdvertisedAddresses(this.address, engine.addresses()),
-        // Behind a proxy, colleagues see its certificate instead of the key of this hub.
+        // Behind a proxy, clients see the proxy's certificate instead of the hub key.
         trust: config.behindProxy ? CERTIFICATE_AUTHORITY : key.trust,
         certificate: this.certificate?.cert,
       }),
@@ -189,7 +189,7 @@ export class RunningHub {
   private routes(context: SessionContext, page: WebUiRoutes): Routes {
     const { gate, signIn, lastSeen } = context;
     const { config, alerts, opened, crash, stop } = this.given;
-    // The operator on the hub's own machine can also read the admin token.
+    // This grants nothing extra: an operator on the hub host can already read the admin token.
     const pageCode = () => ({
       code: signIn.newCode({ kind: 'admin', id: this.admin.id }),
       port: parseHubAddress(this.address).port,
@@ -234,7 +234,7 @@ export class RunningHub {
       role,
       head: opened.engine.head(),
       address: this.address,
-      // Clients do not need to know paths on the hub's side.
+      // Don't expose server paths to clients.
       ...(identity.kind === 'client' ? {} : { data_dir: config.dataDir, database }),
       pid: process.pid,
       started_at: this.startedAt,
@@ -252,7 +252,7 @@ export class RunningHub {
     this.given.log.info({ valid_to: certificate.validTo }, 'certificate in use');
   }
 
-  /** Ends sessions with the old operator's token. */
+  /** Replaces the admin token and closes sessions that use the old token. */
   replaceAdmin(admin: StoredToken): void {
     this.admin = admin;
     this.sessions.recheck();
@@ -266,18 +266,18 @@ export class RunningHub {
     return { token: made, file: adminTokenPath(config.secrets) };
   }
 
-  /** Answers the current requests, ends the sessions and closes the log. */
+  /** Finishes in-flight requests, then closes the sessions and the log. */
   async close(): Promise<void> {
     const { engine } = this.given.opened;
     await engine.handOver();
     this.stopping = true;
     clearInterval(this.trustCheck);
-    await this.server.close('The hub is stopping. Try again in a moment, or use another of its addresses.');
+    await this.server.close('The hub is stopping. Try again in a moment, or use another hub address.');
     for (const part of this.parts) await part?.close();
     await engine.close();
   }
 
-  /** Hubs that share a database know only themselves. */
+  /** Returns the node samples for the web UI. A hub that shares a database reports only itself. */
   private async nodes(): Promise<readonly NodeSample[]> {
     const { opened, config } = this.given;
     if (opened.cluster !== undefined) return toNodeSamples(await opened.cluster.members());
@@ -316,7 +316,7 @@ export class RunningHub {
     const { maxSessions } = this.given.config.limits;
     const { size } = this.sessions;
     if (size < maxSessions * NEARLY_ALL) return [];
-    const rest = size < maxSessions ? 'the rest is soon gone' : 'further ones are refused';
+    const rest = size < maxSessions ? 'the limit is almost reached' : 'new sessions are being rejected';
     return [{ name: 'sessions', what: `${size} of ${maxSessions} sessions are open: ${rest}.` }];
   }
 
@@ -325,25 +325,29 @@ export class RunningHub {
     const { opened, alerts, config } = this.given;
     const { engine, cluster } = opened;
     metrics.follow('sessions', 'Open sessions.', () => sessions.size);
-    metrics.follow('listeners', 'Sessions that listen.', () => feed.counts().listeners);
-    metrics.follow('lagging_listeners', 'Listeners that are behind.', () => feed.counts().lagging);
+    metrics.follow('listeners', 'Sessions listening for new entries.', () => feed.counts().listeners);
+    metrics.follow('lagging_listeners', 'Listeners that are catching up.', () => feed.counts().lagging);
     metrics.follow('feed_frames_total', 'Frames written to listeners.', () => feed.counts().frames);
     metrics.follow('unauthenticated_connections', 'Connections without a valid token.', () => server.connections.count);
     metrics.follow('auth_failures_total', 'Requests without a valid token.', () => gate.failures);
     metrics.follow('clients', 'Registered clients.', () => this.activeClients());
     metrics.follow('log_sequence', 'Entries in the log.', () => engine.head().sequence);
-    metrics.follow('write_fault', '1 while the hub cannot write.', () => (engine.status().writeFault ? 1 : 0));
-    metrics.follow('leader', '1 while this hub orders the entries.', () => (engine.status().role === 'leader' ? 1 : 0));
-    metrics.follow('problems', 'Troubles that ctx hub status shows.', () => alerts.list().length);
+    metrics.follow('write_fault', '1 if the hub cannot write, otherwise 0.', () =>
+      engine.status().writeFault ? 1 : 0,
+    );
+    metrics.follow('leader', '1 if this hub is the leader, otherwise 0.', () =>
+      engine.status().role === 'leader' ? 1 : 0,
+    );
+    metrics.follow('problems', 'Active alerts, as shown by ctx hub status.', () => alerts.list().length);
     metrics.followAlerts(alerts);
-    metrics.follow('sessions_limit', 'Sessions that may be open.', () => config.limits.maxSessions);
+    metrics.follow('sessions_limit', 'Maximum number of open sessions.', () => config.limits.maxSessions);
     if (config.database === undefined) {
-      metrics.follow('log_bytes', 'Size of the log.', () => engine.durableEnd().length);
+      metrics.follow('log_bytes', 'Log size in bytes.', () => engine.durableEnd().length);
     }
-    metrics.follow('disk_free_bytes', 'Free space for the data directory.', () => readFreeBytes(config.dataDir));
+    metrics.follow('disk_free_bytes', 'Free disk space for the data directory.', () => readFreeBytes(config.dataDir));
     if (config.certificate !== undefined) {
       const end = (): number => (this.certificate?.validTo.getTime() ?? 0) / 1_000;
-      metrics.follow('certificate_expires_timestamp_seconds', 'When the certificate expires.', end);
+      metrics.follow('certificate_expires_timestamp_seconds', 'TLS certificate expiration, in Unix time.', end);
     }
     if (cluster !== undefined) metrics.followCluster(cluster);
   }

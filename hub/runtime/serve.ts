@@ -1,4 +1,4 @@
-/** Runs a hub in this process until it is asked to stop, or with `--daemon` in a process of its own. */
+/** Runs a hub in the foreground until it is stopped, or in a background process with `--daemon`. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
@@ -18,24 +18,24 @@ export interface HubCommandContext {
   readonly version: string;
   /** The arguments after `ctx hub`. */
   readonly argv: readonly string[];
-  /** Set by commands that answer with their exit code, such as `status --exit-code`. */
+  /** Set by commands that report their result through the exit code, such as `status --exit-code`. */
   readonly exit: { code: number };
 }
 
 export interface ServeFlags extends JsonFlag {
-  /** Set for the child of `--daemon`, which logs to a file and reports to its parent instead of a terminal. */
+  /** Whether this is the `--daemon` child process, which logs to a file and reports to its parent. */
   readonly daemonChild?: boolean;
 }
 
 const READING_LOG = 'Reading the log';
 const STANDARD_ERROR = 2;
-/** If a stop takes longer than this, the process ends anyway. Acknowledged entries are on disk. */
+/** The shutdown timeout. Exiting at that point is safe, because acknowledged entries are already on disk. */
 const STOP_DEADLINE_MS = 60_000;
 const BUG_EXIT_CODE = 70;
 
 const hubLogPath = (dataDir: string): string => path.join(dataDir, 'hub.log');
 
-/** @param showToken false when a service manager may store the output */
+/** Builds the startup message. @param showToken false if a service manager might store the output */
 function announcement(
   { address, adminToken }: StartedHub,
   { dataDir, secrets }: HubConfig,
@@ -49,12 +49,12 @@ function announcement(
     return formatJsonOutput('hub_started', { ...about, ...(shown === undefined ? {} : { admin_token: shown }) });
   }
   const lines = [`ctx hub listening on ${address}`, `Data directory: ${dataDir}`];
-  if (shown !== undefined) lines.push(`Admin token (shown once, kept in ${file}): ${shown}`);
-  else if (adminToken !== undefined) lines.push(`Admin token: kept in ${file}`);
+  if (shown !== undefined) lines.push(`Admin token (shown once, saved in ${file}): ${shown}`);
+  else if (adminToken !== undefined) lines.push(`Admin token: saved in ${file}`);
   return `${lines.join('\n')}\n`;
 }
 
-/** Ends the process after any unexpected error, so that nothing more is acknowledged. */
+/** Installs a handler that exits on any unexpected error, so that nothing more is acknowledged. */
 function crashOn(log: () => Logger | undefined): (error: unknown) => void {
   const crash = (error: unknown): void => {
     if (error instanceof HubError) {
@@ -65,7 +65,7 @@ function crashOn(log: () => Logger | undefined): (error: unknown) => void {
     const err = error instanceof Error ? error : new Error(String(error));
     const logger = log();
     if (logger === undefined) process.stderr.write(`ctx: ${err.stack ?? err.message}\n`);
-    else logger.fatal({ err }, 'an unexpected error: the hub stops');
+    else logger.fatal({ err }, 'unexpected error; stopping the hub');
     process.exit(BUG_EXIT_CODE);
   };
   process.on('uncaughtException', crash);
@@ -94,10 +94,10 @@ export async function serveHub(
       openLog: (failed) => (log = createLogger(report ? hubLogPath(config.dataDir) : STANDARD_ERROR, failed)),
     });
   } catch (thrown) {
-    const error = asIoError(thrown, `The hub of ${config.dataDir} cannot start`);
+    const error = asIoError(thrown, `Cannot start the hub in ${config.dataDir}`);
     if (!(error instanceof HubError)) throw error;
     if (error.code === 'going_away' && report === undefined) {
-      // The start was cancelled while it waited for other nodes, which is a normal stop.
+      // Startup was canceled while waiting for other nodes, which counts as a normal stop.
       log?.info(error.message);
       return 0;
     }
@@ -110,25 +110,25 @@ export async function serveHub(
   // From here on the hub keeps running, even if its standard output is closed.
   process.stdout
     .removeAllListeners('error')
-    .on('error', (error) => log?.warn({ err: error }, 'standard output failed'));
+    .on('error', (error) => log?.warn({ err: error }, 'failed to write to standard output'));
   const text = announcement(hub, config, flags.json === true, report !== undefined || io.stdoutIsTty);
   if (report === undefined) io.stdout(text);
   else report({ kind: 'serving', text });
   const stopping = AbortSignal.any([hub.stopRequested, io.signal]);
   if (!stopping.aborted) await once(stopping, 'abort');
-  setTimeout(() => crash(new Error(`stopping took more than ${STOP_DEADLINE_MS} ms`)), STOP_DEADLINE_MS).unref();
+  setTimeout(() => crash(new Error(`shutdown took more than ${STOP_DEADLINE_MS} ms`)), STOP_DEADLINE_MS).unref();
   await hub.stop();
   return 0;
 }
 
-/** What the child of `--daemon` tells its parent: how far it is, and last that it serves or why it cannot. */
+/** A message from the `--daemon` child to its parent: progress updates, then success or the startup error. */
 type Report =
   | { readonly kind: 'reading'; readonly done: number; readonly all: number }
   | { readonly kind: 'waiting'; readonly text: string }
   | { readonly kind: 'serving'; readonly text: string }
   | { readonly kind: 'failed'; readonly code: ErrorCode; readonly message: string };
 
-/** The hub goes on after its parent has ended. */
+/** Sends a report to the parent process. The hub keeps running if the parent has exited. */
 function reportToParent(report: Report): void {
   if (process.send === undefined || !process.connected) return;
   process.send(report, undefined, {}, () => {
@@ -137,12 +137,12 @@ function reportToParent(report: Report): void {
   });
 }
 
-/** The longest allowed time without a report. */
+/** How long the parent waits for the next report before giving up. */
 const SILENCE_DEADLINE_MS = 120_000;
 
-/** Starts the hub in its own process, and waits until it serves or reports why it cannot. */
+/** Starts the hub in a background process and waits until it is ready or fails. */
 export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }: HubCommandContext): Promise<number> {
-  // The same command line for the child. Relative paths stay valid, because it has the same working directory.
+  // Reuse the command line. Relative paths stay valid because the child inherits the working directory.
   const own = argv.filter((each) => each !== '--daemon');
   const child = spawn(process.execPath, [path.join(__dirname, 'ctx.js'), 'hub', ...own, '--daemon-child'], {
     cwd: io.cwd,
@@ -152,7 +152,7 @@ export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }
     windowsHide: true,
   });
   const progress = showProgress(io, READING_LOG);
-  // An interrupt cancels the start.
+  // An interrupt cancels startup.
   const callOff = (): void => void child.kill();
   io.signal.addEventListener('abort', callOff);
   let timer: NodeJS.Timeout | undefined;
@@ -163,12 +163,12 @@ export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }
       clearTimeout(timer);
       timer = setTimeout(() => {
         child.kill();
-        fail(`it reported nothing for ${SILENCE_DEADLINE_MS / 1_000} s`);
+        fail(`it reported no progress for ${SILENCE_DEADLINE_MS / 1_000} s`);
       }, SILENCE_DEADLINE_MS);
     };
     expectReport();
     child.once('error', (error) => fail(error.message));
-    child.once('exit', (code, signal) => fail(`its process ended with ${signal ?? `code ${code ?? '?'}`}`));
+    child.once('exit', (code, signal) => fail(`the process exited with ${signal ?? `code ${code ?? '?'}`}`));
     child.on('message', (message) => {
       const report = message as Report;
       if (report.kind === 'serving') resolve(report.text);
@@ -177,7 +177,7 @@ export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }
         expectReport();
         progress.update(report.done, report.all);
       } else {
-        // It waits for other nodes, which somebody has to start, so there is no deadline.
+        // The hub is waiting for other nodes that must be started manually, so disable the timeout.
         clearTimeout(timer);
         io.stderr(`ctx: ${report.text}\n`);
       }

@@ -1,4 +1,4 @@
-/** Turns an `Authorization` header into an identity. It never logs or returns the token. */
+/** Resolves an `Authorization` header to an identity, without ever logging or returning the token. */
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { type ClientAccess, NO_ACCESS, type ReadFilter, toReadFilter } from '../../core/protocol/read-access';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -6,13 +6,13 @@ import type { Role } from '../../core/protocol/roles';
 import { formatToken, parseToken, splitTrust, type Token, type TokenKind } from '../../core/protocol/token';
 import type { ClientDirectory } from '../state/client-directory';
 
-/** Public id of a token, and the SHA-256 of its secret in hex, which is stored instead of the secret. */
+/** A token as stored: its public ID and the hex SHA-256 of its secret. */
 export interface StoredToken {
   readonly id: string;
   readonly digest: string;
 }
 
-/** The role and digest are those at the start of a session. When they change, it ends. */
+/** A token's owner, with the role and digest from when the session opened. If either changes, the session is closed. */
 interface Owner extends StoredToken {
   readonly role: Role;
 }
@@ -21,45 +21,45 @@ export interface ClientIdentity extends Owner {
   readonly kind: 'client';
   readonly project: string;
   readonly client: string;
-  /** Undefined for a client that the admin token registered. */
+  /** The user's name. Undefined for a client registered with the admin token. */
   readonly person: string | undefined;
-  /** Set when a browser sent the cookie of the hub's page instead of a token: when its right to read ends; ms. */
+  /** When web UI access expires, in milliseconds. Set only if the request used a cookie instead of a token. */
   readonly page?: number;
 }
 
 export interface MachineIdentity extends Owner {
   readonly kind: 'machine';
   readonly person: string;
-  /** The name of its projects' clients, such as `ada@laptop`. */
+  /** The client name for this machine's projects, such as `ada@laptop`. */
   readonly client: string;
-  /** Its token only reads. */
+  /** Whether this is a read-only agent token. */
   readonly isAgent?: boolean | undefined;
 }
 
-/** The operator on the hub's own machine, who can read the secret in hub.json. */
+/** An operator on the hub host, authenticated by the secret in hub.json. */
 interface ControlIdentity {
   readonly kind: 'control';
   readonly digest?: string;
   readonly person: undefined;
   readonly role: 'operator';
-  /** Another process of the hub, which reads the audit log and does nothing else. */
+  /** Whether the caller is another hub process, which can only read the audit log. */
   readonly isNode?: boolean;
 }
 
-/** `page`: see {@link ClientIdentity.page}. */
+/** The holder of the admin token. For `page`, see {@link ClientIdentity.page}. */
 type AdminIdentity = Owner & { readonly kind: 'admin'; readonly person: undefined; readonly page?: number };
 type InvitationIdentity = Owner & { readonly kind: 'invitation'; readonly person: string };
 export type SessionIdentity = ClientIdentity | MachineIdentity | InvitationIdentity | AdminIdentity;
 export type WebIdentity = ClientIdentity | AdminIdentity;
 export type Identity = SessionIdentity | ControlIdentity;
 
-/** The name for the audit log: a person, or how somebody without a name proved to be the operator. */
+/** Returns the name for the audit log: the user's name, or the credential kind for an unnamed operator. */
 export const getAuditName = (identity: Identity): string =>
   identity.person ?? (identity.kind === 'client' ? identity.client : identity.kind);
 
-/** Hashed in place of an invalid token, so that both take the same time. */
+/** A dummy token hashed in place of an invalid one, so that both cases take the same time. */
 const NOBODY: Token = { kind: 'cli', id: '0'.repeat(16), secret: '0'.repeat(64) };
-/** No secret has this digest. */
+/** A digest that matches no secret. */
 const NO_DIGEST = 'f'.repeat(64);
 
 const KINDS = { client: 'cli', machine: 'mac', invitation: 'inv', admin: 'adm' } as const;
@@ -67,16 +67,16 @@ const KINDS = { client: 'cli', machine: 'mac', invitation: 'inv', admin: 'adm' }
 export class Authenticator {
   constructor(
     private readonly clients: ClientDirectory,
-    /** It can be replaced while the hub runs. */
+    /** Returns the current admin token, which can be replaced while the hub is running. */
     private readonly admin: () => StoredToken | undefined,
     private readonly control: StoredToken,
     private readonly nodes?: StoredToken,
   ) {}
 
-  /** @returns undefined for an invalid token, whatever the reason */
+  /** Authenticates a request. @returns undefined for an invalid token, regardless of the reason */
   authenticate(authorization: string | undefined): Identity | undefined {
     const presented = authorization?.startsWith('Bearer ') === true ? authorization.slice('Bearer '.length) : '';
-    // `curl` and Prometheus send the whole content of admin.token, including the trust part.
+    // `curl` and Prometheus send the entire contents of admin.token, including the trust suffix.
     const parsed = parseToken(splitTrust(presented).token);
     const { kind, id, secret } = parsed ?? NOBODY;
     const owner = this.find(kind, id);
@@ -84,7 +84,7 @@ export class Authenticator {
     return parsed !== undefined && matches ? owner : undefined;
   }
 
-  /** Who has this token now, for a caller who has proved ownership by other means. */
+  /** Returns a token's current owner. The caller must have already verified ownership some other way. */
   ownerOf({ kind, id }: Pick<SessionIdentity, 'kind' | 'id'>): Identity | undefined {
     return this.find(KINDS[kind], id);
   }
@@ -93,12 +93,12 @@ export class Authenticator {
     return this.ownerOf(identity)?.digest === identity.digest;
   }
 
-  /** The role that the owner of an open session has now. */
+  /** Returns the current role of a session's owner. */
   role(identity: SessionIdentity): Role {
     return this.ownerOf(identity)?.role ?? identity.role;
   }
 
-  /** The operator's limits for an open session; undefined means none. */
+  /** Returns a session's read limits, or undefined if it has none. */
   access(identity: SessionIdentity): ClientAccess | undefined {
     if (identity.kind === 'machine') return this.clients.person(identity.person)?.access;
     return identity.kind === 'client' ? this.clients.active(identity.id)?.access : undefined;
@@ -118,7 +118,7 @@ export class Authenticator {
         const record = this.clients.active(id);
         if (record === undefined) return undefined;
         const { token_digest: digest, project, client, person } = record;
-        // Clients that the admin token registered are writers.
+        // Clients registered with the admin token are writers.
         const role = (person === undefined ? undefined : this.clients.person(person)?.role) ?? 'writer';
         return { kind: 'client', id, digest, project, client, person, role };
       }
@@ -149,18 +149,18 @@ export class Authenticator {
   }
 }
 
-/** Only `text` has the secret. A client that registers again passes its old id, to keep that. */
+/** Creates a token. Only `text` contains the secret. A client that re-registers can keep its old ID. */
 export function mintToken(kind: TokenKind) {
   const id = randomBytes(8).toString('hex');
   const secret = randomBytes(32).toString('hex');
   return { id, digest: sha256Hex(secret), text: (own = id): string => formatToken({ kind, id: own, secret }) };
 }
 
-/** Compares in constant time; both are 64 hex digits. */
+/** Compares two 64-digit hex digests in constant time. */
 const sameDigest = (one: string, other: string): boolean =>
   one.length === other.length && timingSafeEqual(Buffer.from(one), Buffer.from(other));
 
-/** Whether the header carries a secret that the operator has chosen. */
+/** Whether the header's bearer token equals the configured secret. */
 export function hasBearerSecret(authorization: string | undefined, secret: string | undefined): boolean {
   return secret !== undefined && sameDigest(sha256Hex(authorization ?? ''), sha256Hex(`Bearer ${secret}`));
 }

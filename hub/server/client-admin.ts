@@ -1,4 +1,4 @@
-/** Registers, approves and revokes clients, for sessions and local control. Every change is audited. */
+/** Registers, approves and revokes clients on behalf of sessions and local control. Every change is audited. */
 import { type ClientAccess, formatReadLimits } from '../../core/protocol/read-access';
 import { isClientName, isProjectName } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
@@ -18,31 +18,34 @@ interface Wanted {
 function checkNames(project: string, client: string): void {
   const check = (isValid: boolean, what: string, flag: string): void => {
     if (isValid) return;
-    throw new HubError('invalid', `The ${what} - and start with a letter or digit. Choose one with ${flag}.`);
+    throw new HubError('invalid', `The ${what} -) and start with a letter or digit. Choose a name with ${flag}.`);
   };
-  check(isProjectName(project), 'project name must be 1 to 64 of a-z 0-9 . _', '--project');
-  check(isClientName(client), 'client name must be 1 to 128 of a-z 0-9 . _ @', '--client');
+  check(isProjectName(project), 'project name must have 1 to 64 characters (a-z 0-9 . _', '--project');
+  check(isClientName(client), 'client name must have 1 to 128 characters (a-z 0-9 . _ @', '--client');
 }
 
 export class ClientAdmin {
   constructor(private readonly context: HubContext) {}
 
-  /** @param access what an operator on the hub's own machine lets it read */
+  /** Registers a client. @param access the read access granted by an operator on the hub host */
   register(wanted: Wanted, client: string, access?: ClientAccess) {
     const info = { ...wanted, client, ...(access && { access }) };
-    // With approval, always use a new id. Otherwise another token could replace the one under review.
+    // When approval is required, always use a new ID. Otherwise another token could replace the one under review.
     return this.context.needsApproval && access === undefined
       ? this.enter({ ...info, access: { pending: true } }, 'admin')
       : this.enter(info, 'admin', () => true);
   }
 
-  /** An operator approved the person. @param clientId the client of the same folder, which the new one replaces */
+  /**
+   * Registers a project for an invited user, without further approval.
+   * @param clientId the folder's previous client, to replace
+   */
   async registerFrom({ client, person }: MachineIdentity, wanted: Wanted, clientId?: string) {
     const guest = (await this.isGuest(person, wanted.project)) ? ({ is_guest: true } as const) : {};
     return this.enter({ ...wanted, client, person, ...guest }, person, ({ id }) => id === clientId);
   }
 
-  /** @returns what the client may read from then on; undefined means everything */
+  /** Changes a client's read access. @returns the new access, or undefined for unlimited access */
   async grant(clientId: string, change: AccessChange, by: string): Promise<ClientAccess | undefined> {
     const { engine } = this.context;
     const minVersion = this.leavesPending(clientId, change) ? PER_CLIENT_APPROVAL_VERSION : undefined;
@@ -58,7 +61,7 @@ export class ClientAdmin {
     this.context.audit.note('revoke', { client_id: clientId, by });
   }
 
-  /** Whether the grant applies to a person who still has a pending client afterward. */
+  /** Whether the grant applies to a user who still has a pending client afterward. */
   private leavesPending(clientId: string, change: AccessChange): boolean {
     const { clients } = this.context.engine;
     const name = clients.active(clientId)?.person ?? clientId;
@@ -69,7 +72,10 @@ export class ClientAdmin {
     );
   }
 
-  /** @param isSame whether a client of the same names keeps its id, and gets only a new secret */
+  /**
+   * Stores a client.
+   * @param isSame whether an existing client with the same names keeps its ID and only gets a new secret
+   */
   private async enter(
     { repository, ...facts }: Wanted & Pick<ClientRecord, 'client' | 'person' | 'access' | 'is_guest'>,
     by: string,
@@ -88,7 +94,7 @@ export class ClientAdmin {
     await executeCommand(engine, { kind: 'register', record }, 'registered');
     const isReader = person !== undefined && clients.person(person)?.role === 'reader';
     const others = isReader ? [] : clients.peopleOf(project).filter((name) => name !== (person ?? client));
-    // Those who share another repository under this name.
+    // Find clients that share a different repository under the same project name.
     const isStrange = ({ id: other, project: name, repository: its = repository }: ClientRecord): boolean =>
       name === project && its !== repository && repository !== undefined && clients.active(other) !== undefined;
     const found = isReader ? [] : clients.list().filter(isStrange);
@@ -99,8 +105,8 @@ export class ClientAdmin {
   }
 
   /**
-   * Whether somebody with limits connects a project that is not theirs. The name of a project is no secret, and must not
-   * open its entries.
+   * Whether a user with read limits is connecting a project that belongs to other users. Project names aren't secret,
+   * so knowing one must not grant access to its entries.
    */
   private async isGuest(person: string, project: string): Promise<boolean> {
     const { engine, summary } = this.context;
@@ -111,7 +117,7 @@ export class ClientAdmin {
     const isOwn = (each: ClientRecord): boolean => each.person === person && each.revoked_at === undefined;
     if (records.some((each) => isOwn(each) && each.is_guest !== true)) return false;
     if (records.some((each) => each.person !== person)) return true;
-    // An import brings entries of projects that nobody has connected.
+    // Imported entries can belong to projects that have never been connected.
     return [...(await summary.clientsOf(project))].some((client) => getPersonName(client) !== person);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Limits how much a person may publish per UTC day. It counts the log, so the limit covers all nodes together and
- * survives a restart.
+ * Limits how many bytes a user can publish per UTC day. Usage is computed from the log, so the quota applies across all
+ * nodes and survives restarts.
  */
 import { HubError, onHubError } from '../../core/base/errors';
 import { getPersonName } from '../../core/protocol/roles';
@@ -14,11 +14,11 @@ const MIB = 1024 * 1024;
 export class DailyQuota {
   private day: string;
   private readonly bytes = new Map<string, number>();
-  /** Settles when the entries from before the start are counted. */
+  /** Settles once the entries written before startup have been counted. */
   private readonly counted: Promise<void>;
   readonly close: () => void;
 
-  /** @param limit bytes per person and day */
+  /** @param limit the quota in bytes per user per day */
   constructor(
     private readonly source: Pick<LogEngine, 'head' | 'readAfter' | 'onCommit' | 'clients'>,
     private readonly limit: number,
@@ -32,7 +32,7 @@ export class DailyQuota {
   }
 
   /**
-   * @param owner a person, or a client that belongs to nobody
+   * @param owner a user, or a client that has no user
    * @throws HubError `rate_limited` if the bytes exceed the limit
    */
   async require(owner: string, bytes: number): Promise<void> {
@@ -40,8 +40,8 @@ export class DailyQuota {
     this.turn();
     if ((this.bytes.get(owner) ?? 0) + bytes <= this.limit) return;
     const retryAfterMs = DAY_MS - (this.now() % DAY_MS);
-    const limit = `${Math.round(this.limit / MIB)} MiB in a day`;
-    const what = `${owner} can publish ${limit}, and has. Try again tomorrow (UTC).`;
+    const limit = `${Math.round(this.limit / MIB)} MiB per day`;
+    const what = `${owner} has reached the publishing limit of ${limit}. Try again tomorrow (UTC).`;
     throw new HubError('rate_limited', what, { retryAfterMs });
   }
 
@@ -59,7 +59,7 @@ export class DailyQuota {
     this.turn();
     for (const line of lines) {
       const { client, received_at } = parseLineTail(line);
-      // A new node of a cluster gets the entries of all earlier days.
+      // A new cluster node also receives entries from earlier days.
       if (!received_at.startsWith(this.day)) continue;
       const person = getPersonName(client);
       const owner = this.source.clients.person(person) === undefined ? client : person;

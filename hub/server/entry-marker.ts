@@ -1,4 +1,4 @@
-/** Marks entries for sessions, the hub's page and local control, and writes it to the audit log. */
+/** Handles mark requests from sessions, the web UI and local control, and records them in the audit log. */
 import { changesFlag } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { checkReason } from '../../core/protocol/secret-scanner';
@@ -10,18 +10,21 @@ import { type Identity, getAuditName } from './authenticator';
 import type { HubContext } from './hub-context';
 
 /**
- * Number of entries that one person can take back per hour from another machine than the hub's. A stolen token must not
- * be able to empty the log, even with invitations in other people's names.
+ * The number of entries that one user can redact per hour from outside the hub host. A stolen token must not be able to
+ * wipe the log, even by issuing invitations under other names.
  */
 const REMOTE_REDACTIONS = 20;
 
 export class EntryMarker {
-  /** For orders that may read the whole log, and because the limit for taking back counts the log. */
+  /**
+   * Serializes each user's requests, because they may scan the whole log and the redaction limit is computed from the
+   * log.
+   */
   private readonly turns = new PerUserQueue();
 
   constructor(private readonly context: HubContext) {}
 
-  /** @throws HubError see {@link markEntries}. The caller has already checked who may send it. */
+  /** Applies a mark. The caller must have checked permissions. @throws HubError see {@link markEntries} */
   async mark(order: MarkRequest, identity: Identity): Promise<MarkReport> {
     const { engine, hidden, summary, audit } = this.context;
     checkReason(order.reason);
@@ -42,11 +45,14 @@ export class EntryMarker {
     if (identity.kind !== 'client' || identity.role === 'operator') return { client, readable, redacting };
     const { person, project } = identity;
     const wrote = (other: string): boolean => other === client || (person !== undefined && isClientOf(other, person));
-    // Its order names one entry, and takes back all versions of it.
+    // A client's request selects one entry, so all of its versions count as one redaction.
     return { client, readable, own: { project, wrote }, redacting: () => redacting(1) };
   }
 
-  /** Counts the log, so the limit holds for all nodes together. @throws HubError `forbidden` */
+  /**
+   * Enforces the redaction limit, which is computed from the log so that it spans all nodes.
+   * @throws HubError `forbidden`
+   */
   private limit(identity: Identity, count: number): void {
     const name = getAuditName(identity);
     const lately = this.context.hidden.recentlyRedacted().filter(({ client }) => isClientOf(client, name));
@@ -54,7 +60,7 @@ export class EntryMarker {
     if (done + count <= REMOTE_REDACTIONS) return;
     throw new HubError(
       'forbidden',
-      `A person can take back ${REMOTE_REDACTIONS} entries an hour from other machines. The hub's own machine has no limit: ctx hub redact`,
+      `Each user can remotely retract or redact at most ${REMOTE_REDACTIONS} entries per hour. To remove more, run this on the hub host: ctx hub redact`,
     );
   }
 }

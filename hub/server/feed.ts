@@ -29,15 +29,15 @@ export interface FeedListener {
   readonly socket: FeedSocket;
   readonly owner: string;
   filter: LineFilter;
-  /** Sequence of the last line scanned for it. */
+  /** The sequence of the last line scanned for this listener. */
   position: number;
-  /** Sequence of the last cursor sent to it. It is older than `position` while the filter removes everything. */
+  /** The sequence of the last cursor sent. It trails `position` while no lines match the filter. */
   lastSentSequence: number;
-  /** Ends the session, because the log after this listener's cursor cannot be read. */
+  /** Closes the session when the log can't be read past this listener's cursor. */
   readonly fail: (error: unknown) => void;
 }
 
-/** Splits the lines into groups of at most {@link MAX_FEED_FRAME_BYTES}, or one longer line. */
+/** Splits lines into groups of at most {@link MAX_FEED_FRAME_BYTES}. A longer line gets its own group. */
 function* framesOf(lines: readonly LogLine[]): Generator<readonly LogLine[]> {
   let start = 0;
   let bytes = 0;
@@ -62,7 +62,7 @@ export class Feed {
   private readonly live = new Map<string, Group>();
   private readonly lagging = new Set<FeedListener>();
   readonly close: () => void;
-  /** Live listeners have everything up to here; newer lines wait in `fresh` for the next turn of the event loop. */
+  /** The cursor that live listeners have reached. Newer lines stay in `fresh` until the next event loop tick. */
   private flushed: Cursor;
   private fresh: LogLine[] = [];
   private frames = 0;
@@ -71,13 +71,13 @@ export class Feed {
     this.lines = new LineReader(log, hidden);
     this.flushed = log.head();
     this.close = log.onCommit((lines) => {
-      // Let the acknowledgements of this batch go out first. Batches committed until then share a frame.
+      // Send this batch's acknowledgments first. Batches committed in the meantime share a frame.
       if (this.fresh.length === 0) setImmediate(() => this.flush());
       this.fresh.push(...lines);
     });
   }
 
-  /** @throws HubError `diverged` if the cursor is not of this log */
+  /** Adds a listener. @throws HubError `diverged` if the cursor doesn't match this log */
   async listen(
     socket: FeedSocket,
     wanted: LineFilter,
@@ -94,7 +94,7 @@ export class Feed {
     this.leave(listener);
   }
 
-  /** Sends the current cursor to listeners whose filter has removed everything for a while. */
+  /** Sends the current cursor to listeners whose filter hasn't matched any recent lines. */
   sendCursors(): void {
     for (const { filter, listeners } of this.live.values()) {
       const isWaiting = ({ lastSentSequence }: FeedListener): boolean => lastSentSequence < this.flushed.sequence;
@@ -105,7 +105,7 @@ export class Feed {
     }
   }
 
-  /** `frames`: how many were written, for all listeners together. */
+  /** Returns the feed's counters. `frames` is the total number of frames written to all listeners. */
   counts(): Readonly<Record<'listeners' | 'lagging' | 'frames', number>> {
     let listeners = this.lagging.size;
     for (const group of this.live.values()) listeners += group.listeners.size;
@@ -149,11 +149,11 @@ export class Feed {
     const { key } = listener.filter;
     const group = this.live.get(key);
     group?.listeners.delete(listener);
-    // Remove empty groups, because the number of different filters is unlimited.
+    // Remove empty groups, because the number of distinct filters is unbounded.
     if (group?.listeners.size === 0) this.live.delete(key);
   }
 
-  /** Sends from the log until the listener has caught up. For a new one, call it after `listening` was answered. */
+  /** Streams the log until the listener has caught up. For a new listener, call this after sending `listening`. */
   run(listener: FeedListener): void {
     this.leave(listener);
     this.lagging.add(listener);
@@ -163,7 +163,7 @@ export class Feed {
     });
   }
 
-  /** Sends one range after the other, each when the previous one is almost sent, until the listener is live. */
+  /** Sends successive ranges, waiting for the socket to drain between them, until the listener is live. */
   private async pump(listener: FeedListener): Promise<void> {
     const isLagging = (): boolean => this.lagging.has(listener) && listener.socket.isOpen();
     for (;;) {

@@ -1,4 +1,6 @@
-/** Reads HTTP requests and answers them. A refusal has one text per status, so that it does not reveal its reason. */
+/**
+ * Helpers for HTTP requests and responses. Each rejection status has one fixed message, to avoid revealing the reason.
+ */
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { HubError } from '../../core/base/errors';
@@ -6,11 +8,11 @@ import { parseStrictJson } from '../../core/protocol/strict-json';
 import { toWireError } from '../../core/protocol/responses';
 
 const REFUSALS = {
-  400: { code: 'invalid', message: 'The request was not understood.' },
-  401: { code: 'unauthenticated', message: 'A valid token is needed.' },
-  403: { code: 'forbidden', message: 'This hub does not accept this host or origin, or wants https.' },
-  404: { code: 'invalid', message: 'There is nothing at this address.' },
-  405: { code: 'invalid', message: 'This method is not supported here.' },
+  400: { code: 'invalid', message: 'Invalid request.' },
+  401: { code: 'unauthenticated', message: 'A valid token is required.' },
+  403: { code: 'forbidden', message: 'This host or origin is not allowed, or HTTPS is required.' },
+  404: { code: 'invalid', message: 'Not found.' },
+  405: { code: 'invalid', message: 'Method not allowed.' },
   413: { code: 'too_large', message: 'The request is too large.' },
   426: { code: 'unsupported_version', message: 'Use the WebSocket subprotocol ctx-hub.v1.' },
   429: { code: 'rate_limited', message: 'This token has too many open sessions.' },
@@ -32,7 +34,7 @@ function refusal(status: RejectionStatus, message: string = REFUSALS[status].mes
   return { body, headers };
 }
 
-/** Refuses an upgrade and ends its connection. @param message instead of the usual one */
+/** Rejects a WebSocket upgrade and closes the connection. @param message overrides the default message */
 export function rejectUpgrade(stream: Duplex, status: RejectionStatus, message?: string): void {
   const { body, headers } = refusal(status, message);
   const head = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
@@ -59,10 +61,10 @@ export function sendText(response: ServerResponse, status: number, type: string,
 export const sendJson = (response: ServerResponse, status: number, value: object): void =>
   sendText(response, status, 'application/json', `${JSON.stringify(value)}\n`);
 
-/** An answer, or the status of a refusal; nothing if it was answered already. */
+/** A response body, a rejection status, or undefined if the response has already been sent. */
 export type Reply = object | RejectionStatus | undefined;
 
-/** Answers when the work is done. @param crash for unexpected errors, but not those of the connection */
+/** Sends the reply once it is ready. @param crash called for unexpected errors other than connection errors */
 export function sendReply(
   work: Promise<Reply>,
   request: IncomingMessage,
@@ -82,7 +84,7 @@ export function sendReply(
   );
 }
 
-/** Reads the body as a JSON object. @returns undefined if it is longer @throws HubError `invalid` */
+/** Reads the body as a JSON object. @returns undefined if the body is too large @throws HubError `invalid` */
 export async function readJsonBody(
   request: IncomingMessage,
   maxBytes: number,

@@ -1,4 +1,4 @@
-/** HTTP routes: health for everyone, greeting, status and metrics with a token, control from the hub's own machine. */
+/** HTTP routes. Health is public; hello, status and metrics require a token; control is limited to the hub host. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Hello, StatusInfo } from '../../core/protocol/responses';
 import { MAX_CONTROL_BODY_BYTES } from '../config/limits';
@@ -15,11 +15,11 @@ export interface Routes {
   readonly gate: RequestGate;
   readonly health: () => { readonly ok: boolean };
   readonly isReady: () => boolean;
-  /** `hello`, `status` and `metrics` are undefined until the hub serves. */
+  /** `hello`, `status` and `metrics` are undefined until the hub is ready. */
   readonly hello?: (identity: SessionIdentity) => Hello;
   readonly status?: (identity: Identity) => StatusInfo;
   readonly metrics?: () => Promise<string>;
-  /** Whether the request has the token for metrics only. */
+  /** Whether the request carries the metrics-only token. */
   readonly readsMetrics?: (request: IncomingMessage) => boolean;
   readonly control: ReadonlyMap<string, ControlAction>;
   readonly page?: WebUiRoutes;
@@ -33,7 +33,7 @@ async function control(action: ControlAction | undefined, request: IncomingMessa
   return parameters === undefined ? 413 : action(parameters);
 }
 
-/** The only action that other processes of the hub can request. */
+/** The only control action that other hub processes can request. */
 const FOR_NODES = 'audit_here';
 const KNOWN_PATH = /^\/(?:readyz|metrics|v1\/(?:hello|status)|v1\/control\/([a-z_]+))$/;
 

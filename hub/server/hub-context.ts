@@ -1,4 +1,4 @@
-/** What the parts of a serving hub share. */
+/** The state and services shared by the components of a running hub. */
 import type { AuditLog } from '../monitoring/audit-log';
 import type { HiddenEntries } from '../engine/hidden-entries';
 import type { LogEngine } from '../engine/log-engine';
@@ -11,8 +11,8 @@ export interface HubContext {
   readonly summary: LogSummary;
   readonly audit: AuditLog;
   readonly auth: Authenticator;
-  /** What the admin token registers may read nothing until the operator has approved it. */
+  /** Whether clients registered with the admin token need operator approval before they can read. */
   readonly needsApproval: boolean;
-  /** For unexpected errors: the hub must not acknowledge anything after one. */
+  /** Handles an unexpected error, after which the hub must not acknowledge anything. */
   readonly crash: (error: unknown) => void;
 }

@@ -1,4 +1,4 @@
-/** The port of the hub: HTTP requests, and WebSocket connections, each of which becomes a session. */
+/** The hub's network server. It handles HTTP requests and turns each WebSocket connection into a session. */
 import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
@@ -38,7 +38,7 @@ interface HubServerParts {
   readonly ownCertificate: Certificate;
 }
 
-/** How often the server looks for requests whose headers are overdue. */
+/** How often the server checks for requests whose headers have timed out. */
 const CHECK_INTERVAL_MS = 500;
 const HTTP_OPTIONS: http.ServerOptions = {
   headersTimeout: UPGRADE_TIMEOUT_MS,
@@ -50,10 +50,10 @@ const HTTP_OPTIONS: http.ServerOptions = {
 };
 
 function listenError(error: NodeJS.ErrnoException, host: string, port: number): HubError {
-  const noAddress = `This machine has no address ${host}. Choose another --host.`;
+  const noAddress = `${host} is not an address of this machine. Choose another --host.`;
   const known: Readonly<Record<string, string>> = {
-    EADDRINUSE: `Port ${host}:${port} is in use. Stop what uses it, or choose another --port.`,
-    EACCES: `This user may not listen on ${host}:${port}. Choose a --port above 1023.`,
+    EADDRINUSE: `Port ${host}:${port} is in use. Stop the process that is using it, or choose another --port.`,
+    EACCES: `Permission denied to listen on ${host}:${port}. Choose a --port above 1023.`,
     EADDRNOTAVAIL: noAddress,
     ENOTFOUND: noAddress,
   };
@@ -76,7 +76,7 @@ export class HubServer {
       perMessageDeflate: false,
       maxPayload: MAX_FRAME_BYTES,
       clientTracking: false,
-      // Limits the time of a closing handshake. The type definition lacks this option.
+      // The closing handshake timeout. This option is missing from the type definitions.
       ...({ closeTimeout: CLOSE_TIMEOUT_MS } as object),
       handleProtocols: (offered) => (offered.has(SUBPROTOCOL) ? SUBPROTOCOL : false),
     });
@@ -92,7 +92,7 @@ export class HubServer {
     return (this.http.address() as AddressInfo).port;
   }
 
-  /** Accepts no new connections, and ends each session after its current requests. The hub is stopping by now. */
+  /** Stops accepting connections and closes each session after its in-flight requests. Called during shutdown. */
   async close(message: string): Promise<void> {
     const closed = new Promise((resolve) => this.http.close(resolve));
     this.connections.destroyAll();
@@ -126,7 +126,7 @@ export class HubServer {
     return offered.includes(SUBPROTOCOL) ? identity : 426;
   }
 
-  /** Checks the limits and counts the session in one step, or connections that have waited together would all pass. */
+  /** Checks the limits and counts the session atomically. Otherwise concurrent connections could all pass the check. */
   private admit(
     identity: SessionIdentity | RejectionStatus,
     request: IncomingMessage,
@@ -142,11 +142,11 @@ export class HubServer {
     this.ws.handleUpgrade(request, stream, head, (ws) => this.open(ws, stream, identity, from));
   }
 
-  /** For somebody who has shown a valid token. */
+  /** Explains to an authenticated caller why no session is available. */
   private whyBusy(): string {
     if (this.parts.context.isStopping()) return 'The hub is stopping. Try again in a moment.';
     const full = this.parts.alerts.list().find(({ name }) => name === 'sessions');
-    return `The hub has no free session. Try again later${full === undefined ? '' : `, or tell its operator: ${formatAlert(full)}`}`;
+    return `The hub has reached its session limit. Try again later${full === undefined ? '' : `, or contact its operator: ${formatAlert(full)}`}`;
   }
 
   private open(ws: WebSocket, stream: Duplex, identity: SessionIdentity, from: string): void {
@@ -158,7 +158,7 @@ export class HubServer {
       if (isBinary) session.endWith(new HubError('invalid', 'Binary frames are not supported. Send JSON as text.'));
       else session.receive(data);
     });
-    // `ws` answers protocol errors with the right close code by itself.
+    // `ws` handles protocol errors itself and sends the correct close code.
     ws.on('error', (error) => log.info({ client_id: identity.id, why: error.message }, 'session failed'));
     ws.on('close', (code) => {
       sessions.remove(session);
@@ -169,12 +169,12 @@ export class HubServer {
   }
 }
 
-/** Identifies a connection, which has one socket object for TCP and another for TLS. */
+/** Returns a key for a connection, which has separate socket objects for TCP and TLS. */
 const endOf = ({ remoteAddress = '', remotePort }: Socket): string => `${remoteAddress} ${remotePort ?? ''}`;
 
-/** Connections that have not shown a valid token yet. Their number is limited, so that they cannot keep others out. */
+/** Tracks unauthenticated connections and limits their number, so that they can't crowd out real clients. */
 class Connections {
-  /** In the order of their arrival, which a Map preserves. */
+  /** The connections in arrival order, which a Map preserves. */
   private readonly unknown = new Map<string, { readonly socket: Socket; readonly since: number }>();
 
   constructor(private readonly hardLimit: number) {}
@@ -189,7 +189,7 @@ class Connections {
     socket.once('close', () => {
       if (this.unknown.get(end)?.socket === socket) this.unknown.delete(end);
     });
-    // If there are too many, closes the oldest ones, but gives each a short time to show its token.
+    // Over the limit, close the oldest connections, but give each a grace period to authenticate.
     for (const [oldest, { socket: other, since }] of this.unknown) {
       const mayStay = nowMs - since < UNAUTHENTICATED_GRACE_MS && this.unknown.size <= this.hardLimit;
       if (this.unknown.size <= MAX_UNAUTHENTICATED || mayStay) return;

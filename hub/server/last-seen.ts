@@ -1,8 +1,8 @@
-/** Notes on which day each client and machine was connected, for all nodes. */
+/** Records the day that each client and machine last connected, across all nodes. */
 import { onHubError } from '../../core/base/errors';
 import type { LogEngine } from '../engine/log-engine';
 
-/** Clients that connect within this time share one command. */
+/** Clients that connect within this interval are recorded in one command. */
 const GATHER_MS = 1_000;
 
 const today = (): string => new Date().toISOString().slice(0, 10);
@@ -29,7 +29,7 @@ export class LastSeen {
     this.timer = undefined;
     const ids = [...this.waiting];
     this.waiting.clear();
-    // If it fails, the next heartbeat of the sessions records them again.
+    // On failure, the next session heartbeat records these clients again.
     await this.engine.propose({ kind: 'seen', ids, day: today() }).catch(onHubError(() => undefined));
   }
 }

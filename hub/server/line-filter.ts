@@ -1,10 +1,9 @@
 /**
- * Decides which lines of the log a reader gets: the types and projects that it asks for, as far as its token allows
- * them. Equal filters have the same key, so that listeners can share frames.
+ * Decides which log lines a reader receives: the requested types and projects, within the token's read limits. Equal
+ * filters have the same key, so that listeners can share frames.
  *
- * Readers get past a damaged part of the log: they receive what is good, and from then on cursors that say that something
- * is missing. A repaired hub does not know these cursors, so such a reader begins again, and gets what the repair has
- * brought back.
+ * Readers skip corrupt parts of the log. They receive the intact lines, and their later cursors are altered to mark the
+ * gap. A repaired hub doesn't recognize those cursors, so the reader starts over and receives the recovered entries.
  */
 import { canRead, type ReadFilter, toReadFilter, type ReadLimits } from '../../core/protocol/read-access';
 import type { Cursor } from '../../core/protocol/log-line';
@@ -12,24 +11,24 @@ import { type LogLine, type LogReader, parseMark, parseLineTail } from '../store
 
 export interface LineFilter {
   readonly key: string;
-  /** What the reader asks for, as far as it is granted. */
+  /** The requested filter, narrowed to the reader's permissions. */
   readonly wanted: ReadFilter;
-  /** Everything that the reader may read, even if it does not ask for it. */
+  /** Everything that the reader is allowed to read, whether or not it was requested. */
   readonly granted: ReadFilter;
-  /** Whether the reader has been led past a damaged part of the log. */
+  /** Whether the reader has skipped a corrupt part of the log. */
   readonly isPart?: boolean;
 }
 
 export const getPartialFilter = (filter: LineFilter): LineFilter =>
   filter.isPart === true ? filter : { ...filter, key: `${filter.key}/part`, isPart: true };
 
-/** The same cursor for a reader that lacks something, and back: the hash in its digest is reversed. */
+/** Converts a cursor to or from its "skipped lines" form by reversing the hash in its digest. */
 export function reverseCursorHash({ sequence, digest }: Cursor): Cursor {
   const dot = digest.indexOf('.') + 1;
   return { sequence, digest: digest.slice(0, dot) + Buffer.from(digest.slice(dot)).reverse().toString() };
 }
 
-/** The cursor that a reader with this filter is told. */
+/** Returns the cursor to send to a reader with this filter. */
 export const toReaderCursor = ({ isPart }: LineFilter, { sequence, digest }: Cursor): Cursor =>
   isPart === true ? reverseCursorHash({ sequence, digest }) : { sequence, digest };
 
@@ -40,7 +39,10 @@ type Names = ReadonlySet<string> | undefined;
 const common = (a: Names, b: Names): Names =>
   a === undefined || b === undefined ? (a ?? b) : new Set([...a].filter((each) => b.has(each)));
 
-/** @param project always gets its own entries, whatever origins it asks for */
+/**
+ * Creates a filter.
+ * @param project the reader's project, whose entries are included regardless of the requested origins
+ */
 export function createLineFilter(asked: ReadLimits, granted = toReadFilter(), project?: string): LineFilter {
   const { types, origins } = toReadFilter(asked, project);
   const wanted = { types: common(types, granted.types), origins: common(origins, granted.origins) };
@@ -51,13 +53,14 @@ export const matchesEverything = ({ wanted }: LineFilter): boolean =>
   wanted.types === undefined && wanted.origins === undefined;
 
 /**
- * Marks go to every client that may have the entry, even if it no longer asks for that type. No other client gets them.
+ * Whether the reader receives a line. Marks go only to clients allowed to read the entry, even if they no longer
+ * subscribe to its type.
  */
 export function matchesLine({ wanted, granted }: LineFilter, line: LogLine): boolean {
   return line.type === 'mark' ? canRead(granted, parseMark(line)) : canRead(wanted, line);
 }
 
-/** Sequences that no reader gets. */
+/** The sequences withheld from all readers. */
 export type HiddenSequences = ReadonlySet<number>;
 
 export function filterLines(
@@ -70,8 +73,8 @@ export function filterLines(
 }
 
 /**
- * Finds the last position before a time. Every engine stores the time at which the hub received an entry. The times are
- * in order except where a clock was set back, so a few short reads find the position.
+ * Finds the last position received before the given time, using binary search. Every engine stores receive times, which
+ * are in order unless a clock was set back.
  * @returns undefined if no entry is older
  */
 export async function findLastBefore(

@@ -1,4 +1,4 @@
-/** Reads the log for listeners and for `sync`, in ranges of limited size, and past its damaged parts. */
+/** Reads the log in bounded ranges for listeners and `sync`, skipping corrupt parts. */
 import { HubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
 import { PerUserQueue } from '../base/per-user-queue';
@@ -14,7 +14,9 @@ import {
 
 const READ_BYTES = 256 * 1024;
 const PAGE_BYTES = 512 * 1024;
-/** If the filter removes everything, the page is empty, but its cursor has advanced. */
+/**
+ * The maximum number of bytes scanned per page. If nothing matches, the page is empty but its cursor still advances.
+ */
 const SCAN_BYTES = 4 * 1024 * 1024;
 
 const bytesOf = (lines: readonly LogLine[]): number => lines.reduce((sum, line) => sum + line.bytes.length, 0);
@@ -31,12 +33,15 @@ export class LineReader {
     return filterLines(filter, lines, this.hidden);
   }
 
-  /** After the cursor, or at the beginning of the log without one. @throws HubError `diverged` if it is not of this log */
+  /**
+   * Resolves the start position: after the cursor, or the start of the log.
+   * @throws HubError `diverged` if the cursor doesn't match
+   */
   async startingAt(cursor: Cursor | undefined, filter: LineFilter) {
     const { log } = this;
     if (cursor === undefined) return { position: 0, filter };
     const position = cursor.sequence;
-    // Nobody can tell whether the log still has this line.
+    // If the cursor's line is corrupt, the cursor can't be verified.
     const isUnknown = position > 0 && (await log.readDamaged?.(position - 1)) !== undefined;
     if (!isUnknown && (await log.knows(cursor))) return { position, filter };
     if (isUnknown || (log.isDamaged?.() === true && (await log.knows(reverseCursorHash(cursor))))) {
@@ -45,11 +50,13 @@ export class LineReader {
     throw new HubError(
       'diverged',
       `The cursor at sequence ${cursor.sequence} does not match this hub's log (it ends at ${log.head().sequence}): ` +
-        'the hub was restored. Read again from the start.',
+        'the hub was restored. Sync again from the beginning.',
     );
   }
 
-  /** For one person after the other, so that nobody's many sessions hold up those of others. `last`: how far it was read */
+  /**
+   * Reads a range, queued per user so that one user's sessions can't starve others. `last` is the last position read.
+   */
   read(owner: string, position: number, maxBytes: number) {
     return this.turns.run(owner, async () => {
       try {
@@ -64,8 +71,9 @@ export class LineReader {
   }
 
   /**
-   * Answers a `sync`. Both the bytes sent and the bytes scanned are limited.
-   * @param to the last line to read; by default the end of the log @throws HubError see {@link startingAt}
+   * Handles a `sync` request. Both the bytes sent and the bytes scanned are limited.
+   * @param to the last line to read (default: the end of the log)
+   * @throws HubError see {@link startingAt}
    */
   async page(given: LineFilter, owner: string, cursor: Cursor | undefined, to: Cursor | undefined) {
     let { position, filter } = await this.startingAt(cursor, given);

@@ -1,4 +1,4 @@
-/** Answers an operator's orders from sessions, the hub's page and local control, and audits every change by name. */
+/** Handles user administration requests from sessions, the web UI and local control. Every change is audited. */
 import { randomBytes } from 'node:crypto';
 import { isWithin, type ReadLimits } from '../../core/protocol/read-access';
 import { HubError } from '../../core/base/errors';
@@ -45,42 +45,42 @@ export const isPeopleRequest = (request: Request): request is PeopleRequest =>
 
 const DEFAULT_VALID_MS = 7 * DAY_MS;
 const MAX_VALID_MS = 90 * DAY_MS;
-/** Of those who share as the same project: a whole company may, and each of them would name all others. */
+/** The maximum number of other users listed per shared project. Without it, the response would grow quadratically. */
 const NAMED_OTHERS = 4;
 
 export interface RemoteAuditLines {
   readonly lines: readonly AuditLine[];
-  /** Addresses of the processes that did not answer. */
+  /** The addresses of the processes that didn't respond. */
   readonly missing: readonly string[];
 }
 
 interface PeopleAdminParts extends HubContext {
   readonly clients: ClientAdmin;
-  /** How colleagues reach the hub and recognize it, and the certificate for everybody else, in PEM. */
+  /** Returns the addresses and trust information for invitations, and the operator's certificate in PEM format. */
   readonly reach: () => Pick<Invitation, 'addresses' | 'trust'> & { readonly certificate: string | undefined };
   readonly auditElsewhere: (query: AuditQuery) => Promise<RemoteAuditLines>;
 }
 
 const now = (): string => new Date().toISOString();
 
-/** Whom the audit log and marks name in place of a person. */
+/** Names that the audit log and marks use for unnamed operators. */
 const RESERVED: ReadonlySet<string> = new Set(['admin', 'control', 'operator']);
 
 function checkName(name: string): void {
   if (RESERVED.has(name)) {
-    throw new HubError('invalid', `"${name}" stands for the operator of the hub's machine. Choose another name.`);
+    throw new HubError('invalid', `"${name}" is reserved for the hub's operator. Choose another name.`);
   }
   if (isPersonName(name)) return;
   throw new HubError(
     'invalid',
-    'The name of a person must be 1 to 64 of a-z 0-9 . _ - and start with a letter or digit, such as ada.',
+    'A user name must have 1 to 64 characters (a-z 0-9 . _ -) and start with a letter or digit, such as ada.',
   );
 }
 
-/** A stolen laptop of an operator must not be able to create more operators. */
+/** Requires local control, so that an operator's stolen laptop can't be used to create more operators. */
 function requireOwnMachine({ kind }: Identity, what: string): void {
   if (kind === 'control') return;
-  throw new HubError('forbidden', `Only on the hub's own machine can you ${what}. Run the same command there.`);
+  throw new HubError('forbidden', `You must be on the hub host to ${what}. Run the same command there.`);
 }
 
 const textOf = ({ name, machine }: RemovalTarget): string => (machine === undefined ? name : `${name}@${machine}`);
@@ -99,7 +99,7 @@ const agentsOf = ({ name, machines, access }: PersonRecord): readonly AgentInfo[
     }));
 
 export class PeopleAdmin {
-  /** All lines of the audit log may have to be read for an answer. */
+  /** Serializes audit queries, because each may read the entire audit log. */
   private readonly audits = new SerialQueue();
   private readonly marker: EntryMarker;
 
@@ -107,7 +107,7 @@ export class PeopleAdmin {
     this.marker = new EntryMarker(parts);
   }
 
-  /** @throws HubError if the request is refused. The caller has already checked who may send it. */
+  /** Handles a request. The caller must have checked permissions. @throws HubError if the request is rejected */
   async handle(request: PeopleRequest, identity: Identity, address: string): Promise<OrderAnswer> {
     const { clients, engine } = this.parts;
     switch (request.kind) {
@@ -124,7 +124,7 @@ export class PeopleAdmin {
         await clients.revoke(request.client_id, getAuditName(identity));
         return { kind: 'revoked', client_id: request.client_id };
       case 'join':
-        if (identity.kind !== 'invitation') throw new Error('the right was checked before');
+        if (identity.kind !== 'invitation') throw new Error('expected an invitation token after the permission check');
         return this.join(request.machine, identity.id, address);
       case 'person_invite':
         return this.invite(request, identity, address);
@@ -167,9 +167,9 @@ export class PeopleAdmin {
     if (valid_ms > MAX_VALID_MS) throw new HubError('invalid', 'An invitation can be valid for at most 90 days.');
     const known = engine.clients.person(name);
     if ((role ?? known?.role) === 'operator' && by.person !== name) requireOwnMachine(by, 'invite operators');
-    // Whoever has only this token must not get a person's rights to read with it.
+    // The admin token alone must not be able to gain a user's read access.
     if (this.parts.needsApproval && by.kind === 'admin' && !('page' in by)) {
-      requireOwnMachine(by, 'invite people with the admin token, because this hub approves registrations');
+      requireOwnMachine(by, 'invite users with the admin token, because this hub requires approval for registrations');
     }
     const limits = this.limitsFor(name, by);
     const code = randomBytes(16).toString('base64url');
@@ -186,11 +186,11 @@ export class PeopleAdmin {
       expires_at,
       ...(by.person !== undefined && 'client' in by ? { by: by.client } : {}),
     };
-    // If an old node would reject the agent's join, fail now and leave no person or invitation behind.
+    // If an old node would reject the agent's join, fail now and leave no user or invitation behind.
     const minVersion = request.machine && RESTRICTED_TOKEN_VERSION;
     const { person } = await executeCommand(engine, { kind: 'invite', name, role, invitation, minVersion }, 'person');
     if (limits !== undefined && known === undefined) {
-      // Nobody has the line yet, so nobody can join before the limits hold.
+      // The invitation hasn't been returned yet, so it can't be used before the limits apply.
       await executeCommand(engine, { kind: 'grant', clientId: name, access: { limits } }, 'granted');
     }
     audit.note('invite', { by: getAuditName(by), person: name, role: person.role, expires_at });
@@ -211,9 +211,9 @@ export class PeopleAdmin {
     };
   }
 
-  /** For CI jobs: a token that shares as one project, and reads only the entries of that one. */
+  /** Creates a token for CI jobs that can share as one project and read only that project's entries. */
   private async inviteRepository(project: string, by: Identity): Promise<OrderAnswer> {
-    requireOwnMachine(by, 'let in a repository');
+    requireOwnMachine(by, 'create a repository token');
     const { clients, reach } = this.parts;
     const name = repositoryClientName(project);
     const { token } = await clients.register({ project }, name, { origins: [project] });
@@ -223,7 +223,7 @@ export class PeopleAdmin {
     return { kind: 'invited', name, role: 'writer', line, expires_at: '', only_here, adopted: [] };
   }
 
-  /** What somebody may read altogether, with the projects that they have connected. */
+  /** Returns a user's effective read access, including the projects they have connected. */
   private readsOf(name: string): ReadLimits {
     const { clients } = this.parts.engine;
     const { types, origins } = clients.person(name)?.access ?? {};
@@ -231,7 +231,10 @@ export class PeopleAdmin {
     return { types, origins: origins && [...origins, ...own.map(({ project }) => project)] };
   }
 
-  /** The inviting operator's limits also hold for the guest. @throws HubError `forbidden` if the name may read more */
+  /**
+   * Returns the limits that an invitee inherits from the inviting operator.
+   * @throws HubError `forbidden` if the user can already read more
+   */
   private limitsFor(name: string, by: Identity): ReadLimits | undefined {
     if (by.person === undefined || by.kind === 'invitation') return undefined;
     const { clients } = this.parts.engine;
@@ -240,19 +243,19 @@ export class PeopleAdmin {
     const own = this.readsOf(by.person);
     const isKnown = clients.person(name) !== undefined;
     const adopted = clients.list().filter((each) => each.person === undefined && getPersonName(each.client) === name);
-    // Each of them also reads its own project.
+    // Each of the user's clients can also read its own project.
     const there = isKnown
       ? [this.readsOf(name)]
       : adopted.map(({ access, project }) => ({ ...access, origins: access?.origins && [...access.origins, project] }));
     if (there.every((each) => isWithin(each, own))) return { types, origins };
     throw new HubError(
       'forbidden',
-      `${name} may read more on this hub than you, so only an operator without limits can invite another machine of ${name}.`,
+      `${name} has broader read access than you. Only an operator without read limits can invite another machine for ${name}.`,
     );
   }
 
   private async changeRole({ name, role }: Wanted<'person_role'>, by: Identity): Promise<OrderAnswer> {
-    if (role === 'operator') requireOwnMachine(by, 'make somebody an operator');
+    if (role === 'operator') requireOwnMachine(by, 'grant the operator role');
     const { engine } = this.parts;
     const { person } = await executeCommand(engine, { kind: 'role', name, role }, 'person');
     this.parts.audit.note('role', { by: getAuditName(by), person: name, role });
@@ -272,18 +275,18 @@ export class PeopleAdmin {
     const { name, machine } = leaver;
     const person = engine.clients.person(name);
     const isKnown = machine === undefined || person?.machines.some((each) => each.name === machine) === true;
-    // Clients that the admin token registered have no machine, and perhaps no person.
+    // Clients registered with the admin token have no machine, and may have no user.
     const left = (): readonly ClientRecord[] =>
       engine.clients.list().filter((each) => isActive(each) && isClientOf(each.client, textOf(leaver)));
     if ((person !== undefined && isKnown) || left().length === 0) {
       await executeCommand(engine, { kind: 'remove', name, at: now(), machine }, 'person');
     }
     audit.note('remove', { by, person: name, ...(machine === undefined ? {} : { machine }) });
-    // A restore repeats what the audit log says about them.
+    // Revoke each client explicitly, so that the audit log has events for a restore to replay.
     for (const { id } of left()) await clients.revoke(id, by);
   }
 
-  /** Goes through the clients once, because there may be thousands of them and of people. */
+  /** Lists all users in a single pass over the clients, because there may be thousands of each. */
   listPeople(): readonly PersonInfo[] {
     const { clients } = this.parts.engine;
     const people = new Map(clients.table.people.map((person) => [person.name, person]));
@@ -291,7 +294,7 @@ export class PeopleAdmin {
     const owned = groupBy(clients.list(), ownerOf);
     for (const each of clients.list()) {
       const name = ownerOf(each);
-      // Whoever runs the hub connects projects without an invitation, as a writer.
+      // The hub's administrator can connect projects without an invitation, and is listed as a writer.
       if (isActive(each) && isPersonName(name) && !people.has(name)) {
         people.set(name, { name, role: 'writer', created_at: each.created_at, machines: [], invitations: [] });
       }

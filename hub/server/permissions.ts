@@ -1,22 +1,22 @@
-/** The only place that decides who may ask a hub for what, by a session, the hub's page or HTTP. */
+/** The single source of authorization rules for sessions, the web UI and HTTP requests. */
 import { HubError } from '../../core/base/errors';
 import { includesRole, repositoryClientName, type Role } from '../../core/protocol/roles';
 import type { RequestKind } from '../../core/protocol/requests';
 import type { Identity, SessionIdentity } from './authenticator';
 
-/** How somebody has proved who they are: the kind of token, or the cookie of the hub's page. */
+/** How a caller authenticated: the token kind, or `page` for the web UI cookie. */
 type Means = SessionIdentity['kind'] | 'page' | 'repository' | 'agent';
 
-/** What the hub's page and monitoring ask for besides the requests of sessions. */
+/** Actions requested over HTTP rather than in a session, such as by the web UI or monitoring. */
 type HttpDeed = 'page_entries' | 'page_hub' | 'page_mark' | 'page_invite' | 'page_remove' | 'mcp' | 'figures';
 type Action = RequestKind | HttpDeed;
 
-/** The least role that each means needs. Other means do not allow it at all. */
+/** The minimum role for each action, by credential. Credentials that aren't listed are denied. */
 export const PERMISSIONS: Readonly<Record<Action, Readonly<Partial<Record<Means, Role>>>>> = {
   publish: { client: 'writer', repository: 'writer' },
-  // A machine has no project, so nothing there is its own.
+  // A machine token has no project, so it owns no entries.
   mark: { client: 'writer', machine: 'operator', admin: 'operator' },
-  // The operator's page shows what is new, although the admin token alone does not allow reading.
+  // The operator's web UI shows live updates, even though the admin token alone can't read entries.
   listen: { client: 'reader', machine: 'reader', agent: 'reader', page: 'reader', repository: 'reader' },
   sync: { client: 'reader', machine: 'reader', agent: 'reader', repository: 'reader' },
   status: { client: 'reader', machine: 'reader', agent: 'reader', admin: 'reader', repository: 'reader' },
@@ -35,19 +35,19 @@ export const PERMISSIONS: Readonly<Record<Action, Readonly<Partial<Record<Means,
   page_mark: { page: 'operator' },
   page_invite: { page: 'operator' },
   page_remove: { page: 'operator' },
-  // The cookie of the page is not enough: a browser sends it for other programs, too.
+  // The web UI cookie isn't accepted, because a browser also sends it on behalf of other programs.
   mcp: { client: 'reader', machine: 'reader', agent: 'reader' },
   figures: { client: 'reader', machine: 'reader', agent: 'reader', admin: 'reader', page: 'reader' },
 };
 
 const NEEDED: Readonly<Record<Means, string>> = {
-  client: 'the token of a project (ctx connection register)',
-  machine: 'a machine that has joined (ctx join)',
+  client: 'a project token (ctx connection register)',
+  machine: 'a machine token (ctx join)',
   invitation: 'an invitation (ctx hub invite)',
   admin: 'the admin token',
-  page: "the hub's page",
-  repository: 'the token of a repository (ctx hub invite --repository)',
-  agent: 'the token of an agent (ctx hub invite --agent)',
+  page: 'a web UI session',
+  repository: 'a repository token (ctx hub invite --repository)',
+  agent: 'an agent token (ctx hub invite --agent)',
 };
 
 function meansOf(identity: SessionIdentity): Means {
@@ -57,14 +57,17 @@ function meansOf(identity: SessionIdentity): Means {
   return isRepository ? 'repository' : identity.kind;
 }
 
-/** Local control may do everything: whoever can read its secret can read the whole data directory. */
+/**
+ * Whether the identity can perform the action. Local control always can: its secret implies access to the data
+ * directory.
+ */
 export function hasPermission(identity: Identity, deed: Action): boolean {
   if (identity.kind === 'control') return identity.isNode !== true;
   const least = PERMISSIONS[deed][meansOf(identity)];
   return least !== undefined && includesRole(identity.role, least);
 }
 
-/** @throws HubError `forbidden` that says what is needed */
+/** Checks a permission. @throws HubError `forbidden`, explaining what the action requires */
 export function requirePermission(identity: SessionIdentity, deed: Action): void {
   if (!hasPermission(identity, deed)) throw new HubError('forbidden', whyNot(identity, deed));
 }
@@ -74,21 +77,22 @@ function whyNot(identity: SessionIdentity, deed: Action): string {
   const means = meansOf(identity);
   const least = PERMISSIONS[deed][means];
   if (means === 'agent') {
-    return `${person}'s token can only read. To do more, join with an invitation of your own: ctx hub invite <your name>`;
+    return `${person}'s token is read-only. For write access, join with your own invitation: ctx hub invite <your name>`;
   }
   if (least === undefined) {
     const needed = (Object.keys(PERMISSIONS[deed]) as Means[]).map((each) => NEEDED[each]).join(' or ');
-    return `This token may not send "${deed}": that needs ${needed}.`;
+    return `This token is not allowed to send "${deed}", which requires ${needed}.`;
   }
   if (means === 'machine' && deed === 'mark') {
-    return 'Only an operator can do this outside of a project. Run "ctx retract" or "ctx flag" in yours.';
+    return 'Only an operator can do this outside a project. Run "ctx retract" or "ctx flag" from your project.';
   }
-  return `${person} has the role ${role} on this hub, and "${deed}" needs the role ${least}. An operator can change it: ctx hub role`;
+  return `${person} has the ${role} role on this hub, but "${deed}" requires the ${least} role. An operator can change roles: ctx hub role`;
 }
 
 /**
- * Requests that make the hub do much more than they say count as this many entries. Some write all clients again, or a
- * line of the audit log, which a flood would push out; others read it. Operators still invite a large team at once.
+ * The rate limit cost of expensive requests, in entries. Some rewrite the client table or append to the audit log,
+ * where a flood would rotate out older lines. Others read the audit log. The costs still let an operator invite a large
+ * team in one go.
  */
 const COSTS: Readonly<Partial<Record<RequestKind, number>>> = {
   register: 100,
@@ -101,8 +105,8 @@ const COSTS: Readonly<Partial<Record<RequestKind, number>>> = {
   person_remove: 5,
 };
 
-/** @param kind a request other than `publish` */
+/** Returns a request's rate limit cost. @param kind any request other than `publish` */
 export function getRequestCost(kind: RequestKind, { kind: means }: SessionIdentity): number {
-  // Whoever sets up a hub registers many clients.
+  // Setting up a hub involves registering many clients with the admin token.
   return COSTS[kind === 'register' && means === 'admin' ? 'person_invite' : kind] ?? 0;
 }

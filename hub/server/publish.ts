@@ -1,4 +1,6 @@
-/** Answers `publish`: checks the entries for secrets, stamps them, proposes them together, and returns a result for each. */
+/**
+ * Handles `publish`: scans entries for secrets, stamps them, proposes them as one batch and returns a result for each.
+ */
 import type { PublishedEntry } from '../../core/entry/entry';
 import { HubError, toWireCode } from '../../core/base/errors';
 import { encodeJsonString } from '../../core/protocol/log-line';
@@ -13,13 +15,13 @@ function stamp(entry: PublishedEntry, identity: ClientIdentity): AcceptedEntry {
   if (entry.origin !== undefined && entry.origin !== identity.project) {
     throw new HubError(
       'origin_mismatch',
-      `The entry names another project than this token's ("${identity.project}"). Leave out "origin".`,
+      `The entry's origin does not match this token's project ("${identity.project}"). Omit "origin".`,
     );
   }
   const { id, type, timestamp, meta, supersedes } = entry;
   const { project: origin, client } = identity;
   const stamped = { id, type, content: encodeJsonString(entry.content), timestamp, origin, client };
-  // Avoids spread syntax, which would take longer than the rest of this function.
+  // Avoid spread syntax, which would take longer than the rest of this function.
   if (meta === undefined && supersedes === undefined) return stamped;
   return { ...stamped, ...(meta && { meta }), ...(supersedes !== undefined && { supersedes }) };
 }
@@ -30,7 +32,7 @@ function resultOf(result: EntryResult): PublishResult {
   return { id, sequence: result.sequence, duplicate: result.kind === 'duplicate' };
 }
 
-/** @throws HubError when the whole batch failed: `disk_full`, `store_failed`, `no_leader`, … */
+/** Publishes a batch. @throws HubError if the whole batch fails: `disk_full`, `store_failed`, `no_leader`, … */
 export async function handlePublish(
   { engine, hidden, audit }: HubContext,
   identity: ClientIdentity,

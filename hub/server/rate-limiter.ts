@@ -1,28 +1,31 @@
-/** Limits how fast each person or address may do something, with a token bucket. Times are monotonic milliseconds. */
+/** A token bucket rate limiter, keyed by user or address. Times are in monotonic milliseconds. */
 import { HubError } from '../../core/base/errors';
 import type { SessionIdentity } from './authenticator';
 
-/** Above this number of buckets, all are removed. */
+/** The maximum number of buckets. When it is exceeded, all buckets are cleared. */
 const MAX_BUCKETS = 10_000;
 
 export class RateLimiter {
   private readonly buckets = new Map<string, { filled: number; filledAt: number }>();
 
-  /** @param burst what may happen at once. 0 means no limit. */
+  /** @param burst the bucket capacity, or 0 for no limit */
   constructor(
     private readonly burst: number,
     private readonly perSecond: number,
   ) {}
 
-  /** Whatever somebody sends counts as that many entries. @throws HubError `rate_limited` */
+  /** Charges a request that costs the given number of entries. @throws HubError `rate_limited` */
   spend({ id, person }: SessionIdentity, entries: number, nowMs: number): void {
     const retryAfterMs = entries === 0 ? 0 : this.take(person ?? id, entries, nowMs);
     if (retryAfterMs === 0) return;
-    const message = `${person ?? 'This token'} sends too much at once. Try again in ${retryAfterMs} ms.`;
+    const message = `${person ?? 'This token'} has exceeded the rate limit. Try again in ${retryAfterMs} ms.`;
     throw new HubError('rate_limited', message, { retryAfterMs });
   }
 
-  /** Takes that much from the bucket if it has enough. @returns 0, or the ms to wait before the next attempt */
+  /**
+   * Takes `count` tokens from the bucket if available.
+   * @returns 0 on success, or the milliseconds to wait before retrying
+   */
   take(id: string, count: number, nowMs: number): number {
     const { burst, perSecond } = this;
     if (burst === 0) return 0;
@@ -31,7 +34,7 @@ export class RateLimiter {
     this.buckets.set(id, bucket);
     bucket.filled = Math.min(burst, bucket.filled + ((nowMs - bucket.filledAt) / 1_000) * perSecond);
     bucket.filledAt = nowMs;
-    // More than a whole bucket may pass when the bucket is full.
+    // A request larger than the capacity is allowed when the bucket is full.
     const needed = Math.min(count, burst);
     if (bucket.filled < needed) {
       return Math.max(1, Math.ceil(((needed - bucket.filled) / Math.max(perSecond, 0.001)) * 1_000));

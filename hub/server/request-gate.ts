@@ -1,6 +1,6 @@
 /**
- * Decides who may open a session or send an HTTP request: first by host and origin, then by token. All authentication
- * errors look the same, and after a few failures from an address, further ones are answered later.
+ * Admits sessions and HTTP requests, checking the host and origin first and then the token. All authentication errors
+ * look the same, and repeated failures from one address get delayed responses.
  */
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -18,11 +18,11 @@ export class RequestGate {
   failures = 0;
   private delayed = 0;
   /**
-   * Slows down guessing: after a few failures of an address, each further one is answered later. Valid tokens are never
-   * delayed, so nobody can lock others out.
+   * Slows down brute-force attempts by delaying responses after a few failures from one address. Valid tokens are never
+   * delayed, so an attacker can't lock out other users.
    */
   private readonly guesses = new RateLimiter(FREE_AUTH_FAILURES_PER_MINUTE, FREE_AUTH_FAILURES_PER_MINUTE / 60);
-  /** Combines equal refusals into one log line, so that many refusals cannot fill the disk. */
+  /** Merges identical rejections into one log line, so that a flood can't fill the disk. */
   readonly refusals: RejectionLog;
 
   constructor(
@@ -30,13 +30,13 @@ export class RequestGate {
     private readonly auth: Authenticator,
     audit: AuditLog,
     log: Logger,
-    /** Absent until there is a page. */
+    /** The web UI sign-in. Absent until the web UI is available. */
     private readonly page?: WebUiSignIn,
     private readonly refreshClients?: () => Promise<void>,
   ) {
     this.refusals = new RejectionLog(({ from, why, times, facts }) => {
       audit.note('refused', { from, why, times, ...facts });
-      log.warn({ from, why, times }, 'requests were refused');
+      log.warn({ from, why, times }, 'requests rejected');
     });
   }
 
@@ -44,7 +44,7 @@ export class RequestGate {
     this.refusals.close();
   }
 
-  /** Protects against web pages in a browser, and against readers on the network. */
+  /** Whether the request passes the origin guard, which protects against malicious websites and eavesdropping. */
   passesGuard(request: IncomingMessage): boolean {
     const { host = '', origin = '' } = request.headers;
     const why = findGuardViolation(this.guard, request);
@@ -52,7 +52,10 @@ export class RequestGate {
     return why === undefined;
   }
 
-  /** By token or the page's cookie. @returns undefined if that is invalid; 503 if the hub cannot check it now */
+  /**
+   * Authenticates by token or web UI cookie.
+   * @returns undefined if the credential is invalid, or 503 if it can't be checked now
+   */
   async identify({ headers }: IncomingMessage): Promise<Identity | undefined | 503> {
     const find = (): Identity | undefined =>
       headers.authorization === undefined && headers.cookie !== undefined
@@ -67,7 +70,10 @@ export class RequestGate {
     );
   }
 
-  /** Resolves when it is time to answer; never if too many are already waiting: then it ends the connection. */
+  /**
+   * Resolves after the failure delay. If too many responses are already delayed, closes the connection and never
+   * resolves.
+   */
   async failed(request: IncomingMessage): Promise<401> {
     const from = getRemoteAddress(this.guard, request);
     this.failures++;

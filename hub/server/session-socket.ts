@@ -1,6 +1,6 @@
 /**
- * The connection of a session. Frames are written directly to the TCP or TLS socket. They cannot get mixed up with
- * those of `ws`, because `ws` also writes only complete frames.
+ * A session's connection. Frames are written directly to the TCP or TLS socket. They can't interleave with frames from
+ * `ws`, because `ws` also writes only complete frames.
  */
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -10,23 +10,25 @@ import { HEARTBEAT_TIMEOUT_MS } from '../../core/base/limits';
 import { STALLED_LISTENER_MS } from '../config/limits';
 import type { LogLine } from '../store/log-reader';
 
-/** Below this number of unsent bytes, no caller has to wait. */
+/** The buffer size below which callers never need to wait for a drain. */
 const SMALL_FRAME_BYTES = 32 * 1024;
 const MAX_REASON_BYTES = 123;
 
-/** A class instead of closures, so that a thousand listeners need little memory. */
+/**
+ * Wraps a session's socket. It is a class rather than a set of closures, to save memory with thousands of listeners.
+ */
 export class SessionSocket {
   private waiters: { readonly bytes: number; readonly done: () => void }[] = [];
-  /** The answers of this turn. They go out before any other frame. */
+  /** The responses queued in this event loop tick. They are sent before any other frame. */
   private answers: Uint8Array[] = [];
   private answerBytes = 0;
   private heardAt = performance.now();
-  /** Number of bytes that had left this process at the last check, and since when it has not changed. */
+  /** The number of bytes sent as of the last check, and the time that number last changed. */
   private sentBytes = 0;
   private sentAt = performance.now();
 
   constructor(
-    /** Frames and the closing handshake go through this class, which keeps them in order. */
+    /** Don't send on this directly. Frames and the closing handshake must go through this class to stay in order. */
     readonly ws: WebSocket,
     private readonly stream: Duplex & Partial<Pick<Socket, 'bytesWritten'>>,
   ) {
@@ -36,30 +38,33 @@ export class SessionSocket {
     ws.on('message', heard).on('pong', heard).on('ping', heard);
   }
 
-  /** Why the connection is dead. @param checkMs until the next check, which would be too late */
+  /**
+   * Returns why the connection is considered dead, if it is.
+   * @param checkMs the time until the next check, so that it fails before the deadline
+   */
   checkLiveness(checkMs: number): 'stalled' | 'silent' | undefined {
     const now = performance.now();
     const sent = (this.stream.bytesWritten ?? 0) - this.stream.writableLength;
     if (sent !== this.sentBytes) [this.sentBytes, this.sentAt] = [sent, now];
-    // A ping cannot get through a full socket. Then the session counts as alive as long as bytes are sent.
+    // A ping can't get through a full socket, so the session counts as alive while data is still draining.
     if (this.unsentBytes() > 0) return now - this.sentAt > STALLED_LISTENER_MS ? 'stalled' : undefined;
     return now - this.heardAt > HEARTBEAT_TIMEOUT_MS - checkMs ? 'silent' : undefined;
   }
 
-  /** Does nothing when the session is closing. */
+  /** Sends a frame, unless the session is closing. */
   send(frame: Uint8Array): void {
     this.flush();
     if (this.isOpen()) this.write(frame);
   }
 
-  /** Like `send`, but all answers of one turn of the event loop become one write. */
+  /** Like `send`, but coalesces all responses from one event loop tick into a single write. */
   sendSoon(frame: Uint8Array): void {
     if (this.answers.length === 0) process.nextTick(this.flush);
     this.answers.push(frame);
     this.answerBytes += frame.length;
   }
 
-  /** Like `send`, unless more than `mostUnsent` bytes are unsent. @returns whether the frame was accepted */
+  /** Like `send`, unless more than `maxUnsent` bytes are buffered. @returns whether the frame was accepted */
   offer(frame: Uint8Array, maxUnsent: number): boolean {
     this.flush();
     if (this.stream.writableLength > maxUnsent) return false;
@@ -72,7 +77,7 @@ export class SessionSocket {
     return this.answerBytes + this.stream.writableLength;
   }
 
-  /** Resolves when at most that many bytes are unsent, or the connection is closed. */
+  /** Resolves when at most `bytes` bytes are buffered, or the connection is closed. */
   drainedTo(bytes: number): Promise<void> {
     this.flush();
     return new Promise((resolve) => {
@@ -91,7 +96,7 @@ export class SessionSocket {
   }
 
   private write(frame: Uint8Array): void {
-    // Omit the callback if no caller waits for it, which is faster.
+    // Skip the callback when no caller can be waiting, which is faster.
     if (this.stream.writableLength + frame.length < SMALL_FRAME_BYTES) this.stream.write(frame);
     else this.stream.write(frame, this.wake);
   }
@@ -113,7 +118,7 @@ export class SessionSocket {
   };
 }
 
-/** Shortens a close reason to 123 bytes (RFC 6455, 5.5). */
+/** Truncates a close reason to 123 bytes (RFC 6455, 5.5). */
 function cut(reason: string): string {
   if (Buffer.byteLength(reason) <= MAX_REASON_BYTES) return reason;
   const start = Buffer.from(reason).subarray(0, 117).toString('utf8');
@@ -125,7 +130,7 @@ function cut(reason: string): string {
 
 const FINAL_TEXT = 0x81;
 
-/** A frame with space for `length` bytes of payload, beginning at `at`. */
+/** Allocates a frame with room for a payload of `length` bytes, starting at offset `at`. */
 function emptyFrame(length: number): { frame: Buffer; at: number } {
   const at = length < 126 ? 2 : length < 65_536 ? 4 : 10;
   const frame = Buffer.allocUnsafe(at + length);
@@ -142,7 +147,7 @@ export function encodeTextFrame(text: string): Buffer {
   return frame;
 }
 
-/** @param before members before the cursor, @param after and behind it; both are ASCII */
+/** Builds a frame of log lines. `before` and `after` are the ASCII JSON fields on either side of the cursor. */
 function linesFrame(before: string, cursor: Cursor, after: string, lines: readonly LogLine[]): Buffer {
   const start = `${before}"cursor":{"sequence":${cursor.sequence},"digest":"${cursor.digest}"}${after},"entries":[`;
   let length = start.length + ']}'.length + Math.max(0, lines.length - 1);

@@ -1,4 +1,4 @@
-/** All open sessions. Counts them per token, disconnects silent ones, and ends all of them when the hub stops. */
+/** Tracks open sessions: counts them per token, disconnects unresponsive ones and closes them all on shutdown. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { HEARTBEAT_INTERVAL_MS } from '../../core/base/limits';
@@ -6,17 +6,20 @@ import { CLOSE_TIMEOUT_MS, SHUTDOWN_DRAIN_MS, MAX_SESSIONS_PER_PERSON } from '..
 import type { SessionIdentity } from './authenticator';
 import type { Session } from './session';
 
-/** Checks run more often than pings, so that a silent session is cut after at most 30 s. */
+/** Liveness checks per ping interval, so that an unresponsive session is disconnected within 30 s. */
 const CHECKS_PER_BEAT = 3;
 const CHECK_INTERVAL_MS = HEARTBEAT_INTERVAL_MS / CHECKS_PER_BEAT;
 
-/** The second one is missing for tokens that belong to nobody. Ids are hexadecimal, so no name is one. */
+/**
+ * Returns a session's counter keys: its token ID and its user, if any. IDs are hexadecimal, so they don't collide with
+ * names.
+ */
 const keysOf = ({ id, person }: SessionIdentity): readonly string[] =>
   person === undefined ? [id] : [id, `person:${person}`];
 
 export class SessionTable {
   private readonly sessions = new Set<Session>();
-  /** By token, and by person for all tokens of that person. */
+  /** Session counts per token and per user. */
   private readonly counts = new Map<string, number>();
   private readonly timer: NodeJS.Timeout;
 
@@ -28,7 +31,7 @@ export class SessionTable {
       for (const { identity, socket } of this.sessions) {
         const why = socket.checkLiveness(CHECK_INTERVAL_MS);
         if (why !== undefined) {
-          log.info({ client_id: identity.id, why }, 'session cut');
+          log.info({ client_id: identity.id, why }, 'session disconnected');
           socket.ws.terminate();
         } else if (isBeat) socket.ws.ping();
       }
@@ -42,7 +45,7 @@ export class SessionTable {
     return this.sessions.size;
   }
 
-  /** Whether the token or its person has as many sessions as they may have. */
+  /** Whether the token or its user has reached the session limit. */
   isFull(identity: SessionIdentity, perToken: number): boolean {
     const perPerson = Math.max(MAX_SESSIONS_PER_PERSON, perToken);
     const [ofToken = 0, ofPerson = 0] = keysOf(identity).map((key) => this.counts.get(key));
@@ -63,15 +66,15 @@ export class SessionTable {
     }
   }
 
-  /** Call this after tokens were revoked or replaced. */
+  /** Revalidates all sessions. Call this after tokens are revoked or replaced. */
   recheck(): void {
     for (const session of this.sessions) session.recheck();
   }
 
-  /** Lets current requests end, tells the clients that the hub is going away, and waits until they have gone. */
+  /** Finishes in-flight requests, notifies clients of the shutdown and waits for them to disconnect. */
   async drain(message: string): Promise<void> {
     const answered = Promise.all([...this.sessions].map((session) => session.whenIdle()));
-    // A client that reads nothing would keep the hub from stopping.
+    // Use a timeout, because a client that never reads would block shutdown.
     await Promise.race([answered, delay(SHUTDOWN_DRAIN_MS, undefined, { ref: false })]);
     for (const session of this.sessions) session.goAway(message);
     const deadline = performance.now() + CLOSE_TIMEOUT_MS;

@@ -1,6 +1,6 @@
 /**
- * One session: reads requests and answers them. It reads no faster than it can answer, and checks its token on every
- * message. An error in one request does not affect the others.
+ * A WebSocket session, which reads requests and responds to them. It applies backpressure and rechecks its token on
+ * every message. An error in one request doesn't affect other requests.
  */
 import { accessKey } from '../../core/protocol/read-access';
 import { type ErrorCode, HubError, toWireCode } from '../../core/base/errors';
@@ -34,7 +34,7 @@ export interface SessionContext extends HubContext {
   readonly gate: RequestGate;
   readonly signIn: WebUiSignIn;
   readonly rate: RateLimiter;
-  /** Undefined without limits. */
+  /** The daily publishing quota. Undefined if rate limiting is disabled. */
   readonly quota: DailyQuota | undefined;
   readonly clock: Clock;
   readonly hello: (identity: SessionIdentity) => Hello;
@@ -46,30 +46,33 @@ export interface SessionContext extends HubContext {
 type Asked<K extends Request['kind']> = Extract<Request, { kind: K }>;
 type ReadRequest = Asked<'listen' | 'sync'>;
 
-/** The `request` number of an invalid request, if it has one. */
+/** Extracts the `request` number from an invalid request, if present. */
 function requestNumber(value: unknown): number | null {
   if (typeof value !== 'object' || value === null || !('request' in value)) return null;
   const { request } = value;
   return typeof request === 'number' && Number.isSafeInteger(request) && request >= 0 ? request : null;
 }
 
-/** An entry whose text was taken back counts like this many more, because the hub must look for copies of it again. */
+/** The extra rate limit cost of resending a redacted entry, which makes the hub search for copies again. */
 const REDACTED_ENTRIES = 100;
 
 const REVOKED = new HubError('unauthenticated', 'This token was revoked or replaced. Register again.');
 
 export class Session {
-  /** The number of each request, and its bytes. */
+  /** The size in bytes of each pending request, by request number. */
   private readonly pending = new Map<number, number>();
   private pendingBytes = 0;
   private paused = false;
   private listener: FeedListener | undefined;
-  /** A session reads one page at a time, to save memory. */
+  /** Serializes page reads, to limit memory use. */
   private readonly pages = new SerialQueue();
   private idle: (() => void)[] = [];
-  /** Whether it is taking away rights. If they are its own, the operator gets the answer before the session ends. */
+  /**
+   * Whether a request is revoking permissions. Operators who revoke their own still get a response before
+   * disconnecting.
+   */
   private isTakingRights = false;
-  /** The rights at the start of the session. When they change, the session ends, and the client connects again. */
+  /** The permissions when the session opened. If they change, the session closes and the client reconnects. */
   private readonly openedWith: string;
 
   constructor(
@@ -104,8 +107,8 @@ export class Session {
   /** Closes the session if its token or access has changed, or if this node may have missed such a change. */
   recheck(): void {
     if (!this.socket.isOpen() || this.isTakingRights || this.isOver() || this.rights() === this.openedWith) return;
-    // The client connects again by itself, and gets its new access.
-    this.endWith(new HubError('going_away', 'The operator changed what this client may do. Connect again.'));
+    // The client reconnects automatically and picks up its new permissions.
+    this.endWith(new HubError('going_away', "An operator changed this client's permissions. Reconnect to continue."));
   }
 
   private isOver(): boolean {
@@ -119,12 +122,15 @@ export class Session {
     return `${auth.role(this.identity)} ${accessKey(auth.access(this.identity))}`;
   }
 
-  /** The operator's token belongs to this node, so it stays valid without a leader. */
+  /**
+   * Returns an error if this session's token can't be trusted. The admin token is local, so it stays valid without a
+   * leader.
+   */
   private tokensUntrustedBecause(): HubError | undefined {
     return this.identity.kind === 'admin' ? undefined : this.context.engine.tokensUntrustedBecause();
   }
 
-  /** Resolves when all current requests have been answered. */
+  /** Resolves when all in-flight requests have completed. */
   whenIdle(): Promise<void> {
     if (this.pending.size === 0) return Promise.resolve();
     return new Promise((resolve) => this.idle.push(resolve));
@@ -146,7 +152,7 @@ export class Session {
     if (this.listener !== undefined) this.context.feed.end(this.listener);
   }
 
-  /** Call this at the start and from time to time, because a session may last for days. */
+  /** Records the client as active. Call this on open and then periodically, because a session can last for days. */
   recordSeen(): void {
     const { clock, lastSeen } = this.context;
     if ('page' in this.identity && clock.now() > this.identity.page) this.endWith(REVOKED);
@@ -173,9 +179,9 @@ export class Session {
       });
   }
 
-  /** Stops reading while too many requests are pending, or too many answers unsent. */
+  /** Pauses reading while too many requests are pending or too many responses are unsent. */
   private throttle(): void {
-    // A closing socket reports at once that it has drained, but it still has the bytes.
+    // A closing socket immediately reports that it has drained, even though it still holds the data.
     if (!this.socket.isOpen()) return;
     const full = this.socket.unsentBytes() > MAX_UNSENT_RESPONSE_BYTES;
     if (full) void this.socket.drainedTo(MAX_UNSENT_RESPONSE_BYTES / 2).then(() => this.throttle());
@@ -222,7 +228,7 @@ export class Session {
   }
 
   private asClient(): ClientIdentity {
-    if (this.identity.kind !== 'client') throw new Error('the role was checked before');
+    if (this.identity.kind !== 'client') throw new Error('expected a client token after the permission check');
     return this.identity;
   }
 
@@ -246,13 +252,13 @@ export class Session {
     this.context.rate.spend(this.identity, entries, this.context.clock.monotonic());
   }
 
-  /** @throws HubError `forbidden` while the operator has not approved this client */
+  /** Builds the line filter for a read request. @throws HubError `forbidden` if the client hasn't been approved yet */
   private filter(request: ReadRequest): LineFilter {
     const { auth } = this.context;
     if (auth.access(this.identity)?.pending === true) {
       throw new HubError(
         'forbidden',
-        `This client can publish, but not read until the hub's operator approves it, on the hub's machine: ctx hub client approve ${this.identity.id}`,
+        `This client can publish but cannot read until an operator approves it. On the hub host, run: ctx hub client approve ${this.identity.id}`,
       );
     }
     const own = this.identity.kind === 'client' ? this.identity.project : undefined;
@@ -267,7 +273,7 @@ export class Session {
     const { feed, engine } = this.context;
     const requireOnlyOne = (): void => {
       if (this.listener === undefined) return;
-      throw new HubError('invalid', 'This session already listens. Open another one.');
+      throw new HubError('invalid', 'This session is already listening. Open another session.');
     };
     requireOnlyOne();
     const filter = this.filter(request);
@@ -279,7 +285,7 @@ export class Session {
       (error) => this.endWith(error),
       getAuditName(this.identity),
     );
-    // Either may have happened during the check of the cursor.
+    // Check again, because the session's state may have changed while the cursor was being validated.
     requireOnlyOne();
     if (!this.socket.isOpen()) return;
     this.listener = listener;

@@ -1,6 +1,6 @@
 /**
- * Serves the hub's page: the same static files for everybody, and for signed-in people the entries that they may read
- * (PROTOCOL.md, section "Web UI").
+ * Serves the web UI: public static files, and the entries that a signed-in user can read (PROTOCOL.md, section "Web
+ * UI").
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
@@ -24,18 +24,21 @@ import { isPeopleRequest } from './people-admin';
 import { getRequestCost, hasPermission, requirePermission } from './permissions';
 import type { SessionContext } from './session';
 
-/** Built from `hub/web-ui` (esbuild.mjs): text by path, each file with a hash in its name, and the shell at `/`. */
+/**
+ * The static files by path, built from `hub/web-ui` by esbuild.mjs. File names include a hash, and the app shell is at
+ * `/`.
+ */
 declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonly text: string }>>;
 
-/** These paths all return the shell, which then reads its address. */
+/** The paths that return the app shell, which routes on the client. */
 const SHELL = /^\/(?:e\/\d{1,16}|overview|projects|hub|join)?$/;
 const DATA = /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16})?|overview|projects|hub)$/;
 const SIGN_IN = '/v1/page/sign-in';
-/** What an operator can request from the page. */
+/** The requests that an operator can send from the web UI, with the permission that each requires. */
 const ORDERS = { mark: 'page_mark', person_invite: 'page_invite', person_remove: 'page_remove' } as const;
 const MAX_QUESTION = 400;
 const MAX_BODY_BYTES = 16 * 1024;
-/** Questions of one person that may wait. A browser sends only a few at a time. */
+/** The maximum number of queued queries per user. A browser sends only a few at a time. */
 const MAX_WAITING = 32;
 
 const SECURITY_HEADERS = {
@@ -69,7 +72,7 @@ function answerFile(path: string, request: IncomingMessage, response: ServerResp
   response.end(request.method === 'HEAD' ? undefined : body);
 }
 
-/** @returns undefined for a query that the hub's page never sends */
+/** Parses a query string. @returns undefined for a query that the web UI would never send */
 function questionOf(given: URLSearchParams): EntryQuery | undefined {
   const [type, project, from, to] = ['type', 'project', 'from', 'to'].map((name) => given.get(name) ?? undefined);
   const after = Number(given.get('after') ?? 0);
@@ -88,7 +91,7 @@ export class WebUiRoutes {
     private readonly overview: () => Promise<HubOverview>,
   ) {}
 
-  /** @returns whether the page has this address */
+  /** Handles a request. @returns whether the path belongs to the web UI */
   handle(request: IncomingMessage, response: ServerResponse): boolean {
     const [path = '', query = ''] = (request.url ?? '').split('?', 2);
     const send = (work: Promise<Reply>): void => sendReply(work, request, response, this.parts.crash);
@@ -102,13 +105,13 @@ export class WebUiRoutes {
 
   private answerShell(request: IncomingMessage, response: ServerResponse): void {
     const { host = '' } = request.headers;
-    // Cookies of other host names would be sent to every program on this machine.
+    // Redirect to the dedicated host name, because a cookie on a shared name would be sent to every local server.
     if (!isSharedHostName(host)) return answerFile('/', request, response);
     const location = `http://${WEB_UI_HOST}${/:\d+$/.exec(host)?.[0] ?? ''}${request.url ?? '/'}`;
     response.writeHead(302, { ...SECURITY_HEADERS, location, 'cache-control': 'no-store' }).end();
   }
 
-  /** Everything but signing in and out is for somebody who is signed in. */
+  /** Handles a data request. Every route except sign-in and sign-out requires a signed-in user. */
   private async answerData(
     path: string,
     query: URLSearchParams,
@@ -121,7 +124,7 @@ export class WebUiRoutes {
     if (request.method !== 'GET' && !isOrder) return 405;
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
-    // A token may have fewer rights than a person with a browser, for example an operator's token.
+    // Require the cookie, because a token such as the admin token may have fewer permissions than a browser session.
     if (identity === undefined || !('page' in identity)) return 401;
     if (identity.kind === 'client' && engine.tokensUntrustedBecause() !== undefined) return 503;
     const renewed = signIn.renewed(request.headers);
@@ -130,7 +133,7 @@ export class WebUiRoutes {
     const isOperator = hasPermission(identity, 'page_hub');
     if (path === '/v1/hub') return !isOperator ? 404 : isOrder ? this.follow(identity, request) : this.overview();
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
-    // What somebody may read can change while the question waits.
+    // Look up read access when the query runs, because it can change while the query is queued.
     const find = (): Promise<Reply> => this.find(path, query, { ...auth.readable(identity), isOperator });
     return this.turns.run(identity.person ?? identity.id, find);
   }
@@ -146,19 +149,19 @@ export class WebUiRoutes {
     const message = await readJsonBody(request, MAX_BODY_BYTES);
     if (message === undefined) return 413;
     lastSeen.record(identity.id);
-    // Most hubs have no such agents, and need not load this.
+    // Import lazily, because most hubs have no remote MCP clients.
     const { handleMcpRequest } = await import('../mcp/mcp-route');
     const ask: AgentQuery = (asked) =>
       this.turns.run(identity.person ?? identity.id, () => this.index.queryForAgent(asked, auth.readable(identity)));
     return handleMcpRequest(ask, request, message, response);
   }
 
-  /** An operator's request as in a session, with the same rules and the same answer. */
+  /** Handles an operator request with the same rules and response as in a session. */
   private async follow(identity: SessionIdentity, request: IncomingMessage): Promise<Reply> {
     const { auth, gate, people, rate } = this.parts;
     const parameters = await readJsonBody(request, MAX_BODY_BYTES);
     if (parameters === undefined) return 413;
-    // The operator may have been removed while the body was on its way.
+    // The operator may have been removed while the body was being received.
     if (!auth.isCurrent(identity) || auth.role(identity) !== 'operator') return 401;
     const order = parseRequest({ ...parameters, request: 0 });
     if (!isPeopleRequest(order) || !(order.kind in ORDERS)) return 400;

@@ -1,7 +1,7 @@
 /**
- * Signs a browser in to the hub's page: it sends a code that works once, and gets a cookie. The hub stores neither. A
- * cookie names a registered client, and a keyed hash proves that this hub made it. It grants the client's current read
- * access, and ends on every node when the client is revoked or registers again.
+ * Web UI sign-in: the browser exchanges a one-time code for a cookie. The hub persists neither. The cookie identifies a
+ * registered client and is signed with an HMAC. It grants the client's current read access, and becomes invalid on
+ * every node when the client is revoked or re-registers.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
@@ -14,14 +14,14 @@ const MAX_CODES = 1_000;
 /** Base 32 without letters that are easily confused. */
 const LETTERS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const CODE_LENGTH = 10;
-/** A cookie ends after this time without use. */
+/** A cookie expires after this long without use. */
 const IDLE_MS = 30 * DAY_MS;
-/** An operator's rights end this long after the code was used. */
+/** Operator permissions expire this long after sign-in. */
 const OPERATOR_MS = DAY_MS / 2;
 
 type Owner = Pick<WebIdentity, 'kind' | 'id'>;
 
-/** People may type a code in lower case, with spaces, or with similar letters. */
+/** Normalizes a typed code, which may contain lowercase letters, spaces or look-alike characters. */
 function normalCode(text: string): string {
   return text.slice(0, 64).toUpperCase().replaceAll(/[\s-]/g, '').replaceAll('O', '0').replaceAll(/[IL]/g, '1');
 }
@@ -32,17 +32,17 @@ export class WebUiSignIn {
   private readonly codes = new Map<string, { readonly owner: Owner; readonly until: number }>();
   private readonly name: string;
 
-  /** @param key the hub's private key, which all its nodes have */
+  /** @param key the private hub key, which all nodes share */
   constructor(
     private readonly auth: Authenticator,
     hubId: string,
     private readonly key: string,
   ) {
-    // The `__Host-` prefix keeps other hosts from setting it, and the hub's id keeps two hubs on one machine apart.
+    // The `__Host-` prefix stops other hosts from setting the cookie. The hub ID separates hubs on one machine.
     this.name = `__Host-ctx-${hubId.slice(0, 8)}`;
   }
 
-  /** @returns a code such as `7K2QF-9MXTA`, which works once within a minute */
+  /** Creates a one-time code such as `7K2QF-9MXTA`, valid for one minute. */
   newCode({ kind, id }: Owner): string {
     const now = Date.now();
     for (const [code, { until }] of this.codes)
@@ -52,7 +52,7 @@ export class WebUiSignIn {
     return `${code.slice(0, CODE_LENGTH / 2)}-${code.slice(CODE_LENGTH / 2)}`;
   }
 
-  /** Uses up a code. @returns the `Set-Cookie` header and its owner, or undefined if the code does not work */
+  /** Redeems a code. @returns the `Set-Cookie` header and the identity, or undefined if the code is invalid */
   redeem(text: string): { readonly cookie: string; readonly identity: WebIdentity } | undefined {
     const code = normalCode(text);
     const found = this.codes.get(code);
@@ -67,7 +67,7 @@ export class WebUiSignIn {
     return this.setCookie('', 0);
   }
 
-  /** Who sent the cookie, if the request comes from the hub's own page. */
+  /** Returns the cookie's identity, if the request comes from the web UI's own origin. */
   identify(headers: IncomingHttpHeaders): WebIdentity | undefined {
     const read = this.isOwnPage(headers) ? this.read(headers) : undefined;
     if (read === undefined) return undefined;
@@ -77,14 +77,14 @@ export class WebUiSignIn {
     return { ...identity, page: Infinity, role: isLate && identity.role === 'operator' ? 'writer' : identity.role };
   }
 
-  /** Renews a cookie that is a day old, so that it does not end while it is used. */
+  /** Renews a cookie that is at least a day old, so that it doesn't expire while in use. */
   renewed(headers: IncomingHttpHeaders): string | undefined {
     const read = this.read(headers);
     const isOld = read !== undefined && Date.now() - read.madeAt > DAY_MS;
     return isOld ? this.cookieFor(read.identity, read.since) : undefined;
   }
 
-  /** By its origin, which browsers state, and pages of other origins cannot change. */
+  /** Whether the request comes from the web UI, based on browser headers that other origins can't forge. */
   isOwnPage(headers: IncomingHttpHeaders): boolean {
     const site = headers['sec-fetch-site'];
     if (site !== undefined && site !== 'same-origin') return false;
@@ -96,7 +96,7 @@ export class WebUiSignIn {
     return identity?.kind === 'client' || identity?.kind === 'admin' ? identity : undefined;
   }
 
-  /** @param since when its code was used */
+  /** Builds the `Set-Cookie` header. @param since the sign-in time */
   private cookieFor(identity: WebIdentity, since: number): string {
     const text = [identity.kind, identity.id, since.toString(36), Date.now().toString(36)].join('.');
     return this.setCookie(`${text}.${this.proofOf(text, identity)}`, IDLE_MS / 1_000);
@@ -110,7 +110,7 @@ export class WebUiSignIn {
     return createHmac('sha256', this.key).update(`ctx-page-cookie.v1\n${text}\n${digest}`).digest('base64url');
   }
 
-  /** `since`: when its code was used; `madeAt`: when the cookie was made, which is renewed while it is used */
+  /** Parses and verifies the cookie. `since` is the sign-in time, and `madeAt` is when the cookie was last renewed. */
   private read(headers: IncomingHttpHeaders) {
     const start = `${this.name}=`;
     const cookies = headers.cookie?.split(';').map((each) => each.trim()) ?? [];

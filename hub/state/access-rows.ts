@@ -1,17 +1,19 @@
-/** The client table as the audit log stores it: one row per client or person, with fingerprints in place of digests. */
+/** Encodes the client table for the audit log: one row per client or user, with fingerprints in place of digests. */
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { ClientTable } from './client-table';
 import { type ClientRecord, type PersonRecord, personSchema, recordSchema, withCurrentName } from './records';
 
 export type AccessRow = ClientRecord | PersonRecord;
-/** Rows by id. `undefined` stands for a deleted row. */
+/** Changed rows by ID. `undefined` represents a deleted row. */
 export type RowChanges = ReadonlyMap<string, AccessRow | undefined>;
 
 /** The digest of a token that can't be used. No secret hashes to it. */
 export const DISABLED_DIGEST = '0'.repeat(64);
 
-/** Enough to tell tokens apart. It can't verify one, so a forged audit log can't add a token to a hub. */
+/**
+ * The fingerprint length: enough to tell tokens apart but not to verify one, so a forged audit log can't add a token.
+ */
 const FINGERPRINT_CHARS = 16;
 const fingerprintOf = (digest: string): string => digest.slice(0, FINGERPRINT_CHARS);
 
@@ -41,7 +43,7 @@ function canonicalize(key: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Rows are immutable and a change touches few of them, so each is encoded once. */
+/** A cache of encoded rows. Rows are immutable, and a change affects only a few. */
 const encoded = new WeakMap<AccessRow, string>();
 
 function encodeRow(row: AccessRow): string {
@@ -56,7 +58,7 @@ export const encodeRows = (table: ClientTable): ReadonlyMap<string, string> =>
 export const hashAccess = (table: ClientTable): string =>
   sha256Hex([...encodeRows(table).values()].sort().join('\n')).slice(0, FINGERPRINT_CHARS);
 
-/** The token digests in the tables, by fingerprint. */
+/** Indexes the token digests in the tables by fingerprint. */
 export function indexDigests(tables: readonly ClientTable[]): ReadonlyMap<string, string> {
   const tokens = tables.flatMap(({ records, people }) => [
     ...records,

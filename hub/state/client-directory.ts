@@ -1,4 +1,4 @@
-/** Looks up clients, people, machines and invitations in the latest committed client table. */
+/** Looks up clients, users, machines and invitations in the latest committed client table. */
 import type { ClientTable } from './client-table';
 import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from './records';
 
@@ -9,7 +9,7 @@ export class ClientDirectory {
   private people: ReadonlyMap<string, PersonRecord> = new Map();
   private machines: ReadonlyMap<string, Owned<MachineRecord>> = new Map();
   private invitations: ReadonlyMap<string, Owned<InvitationRecord>> = new Map();
-  /** By project. */
+  /** The users who can share as each project, by project name. */
   private sharing: ReadonlyMap<string, readonly string[]> = new Map();
 
   constructor(public table: ClientTable) {
@@ -37,20 +37,20 @@ export class ClientDirectory {
 
   readonly find = (id: string): ClientRecord | undefined => this.clients.get(id);
 
-  /** A client that may connect: it was not revoked, and its person was not removed. */
+  /** Returns the client, unless it was revoked or its user was removed. */
   readonly active = (id: string): ClientRecord | undefined => {
     const record = this.find(id);
     if (record === undefined || record.revoked_at !== undefined) return undefined;
     return record.person === undefined || this.person(record.person) !== undefined ? record : undefined;
   };
 
-  /** Everybody who can share as this project: people, and clients that belong to nobody. */
+  /** Returns the users, and the clients without a user, that can share as this project. */
   readonly peopleOf = (project: string): readonly string[] => this.sharing.get(project) ?? [];
 
-  /** Includes revoked clients. */
+  /** Returns all clients, including revoked clients. */
   readonly list = (): readonly ClientRecord[] => this.table.records;
 
-  /** A person who was not removed. */
+  /** Returns the user, unless they were removed. */
   readonly person = (name: string): PersonRecord | undefined => {
     const person = this.people.get(name);
     return person?.removed_at === undefined ? person : undefined;

@@ -1,4 +1,4 @@
-/** The registered clients and the people as an immutable value. Every change returns a new version. */
+/** The immutable table of registered clients and users. Every change returns a new version. */
 import { normalizeAccess, type ClientAccess } from '../../core/protocol/read-access';
 import { HubError } from '../../core/base/errors';
 import type { AccessChange } from './commands';
@@ -8,7 +8,7 @@ export interface ClientTable {
   readonly version: number;
   readonly records: readonly ClientRecord[];
   readonly people: readonly PersonRecord[];
-  /** In a cluster: index of the Raft entry that made this version, so that replaying the log changes nothing twice. */
+  /** In a cluster, the index of the Raft entry that produced this version. It makes log replay idempotent. */
   readonly appliedIndex?: number | undefined;
 }
 
@@ -22,12 +22,12 @@ function withAccess<T extends { readonly access?: ClientAccess }>(record: T, acc
   return free as T;
 }
 
-/** A person may have several folders of a project on one machine. Above this number, the oldest client is removed. */
+/** The maximum number of checkouts per project and machine. Beyond it, the oldest client is removed. */
 const MAX_FOLDERS = 20;
 
 /**
- * Replaces the record with the same id. A client that the admin token registers also replaces an active one of the same
- * project and name. It can never read more than before: only the operator removes limits.
+ * Adds a client, replacing any record with the same ID. A client registered with the admin token also replaces an
+ * active client with the same project and name. Read limits carry over, because only an operator can remove them.
  */
 export function withRegistered(table: ClientTable, record: ClientRecord): ClientTable {
   const isSame = (old: ClientRecord): boolean =>
@@ -51,9 +51,9 @@ function personNamed({ people }: ClientTable, name: string | undefined): PersonR
 }
 
 const unknown = (clientId: string): HubError =>
-  new HubError('invalid', `There is no client ${clientId}. "ctx hub client list" shows all clients.`);
+  new HubError('invalid', `Client ${clientId} not found. Run "ctx hub client list" to see all clients.`);
 
-/** A second revocation keeps the time of the first. @returns an error for an unknown id */
+/** Revokes a client. Revoking it again keeps the original time. @returns an error for an unknown ID */
 export function withRevoked(table: ClientTable, clientId: string, at: string): ClientTable | HubError {
   const found = table.records.find((record) => record.id === clientId);
   if (found === undefined) return unknown(clientId);
@@ -72,18 +72,21 @@ function changedAccess(before: ClientAccess, change: AccessChange): ClientAccess
   };
 }
 
-/** Limits all clients of a person, or the limit would end with the next project. @param id of a client, or a name */
+/**
+ * Changes read access. Limits apply to all of a user's clients, so a new project can't bypass them.
+ * @param id a client ID or user name
+ */
 export function withGranted(table: ClientTable, id: string, change: AccessChange) {
   const found = table.records.find((record) => record.id === id);
   const person = personNamed(table, found?.person ?? id);
   if (found === undefined && person === undefined) return unknown(id);
   if (found?.revoked_at !== undefined) {
-    return new HubError('invalid', `Client ${id} is revoked. It can register again: ctx connection register`);
+    return new HubError('invalid', `Client ${id} is revoked. To register it again, run: ctx connection register`);
   }
   const access = normalizeAccess(changedAccess((person ?? found)?.access ?? {}, change));
   const isMeant = (record: ClientRecord): boolean =>
     record === found || (person !== undefined && record.person === person.name && record.revoked_at === undefined);
-  // Approval is for one client, because the admin token may have registered another one under this person's name.
+  // Approval is per client, because the admin token may have registered another client under this user's name.
   const isApproved = (record: ClientRecord): boolean =>
     'approve' in change && (record === found || found === undefined);
   const accessFor = (record: ClientRecord): ClientAccess => ({

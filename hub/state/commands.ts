@@ -1,4 +1,4 @@
-/** The commands that change a hub, and their results. A command has all stamps that a replica needs to apply it. */
+/** The commands that change hub state, and their results. A command carries everything a replica needs to apply it. */
 import * as z from 'zod';
 import { accessSchema, limitsSchema } from '../../core/protocol/schemas';
 import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry/entry';
@@ -16,17 +16,17 @@ import {
   withCurrentName,
 } from './records';
 
-const id = z.string().refine(isEntryId, 'is not a valid id');
-const time = z.string().refine(isTimestamp, 'is not a valid time');
+const id = z.string().refine(isEntryId, 'is not a valid ID');
+const time = z.string().refine(isTimestamp, 'is not a valid timestamp');
 
-/** Only the fields that the log needs: the node that accepted the entry has checked all other rules. */
+/** Validates only the fields that the log depends on. The node that accepted the entry has checked the other rules. */
 const accepted = z.object({ ...stampedFields, id, timestamp: time, supersedes: id.optional() }).omit({ content: true });
 
 const accessChange = z.union([
   z.strictObject({ approve: z.literal(true) }),
   z.strictObject({ limits: z.strictObject(limitsSchema.shape) }),
 ]);
-/** Every node applies the change to its own record. What it omits stays, unless `all` removes the previous limits. */
+/** A change that each node applies to its own record. Omitted fields are unchanged, unless `all` clears the limits. */
 export type AccessChange = DeepReadonly<z.infer<typeof accessChange>>;
 
 /** A mark with everything except its position in the log. */
@@ -35,16 +35,16 @@ export type StampedMark = DeepReadonly<z.infer<typeof stampedMarkSchema>>;
 /** Set by the proposer when the version that a command needs depends on its context and not on its fields. */
 const minVersion = z.int().min(1).optional();
 
-/** As nodes send them to each other, but for the contents of the entries. */
+/** A command as sent between nodes, excluding entry content. */
 export const commandSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('publish'), entries: z.array(accepted) }),
   z.object({ kind: z.literal('mark'), mark: stampedMarkSchema }),
-  /** Replaces an active record of the same project and client, whatever its id. The limits stay. */
+  /** Replaces any active record with the same project and client name, regardless of ID. Read limits are preserved. */
   z.object({ kind: z.literal('register'), record: recordSchema }),
   z.object({ kind: z.literal('revoke'), clientId: z.string(), at: time }),
-  /** The id of a client or the name of a person. A change for a person's client applies to all of that person's. */
+  /** `clientId` is a client ID or a user name. A change to one of a user's clients applies to all of them. */
   z.object({ kind: z.literal('grant'), clientId: z.string(), access: accessChange, minVersion }),
-  /** Adds an invitation, and the person if it is the first. */
+  /** Adds an invitation, and creates the user if needed. */
   z.object({
     kind: z.literal('invite'),
     name: personSchema.shape.name,
@@ -54,14 +54,14 @@ export const commandSchema = z.discriminatedUnion('kind', [
   }),
   z.object({ kind: z.literal('join'), invitationId: z.string(), machine: machineSchema, from: z.string() }),
   z.object({ kind: z.literal('role'), name: z.string(), role: z.enum(ROLES) }),
-  /** Removes a person, or only one machine. */
+  /** Removes a user, or one of their machines. */
   z.object({ kind: z.literal('remove'), name: z.string(), machine: z.string().optional(), at: time }),
   z.object({ kind: z.literal('seen'), ids: z.array(z.string()), day: z.string() }),
 ]);
 
-/** An entry that passed every check, with the stamps of its session. */
+/** A validated entry, stamped with its session's project and client. */
 export interface AcceptedEntry extends Omit<StampedEntry, 'content'> {
-  /** The bytes of its JSON string, without the quotes, as stored in the log. */
+  /** The content as JSON-encoded bytes without the surrounding quotes, as stored in the log. */
   readonly content: Uint8Array;
 }
 
@@ -70,14 +70,14 @@ export type Command =
   | Exclude<DeepReadonly<z.infer<typeof commandSchema>>, { readonly kind: 'publish' }>;
 
 /**
- * The newest command version that this program knows. Version 2 adds the `unflagged` mark, agent, repository and guest
- * tokens, and grants that leave a person's other clients pending.
+ * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
+ * tokens; and grants that leave a user's other clients pending.
  */
 export const COMMAND_VERSION = 2;
 
 /** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
 export const RESTRICTED_TOKEN_VERSION = 2;
-/** In version 1, any grant to a person also approves all of that person's pending clients. */
+/** In version 1, any grant to a user also approves all of that user's pending clients. */
 export const PER_CLIENT_APPROVAL_VERSION = 2;
 
 function clientSince(record: ClientRecord): number {
@@ -87,7 +87,9 @@ function clientSince(record: ClientRecord): number {
 
 const machineSince = ({ is_agent }: MachineRecord): number => (is_agent === true ? RESTRICTED_TOKEN_VERSION : 1);
 
-/** The oldest version that applies a command correctly. A command is proposed only when all nodes know that version. */
+/**
+ * Returns the oldest version that applies a command correctly. The command is proposed only if all nodes support it.
+ */
 export function getCommandVersion(command: Command): number {
   switch (command.kind) {
     case 'mark':
@@ -113,10 +115,12 @@ interface TokenOwners {
   readonly people: readonly PersonRecord[];
 }
 
-/** Tables are immutable, and a leader may ask for every batch. */
+/** A cache of results per immutable table, because a leader may check on every batch. */
 const requiredVersions = new WeakMap<TokenOwners, number>();
 
-/** The oldest version that enforces the restrictions of all active tokens. Older nodes must not serve these clients. */
+/**
+ * Returns the oldest version that enforces all active tokens' restrictions. Older nodes must not serve these clients.
+ */
 export function getMinNodeVersion(table: TokenOwners): number {
   const cached = requiredVersions.get(table);
   if (cached !== undefined) return cached;
@@ -127,7 +131,7 @@ export function getMinNodeVersion(table: TokenOwners): number {
   return version;
 }
 
-/** Keys of the entries that the commands refer to. A plan looks them up in the log. */
+/** Returns the keys of the entries that the commands refer to, which planning looks up in the log. */
 export function getEntryKeys(commands: readonly Command[]): readonly string[] {
   const keys: string[] = [];
   for (const command of commands) {
@@ -141,7 +145,9 @@ export function getEntryKeys(commands: readonly Command[]): readonly string[] {
 
 const error = wireErrorSchema.transform(fromWireError);
 
-/** One per published entry, in order. The error is `id_conflict`, `invalid` or `too_large`, with the outcome `refused`. */
+/**
+ * The result for one published entry. An error is `id_conflict`, `invalid` or `too_large`, with the outcome `refused`.
+ */
 const entryResult = z.discriminatedUnion('kind', [
   z.object({ kind: z.enum(['stored', 'duplicate']), id: z.string(), sequence: z.int() }),
   z.object({ kind: z.literal('refused'), id: z.string(), error }),
@@ -154,7 +160,7 @@ export const resultSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('registered'), record: recordSchema }),
   z.object({ kind: z.literal('revoked'), clientId: z.string() }),
   z.object({ kind: z.literal('granted'), access: accessSchema.optional() }),
-  /** The person after `invite`, `join`, `role` or `remove`. */
+  /** The user's record after `invite`, `join`, `role` or `remove`. */
   z.object({ kind: z.literal('person'), person: personSchema }),
   z.object({ kind: z.literal('seen') }),
   z.object({ kind: z.literal('refused'), error }),

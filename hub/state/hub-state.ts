@@ -1,4 +1,7 @@
-/** Decides what a batch of commands does. `plan` changes nothing; `commit` does, when the plan is durable. Pure. */
+/**
+ * The hub's state machine, free of I/O. `plan` computes a batch's effects, and `commit` applies them once they are
+ * durable.
+ */
 import { hashContent, type Cursor, encodeLine, encodeJsonString, type LineFields } from '../../core/protocol/log-line';
 import { sha256 } from '../../core/machine/files/sha256';
 import { entryKey, type LineType } from '../../core/entry/entry';
@@ -8,7 +11,7 @@ import { withGranted, withRegistered, withRevoked, type ClientTable } from './cl
 import type { AcceptedEntry, Command, CommandResult, EntryResult, StampedMark } from './commands';
 import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 
-/** What deduplication needs to know of an entry in the log. */
+/** The entry metadata needed for deduplication. */
 export interface IndexedEntry {
   readonly sequence: number;
   readonly type: string;
@@ -17,7 +20,7 @@ export interface IndexedEntry {
   readonly isBlank?: boolean;
 }
 
-/** Looks up an entry of the log by its key. Returns an error when the log cannot be read. */
+/** Looks up a log entry by key. Returns an error if the log can't be read. */
 type KnownEntries = (key: string) => IndexedEntry | HubError | undefined;
 
 export interface LogLine {
@@ -26,18 +29,18 @@ export interface LogLine {
   readonly sequence: number;
   readonly type: LineType;
   readonly digest: string;
-  /** As they are on disk and on the wire, without the line feed. */
+  /** The line as stored and sent, without the trailing newline. */
   readonly bytes: Uint8Array;
 }
 
 export type Plan = ReturnType<HubState['plan']>;
 
 export const createUnknownEntryError = (origin: string, id: string): HubError =>
-  new HubError('invalid', `There is no entry ${origin}/${id} on this hub.`);
+  new HubError('invalid', `Entry ${origin}/${id} was not found on this hub.`);
 
 function personNamed({ people }: ClientTable, wanted: string | undefined): CommandResult {
   const person = people.find(({ name }) => name === wanted);
-  if (person === undefined) throw new Error('a change of people lost its person');
+  if (person === undefined) throw new Error('the changed user is missing from the client table');
   return { kind: 'person', person };
 }
 
@@ -108,11 +111,11 @@ class Draft {
     if (known === undefined) return { kind: 'stored', id, sequence: this.append(entry) };
     const isSame = known.type === entry.type && known.supersedes === entry.supersedes;
     if (isSame && known.contentHash === hashContent(sha256, entry.content)) {
-      // The repeated command contains the text again, and may have brought it into the Raft log, for example.
+      // Redact again: the repeated command contains the text and may have copied it into the Raft log.
       if (known.isBlank === true) this.redacted.push(known.sequence);
       return { kind: 'duplicate', id, sequence: known.sequence };
     }
-    const what = `Another entry already has the id ${id}. Share a changed entry under a new id that supersedes the old one.`;
+    const what = `Another entry already has the ID ${id}. To share a change, use a new ID that supersedes the old one.`;
     return { kind: 'refused', id, error: new HubError('id_conflict', what) };
   }
 
@@ -158,7 +161,7 @@ export class HubState {
   private nextSequence: number;
   readonly directory: ClientDirectory;
 
-  /** @param given `nextSequence` is higher than that after the head when the last entries of the log were lost */
+  /** @param given the initial state. `nextSequence` skips ahead of the head if the end of the log was lost. */
   constructor(given: { readonly head: Cursor; readonly nextSequence?: number; readonly clients: ClientTable }) {
     this.head = given.head;
     this.nextSequence = given.nextSequence ?? given.head.sequence + 1;
@@ -169,14 +172,18 @@ export class HubState {
     return this.directory.table;
   }
 
-  /** Adopts the state of another replica: the log up to `head`, and the clients if given. */
+  /** Adopts another replica's state: the log up to `head`, and the client table if provided. */
   adopt(head: Cursor, clients?: ClientTable): void {
     this.head = head;
     this.nextSequence = head.sequence + 1;
     if (clients !== undefined) this.directory.follow(clients);
   }
 
-  /** @param receivedAt the time of every line, RFC 3339 @param known looks up an entry in the log at {@link head} */
+  /**
+   * Plans a batch.
+   * @param receivedAt the RFC 3339 timestamp for every line
+   * @param known looks up an entry in the log as of {@link head}
+   */
   plan(commands: readonly Command[], receivedAt: string, known: KnownEntries) {
     const before = this.head;
     const draft = new Draft(before, this.nextSequence, this.clients, receivedAt, known);
@@ -186,18 +193,18 @@ export class HubState {
     const redacted: readonly number[] = draft.redacted;
     const clients = draft.clients === this.clients ? undefined : draft.clients;
     return {
-      /** One batch: each digest includes the sequence of the first line. */
+      /** The lines to append as one batch. Each digest includes the sequence of the first line. */
       lines,
-      /** Sequences of entries whose text must be taken back after the lines are durable. */
+      /** The sequences of the entries to redact once the lines are durable. */
       redacted,
-      /** The client table after the batch; undefined when it does not change. */
+      /** The client table after the batch, or undefined if it is unchanged. */
       clients,
-      /** One per command, in order. */
+      /** One result per command, in order. */
       results,
       head,
-      /** Applies the plan to the state. Call it once, when the plan is durable, and before another plan is made. */
+      /** Applies the plan. Call this once, after the plan is durable and before making another plan. */
       commit: (): void => {
-        if (this.head !== before) throw new Error('a plan was committed out of turn');
+        if (this.head !== before) throw new Error('a plan was committed out of order');
         this.head = head;
         if (lines.length > 0) this.nextSequence = head.sequence + 1;
         if (clients !== undefined) this.directory.follow(clients);

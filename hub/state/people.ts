@@ -1,4 +1,6 @@
-/** People, machines and invitations in the client table. Pure, so that all nodes decide the same. */
+/**
+ * Operations on users, machines and invitations in the client table. They are pure, so every node gets the same result.
+ */
 import { HubError } from '../../core/base/errors';
 import { intersectLimits } from '../../core/protocol/read-access';
 import { getPersonName, type Role } from '../../core/protocol/roles';
@@ -7,9 +9,9 @@ import type { ClientTable } from './client-table';
 import type { Command } from './commands';
 import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from './records';
 
-/** Used and expired invitations are deleted after this time. */
+/** The retention period for used and expired invitations. */
 const KEPT_MS = 90 * DAY_MS;
-/** Limits new projects, because a flood of them would hide those of others. */
+/** The maximum number of new projects per user per day, so that a flood can't bury other users' projects. */
 const MAX_NEW_PROJECTS = 20;
 
 type Order<Kind extends Command['kind']> = Omit<Extract<Command, { readonly kind: Kind }>, 'kind'>;
@@ -25,13 +27,13 @@ function withPerson(table: ClientTable, person: PersonRecord, records = table.re
 function activePerson(table: ClientTable, name: string): PersonRecord | HubError {
   const person = table.people.find((each) => each.name === name);
   if (person === undefined) {
-    return new HubError('invalid', `${name} was not invited to this hub. "ctx hub people" shows everybody.`);
+    return new HubError('invalid', `${name} is not a user on this hub. Run "ctx hub people" to list users.`);
   }
   if (person.removed_at === undefined) return person;
   return new HubError('invalid', `${name} was removed on ${person.removed_at.slice(0, 10)}.`);
 }
 
-/** Clients that the admin token registered under this name now belong to the person, who gets their limits. */
+/** Transfers clients registered under this name with the admin token to the user, who inherits their read limits. */
 function withAdopted(table: ClientTable, person: PersonRecord): ClientTable {
   const isTheirs = (record: ClientRecord): boolean =>
     record.person === undefined && getPersonName(record.client) === person.name;
@@ -44,7 +46,7 @@ function withAdopted(table: ClientTable, person: PersonRecord): ClientTable {
 const isMachineOf = ({ name, machines }: PersonRecord, client: string): boolean =>
   machines.some((machine) => `${name}@${machine.name}` === client);
 
-/** Whether the client still belongs to an operator. The order of an operator may arrive after the removal. */
+/** Whether the client still belongs to an operator. A request can arrive after its operator was removed. */
 function isOperator(table: ClientTable, client: string): boolean {
   const person = activePerson(table, getPersonName(client));
   if (person instanceof HubError || person.role !== 'operator') return false;
@@ -65,23 +67,23 @@ export function withInvited(table: ClientTable, { name, role, invitation }: Orde
   if (known.removed_at !== undefined) {
     const when = known.removed_at.slice(0, 10);
     return refused(
-      `${name} was removed on ${when}, and entries still carry this name, so nobody else gets it. Choose another, such as ${name}2.`,
+      `${name} was removed on ${when}. The name cannot be reused because existing entries carry it. Choose another, such as ${name}2.`,
     );
   }
-  // After a change of the leader, a command may come twice.
+  // A command may be delivered twice after a leader change.
   if (known.invitations.some(({ id }) => id === invitation.id)) return table;
   if (role !== undefined && role !== known.role) {
-    return refused(`${name} is already here as ${known.role}. To change that: ctx hub role ${name} ${role}`);
+    return refused(`${name} already has the ${known.role} role. To change it, run: ctx hub role ${name} ${role}`);
   }
   const isKept = ({ expires_at }: InvitationRecord): boolean =>
     Date.parse(expires_at) + KEPT_MS > Date.parse(created_at);
   return withPerson(table, { ...known, invitations: [...known.invitations.filter(isKept), invitation] });
 }
 
-/** Together with the longest name of a person and an `@`, this is still a valid client name. */
+/** The maximum machine name length, chosen so that `<user>@<machine>` is always a valid client name. */
 const MAX_MACHINE_NAME = 63;
 
-/** Returns `laptop`, or `laptop-2` if the person already has a laptop. */
+/** Returns an unused machine name: `laptop`, or `laptop-2` if the user already has a `laptop`. */
 function freeName(wanted: string, machines: readonly MachineRecord[]): string {
   const isFree = (name: string): boolean => machines.every((each) => each.name !== name);
   for (let number = 1; ; number++) {
@@ -91,7 +93,7 @@ function freeName(wanted: string, machines: readonly MachineRecord[]): string {
   }
 }
 
-/** A machine that repeats its request, because it missed the answer, gets the same answer. */
+/** Redeems an invitation. It is idempotent, so a machine that missed the response can retry. */
 export function withJoined(table: ClientTable, { invitationId, machine, from }: Order<'join'>): ClientTable | HubError {
   const person = table.people.find(({ invitations }) => invitations.some(({ id }) => id === invitationId));
   const invitation = person?.invitations.find(({ id }) => id === invitationId);
@@ -104,8 +106,8 @@ export function withJoined(table: ClientTable, { invitationId, machine, from }: 
     if (joined?.id === machine.id && joined.token_digest === machine.token_digest) return table;
     const end = joined === undefined ? '' : ` (ctx hub remove ${person.name}@${joined.name})`;
     return refused(
-      `This invitation was used on ${formatUtcTime(used.at)} from ${used.from}. If that was not you, somebody else has read it: tell the ` +
-        `operator of the hub at once, who can remove that machine${end} and invite you again.`,
+      `This invitation was used on ${formatUtcTime(used.at)} from ${used.from}. If that was not you, someone else has your invitation. Ask ` +
+        `the hub operator to remove that machine immediately${end} and invite you again.`,
     );
   }
   if (Date.parse(expires_at) <= Date.parse(machine.joined_at)) {
@@ -113,9 +115,9 @@ export function withJoined(table: ClientTable, { invitationId, machine, from }: 
       `This invitation expired on ${formatUtcTime(expires_at)}. Ask the person who invited you for a new one.`,
     );
   }
-  // The machine chose the id itself. With the id of another machine, it would replace that one.
+  // The machine chooses its own ID, so make sure that it can't take over another machine's.
   if (table.people.some(({ machines }) => machines.some(({ id }) => id === machine.id))) {
-    return refused('Another machine has this id. Ask for a new invitation, and join again.');
+    return refused('Another machine already has this ID. Ask for a new invitation and join again.');
   }
   const { by } = invitation;
   const name = freeName(machine.name, person.machines);
@@ -134,14 +136,16 @@ export function withRole(table: ClientTable, name: string, role: Role): ClientTa
   return person.role === role ? table : withPerson(table, { ...person, role });
 }
 
-/** A whole person with all machines, or only one machine. */
+/** A user with all of their machines, or a single machine. */
 export type RemovalTarget = Omit<Order<'remove'>, 'at'>;
 
-/** @param by such as `ada@laptop` */
+/** Whether a client name matches the target. @param by a client name such as `ada@laptop` */
 const isBy = ({ name, machine }: RemovalTarget, by = ''): boolean =>
   machine === undefined ? getPersonName(by) === name : by === `${name}@${machine}`;
 
-/** Everybody whom this person or machine invited, and whom those invited: also machines of people who stay. */
+/**
+ * Finds the users and machines that the target invited, directly or indirectly, including machines of users who remain.
+ */
 export function findInvitees({ people }: ClientTable, host: RemovalTarget): readonly RemovalTarget[] {
   const found: RemovalTarget[] = [host];
   const isNew = ({ name, machine }: RemovalTarget): boolean =>
@@ -159,7 +163,7 @@ export function findInvitees({ people }: ClientTable, host: RemovalTarget): read
   return found.slice(1).filter(({ name, machine }) => machine === undefined || !whole.has(name));
 }
 
-/** Ends the tokens of the person's machines and projects, invitations for the person, and those that the person made. */
+/** Removes a user or machine, revoking its machine and project tokens and the invitations issued to or by it. */
 export function withoutPerson(table: ClientTable, { name, machine, at }: Order<'remove'>): ClientTable | HubError {
   const isGone = table.people.some((each) => each.name === name && each.removed_at === at);
   if (isGone && machine === undefined) return table;
@@ -170,7 +174,7 @@ export function withoutPerson(table: ClientTable, { name, machine, at }: Order<'
       client === `${name}@${machine}` && revoked_at === at;
     if (table.records.some(isDone)) return table;
     const names = person.machines.map((each) => `${name}@${each.name}`).join(', ') || 'none';
-    return new HubError('invalid', `${name} has no machine ${machine}. There is ${names}.`);
+    return new HubError('invalid', `${name} has no machine named ${machine}. Known machines: ${names}.`);
   }
   const isLeaving = ({ client }: ClientRecord): boolean => machine === undefined || client === `${name}@${machine}`;
   const leaves = (record: ClientRecord): boolean =>
@@ -188,7 +192,7 @@ export function withoutPerson(table: ClientTable, { name, machine, at }: Order<'
   return { ...left, people };
 }
 
-/** Records the day on which machines and clients were connected. */
+/** Records the day that machines and clients last connected. */
 export function withSeen(table: ClientTable, ids: readonly string[], day: string): ClientTable {
   const isNew = (each: { readonly id: string; readonly last_seen?: string }): boolean =>
     ids.includes(each.id) && (each.last_seen ?? '') < day;
@@ -201,7 +205,7 @@ export function withSeen(table: ClientTable, ids: readonly string[], day: string
   return { version: table.version + 1, records, people };
 }
 
-/** Projects that only this person has registered, within the last day. */
+/** Counts the projects that only this user has registered, within the last day. */
 function newProjects({ records }: ClientTable, person: string, at: string): number {
   const since = Date.parse(at) - DAY_MS;
   const isOld = (each: ClientRecord): boolean => each.person !== person || Date.parse(each.created_at) <= since;
@@ -209,7 +213,7 @@ function newProjects({ records }: ClientTable, person: string, at: string): numb
   return new Set(records.map(({ project }) => project).filter((project) => !old.has(project))).size;
 }
 
-/** Nobody may use another person's name, with any token. @returns why the client must not be registered */
+/** Checks a registration. No token can register under another user's name. @returns an error if it must be rejected */
 export function validateRegistration(table: ClientTable, record: ClientRecord): HubError | undefined {
   const named = getPersonName(record.client);
   const person = table.people.find(({ name }) => name === (record.person ?? named));
@@ -217,20 +221,20 @@ export function validateRegistration(table: ClientTable, record: ClientRecord): 
     if (person === undefined) return undefined;
     const join =
       person.removed_at === undefined
-        ? `To connect as ${named}, join first: ctx hub invite ${named}, then ctx join <its line>. Or choose`
+        ? `To connect as ${named}, run ctx hub invite ${named} and then ctx join <invitation>. Or choose`
         : 'Choose';
     return refused(
-      `${named} is a person on this hub, so the admin token cannot register ${record.client}. ${join} another --client name.`,
+      `${named} is a user on this hub, so the admin token cannot register ${record.client}. ${join} another --client name.`,
     );
   }
   if (person === undefined || !isMachineOf(person, record.client)) {
-    return refused(`${record.client} may no longer register projects. Ask for a new invitation.`);
+    return refused(`${record.client} can no longer register projects. Ask for a new invitation.`);
   }
   const isKnown = table.records.some(({ project }) => project === record.project);
   if (isKnown || newProjects(table, record.person, record.created_at) < MAX_NEW_PROJECTS) return undefined;
   return new HubError(
     'rate_limited',
-    `${record.person} has connected ${MAX_NEW_PROJECTS} new projects within a day, which is the most. Try again tomorrow.`,
+    `${record.person} has reached the limit of ${MAX_NEW_PROJECTS} new projects per day. Try again tomorrow.`,
     { retryAfterMs: DAY_MS },
   );
 }

@@ -1,40 +1,40 @@
-/** What a hub keeps about clients, people, their machines and their invitations, as `clients.json` has it. */
+/** Schemas for the client, user, machine and invitation records stored in `clients.json`. */
 import * as z from 'zod';
 import { accessSchema, projectSchema } from '../../core/protocol/schemas';
 import { isClientName } from '../../core/entry/entry';
 import { isPersonName, repositoryClientName, ROLES } from '../../core/protocol/roles';
 import type { DeepReadonly } from '../../core/protocol/responses';
 
-/** Public part of a token. */
+/** The public part of a token. */
 const tokenId = z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hex digits');
-/** SHA-256 of a token's secret. No record contains the secret itself. */
+/** The SHA-256 of a token's secret. No record contains the secret itself. */
 const digest = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 hex digits');
-const personName = z.string().refine(isPersonName, 'is not a valid name of a person');
-/** The name of a person and machine, such as `ada@laptop`. */
+const personName = z.string().refine(isPersonName, 'is not a valid user name');
+/** A user and machine name, such as `ada@laptop`. */
 const clientName = z.string().refine(isClientName, 'is not a valid client name');
-/** The last day on which it was connected, by UTC. */
+/** The UTC date of the last connection. */
 const lastSeen = z.string().exactOptional();
-/** What somebody may read; absent = everything. */
+/** Read limits. Absent for unlimited access. */
 const access = accessSchema.exactOptional();
 
 const record = z.looseObject({
   id: tokenId,
   project: projectSchema,
   client: clientName,
-  /** Absent if the admin token registered the client, which is then a writer. */
+  /** The client's user. Absent for clients registered with the admin token, which are writers. */
   person: personName.exactOptional(),
   token_digest: digest,
   created_at: z.string(),
   last_seen: lastSeen,
   access,
-  /** Set when a person with limits connects a project of others: it does not even read that project's entries. */
+  /** Set when a user with read limits connects another user's project. A guest can't read that project's entries. */
   is_guest: z.literal(true).exactOptional(),
-  /** What the client said of the project's repository: the same for all clones of one. */
+  /** The repository identifier reported by the client, which is the same for all clones. */
   repository: z.string().exactOptional(),
   revoked_at: z.string().exactOptional(),
 });
 
-/** The client of a repository may still have an earlier name, which somebody named `repository` can have, too. */
+/** Renames a repository client that has the legacy name, which could collide with a user named `repository`. */
 export function withCurrentName<R extends Pick<ClientRecord, 'project' | 'client' | 'person' | 'access'>>(given: R): R {
   const { project, client, person, access: reads } = given;
   const isOlder = client === `repository@${project}` && person === undefined && reads?.origins?.join() === project;
@@ -43,46 +43,48 @@ export function withCurrentName<R extends Pick<ClientRecord, 'project' | 'client
 
 export const recordSchema = record.overwrite(withCurrentName);
 
-/** A machine on which a person may register projects. It made the secret of its token, which the hub has never seen. */
+/**
+ * A machine that a user can register projects from. It generates its own token secret, so the hub stores only a digest.
+ */
 export const machineSchema = z.looseObject({
   id: tokenId,
-  /** Unique among the person's machines. Entries from it carry `<person>@<name>`. */
-  name: z.string().refine(isPersonName, 'is not a valid name of a machine'),
+  /** A name that is unique among the user's machines. Entries from the machine are attributed to `<person>@<name>`. */
+  name: z.string().refine(isPersonName, 'is not a valid machine name'),
   token_digest: digest,
   joined_at: z.string(),
   last_seen: lastSeen,
-  /** Who made the invitation; see there. */
+  /** The operator who issued the invitation. See `by` in {@link invitationSchema}. */
   invited_by: clientName.exactOptional(),
-  /** Set when an operator made its token, for an agent or for CI jobs: they only read. */
+  /** Set for a read-only token that an operator created for an agent or CI job. */
   is_agent: z.literal(true).exactOptional(),
 });
 
-/** An invitation adds one machine. It is kept after its use, so that a second use can be explained. */
+/** An invitation, which adds one machine. It is retained after use, so that a second attempt gets a helpful error. */
 export const invitationSchema = z.looseObject({
   id: tokenId,
   token_digest: digest,
   created_at: z.string(),
   expires_at: z.string(),
-  /** The operator who made it. Absent if the admin token or the hub's own machine was used. */
+  /** The operator who issued it. Absent if it was issued with the admin token or on the hub host. */
   by: clientName.exactOptional(),
   used: z.object({ at: z.string(), from: z.string(), machine: tokenId }).exactOptional(),
 });
 
 export const personSchema = z.looseObject({
-  /** Never reused for another person, not even after this one has left. */
+  /** The user name. It is never reused, even after the user is removed. */
   name: personName,
   role: z.enum(ROLES),
   created_at: z.string(),
-  /** The operator who first invited this person. */
+  /** The operator who first invited this user. */
   invited_by: personName.exactOptional(),
-  /** Holds for all clients of this person. */
+  /** The read limits for all of this user's clients. */
   access,
   machines: z.array(machineSchema),
   invitations: z.array(invitationSchema),
   removed_at: z.string().exactOptional(),
 });
 
-/** The members that this version knows. */
+/** The fields that this version recognizes. */
 type Known<T extends z.ZodObject> = DeepReadonly<z.infer<z.ZodObject<T['shape']>>>;
 
 export type ClientRecord = Known<typeof record>;

@@ -1,4 +1,6 @@
-/** Combines two versions of the client table whose order is unknown, so that no token can do more than in either. */
+/**
+ * Merges two client table versions whose order is unknown, giving each token the more restrictive access of the two.
+ */
 import { type ClientAccess, normalizeAccess } from '../../core/protocol/read-access';
 import { includesRole } from '../../core/protocol/roles';
 import { type AccessRow, applyRows, DISABLED_DIGEST, isPersonRow, type RowChanges, indexRowsById } from './access-rows';
@@ -47,7 +49,7 @@ function restrictPerson(person: PersonRecord, other: PersonRecord): PersonRecord
   };
 }
 
-/** Applies only what the changes take away. */
+/** Applies only the changes that reduce access. */
 export function restrictRows(table: ClientTable, changes: RowChanges): ClientTable {
   const restricted = new Map<string, AccessRow | undefined>();
   for (const [id, row] of indexRowsById(table)) {

@@ -1,7 +1,7 @@
 /**
- * The entries as the hub's page reads them: by day, by search, and by project. Readers find no trace of entries that
- * they may not read, neither in a count nor next to another entry. They are in a file that this node makes from its log,
- * with the full-text index that every machine has. Runs in its own thread, see worker-client.ts.
+ * The entry index behind the web UI's timeline, search and project views. Entries that a reader can't read never
+ * appear, even in counts or as related entries. Each node builds the index file from its log, using the same full-text
+ * index as clients. It runs in a worker thread (see worker-client.ts).
  */
 import type * as z from 'zod';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
@@ -71,12 +71,12 @@ const isWithinDays = (day: string, { from = '', to = '9' }: Limits): boolean => 
 
 const one = ({ origin, type }: StoredEntry): EntryCount => ({ origin, type, day: '', count: 1 });
 
-/** What an agent asks for. */
+/** The parameters of an agent's search. */
 export type AgentSearch = Readonly<z.infer<z.ZodObject<typeof SEARCH_INPUT>>>;
 
 export interface AgentResult {
   readonly text: string;
-  /** Of the entries in the text. */
+  /** The sequences of the entries included in the text. */
   readonly sequences: readonly number[];
 }
 
@@ -85,14 +85,14 @@ const flagsOf = (sql: Sqlite, { origin, id }: StoredEntry): readonly Flag[] =>
     .all('select flag from flags where origin = ? and id = ?', origin, id)
     .map(({ flag }) => JSON.parse(String(flag)) as Flag);
 
-/** Somebody who may not read the newest version gets the one before it. */
+/** Returns the ID of the newest version that the reader can read. */
 function newestId(sql: Sqlite, entry: StoredEntry, newest: string | undefined, reader: ReadFilter): string | undefined {
   return newest !== undefined && (reader.types === undefined || selectNewestVersion(sql, entry, reader))
     ? newest
     : undefined;
 }
 
-/** Best first. */
+/** Searches the index, most relevant first. */
 function search(
   sql: Sqlite,
   question: Query,
@@ -101,7 +101,7 @@ function search(
   limit = limits.after + MAX_SEARCH_RESULTS,
 ): Hit<StoredEntry & { readonly superseded_by: string | undefined }>[] {
   const { type, project, from: since, to } = limits;
-  // Every instant of that day comes before this.
+  // `~` sorts after every timestamp on that day.
   const until = to && `${to}~`;
   const types = ENTRY_TYPES.filter((each) => (type ?? each) === each && reader.types?.has(each) !== false);
   if (types.length === 0 || reader.origins?.size === 0) return [];
@@ -121,7 +121,7 @@ function sorted(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
   return classifyIncoming(parsed, { origin: '', types: ENTRY_TYPES });
 }
 
-/** What a reader means by a number or an id, perhaps with the project before it. */
+/** Resolves an entry number or ID, optionally prefixed with a project. */
 const entriesMeant = (sql: Sqlite, named: string, reader: ReadFilter): readonly CachedEntry[] =>
   selectEntriesByReference(sql, { own: [], types: ENTRY_TYPES }, named).filter(
     ({ entry }) => [entry.id, entryKey(entry), String(entry.sequence)].includes(named) && canRead(reader, entry),
@@ -146,14 +146,14 @@ function rowFor(question: Query | undefined): (entry: StoredEntry) => EntryRow {
 
 export class EntryIndex {
   private readonly entries: EntryCache;
-  /** For each reader. To count all entries again for each new one would take longer than any search. */
+  /** Cached counts per reader. Recounting after every new entry would take longer than any search. */
   private readonly counted = new Map<string, { last: number; state: string; counted: readonly EntryCount[] }>();
 
   constructor(file: string) {
     this.entries = new EntryCache(file);
   }
 
-  /** @returns how far the log was read, and where the entries begin that are here */
+  /** Opens the index. @returns its log cursor and the first indexed sequence */
   async open(): Promise<{ readonly cursor: Cursor | undefined; readonly first: number }> {
     const { cursor } = await this.entries.begin(undefined, false);
     const first = await this.entries.read((sql) => {
@@ -163,7 +163,7 @@ export class EntryIndex {
     return { cursor, first: Number(first ?? (cursor?.sequence ?? 0) + 1) };
   }
 
-  /** Begins again, without entries. @param lines all marks up to the cursor */
+  /** Resets the index to contain no entries. @param lines all marks up to the cursor */
   async begin(cursor: Cursor, lines: Uint8Array): Promise<void> {
     await this.entries.remove();
     await this.open();
@@ -171,7 +171,7 @@ export class EntryIndex {
     await this.entries.applyBatch({ after: 0, entries: [], marks, cursor });
   }
 
-  /** Adds the next lines of the log. @returns `behind` when everything must be read again */
+  /** Indexes the next log lines. @returns `behind` if the index must be rebuilt */
   take(after: number, cursor: Cursor, lines: Uint8Array): Promise<'taken' | 'behind'> {
     const { others: entries, marks } = sorted(lines);
     return this.entries.applyBatch({ after, entries, marks, cursor });
@@ -206,7 +206,7 @@ export class EntryIndex {
     });
   }
 
-  /** @param entry one that the reader may read, as it is in the log */
+  /** Returns an entry's details. @param entry the entry as stored in the log; the reader must be allowed to read it */
   entry(entry: StoredEntry, isHidden: boolean, reader: ReadFilter): Promise<EntryDetail> {
     return this.read((sql) => this.readWhole(sql, entry, reader, isHidden));
   }
@@ -219,7 +219,7 @@ export class EntryIndex {
     return this.read((sql) => buildOverview(sql, this.count(sql, reader), nowMs, reader));
   }
 
-  /** The same text as from `ctx mcp`. */
+  /** Searches for an agent, returning the same text as `ctx mcp`. */
   find({ query, since: from, limit, ...limits }: AgentSearch, reader: ReadFilter): Promise<AgentResult> {
     return this.read((sql) => {
       const found = search(sql, parseQuery(query), reader, { ...limits, from, after: 0 }, limit);
@@ -229,7 +229,11 @@ export class EntryIndex {
     });
   }
 
-  /** @param ids ids or numbers @throws HubError `bad_data` when the reader finds none of them */
+  /**
+   * Returns full entries for an agent.
+   * @param ids entry IDs or numbers
+   * @throws HubError `bad_data` if the reader can see none of them
+   */
   whole(ids: readonly string[], reader: ReadFilter): Promise<AgentResult> {
     return this.read((sql) => {
       const named = ids.map((id) => entriesMeant(sql, id, reader));
@@ -245,7 +249,7 @@ export class EntryIndex {
 
   private async read<T>(work: (sql: Sqlite) => T): Promise<T> {
     const answer = await this.entries.read((sql) => selectSyncProgress(sql) && { found: work(sql) });
-    if (answer === undefined) throw new HubError('io_failed', 'The hub cannot write its index of the entries.');
+    if (answer === undefined) throw new HubError('io_failed', 'The hub cannot write to its search index.');
     return answer.found;
   }
 

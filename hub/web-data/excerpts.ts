@@ -1,4 +1,4 @@
-/** The parts of an entry's text: its fields, and short plain passages for lists. Linear in the length of the text. */
+/** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
 import { scanBlocks } from '../../core/markdown/blocks';
 import { fieldKey, findFields } from '../../core/markdown/fields';
 import { getTitle } from '../../core/entry/entry';
@@ -6,10 +6,10 @@ import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { EntryField } from '../../core/protocol/web-api';
 import type { TermFinder } from '../../core/search/query';
 
-/** Nothing of the text is left out, because people review here what agents read. */
+/** Splits an entry into fields. No text is omitted, because users rely on this view to review what agents read. */
 export function parseEntryFields(content: string) {
   const title = getTitle(content);
-  // A long title is cut above the entry.
+  // The heading truncates a long title, so keep the full title in the body.
   const start = toSingleLine(title).endsWith('…') ? 0 : title.length;
   const opaque = scanBlocks(content).filter(({ kind }) => kind === 'code' || kind === 'html');
   const found = findFields(content, { start, end: content.length }, opaque);
@@ -23,12 +23,12 @@ export function parseEntryFields(content: string) {
   return { status: shown, fields };
 }
 
-/** A passage is searched for only in this first part of an entry. */
+/** The length of the prefix that is searched for an excerpt. */
 const BEGINNING = 16 * 1024;
-/** The fields that describe an entry best in one line. */
+/** The fields that best summarize an entry. */
 const TELLING = ['decision', 'lesson', 'context'];
 
-/** Removes Markdown syntax and field names, for a line in a list. Everything else stays unchanged. */
+/** Strips Markdown syntax and field labels, for display in a list. */
 function plainText(markdown: string): string {
   return markdown
     .slice(0, BEGINNING)
@@ -40,10 +40,10 @@ function plainText(markdown: string): string {
 }
 
 const PASSAGE = 200;
-/** Number of characters shown before the first matching word. */
+/** The number of characters shown before the first match. */
 const LEAD = 30;
 
-/** Describes an entry in one line that does not repeat its title. */
+/** Returns a one-line summary that doesn't repeat the entry's title. */
 export function extractSummary(content: string): string {
   const { fields } = parseEntryFields(content.slice(0, BEGINNING));
   const rank = ({ name }: EntryField): number =>
@@ -53,7 +53,7 @@ export function extractSummary(content: string): string {
   return toSingleLine(texts.find((text) => !text.toLowerCase().startsWith(title)) ?? '', PASSAGE);
 }
 
-/** The passage below the title that has the most words of a query. @param marked splits a text at these words */
+/** Returns the body excerpt that matches the most query words. @param marked splits text at the matching words */
 export function extractPassage(
   content: string,
   termsIn: TermFinder,

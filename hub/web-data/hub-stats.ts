@@ -1,6 +1,6 @@
 /**
- * The page's data about the hub itself: the state of its nodes, and one sample every few seconds for the last hour. The
- * number of samples is fixed and they are in memory, so looking at a hub costs it nothing.
+ * Hub statistics for the web UI: node status, and a sample every few seconds for the last hour. Samples are held in a
+ * fixed-size memory buffer, so viewing them adds almost no load.
  */
 import {
   type HubNode,
@@ -20,12 +20,12 @@ interface Measures {
   readonly listeners: () => number;
 }
 
-/** Limits the times between two samples, because a flood may publish any number of entries. */
+/** The maximum number of latencies recorded between two samples, to bound memory use under heavy load. */
 const MAX_TIMES = 4_096;
 
 const LETTERS: Readonly<Record<HubNode['state'], string>> = { leads: 'l', follows: 'f', behind: 'b', away: '-' };
 
-/** Median and 99th percentile. */
+/** Returns the median and 99th percentile. */
 function spread(times: readonly number[]): readonly [number, number] | null {
   const sorted = times.toSorted((a, b) => a - b);
   const at = (part: number): number => Math.round((sorted[Math.floor(sorted.length * part)] ?? 0) * 10) / 10;
@@ -35,7 +35,7 @@ function spread(times: readonly number[]): readonly [number, number] | null {
 const withNext = <T>(series: readonly T[], next: T): readonly T[] => [...series, next].slice(-MAX_SAMPLES);
 
 export class HubStats {
-  /** By the name of the node, see {@link HubNode.lane}. */
+  /** The lanes by node name. See {@link HubNode.lane}. */
   private lanes = new Map<string, string>();
   private series: Pick<HubOverview, 'publish' | 'shared' | 'listening'> = { publish: [], shared: [], listening: [] };
   private times: number[] = [];
@@ -51,7 +51,7 @@ export class HubStats {
     this.timer = setInterval(() => void this.take().catch(crash), SAMPLE_INTERVAL_MS).unref();
   }
 
-  /** Called after a publish succeeded or was refused, with the time that it took. */
+  /** Records the latency of a publish request, whether it succeeded or was rejected. */
   readonly published = (ms: number): void => {
     if (this.times.length < MAX_TIMES) this.times.push(ms);
   };
@@ -87,10 +87,10 @@ export class HubStats {
   }
 }
 
-/** A node that lacks at least this many entries counts as behind. */
+/** The lag, in entries, at which a node is shown as behind. */
 const BEHIND = 16;
 
-/** The nodes of a cluster, as `ctx hub peer list` shows them. */
+/** Converts the rows of `ctx hub peer list` to node samples. */
 export function toNodeSamples(rows: readonly PeerRow[]): readonly NodeSample[] {
   const hosts = rows.map(({ address }) => address.replace(/:\d+$/, ''));
   const areUnique = new Set(hosts).size === hosts.length;
@@ -108,7 +108,7 @@ export function toNodeSamples(rows: readonly PeerRow[]): readonly NodeSample[] {
   });
 }
 
-/** Everybody who shares or reads: first those who have not joined yet, then those seen last. */
+/** Lists all users: pending invitees first, then by most recent activity. */
 export function toPersonRows(
   people: readonly PersonInfo[],
   isInvited: (name: string) => boolean,

@@ -1,4 +1,4 @@
-/** What a reader of the page gets from the index: no older versions, and nothing that they may not read. */
+/** Index queries for the web UI. Results exclude superseded versions and entries that the reader can't read. */
 import type { ReadFilter } from '../../core/protocol/read-access';
 import { getMetadataField } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, type EntryType, type Flag, type StoredEntry, getTitle } from '../../core/entry/entry';
@@ -20,17 +20,17 @@ import { withTitles } from '../../core/review/references';
 import { getEntryStatus } from '../../core/entry/status';
 import { groupBy } from '../../core/base/group-by';
 
-/** They have all that lists and counts need, so that these read no texts. */
+/** Covering indexes, so that lists and counts never read entry text. */
 export const INDEX_STATEMENTS = `
   create index if not exists by_time on entries (written, sequence, type, origin, newest);
   create index if not exists by_kind on entries (origin, type, written, newest);`;
 
-/** Every query begins with this, and its values with {@link toLimitParams}. */
+/** The prefix for every query. Its parameters come from {@link toLimitParams}. */
 const FOR_READER = 'with recursive reader (types, origins) as (values (?, ?))';
 const among = (column: string, limit: 'types' | 'origins'): string =>
   `((select ${limit} from reader) is null or ${column} in (select value from json_each((select ${limit} from reader))))`;
 export const READABLE_CONDITION = `${among('type', 'types')} and ${among('origin', 'origins')}`;
-/** Somebody who may not read the newest version gets the one before it. */
+/** Matches the newest version of each entry that the reader can read. */
 export const CURRENT_CONDITION = `${READABLE_CONDITION} and (newest is null or ((select types from reader) is not null and not exists (
   select 1 from entries later where later.origin = entries.origin and later.supersedes = entries.id
   and later.sequence > entries.sequence and ${among('later.type', 'types')})))`;
@@ -42,7 +42,7 @@ export const toLimitParams = ({ types, origins }: ReadFilter): readonly [types: 
   jsonOf(origins),
 ];
 
-/** @param rest of the query, after `where` */
+/** Selects entries for a reader. @param rest the SQL that follows `where` */
 export const selectEntriesWhere = (
   sql: Sqlite,
   reader: ReadFilter,
@@ -58,7 +58,7 @@ export function toEntryLink(entry: StoredEntry): EntryLink {
   return { sequence, type, received_at, written_at: getUtcTimestamp(entry), title: toPlainTitle(getTitle(content)) };
 }
 
-/** Entries of one project, type and day. */
+/** The number of entries for one project, type and day. */
 export interface EntryCount {
   readonly origin: string;
   readonly type: EntryType;
@@ -67,7 +67,7 @@ export interface EntryCount {
   readonly count: number;
 }
 
-/** @param after a sequence; only later entries are counted */
+/** Counts entries by project, type and day. @param after count only entries after this sequence */
 export function countEntries(sql: Sqlite, reader: ReadFilter, after: number): readonly EntryCount[] {
   const text = `${FOR_READER} select origin, type, substr(written, 1, 10) day, count(*) count
     from entries ${after === 0 ? 'indexed by by_kind' : 'not indexed'}
@@ -75,7 +75,9 @@ export function countEntries(sql: Sqlite, reader: ReadFilter, after: number): re
   return sql.all(text, ...toLimitParams(reader), after) as unknown as readonly EntryCount[];
 }
 
-/** Changes when an entry up to that sequence is added, removed or replaced, but not when later ones are only added. */
+/**
+ * Returns a cache key that changes when any entry up to `sequence` changes, but not when later entries are appended.
+ */
 export function computeStateKey(sql: Sqlite, sequence: number): string {
   const text = `select (select value ->> 'epoch' from state) epoch, (select min(sequence) from entries) first,
     (select entries from totals) - (select count(*) from entries where sequence > ?) entries,
@@ -87,7 +89,7 @@ export const getOrigin = ({ origin }: EntryCount): string => origin;
 export const sumEntryCounts = (counted: readonly EntryCount[]): number =>
   counted.reduce((sum, { count }) => sum + count, 0);
 
-/** Adds up, largest first. */
+/** Sums counts by key, largest first. */
 export function sumByKey<K extends string>(
   counted: readonly EntryCount[],
   keyOf: (each: EntryCount) => K,
@@ -102,7 +104,7 @@ export const sumByType = (counted: readonly EntryCount[]): (readonly [EntryType,
 
 export const OVERVIEW_ROWS = 24;
 
-/** The last {@link OVERVIEW_ROWS} that were written; the newest first. */
+/** Selects the {@link OVERVIEW_ROWS} most recently written entries, newest first. */
 export function selectRecentEntries(sql: Sqlite, limits: Omit<EntryQuery, 'q'>, reader: ReadFilter): StoredEntry[] {
   const { type = null, project = null, from = '', to = '9', after } = limits;
   const order = 'order by written desc, sequence desc';
@@ -111,7 +113,7 @@ export function selectRecentEntries(sql: Sqlite, limits: Omit<EntryQuery, 'q'>, 
   return selectEntriesWhere(sql, reader, `sequence in (${wanted}) ${order}`, from, to, type, project, after);
 }
 
-/** The newest version that the reader gets. @returns `undefined` when it is the entry itself */
+/** Selects the newest version that the reader can read. @returns `undefined` if that is the entry itself */
 export function selectNewestVersion(
   sql: Sqlite,
   { id, origin, sequence }: StoredEntry,
@@ -127,10 +129,10 @@ export function selectNewestVersion(
   return newest && parseStoredEntry(newest['line']);
 }
 
-/* All entries together, by project and by week. */
+/* Aggregates by project and by week. */
 
 const DECIDED = 5;
-/** Of the flagged entries, and of the oldest tasks. */
+/** The maximum number of flagged entries, and of old tasks, to scan. */
 const MAX_SCANNED = 200;
 
 const WEEK_MS = 7 * DAY_MS;
@@ -139,7 +141,7 @@ const WEEK_START_MS = 3 * DAY_MS;
 const weekOf = (ms: number): number => Math.floor((ms + WEEK_START_MS) / WEEK_MS);
 const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
-/** Those that wrote last come first. */
+/** Builds the project rows, most recently active first. */
 export function buildProjectRows(counted: readonly EntryCount[], nowMs: number): readonly Omit<ProjectRow, 'people'>[] {
   const rows = [...groupBy(counted, getOrigin)].map(([project, entries]) => {
     const weeks = new Array<number>(PROJECT_WEEKS).fill(0);
@@ -175,14 +177,14 @@ export function buildOverview(sql: Sqlite, all: readonly EntryCount[], nowMs: nu
   return { projects: new Set(counted.map(getOrigin)).size, weeks, decided, look };
 }
 
-/** The content for display, with the titles of the referenced entries that the reader may see. */
+/** Returns the content for display, with the titles of referenced entries that the reader can read. */
 export const addReferenceTitles = (sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string =>
   withTitles(entry.content, ({ origin = entry.origin, id }) => {
     const [found] = selectEntriesWhere(sql, reader, `+origin = ? and id = ? and ${READABLE_CONDITION}`, origin, id);
     return found && getTitle((selectNewestVersion(sql, found, reader) ?? found).content);
   });
 
-/** The title of what an entry replaced. A new version with the same title says nothing new. */
+/** Describes the entry that this one replaces. Returns undefined if the titles are the same. */
 function replacedBy(sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string | undefined {
   const { origin, supersedes, content } = entry;
   const named = getMetadataField(addReferenceTitles(sql, entry, reader), 'replaces')?.replace(/(?:^| )\([^()]*\)$/, '');
@@ -192,7 +194,7 @@ function replacedBy(sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string
   return title === '' || title === getTitle(content) ? undefined : `replaces “${toSingleLine(title)}”`;
 }
 
-/** By the rules of `ctx review`, as far as they need no files of the project. */
+/** Finds entries that need review, using the `ctx review` rules that don't depend on project files. */
 function toLookAt(sql: Sqlite, nowMs: number, reader: ReadFilter): readonly OverviewRow[] {
   const flagged = `${FOR_READER} select line, flag from flags cross join entries using (origin, id)
     where ${CURRENT_CONDITION} limit ${MAX_SCANNED}`;

@@ -1,7 +1,7 @@
 /**
- * Answers the hub's page from an index that follows the log. The thread of the index starts with the first question,
- * because on most hubs nobody has the page open, and ends when nobody has asked for a while. The index is a cache: what
- * it lacks is read from the log, the newest entries first.
+ * Serves web UI queries from an index that follows the log. On most hubs the web UI is rarely open, so the worker
+ * thread starts on the first query and stops when idle. The index is a cache: missing entries are loaded from the log,
+ * newest first.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -18,30 +18,30 @@ import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentSearch } from './entry-index';
 import { IndexWorker } from './worker-client';
 
-/** A question that arrives meanwhile waits for this much. */
+/** The amount of log indexed per step. An incoming query waits for at most one step. */
 const PAGE_BYTES = 256 * 1024;
 const SLICE = 200;
-/** A message for each new entry would slow down those who publish. */
+/** The number of new entries to batch per worker message. One message per entry would slow down publishing. */
 const MAX_FRESH = 256;
-/** After that, the answer lacks the newest entries, and says so. */
+/** How long a query waits for indexing. After that, the response omits the newest entries and is marked incomplete. */
 const MAX_WAIT_MS = 2_000;
 const FREE_BYTES = 128 * 1024 * 1024;
 const IDLE_MS = 10 * 60_000;
 /** How often a failed index is tried again, so that its alert clears even if no user has the web UI open. */
 const RETRY_MS = 30_000;
-const STILL_READING = 'The hub still reads its entries, so some are missing. Ask again in a minute.';
+const STILL_READING = 'The hub is still indexing, so some entries are missing. Try again in a minute.';
 
 export interface WebReader extends ReadFilter {
-  /** Operators can open hidden entries by their number, to show them again. */
+  /** Whether the reader is an operator. Operators can open hidden entries by number in order to unhide them. */
   readonly isOperator: boolean;
 }
 
 interface IndexParts {
-  /** Where the index is. Others of the same name with an ending belong to it. */
+  /** The index file's path. Files with the same name plus a suffix also belong to the index. */
   readonly file: string;
   readonly log: LogReader;
   readonly hidden: ReadonlySet<number>;
-  /** The page shows less than it should; the hub goes on. */
+  /** Reports a non-fatal error that leaves the web UI's results incomplete. */
   readonly warn: (error: unknown) => void;
   /** Raises the health alert for an unusable index, or clears it. */
   readonly report: (fault: AlertCause | undefined) => void;
@@ -49,15 +49,15 @@ interface IndexParts {
 
 export class IndexService {
   private readonly thread: IndexWorker;
-  /** How far the index has read the log; undefined = not known yet. */
+  /** How far the index has read the log, or undefined if not known yet. */
   private cursor: Cursor | undefined;
   /** Entries before this sequence are not in the index yet. */
   private first = 1;
-  /** How many older entries are read next. */
+  /** The number of older entries to backfill in the next step. */
   private slice = SLICE;
   private reading: Promise<void> | undefined;
   private filling: Promise<void> | undefined;
-  /** Whether somebody has the page open. */
+  /** Whether the web UI is in use. */
   private isAsked = false;
   private isClosed = false;
   private readonly unsubscribe: () => void;
@@ -74,10 +74,10 @@ export class IndexService {
     this.unsubscribe = log.onCommit((lines) => {
       const behind = log.head().sequence - (this.cursor?.sequence ?? 0);
       const isDue = this.thread.isRunning && behind >= MAX_FRESH;
-      // A text that was taken back must not stay in the file.
+      // Redacted text must not remain in the index file.
       if (isDue || (lines.some(({ type }) => type === 'mark') && fs.existsSync(file))) void this.read();
     });
-    // The hub may have been killed just after it took a text back.
+    // The hub may have been killed after a redaction but before the index was updated.
     if (fs.existsSync(file)) void this.read();
   }
 
@@ -90,7 +90,7 @@ export class IndexService {
     return { ...found, rows, first, incomplete, partial: incomplete };
   }
 
-  /** @returns `undefined` when there is none that this reader may read */
+  /** Returns an entry's details, or `undefined` if it doesn't exist or the reader can't read it. */
   async entry(sequence: number, reader: WebReader): Promise<EntryDetail | undefined> {
     const { log, hidden } = this.parts;
     const isHidden = hidden.has(sequence);
@@ -110,12 +110,12 @@ export class IndexService {
     return this.answer(() => this.thread.call('overview', Date.now(), reader));
   }
 
-  /** @throws HubError see {@link EntryIndex.whole} */
+  /** Searches or fetches entries for an agent. @throws HubError see {@link EntryIndex.whole} */
   async queryForAgent(asked: AgentSearch | readonly string[], reader: ReadFilter): Promise<string> {
     const { text, sequences } = await this.answer(() =>
       'query' in asked ? this.thread.call('find', asked, reader) : this.thread.call('whole', asked, reader),
     );
-    // Hidden a moment ago.
+    // An entry may have been hidden while the query was running.
     if (sequences.some((sequence) => this.parts.hidden.has(sequence))) throw new HubError('going_away', STILL_READING);
     return this.first > 1 ? `${text}\n\n${STILL_READING}` : text;
   }
@@ -125,12 +125,12 @@ export class IndexService {
     clearInterval(this.idle);
     clearTimeout(this.retry);
     this.unsubscribe();
-    // A transaction that is interrupted would have to be undone at the next start.
+    // Let pending writes finish, because an interrupted transaction would need a rollback on the next start.
     await Promise.all([this.reading, this.filling]);
     await this.thread.close();
   }
 
-  /** An index that was damaged or deleted meanwhile is made again. */
+  /** Runs a query, rebuilding the index if it is corrupt or was deleted. */
   private answer<T>(ask: () => Promise<T>): Promise<T> {
     const again = (): Promise<T> => {
       this.cursor = undefined;
@@ -149,7 +149,7 @@ export class IndexService {
     if (this.cursor === undefined) await read;
   }
 
-  /** Ends the thread if it has nothing to do. */
+  /** Stops the worker thread if it is idle. */
   private async rest(): Promise<void> {
     this.isAsked = false;
     if (this.reading !== undefined || this.filling !== undefined) return;
@@ -157,7 +157,7 @@ export class IndexService {
     await this.thread.rest();
   }
 
-  /** Reads what is new. Older entries follow in the background. */
+  /** Indexes new entries. Older entries are backfilled in the background. */
   private read(): Promise<void> {
     this.reading ??= this.quietly(this.takeNew().then(() => this.parts.report(undefined))).finally(() => {
       this.reading = undefined;
@@ -169,7 +169,10 @@ export class IndexService {
     return this.reading;
   }
 
-  /** The hub itself reports an unreadable log, and a full disk. The page shows what is there. */
+  /**
+   * Ignores errors that the hub already reports, such as an unreadable log or a full disk. The web UI shows what is
+   * indexed.
+   */
   private quietly(work: Promise<void>): Promise<void> {
     return work.catch(onHubError(() => undefined)).catch(this.parts.warn);
   }
@@ -206,7 +209,7 @@ export class IndexService {
 
   private async open(): Promise<Cursor> {
     const { log } = this.parts;
-    // Nothing else may write while the index begins again.
+    // Pause backfilling while the index is reset.
     this.first = 1;
     await this.filling;
     const { cursor, first } = await this.monitor(this.thread.call('open'));
@@ -216,14 +219,14 @@ export class IndexService {
     const marks = (await log.marks()).filter(({ sequence }) => sequence <= head.sequence);
     await this.monitor(this.thread.call('begin', head, concatLines(marks)));
     this.first = head.sequence + 1;
-    // The first answer has the newest entries.
+    // Index the newest entries now, so that the first response includes them.
     await this.fillSome();
     return head;
   }
 
   private async fillOlder(): Promise<void> {
     while (this.first > 1 && !this.isClosed) {
-      // The log needs the rest.
+      // Leave the remaining disk space for the log.
       if ((await readFreeBytes(path.dirname(this.parts.file))) < FREE_BYTES) return;
       await this.fillSome();
     }
@@ -234,7 +237,7 @@ export class IndexService {
     const after = Math.max(0, first - 1 - slice);
     const lines = await this.parts.log.readAfter(after, PAGE_BYTES);
     if (slice > 1 && (lines.at(-1)?.sequence ?? 0) < first - 1) {
-      // They are too long to be read at once.
+      // These entries are too large to read in one step.
       this.slice = Math.ceil(slice / 2);
       return this.fillSome();
     }

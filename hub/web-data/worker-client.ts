@@ -1,4 +1,4 @@
-/** Runs the entry index in a thread of its own, so that no search delays the hub. */
+/** Runs the entry index in a worker thread, so that searches don't block the hub. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -32,7 +32,7 @@ export class IndexWorker {
   private asked = 0;
   private readonly waiting = new Map<number, Waiting>();
 
-  /** @param failed called when the thread has ended; the next call starts a new one */
+  /** @param failed called when the worker dies. The next call starts a new worker. */
   constructor(
     private readonly file: string,
     private readonly failed: (error: unknown) => void,
@@ -42,9 +42,9 @@ export class IndexWorker {
     return this.worker !== undefined;
   }
 
-  /** Calls a method of the index. Buffers are handed over. @throws HubError */
+  /** Calls an index method in the worker. Buffers are transferred, not copied. @throws HubError */
   call<K extends Kind>(kind: K, ...given: Parameters<EntryIndex[K]>): ReturnType<EntryIndex[K]> {
-    // A thread that starts while the process ends would keep it from ending.
+    // A worker started during shutdown would keep the process alive.
     if (this.hasEnded) return Promise.reject(STOPPING) as ReturnType<EntryIndex[K]>;
     const worker = (this.worker ??= this.start());
     const number = ++this.asked;
@@ -55,7 +55,7 @@ export class IndexWorker {
     }) as ReturnType<EntryIndex[K]>;
   }
 
-  /** The next call starts it again. */
+  /** Stops the worker. The next call restarts it. */
   async rest(): Promise<void> {
     const { worker } = this;
     this.worker = undefined;
@@ -74,7 +74,7 @@ export class IndexWorker {
   }
 
   private start(): Worker {
-    // Only one thread of one hub uses the file. One that failed may have left its lock, which names this process.
+    // Only this worker uses the file. A crashed worker may have left a lock that still has this process's ID.
     fs.rmSync(`${this.file}-lock`, { force: true });
     const worker = new Worker(path.join(__dirname, 'page-index.js'), {
       workerData: this.file,
@@ -89,7 +89,7 @@ export class IndexWorker {
     worker.on('error', (error) => {
       this.worker = undefined;
       this.failed(error);
-      this.refuse(new HubError('internal', 'The search has failed.'));
+      this.refuse(new HubError('internal', 'The search failed.'));
     });
     return worker;
   }

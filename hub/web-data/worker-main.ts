@@ -1,6 +1,6 @@
 /**
- * Answers calls to the entry index. This is the entry point of the `page-index.js` bundle, which has nothing else of the
- * hub, so that the thread needs little memory.
+ * The entry index worker's entry point. It is bundled separately as `page-index.js`, without the rest of the hub, to
+ * keep the thread's memory use low.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { HubError } from '../../core/base/errors';

@@ -1,4 +1,4 @@
-/** A connection that reports at once when it is lost. The client library alone may wait for ever. */
+/** A PostgreSQL connection that detects connection loss promptly. The client library alone may wait forever. */
 import net from 'node:net';
 import { Client, DatabaseError, type QueryResultRow } from 'pg';
 import { HubError } from '../../../core/base/errors';
@@ -6,35 +6,40 @@ import { SerialQueue } from '../../../core/base/serial-queue';
 import type { DatabaseServer } from '../../config/database-url';
 import { LogUnreachableError } from '../shared-log/shared-log';
 
-/** The connection counts as lost if the server does not answer a query for this long. */
+/** The connection is considered lost if the server doesn't respond to a query for this long. */
 const SILENCE_MS = 3_000;
 
 /** SQLSTATE codes (PostgreSQL manual, appendix A). */
 const READ_ONLY = '25006';
 const DISK_FULL = '53100';
 const UNIQUE = '23505';
-/** Connection, resources, operator, rollback, and a transaction or a lock that took too long: all of them pass. */
+/**
+ * Transient SQLSTATE classes: connection, resource, operator intervention, rollback, and transaction or lock timeouts.
+ */
 const PASSING = /^(?:08|53|57|40|25P|55P03)/;
 const WARNING_CLASS = '01';
-/** For example a wrong password, or a database that does not exist. */
+/** SQLSTATE classes for a denied connection, such as a wrong password or a nonexistent database. */
 const NOT_LET_IN = /^(?:28|3D)/;
 
-/** Whether a table already has a row with this key. */
+/** Whether the error is a unique constraint violation. */
 export const isUniqueViolation = (error: unknown): boolean => error instanceof DatabaseError && error.code === UNIQUE;
 
-/** A server that waits for a standby does not notice that its client is gone. Each attempt would leave a connection. */
+/**
+ * Terminates our stale connections. A backend waiting for a standby doesn't notice a disconnect, so retries would leak
+ * them.
+ */
 const END_OLDER = `select pg_terminate_backend(pid) from pg_stat_activity
   where application_name = $1 and pid <> pg_backend_pid()`;
 
 export interface PgConnectionOptions {
-  /** Only one connection may have this name. A new one ends the older ones. */
+  /** A unique application name. Opening a connection terminates older connections with the same name. */
   readonly name: string;
-  /** Runs first on a new connection. If it fails, the connection is not used. */
+  /** Runs first on each new connection. If it fails, the connection is discarded. */
   readonly greet: (link: PgConnection) => Promise<unknown>;
   readonly silenceMs?: number;
 }
 
-/** Settings that keep acknowledged entries durable and unchanged. The hub refuses a server with other settings. */
+/** Settings that keep acknowledged entries durable and intact. The hub refuses to use a server without them. */
 const NEEDED = [
   ['fsync', ['on']],
   ['synchronous_commit', ['on', 'remote_apply']],
@@ -44,9 +49,9 @@ const NEEDED = [
 interface ServerInfo extends QueryResultRow {
   readonly standby: boolean;
   readonly version: string;
-  /** Some services do not show all of them. */
+  /** The values of the required settings. Some managed services hide settings, which appear as null. */
   readonly settings: readonly (string | null)[];
-  /** The standbys that must have a write before it is confirmed. Empty if there are none. */
+  /** The standbys that must receive a write before it is confirmed. Empty if there are none. */
   readonly standbys: string;
 }
 
@@ -80,10 +85,10 @@ export class PgConnection {
     this.client.on('error', (error) => this.cut(error.message));
     this.client.on('end', () => this.cut('the connection was closed'));
     this.client.on('notice', ({ code }) => (this.warned ||= code?.startsWith(WARNING_CLASS) === true));
-    this.socket.on('timeout', () => this.cut(`no answer for ${this.silenceMs / 1_000} s`));
+    this.socket.on('timeout', () => this.cut(`no response for ${this.silenceMs / 1_000} s`));
   }
 
-  /** Connects to the first server that accepts writes. @throws Unreached; HubError for permanent errors */
+  /** Connects to the first server that accepts writes. @throws LogUnreachableError, or HubError for permanent errors */
   static async open(servers: readonly DatabaseServer[], { name, greet, silenceMs = SILENCE_MS }: PgConnectionOptions) {
     const reasons: string[] = [];
     for (const server of servers) {
@@ -109,7 +114,7 @@ export class PgConnection {
     return this.client.getTransactionStatus() !== 'I';
   }
 
-  /** @param heard called with the text of each notification from other connections */
+  /** Subscribes to a channel. @param heard called with the payload of each notification from another connection */
   async listen(channel: string, heard: (text?: string) => void): Promise<void> {
     await this.run(`listen ${channel}`);
     const [own] = await this.query<{ pid: number }>('select pg_backend_pid() as pid');
@@ -121,18 +126,18 @@ export class PgConnection {
   private async connect(): Promise<void> {
     await this.guarded(() => this.client.connect());
     const [facts] = await this.query<ServerInfo>(SERVER_INFO_QUERY, [NEEDED.map(([name]) => name)]);
-    if (facts === undefined) throw this.unreached('it did not say what it is');
+    if (facts === undefined) throw this.unreached('it returned no server information');
     await this.query(END_OLDER, [this.name]);
-    if (facts.standby) throw this.unreached('it is a standby, which takes no writes');
+    if (facts.standby) throw this.unreached('it is a read-only standby');
     const standbys = facts.standbys === '' ? 'no synchronous standby' : `synchronous standbys ${facts.standbys}`;
     const hidden = NEEDED.filter((_, i) => (facts.settings[i] ?? '') === '').map(([name]) => name);
-    const unsure = hidden.length === 0 ? '' : `, which does not show its ${hidden.join(' and ')}`;
+    const unsure = hidden.length === 0 ? '' : ` (cannot verify ${hidden.join(' and ')})`;
     this.description = `PostgreSQL ${facts.version} at ${this.server.place}${unsure}, ${standbys}`;
     NEEDED.forEach(([name, good], i) => {
       const is = facts.settings[i] ?? '';
       if (is === '' || (good as readonly string[]).includes(is)) return;
-      const why = `The database at ${this.server.place} has ${name} = ${is}, and a hub needs ${good[0]}`;
-      throw new HubError('config', `${why}. Change that, then start the hub again.`);
+      const why = `The database at ${this.server.place} has ${name} = ${is}, but the hub requires ${good[0]}`;
+      throw new HubError('config', `${why}. Change the setting, then start the hub again.`);
     });
   }
 
@@ -144,7 +149,7 @@ export class PgConnection {
     await this.guarded(() => this.client.query(text));
   }
 
-  /** Runs queries one after the other. Each one fails when the connection is lost. */
+  /** Runs queries serially. Each query fails if the connection is lost. */
   private guarded<T>(ask: () => Promise<T>): Promise<T> {
     return this.queries.run(async () => {
       if (this.loss !== undefined) throw new LogUnreachableError(this.loss.message);
@@ -152,9 +157,10 @@ export class PgConnection {
       this.socket.setTimeout(this.silenceMs);
       try {
         const answer = await Promise.race([ask(), this.whenLost]);
-        // If a commit is cancelled while it waits for a standby, PostgreSQL confirms it with only a warning.
-        // eslint-disable-next-line @typescript-eslint/no-unnecessary-condition -- set by a notice meanwhile
-        if (this.warned) throw this.cut('it confirmed a write with a warning, and a standby may not have it');
+        // If a commit is canceled while it waits for a standby, PostgreSQL confirms it with only a warning.
+        // eslint-disable-next-line @typescript-eslint/no-unnecessary-condition -- set by the notice handler
+        if (this.warned)
+          throw this.cut('it confirmed a write with a warning, so the write may not have reached a standby');
         return answer;
       } catch (error) {
         throw this.explained(error);
@@ -170,14 +176,15 @@ export class PgConnection {
     const { code = '', message } = error;
     if (code === UNIQUE) return error;
     const at = `The database at ${this.server.place}`;
-    if (code === DISK_FULL) return new HubError('disk_full', `${at} has no space left. Free some, then try again.`);
+    if (code === DISK_FULL)
+      return new HubError('disk_full', `${at} is out of disk space. Free up space, then try again.`);
     if (code === READ_ONLY || PASSING.test(code)) return this.cut(message, code !== READ_ONLY);
     const kind = NOT_LET_IN.test(code) ? 'config' : 'store_failed';
-    return new HubError(kind, `${at} refused: ${message} (SQLSTATE ${code}).`, { cause: error });
+    return new HubError(kind, `${at} returned an error: ${message} (SQLSTATE ${code}).`, { cause: error });
   }
 
   private unreached(why: string, isMaybeDone = false): LogUnreachableError {
-    return new LogUnreachableError(`The database at ${this.server.place} is not reached: ${why}.`, isMaybeDone);
+    return new LogUnreachableError(`The database at ${this.server.place} is unreachable: ${why}.`, isMaybeDone);
   }
 
   private cut(why: string, isMaybeDone = true): LogUnreachableError {
@@ -194,7 +201,7 @@ export class PgConnection {
   }
 }
 
-/** For work that changes nothing: if the connection is lost, the error says that there was no effect. */
+/** Runs read-only work. If the connection is lost, the error reports that the work had no effect. */
 export async function runWithoutSideEffects<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
@@ -214,14 +221,14 @@ export class PgConnectionPool {
     this.open = Array.from({ length: count }, () => undefined);
   }
 
-  /** Returns the connections in turn. @throws Unreached */
+  /** Returns a connection, round-robin. @throws LogUnreachableError */
   async take(): Promise<PgConnection> {
     const place = this.next++ % this.open.length;
     for (;;) {
       const before = this.open[place];
       const link = await before?.catch(() => undefined);
       if (link?.isLost === false) return link;
-      // Only one of the callers that wait for this connection opens it again.
+      // Only one of the callers waiting for this connection reopens it.
       if (this.open[place] === before) return (this.open[place] = this.connect(place));
     }
   }

@@ -1,4 +1,4 @@
-/** Copies a whole hub into an empty schema in one transaction, with its id, sequences and digests. */
+/** Copies a whole hub into an empty schema in one transaction, preserving its ID, sequences and digests. */
 import type { Cursor } from '../../../core/protocol/log-line';
 import { HubError } from '../../../core/base/errors';
 import type { DatabaseUrl } from '../../config/database-url';
@@ -16,7 +16,7 @@ export interface HubDump {
   readonly lines: AsyncIterable<readonly LogLine[]>;
 }
 
-/** Longer than usual, because a standby may need time for this much data. */
+/** A longer timeout than usual, because a standby may take a while to replicate this much data. */
 const SILENCE_MS = 120_000;
 
 async function isThere(link: PgConnection, { schema, place }: DatabaseUrl, hub: HubDump): Promise<boolean> {
@@ -28,9 +28,9 @@ async function isThere(link: PgConnection, { schema, place }: DatabaseUrl, hub: 
   if (there === undefined) return false;
   if (there.id === hub.hubId && there.digest === hub.head.digest) return true;
   if (there.hubs > 0)
-    throw new HubError('config', `A hub runs over the database at ${place}. Stop it first: ctx hub stop`);
+    throw new HubError('config', `A hub is using the database at ${place}. Stop it first: ctx hub stop`);
   if (there.entries === 0 && there.clients === 0) return false;
-  const why = `The database at ${place} holds another hub, with ${there.entries} entries. Name another schema in its URL: ?schema=<name>`;
+  const why = `The database at ${place} already contains another hub with ${there.entries} entries. Choose a different schema in the URL: ?schema=<name>`;
   throw new HubError('config', why);
 }
 
@@ -50,13 +50,17 @@ async function fill(
      select row->>'id', 1, row->'record' from json_array_elements($1::json) as row`,
     [JSON.stringify([...toClientRows(clients)].map(([id, record]) => ({ id, record })))],
   );
-  // The client version continues, because a restore orders the audit log's records by it.
+  // Preserve the client table version, because a restore uses it to order audit log records.
   await link.query(`update ${schema}.hub set id = $1, sequence = $2, digest = $3, clients = $5, command_version = $4`, [
     ...[hubId, head.sequence, head.digest, getMinNodeVersion(clients), Math.max(clients.version, 1)],
   ]);
 }
 
-/** @param beforeCommit writes what must be on disk first @throws HubError `config`, `unreachable` */
+/**
+ * Imports the hub.
+ * @param beforeCommit writes files that must be durable before the commit
+ * @throws HubError `config`, `unreachable`
+ */
 export async function importHub(url: DatabaseUrl, hub: HubDump, beforeCommit: () => Promise<void>): Promise<void> {
   const greet = (link: PgConnection): Promise<string> => openSchema(link, url.schema, true);
   try {
@@ -76,7 +80,9 @@ export async function importHub(url: DatabaseUrl, hub: HubDump, beforeCommit: ()
     }
   } catch (error) {
     if (!(error instanceof LogUnreachableError)) throw error;
-    const again = error.isMaybeDone ? ' The same command finishes it, or says that it is done.' : '';
+    const again = error.isMaybeDone
+      ? ' Run the same command again to finish the move or confirm that it completed.'
+      : '';
     throw new HubError('unreachable', `${error.message}${again}`, { cause: error });
   }
 }

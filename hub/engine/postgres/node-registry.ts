@@ -1,7 +1,7 @@
 /**
- * The hub processes that share a database. Each has a row that it updates regularly. Writing this row also tests a new
- * connection: the commit waits for the standbys, so an old primary that came back alone fails the test. A process without a row,
- * which makes a backup, writes a message to the server's log for the same reason.
+ * The registry of hub processes that share a database. Each process updates its own row periodically. That write also
+ * validates a new connection: the commit waits for the standbys, so it fails on a former primary that came back alone.
+ * A backup process has no row, so it writes a WAL message instead.
  */
 import type { AlertCause } from '../../monitoring/alerts';
 import { randomUUID } from 'node:crypto';
@@ -14,15 +14,15 @@ import type { HubProcesses } from '../shared-log/shared-engine';
 import type { PgConnection, PgConnectionPool } from './connection';
 
 const REFRESH_MS = 5_000;
-/** A hub also stops while its database is not reached. */
+/** The handover timeout, so that a hub can stop even when its database is unreachable. */
 const HAND_OVER_MS = 1_000;
-/** A killed process is listed for this long. */
+/** How long a killed process remains listed. */
 const LIVE = "interval '20 seconds'";
-/** A single notification may still be on its way. */
+/** The number of missed notifications that indicates a delivery problem. A single one may still be in transit. */
 const MISSING = 3;
-/** For example, behind PgBouncer in transaction mode. */
-const NO_NOTIFICATIONS = '; no notifications arrive, so entries of other hubs come up to a second later';
-/** After this time, the rows of processes that did not remove them are deleted. */
+/** The status note for a connection that drops notifications, such as PgBouncer in transaction mode. */
+const NO_NOTIFICATIONS = "; notifications are not arriving, so other hubs' entries are delayed by up to a second";
+/** The age at which rows left behind by dead processes are deleted. */
 const FORGOTTEN = "interval '1 day'";
 
 interface NodeRow extends QueryResultRow {
@@ -36,7 +36,7 @@ const nameOf = ({ address, id }: NodeRow): string => address ?? `hub process ${i
 
 export interface LocalNode {
   readonly version: string;
-  /** The address at which clients reach this process. If absent, clients do not learn of it. */
+  /** The address that clients use to reach this process. If absent, the process isn't advertised. */
   readonly address: string | undefined;
 }
 
@@ -44,7 +44,7 @@ export class NodeRegistry implements HubProcesses {
   readonly id = randomUUID();
   private live: readonly NodeRow[] = [];
   private timer: NodeJS.Timeout | undefined;
-  /** How many of this process's own notifications are missing since the last one that arrived. */
+  /** The number of this process's test notifications missed since the last one arrived. */
   private unheard = 0;
   refresh = (): Promise<void> => Promise.resolve();
   private server = '';
@@ -70,7 +70,7 @@ export class NodeRegistry implements HubProcesses {
   }
 
   follow(links: PgConnectionPool): void {
-    // If this fails, all other reads fail too, and they report it.
+    // Errors can be ignored here: every other read would also fail and report the problem.
     const refresh = async (link: PgConnection): Promise<void> => {
       await this.note(link);
       await link.query(`select pg_notify('${this.schema}', $1)`, [this.id]);
@@ -80,12 +80,12 @@ export class NodeRegistry implements HubProcesses {
     this.timer = setInterval(() => void this.refresh(), REFRESH_MS).unref();
   }
 
-  /** Before this process sends its clients to the others: one of them may have started just now. */
+  /** Refreshes the process list before clients are redirected, because another process may have just started. */
   async handOver(): Promise<void> {
     await Promise.race([this.refresh(), delay(HAND_OVER_MS, undefined, { ref: false })]);
   }
 
-  /** @returns whether this notification is only a test of the delivery; all others report a write */
+  /** Handles a notification. @returns whether it is only a delivery test; any other notification signals a write */
   heard(text = ''): boolean {
     this.unheard = 0;
     return text !== '';
@@ -109,7 +109,7 @@ export class NodeRegistry implements HubProcesses {
     return this.live.map((node) => ({ address: nameOf(node), commandVersion: node.command_version }));
   }
 
-  /** During a rolling update this is temporary. Otherwise somebody has forgotten a hub. */
+  /** Reports a version mismatch, which is temporary during a rolling upgrade and otherwise means a hub was missed. */
   alerts(): readonly AlertCause[] {
     const { own } = this;
     const others = this.live.filter(({ version }) => own !== undefined && version !== own.version);

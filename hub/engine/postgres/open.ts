@@ -1,4 +1,4 @@
-/** Opens the engine on PostgreSQL, which any number of hub processes can share. They store no data themselves. */
+/** Opens the PostgreSQL engine. Any number of stateless hub processes can share one database. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, getErrorMessage } from '../../../core/base/errors';
@@ -13,7 +13,7 @@ import { PostgresLog } from './postgres-log';
 
 export interface PostgresEngineOptions {
   readonly url: DatabaseUrl;
-  /** Absent for a process that only reads and is not listed for the others. */
+  /** This process's registry entry. Absent for a read-only process, which isn't listed. */
   readonly own: LocalNode | undefined;
   readonly maxAuthAgeMs: number;
   readonly warn: (message: string) => void;
@@ -21,11 +21,11 @@ export interface PostgresEngineOptions {
   readonly signal: AbortSignal;
 }
 
-/** Machines and containers may start before their databases. */
+/** How long to wait for the database at startup, because hosts and containers may start before it does. */
 const START_TIMEOUT_MS = 60_000;
 const START_RETRY_MS = 250;
 
-/** @returns the hub's id */
+/** Connects to the database for the first time, with retries. @returns the hub ID */
 async function firstContact({ url, own, warn, signal }: PostgresEngineOptions): Promise<string> {
   const deadline = performance.now() + START_TIMEOUT_MS;
   let hubId = '';
@@ -40,14 +40,14 @@ async function firstContact({ url, own, warn, signal }: PostgresEngineOptions): 
     } catch (error) {
       if (!(error instanceof LogUnreachableError)) throw error;
       if (performance.now() >= deadline) throw new HubError('unreachable', error.message, { cause: error });
-      if (tries === 0) warn(`${error.message} Trying for ${START_TIMEOUT_MS / 1_000} s.`);
+      if (tries === 0) warn(`${error.message} Retrying for up to ${START_TIMEOUT_MS / 1_000} s.`);
       await delay(START_RETRY_MS, undefined, { signal }).catch(() => undefined);
-      if (signal.aborted) throw new HubError('going_away', 'The start was called off.', { cause: error });
+      if (signal.aborted) throw new HubError('going_away', 'Startup was canceled.', { cause: error });
     }
   }
 }
 
-/** @throws HubError that explains why the hub must not start, and what to do */
+/** Opens the engine. @throws HubError that explains why the hub can't start and what to do */
 export async function openPostgresEngine(options: PostgresEngineOptions): Promise<LogEngine> {
   const { url, own, maxAuthAgeMs, warn, crash } = options;
   const hubId = await firstContact(options);

@@ -1,4 +1,6 @@
-/** The shared log in PostgreSQL: its SQL and connections. One row holds the end of the log, and every append moves it. */
+/**
+ * The PostgreSQL implementation of the shared log. A single row holds the log head, and every append updates that row.
+ */
 import type { Cursor } from '../../../core/protocol/log-line';
 import type { DatabaseUrl } from '../../config/database-url';
 import { COMMAND_VERSION, getMinNodeVersion } from '../../state/commands';
@@ -25,7 +27,10 @@ import { ENTRY_COLUMNS, buildEntryRowsSql, toEntryValues } from './schema';
 const LEAST_LINE_BYTES = 200;
 const MAX_ROWS = 10_000;
 
-/** Replaces the contents with as many spaces as they had bytes. Quotes within a content are escaped. */
+/**
+ * Builds SQL that overwrites each entry's content with spaces of the same byte length. Quotes inside content are
+ * escaped.
+ */
 const blankText = (schema: string, sequences: readonly number[]): string => `
   update ${schema}.entries set line = overlay(line placing repeat(' ', octet_length(text)) from first for length(text))
   from (
@@ -35,7 +40,10 @@ const blankText = (schema: string, sequences: readonly number[]): string => `
   ) as found where sequence = at`;
 
 class Statements implements LogStatements {
-  /** @param turn the connection of a turn: all statements use it, because only its commit confirms what was read */
+  /**
+   * @param turn the connection that holds the write lock. All statements use it, because only its commit confirms the
+   * reads.
+   */
   constructor(
     private readonly log: PostgresLog,
     private readonly turn?: PgConnection,
@@ -51,7 +59,7 @@ class Statements implements LogStatements {
       );
       if (row === undefined) return { head: own, clients: 0, isSameHistory: false };
       const isSameHistory = own.sequence === 0 || row.own === own.digest;
-      // A former primary still answers reads after a failover, but it cannot commit: this write ends the connection.
+      // After a failover, the former primary still serves reads but can't commit, so this write drops the connection.
       if (!isSameHistory) await nodes.note(link);
       const head = { sequence: Number(row.sequence), digest: row.digest };
       return { head, clients: Number(row.clients), isSameHistory };
@@ -88,7 +96,7 @@ class Statements implements LogStatements {
     );
   };
 
-  /** Runs one statement. Outside a turn, it is its own transaction. In a turn, it ends the turn's transaction. */
+  /** Runs one statement and commits: in its own transaction, or in the current turn's transaction. */
   private async write(text: string, values: readonly unknown[]): Promise<boolean> {
     const link = this.turn ?? (await this.log.writer.take());
     try {
@@ -102,7 +110,10 @@ class Statements implements LogStatements {
     return true;
   }
 
-  /** Another process's commit may be visible before the standbys have it. Our own commit waits for both. */
+  /**
+   * Commits a write, because another process's commit may be visible before it is replicated. Our commit waits for
+   * both.
+   */
   readonly confirm = async (): Promise<void> => {
     const { turn } = this;
     if (turn === undefined) return;
@@ -129,9 +140,9 @@ class Statements implements LogStatements {
          ) as sized where bytes <= $4 or sequence = first order by sequence`,
         [sequence, end, rows, limit],
       );
-    // A short range. For a long one, a server without statistics might sort all the lines that follow.
+    // Keep the range short. For a long range, a server without statistics might sort all remaining lines.
     const lines = await upTo(Math.min(last, sequence + rows));
-    // The range is empty only if a repair gave up that many sequences.
+    // The range can only be empty if a repair left a gap that large.
     return lines.length > 0 || sequence + rows >= last ? lines : upTo(last);
   };
 
@@ -156,9 +167,9 @@ class Statements implements LogStatements {
 }
 
 const READERS = 3;
-/** Need about 300 KiB. */
+/** The number of rows written to test for free space, about 300 KiB in total. */
 const TRIAL_ROWS = 5_000;
-/** How often to look for new entries without a notification. Some proxies do not forward notifications. */
+/** The polling interval for new entries. Polling is needed because some proxies don't forward notifications. */
 const POLL_MS = 1_000;
 
 export class PostgresLog implements SharedLog {
@@ -199,7 +210,7 @@ export class PostgresLog implements SharedLog {
     this.listen();
   }
 
-  /** Opens the writing connection before the first write, because notifications arrive on it. */
+  /** Opens the write connection early, because notifications arrive on it. */
   private listen(): void {
     // A failure here affects every reader too, and is reported there.
     this.writer.take().catch(() => undefined);
@@ -207,7 +218,7 @@ export class PostgresLog implements SharedLog {
 
   readonly exclusively = async <T>(work: (turn: LogStatements) => Promise<T>): Promise<T> => {
     const link = await this.writer.take();
-    // A process that becomes silent during its turn must not block the others.
+    // A process that hangs during its turn must not block the other processes.
     const begin = `begin; set local idle_in_transaction_session_timeout = '3s'; select from ${this.schema}.hub for update`;
     await runWithoutSideEffects(() => link.run(begin));
     try {
@@ -226,7 +237,7 @@ export class PostgresLog implements SharedLog {
 
   readonly tryWriting = async (): Promise<void> => {
     const trial = `${this.schema}."trial of ${this.nodes.id}"`;
-    // One message is one transaction, so nothing is left after an error.
+    // A multi-statement query is one transaction, so an error leaves nothing behind.
     const fill = `create table ${trial} as select n, md5(n::text) from generate_series(1, ${TRIAL_ROWS}) n`;
     await this.readers.read((link) => link.run(`${fill}; drop table ${trial}`));
   };

@@ -1,4 +1,4 @@
-/** The tables of a hub in PostgreSQL. Each hub has its own schema, which is created at the first start. */
+/** The PostgreSQL tables. Each hub has its own schema, which is created on first start. */
 import { randomUUID } from 'node:crypto';
 import { HubError } from '../../../core/base/errors';
 import { computeEmptyLogDigest } from '../../../core/protocol/log-line';
@@ -10,20 +10,23 @@ import type { PgConnection } from './connection';
 
 const FORMAT = 1;
 
-/** `line` holds the exact bytes of PROTOCOL.md, so it is text: jsonb would reorder the properties. */
+/**
+ * Builds the DDL. `line` is text because it holds the exact bytes defined in PROTOCOL.md; jsonb would reorder the
+ * fields.
+ */
 const tables = (schema: string, hubId: string): string => `
   begin;
-  -- Two first starts at once would get in each other's way.
+-- Serialize concurrent first starts.
   select pg_advisory_xact_lock(hashtext('${schema}'));
   create schema if not exists ${schema};
   create table if not exists ${schema}.hub (
     one bool primary key default true check (one),
     format int not null, id text not null, sequence bigint not null, digest text not null, clients bigint not null,
-    -- Version of the newest command in the table of clients. Older processes must not read them.
+-- The newest command version used in the clients table. Older processes must not read that table.
     command_version int not null);
   create table if not exists ${schema}.entries (
     sequence bigint primary key, origin text not null, id text not null, type text not null, digest text not null,
-    -- In this order it also finds an id whatever its origin.
+-- With id first, the index also serves lookups by ID alone.
     line text not null, unique (id, origin));
   create index if not exists entries_marks on ${schema}.entries (sequence) where type = 'mark';
   create table if not exists ${schema}.clients (id text primary key, version bigint not null, record json);
@@ -34,12 +37,11 @@ const tables = (schema: string, hubId: string): string => `
     values (${FORMAT}, '${hubId}', 0, '${computeEmptyLogDigest(hubId, sha256)}', 0, 1) on conflict do nothing;
   commit`;
 
-/** @param mayMake whether to create the tables if they do not exist @returns the hub's id */
+/** Opens the schema. @param mayMake whether to create missing tables @returns the hub ID */
 export async function openSchema(link: PgConnection, schema: string, mayMake: boolean): Promise<string> {
   const there = await link.query<{ hub: string | null }>('select to_regclass($1)::text as hub', [`${schema}.hub`]);
   if (typeof there[0]?.hub !== 'string') {
-    if (!mayMake)
-      throw new HubError('config', `There is no hub in the schema ${schema}. Look at the URL of the database.`);
+    if (!mayMake) throw new HubError('config', `No hub found in schema ${schema}. Check the database URL.`);
     await link.run(tables(schema, randomUUID()));
   }
   const [hub] = await link.query<{ format: number; id: string; commands: number }>(
@@ -49,16 +51,17 @@ export async function openSchema(link: PgConnection, schema: string, mayMake: bo
     throw new HubError('bad_data', `The table ${schema}.hub is empty. Restore the database from a backup.`);
   if (hub.format === FORMAT && hub.commands <= COMMAND_VERSION) return hub.id;
   const [found, known] = [`${hub.format}.${hub.commands}`, `${FORMAT}.${COMMAND_VERSION}`];
-  const why = `The schema ${schema} was written by a newer hub (format ${found}; this one knows ${known}). Update ctx.`;
+  const why = `The schema ${schema} was written by a newer hub (format ${found}; this version supports ${known}). Upgrade ctx.`;
   throw new HubError('unsupported_version', why);
 }
 
-// Converts lines of the log to rows of the table.
+// Conversion from log lines to table rows.
 
 export const ENTRY_COLUMNS = 'sequence, origin, id, type, digest, line';
 
 /**
- * The rows of {@link toEntryValues}: each column is one text with line feeds. In an array, every quote needs an escape.
+ * Builds SQL that expands {@link toEntryValues} into rows. Each column is sent as newline-separated text, because an
+ * array would require escaping every quote.
  */
 export function buildEntryRowsSql(first: number): string {
   const columns = ENTRY_COLUMNS.split(', ').map((_, i) => `string_to_array($${first + i}, E'\\n')`);

@@ -1,8 +1,8 @@
 /**
- * The engine over a log that several hub processes share: collect commands → plan them for the head that this process
- * knows → append → commit, answer, feed. If another process appended first, or an id is already in the log, it waits for
- * its turn, reads the new entries, looks up the ids and plans again. It does the same after a lost connection: the ids
- * show whether the append had succeeded.
+ * The engine for a log shared by several hub processes: batch commands → plan against the last known head → append →
+ * commit, respond, notify listeners. If another process appended first, or an ID is already in the log, the engine
+ * waits for its turn (the write lock), reads the new entries, looks up the IDs and plans again. It recovers from a lost
+ * connection the same way, because the IDs reveal whether the append succeeded.
  */
 import { entryKey } from '../../../core/entry/entry';
 import { HubError } from '../../../core/base/errors';
@@ -18,7 +18,7 @@ import { resolveBatch, EngineLoop, type RunningNode, type QueuedCommand, rejectU
 import type { EngineStatus, LogEngine } from '../log-engine';
 import { type LogStatements, type SharedLog, LogUnreachableError, withChanges } from './shared-log';
 
-/** All live hub processes over the log. The addresses are of those that accept clients. */
+/** The live hub processes that share the log. Only processes that accept clients have an address. */
 export interface HubProcesses extends Pick<LogEngine, 'addresses' | 'otherAddresses' | 'alerts' | 'handOver'> {
   readonly describe: () => Pick<EngineStatus, 'engine' | 'database'>;
   readonly running: () => readonly RunningNode[];
@@ -29,22 +29,24 @@ export interface HubProcesses extends Pick<LogEngine, 'addresses' | 'otherAddres
 export interface SharedEngineOptions {
   readonly log: SharedLog;
   readonly processes: HubProcesses;
-  /** If there is no contact for this long, no client's token is trusted, because it may have been revoked. */
+  /**
+   * After this long without contact with the log, all client tokens are rejected, because they may have been revoked.
+   */
   readonly maxAuthAgeMs: number;
   readonly clock: Clock & { readonly pause: (ms: number) => Promise<void> };
-  /** Called when the log has been replaced by another one. The process must end and start again. */
+  /** Called when the log has been replaced. The process must exit and be restarted. */
   readonly crash: (error: HubError) => void;
 }
 
-/** Larger batches would delay all other processes. */
+/** The maximum batch size. Larger batches would delay all other processes. */
 const MAX_BATCH_BYTES = 1024 * 1024;
-/** The page size for reading entries of other processes. */
+/** The page size for reading entries written by other processes. */
 const PAGE_BYTES = 4 * 1024 * 1024;
 /** How long a command waits while the log is unreachable. */
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 100;
 
-/** @throws Unreached, HubError */
+/** Opens the engine. @throws LogUnreachableError, HubError */
 export async function openSharedEngine(options: SharedEngineOptions): Promise<LogEngine> {
   const { log, processes, clock } = options;
   const engine = new SharedEngine(options);
@@ -64,7 +66,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
     knows: async (cursor) => {
       const { sequence, digest } = cursor;
       if (sequence === 0) return digest === emptyLogEnd(log.hubId).digest;
-      // A client that was connected to another process may have seen more entries than this one.
+      // A client that was connected to another process may be ahead of this process.
       if (sequence > state.head.sequence) await engine.withRetries(() => engine.catchUp());
       if (sequence >= state.head.sequence) return sequence === state.head.sequence && digest === state.head.digest;
       return (await engine.withRetries(() => log.statements.position(cursor))).isSameHistory;
@@ -78,20 +80,26 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
     refreshClients: () => engine.withRetries(() => engine.catchUp(), 0),
     tokensUntrustedBecause: () => {
       if (clock.monotonic() - engine.lastContact <= options.maxAuthAgeMs) return undefined;
-      return new HubError('no_leader', 'This hub has not reached its database for too long to know who may connect.');
+      return new HubError(
+        'no_leader',
+        'This hub cannot verify tokens because its database has been unreachable for too long.',
+      );
     },
     addresses: () => processes.addresses(),
     otherAddresses: () => processes.otherAddresses(),
     alerts: () => [...engine.alerts, ...processes.alerts()],
     check: () => engine.checkSpace(),
     durableEnd: () => {
-      throw new HubError('usage', 'The entries of this hub are in a database. Say which: --engine-url-file <file>.');
+      throw new HubError(
+        'usage',
+        'This hub stores its entries in a database. Specify it with --engine-url-file <file>.',
+      );
     },
     handOver: () => processes.handOver(),
   };
 }
 
-/** Only its loop changes the state. */
+/** The engine implementation. Only its write loop modifies the state. */
 class SharedEngine {
   readonly state: HubState;
   readonly loop = new EngineLoop({
@@ -103,7 +111,7 @@ class SharedEngine {
 
   private following: Promise<void> | undefined;
   private fault: AlertCause | undefined;
-  /** Why the last write was refused, until one succeeds. */
+  /** The reason that the last write failed. Cleared by the next successful write. */
   private refusal: AlertCause | undefined;
   lastContact: number;
 
@@ -114,14 +122,14 @@ class SharedEngine {
     this.state = new HubState({ head, clients: NO_CLIENTS });
   }
 
-  /** Reads the end of the log and the clients, but no lines. */
+  /** Loads the log head and the clients, without reading any log lines. */
   async start(): Promise<void> {
     const { log } = this.options;
     const { head, clients } = await log.statements.position(this.state.head);
     const changes = await log.statements.clientsAfter(0);
     this.state.adopt(head, withChanges(NO_CLIENTS, clients, changes));
     log.onWake(() => {
-      // If it fails, `alerts` says why. Busy neighbours must not hold up a stop.
+      // Failures surface through `alerts`. Skip this during shutdown, so that busy peers can't delay it.
       if (!this.loop.isClosing) this.catchUp().catch(() => undefined);
     });
   }
@@ -130,7 +138,7 @@ class SharedEngine {
     return [this.fault, this.refusal].filter((fault) => fault !== undefined);
   }
 
-  /** Whether a database that had no space has some again. */
+  /** Checks whether a full database has free space again. */
   async checkSpace(): Promise<void> {
     if (this.refusal === undefined) return;
     try {
@@ -141,7 +149,9 @@ class SharedEngine {
     }
   }
 
-  /** Resolves when everything that is in the log now was read here. All who ask before that begins share it. */
+  /**
+   * Resolves when this process has read everything currently in the log. Calls made before the read starts share it.
+   */
   catchUp(): Promise<void> {
     return (this.following ??= new Promise((resolve) => {
       this.loop.soon(async () => {
@@ -153,7 +163,7 @@ class SharedEngine {
     }));
   }
 
-  /** Retries for a while when the log is unreachable. Only for operations that change nothing. */
+  /** Retries while the log is unreachable, up to the timeout. Use it only for read-only operations. */
   async withRetries<T>(read: () => Promise<T>, timeoutMs = TIMEOUT_MS): Promise<T> {
     const { clock } = this.options;
     const deadline = clock.monotonic() + timeoutMs;
@@ -168,7 +178,7 @@ class SharedEngine {
     }
   }
 
-  /** Records why the log cannot be used now. Unexpected errors, and a log that was replaced, end the process. */
+  /** Records why the log is unavailable. An unexpected error or a replaced log terminates the process. */
   private failed(error: unknown): void {
     if (error instanceof HubError && error.code === 'diverged') this.options.crash(error);
     else if (error instanceof HubError) this.fault = toAlertCause('database', error);
@@ -181,7 +191,7 @@ class SharedEngine {
     this.lastContact = this.options.clock.monotonic();
   }
 
-  /** Reads what other processes have written since the last time. */
+  /** Applies the changes that other processes have written since the last read. */
   private async takeIn(log: LogStatements): Promise<void> {
     const { state } = this;
     const { head, clients, isSameHistory } = await log.position(state.head);
@@ -208,12 +218,12 @@ class SharedEngine {
     await this.settle(rejectUnsupported(batch, processes.running()));
   }
 
-  /** Answers every command, either with its result or, if the log was unreachable for too long, with an error. */
+  /** Settles every command with its result, or with an error if the log stays unreachable for too long. */
   private async settle(commands: readonly QueuedCommand[]): Promise<void> {
     const { log, clock } = this.options;
     let batch = commands;
     let isMaybeDone = false;
-    // Most new entries need not wait for other processes. Marks and changes of clients depend on what the log has.
+    // Publishing usually succeeds without the write lock. Marks and client changes depend on the log's current state.
     let needsTurn = batch[0]?.command.kind !== 'publish';
     while (batch.length > 0) {
       try {
@@ -245,7 +255,7 @@ class SharedEngine {
     if (error.code === 'diverged') this.options.crash(error);
     if (error.code === 'disk_full') this.refusal = toAlertCause('disk_full', error);
     if (error.code === 'store_failed') this.refusal = toAlertCause('database', error);
-    // This attempt was refused, but an earlier one may have succeeded.
+    // This attempt was rejected, but an earlier attempt may have succeeded.
     const outcome = isMaybeDone ? 'unknown' : error.outcome;
     for (const { reject } of batch) reject(new HubError(error.code, error.message, { outcome, cause: error }));
   }
@@ -256,7 +266,10 @@ class SharedEngine {
     return this.store(turn, batch, ids.length === 0 ? [] : await turn.withIds(ids));
   }
 
-  /** Makes one attempt. @param there the log's lines with the ids of the batch, if they were looked up */
+  /**
+   * Attempts to write the batch once.
+   * @param there the existing log lines with the batch's IDs, if they were looked up
+   */
   private async store(
     log: LogStatements,
     batch: readonly QueuedCommand[],
@@ -269,7 +282,7 @@ class SharedEngine {
     const { lines, redacted, clients } = plan;
     if (lines.length > 0) {
       if (!(await log.append(this.state.head, lines, redacted))) return false;
-      // A change of clients may fit where entries do not.
+      // A client change may succeed even when there is no room for entries.
       this.refusal = undefined;
     } else if (clients === undefined) await log.confirm();
     else if (!(await log.changeClients(this.state.clients, clients))) return false;
@@ -283,13 +296,13 @@ class SharedEngine {
 }
 
 function unreached(error: LogUnreachableError, isMaybeDone: boolean): HubError {
-  const maybe = isMaybeDone ? 'It may still take effect. ' : '';
+  const maybe = isMaybeDone ? 'The request may still take effect. ' : '';
   return new HubError('no_leader', `${error.message} ${maybe}Try again.`, { cause: error });
 }
 
 const otherHistory = (): HubError =>
   new HubError(
     'diverged',
-    'The log is not the one that this hub has seen: its database was restored to an older state, or is another one. The hub ends, and ' +
-      'must be started again; clients then offer again what is missing.',
+    'The log no longer matches what this hub last saw: the database was restored to an older state or replaced. The hub is ' +
+      'exiting. Restart it, and clients will resend any missing entries.',
   );

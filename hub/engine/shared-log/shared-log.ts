@@ -1,10 +1,10 @@
-/** A log that several hub processes share. It stores the bytes of PROTOCOL.md, whose meaning only the engine knows. */
+/** The interface for a log shared by several hub processes. It stores log lines (PROTOCOL.md) as opaque bytes. */
 import type { Cursor } from '../../../core/protocol/log-line';
 import type { ClientTable } from '../../state/client-table';
 import type { LogLine } from '../../state/hub-state';
 import { type ClientRecord, type PersonRecord, withCurrentName } from '../../state/records';
 
-/** The log could not be reached, or stopped answering. */
+/** Thrown when the log is unreachable or stops responding. */
 export class LogUnreachableError extends Error {
   /** @param isMaybeDone whether the request may have taken effect, or still may */
   constructor(
@@ -17,64 +17,66 @@ export class LogUnreachableError extends Error {
 
 export interface Position {
   readonly head: Cursor;
-  /** Version of the client table. */
+  /** The client table version. */
   readonly clients: number;
   /** Whether the log still has the line at the given position, unchanged. */
   readonly isSameHistory: boolean;
 }
 
-/** The new state of a client or person; absent when it was removed. A person has the id `person:<name>`. */
+/** The new state of a client or user, absent if it was removed. A user's ID is `person:<name>`. */
 export interface ClientChange {
   readonly id: string;
   readonly record: ClientRecord | PersonRecord | undefined;
 }
 
-/** Every method may throw `Unreached`, or a `HubError` when the log has definitely refused the request. */
+/**
+ * Operations on the log. Each can throw `LogUnreachableError`, or `HubError` if the request was definitely rejected.
+ */
 export interface LogStatements {
-  /** @param own a position in the log that the caller has seen */
+  /** Returns the log's current position. @param own the last position that the caller has seen */
   readonly position: (own: Cursor) => Promise<Position>;
   /**
    * @param after the head for which the lines were planned
-   * @param redacted sequences of entries whose text is taken back in the same step
-   * @returns true when the lines are durable; false if another process was first, or the log has one of the ids. Then
-   *   nothing was changed
+   * @param redacted the sequences of entries to redact in the same step
+   * @returns true once the lines are durable; false, with nothing changed, if another process appended first or one of
+   * the IDs is already in the log
    */
   readonly append: (after: Cursor, lines: readonly LogLine[], redacted: readonly number[]) => Promise<boolean>;
   /**
-   * From then on, processes that are too old for the tokens in `after` see a different history, and exit.
-   * @returns like `append`
+   * Updates the client table. Processes too old for the tokens in `after` then see a different history and exit.
+   * @returns the same as `append`
    */
   readonly changeClients: (before: ClientTable, after: ClientTable) => Promise<boolean>;
-  /** Makes everything read in this turn as durable as an append, so that answers can rely on it. Ends the turn. */
+  /** Makes everything read in this turn as durable as an append, so that responses can rely on it. Ends the turn. */
   readonly confirm: () => Promise<void>;
   readonly withIds: (ids: readonly string[]) => Promise<readonly LogLine[]>;
-  /** Lines after `sequence` up to `last`: at least one if there is one, and at most about `maxBytes`. */
+  /** Reads lines after `sequence`, up to `last` and about `maxBytes`. Returns at least one line if any exists. */
   readonly readAfter: (sequence: number, last: number, maxBytes: number) => Promise<readonly LogLine[]>;
   readonly marks: () => Promise<readonly LogLine[]>;
   readonly clientsAfter: (version: number) => Promise<readonly ClientChange[]>;
 }
 
-/** Its methods fail like the statements. */
+/** A connection to the shared log. Its methods throw the same errors as {@link LogStatements}. */
 export interface SharedLog {
   readonly hubId: string;
-  /** Outside a turn. */
+  /** Statements that run without the write lock. */
   readonly statements: LogStatements;
   /**
-   * Waits for its turn, then does the work while no other process appends. A process that has lost a race needs a turn:
-   * it has to read first, so it would lose repeatedly to processes that do not. An append ends the turn.
-   * @param work uses only the statements that it is given
+   * Runs `work` while holding the write lock (a "turn"). A process that lost a race needs the lock: it must catch up
+   * first, so it would keep losing to processes that are already current. An append ends the turn.
+   * @param work must use only the statements passed to it
    */
   readonly exclusively: <T>(work: (turn: LogStatements) => Promise<T>) => Promise<T>;
-  /** Writes something that is not kept. Fails like an append if there is no space. */
+  /** Performs a throwaway write. Fails like an append if the disk is full. */
   readonly tryWriting: () => Promise<void>;
   /** Calls the listener when other processes may have written, at least every two seconds. */
   readonly onWake: (listener: () => void) => void;
   readonly close: () => Promise<void>;
 }
 
-// Converts between the client table and changes of single rows.
+// Conversion between the client table and row-level changes.
 
-/** A client's id never begins like this, because it consists of hex digits. */
+/** The prefix of user row IDs. It can't collide with a client ID, which is hexadecimal. */
 const PERSON = 'person:';
 
 type Rows = ReadonlyMap<string, ClientRecord | PersonRecord>;
@@ -85,7 +87,7 @@ export const toClientRows = ({ records, people }: Pick<ClientTable, 'records' | 
     ...people.map((person) => [`${PERSON}${person.name}`, person] as const),
   ]);
 
-/** The changes from `before` to `after`. Records are immutable, so an unchanged record is the same object. */
+/** Returns the changes from `before` to `after`. Records are immutable, so they are compared by identity. */
 export function diffClientTables(before: ClientTable, after: ClientTable): readonly ClientChange[] {
   const [old, now] = [toClientRows(before), toClientRows(after)];
   return [...new Set([...old.keys(), ...now.keys()])]
