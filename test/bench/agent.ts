@@ -1,4 +1,4 @@
-/** An agent that talks to `ctx mcp` over the bare protocol: one message per line. */
+/** A minimal MCP client that talks to `ctx mcp` over stdio, one message per line. */
 import { spawn } from 'node:child_process';
 import readline from 'node:readline';
 import { CTX } from './hub';
@@ -12,7 +12,7 @@ export interface Agent {
   readonly close: () => Promise<void>;
 }
 
-/** Resolves after the server's first answer. */
+/** Starts `ctx mcp`. Resolves after the server's first response. */
 export async function startAgent({ cwd, env }: RunIn): Promise<Agent> {
   const server = spawn(process.execPath, [CTX, 'mcp'], { cwd, env, stdio: ['pipe', 'pipe', 'ignore'] });
   const answers = readline.createInterface(server.stdout)[Symbol.asyncIterator]();

@@ -1,4 +1,4 @@
-/** What every benchmark group receives. */
+/** The context and helpers shared by all benchmark groups. */
 import type { Peers } from './peers/peers';
 import type { Place } from './place';
 import type { Row } from './report';
@@ -17,7 +17,7 @@ export type Group = (bench: Bench) => Promise<readonly Row[]>;
 
 export const SLICE_MS = 250;
 
-/** Number of quiet rounds to run. */
+/** Returns the number of quiet rounds to run. */
 export const roundsWanted = (bench: Bench): number => (bench.quick ? 4 : 15);
 
 export function race(bench: Bench, contenders: readonly Contender[], rounds = roundsWanted(bench)): Promise<Finished> {
@@ -25,7 +25,7 @@ export function race(bench: Bench, contenders: readonly Contender[], rounds = ro
   return runRounds(contenders, { rounds, maxRounds, sliceMs: SLICE_MS, watchMachine });
 }
 
-/** Opens things one by one, and closes all of them, even after an error. */
+/** Collects resources and closes all of them, even after an error. */
 export class Closer {
   private readonly close: (() => Promise<void> | void)[] = [];
 

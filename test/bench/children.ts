@@ -1,4 +1,4 @@
-/** Server processes that the bench starts. Each is ended by its own id, at the latest when the bench ends. */
+/** Manages the server processes that benchmarks start. Each is stopped by PID, at the latest when the run exits. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import net from 'node:net';
 
@@ -8,12 +8,12 @@ const MAX_KEPT_OUTPUT = 20_000;
 export interface Child {
   readonly pid: number;
   readonly name: string;
-  /** The last part of its output. */
+  /** Returns the tail of the process's output. */
   readonly output: () => string;
   readonly hasEnded: () => boolean;
-  /** Finds the first match in its output, now or before the deadline. */
+  /** Waits until the output matches the pattern, or the deadline passes. */
   readonly says: (pattern: RegExp, deadlineMs: number) => Promise<RegExpExecArray>;
-  /** Sends SIGTERM, and SIGKILL if that does not help. */
+  /** Sends SIGTERM, then SIGKILL if the process doesn't exit. */
   readonly stop: () => Promise<void>;
 }
 
@@ -46,7 +46,7 @@ export function startChild(
 
 function watch(name: string, child: ChildProcess): Child {
   const { pid } = child;
-  if (pid === undefined) throw new Error(`${name} has no process id`);
+  if (pid === undefined) throw new Error(`${name} has no process ID`);
   running.add(child);
   let output = '';
   let ended = false;
@@ -80,7 +80,7 @@ function watch(name: string, child: ChildProcess): Child {
         if (match !== null) finish(() => resolve(match));
         else if (ended) finish(() => give('ended'));
       };
-      const timer = setTimeout(() => finish(() => give(`said nothing for ${deadlineMs} ms`)), deadlineMs);
+      const timer = setTimeout(() => finish(() => give(`timed out after ${deadlineMs} ms`)), deadlineMs);
       waiting.add(check);
       check();
     });
@@ -95,7 +95,7 @@ function watch(name: string, child: ChildProcess): Child {
   return { pid, name, output: () => output, hasEnded: () => ended, says, stop };
 }
 
-/** Finds a free port of 127.0.0.1, for servers that cannot choose one themselves. */
+/** Finds a free port on 127.0.0.1, for servers that can't choose their own. */
 export function freePort(): Promise<number> {
   return new Promise((resolve, reject) => {
     const server = net.createServer();
@@ -109,12 +109,12 @@ export function freePort(): Promise<number> {
   });
 }
 
-/** Waits until the port of a starting server accepts connections. */
+/** Waits until a starting server accepts connections. */
 export async function accepts(child: Child, port: number, deadlineMs = 20_000): Promise<void> {
   const end = performance.now() + deadlineMs;
   while (!(await canConnect(port))) {
-    if (child.hasEnded()) throw new Error(`${child.name} ended at once: ${child.output()}`);
-    if (performance.now() > end) throw new Error(`${child.name} accepts no connection after ${deadlineMs} ms`);
+    if (child.hasEnded()) throw new Error(`${child.name} exited during startup: ${child.output()}`);
+    if (performance.now() > end) throw new Error(`${child.name} is not accepting connections after ${deadlineMs} ms`);
     await pause(20);
   }
 }
@@ -133,11 +133,11 @@ function canConnect(port: number): Promise<boolean> {
 
 export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Throws an error if something that the bench waits for does not happen in time. */
+/** Awaits a promise, and throws if it doesn't settle before the deadline. */
 export async function within<T>(what: string, deadlineMs: number, promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${what}: not within ${deadlineMs} ms`)), deadlineMs);
+    timer = setTimeout(() => reject(new Error(`${what} timed out after ${deadlineMs} ms`)), deadlineMs);
   });
   try {
     return await Promise.race([promise, late]);

@@ -1,4 +1,4 @@
-/** Counts the deliveries to each of many listeners, and wakes the callers that wait for the slowest one. */
+/** Counts deliveries per listener, and wakes callers that are waiting for the slowest listener. */
 export class Deliveries {
   private readonly counts: number[];
   private behind: number;
@@ -10,12 +10,12 @@ export class Deliveries {
     this.behind = listeners;
   }
 
-  /** Number of deliveries to the slowest listener. */
+  /** The number of deliveries to the slowest listener. */
   get minimum(): number {
     return this.currentMinimum;
   }
 
-  /** Notes that the listener now has `total` entries. */
+  /** Records that the listener has received `total` entries. */
   update(listener: number, total: number): void {
     const before = this.counts[listener] ?? 0;
     this.counts[listener] = total;
@@ -33,7 +33,7 @@ export class Deliveries {
     this.update(listener, (this.counts[listener] ?? 0) + more);
   }
 
-  /** Resolves when every listener has got `count` entries. */
+  /** Resolves when every listener has received `count` entries. */
   reached(count: number): Promise<void> {
     if (this.currentMinimum >= count) return Promise.resolve();
     return new Promise((resolve) => this.waiting.push({ count, resolve }));

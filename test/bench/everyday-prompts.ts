@@ -1,4 +1,4 @@
-/** What developers ask their agents every day, and what no entry of another project answers. */
+/** Everyday developer prompts that no shared entry is relevant to. They measure the prompt hook's false positives. */
 export const EVERYDAY: readonly string[] = [
   'Fix the typo in the second paragraph of the README.',
   'Why does this test fail?',
@@ -30,7 +30,7 @@ export const EVERYDAY: readonly string[] = [
   'Thanks! Now do the same for the invoices.',
   'Is there a faster way to find duplicates in this array?',
   'Resolve the merge conflict in package.json and keep both dependencies.',
-  // The limits of the hook were chosen without those below.
+  // The prompts below were held out when the hook's thresholds were tuned.
   'Bump the version to 2.4.1 and tag it.',
   'Why is this variable undefined here?',
   'Please make the table header sticky.',

@@ -1,6 +1,4 @@
-/**
- * Three real hubs as one cluster: separate processes on this machine, without rate limits, with one registered client.
- */
+/** A three-node hub cluster of real local processes, with rate limits disabled and one registered client. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { freePort, pause, startChild, type Child } from './children';
@@ -50,7 +48,7 @@ export class HubCluster {
     const admin = await HubSession.open(leader.port, adminToken(leader));
     const answer = await admin.ask({ kind: 'register', project: 'bench', client: 'bench@loopback' });
     admin.close();
-    if (answer.kind !== 'registered') throw new Error(`the hub answered ${answer.kind} to register`);
+    if (answer.kind !== 'registered') throw new Error(`unexpected response to register: ${answer.kind}`);
     this.token = answer.token;
   }
 
@@ -83,12 +81,12 @@ export class HubCluster {
 
   /**
    * Kills the leader, and publishes at another node until an entry is acknowledged.
-   * @returns the time in seconds; the killed node is running again
+   * @returns the failover time in seconds, after restarting the killed node
    */
   async failover(): Promise<number> {
     const leader = await this.leader(this.nodes);
     const other = this.nodes.find((node) => node !== leader);
-    if (other === undefined) throw new Error('a cluster of one');
+    if (other === undefined) throw new Error('the cluster has only one node');
     const session = await HubSession.open(other.port, this.token);
     await session.publish();
     const began = performance.now();
@@ -115,9 +113,9 @@ async function roleOf(node: Node): Promise<string> {
 }
 
 /**
- * Starts a new attempt every few milliseconds, without waiting for the earlier ones, because some servers hold a
- * request without a leader until their own deadline.
- * @returns seconds from `began` until the first one was stored
+ * Retries publishing every few milliseconds without waiting for earlier attempts, because some servers hold a request
+ * until their own timeout while they have no leader.
+ * @returns the seconds from `began` until the first entry was stored
  */
 export function untilStored(publish: () => Promise<unknown>, began: number): Promise<number> {
   return new Promise((resolve, reject) => {
@@ -138,7 +136,7 @@ export function untilStored(publish: () => Promise<unknown>, began: number): Pro
     const timer = setInterval(attempt, TRY_MS);
     const deadline = setTimeout(() => {
       end();
-      reject(new Error('nothing was stored any more', { cause: failure }));
+      reject(new Error('timed out waiting for a successful write', { cause: failure }));
     }, STORED_DEADLINE_MS);
     attempt();
   });

@@ -1,4 +1,4 @@
-/** A listener that reads only the cursor of each frame. Tests check that the stream is correct; this only counts. */
+/** A listener that reads only each frame's cursor. It only counts entries; other tests verify the stream's contents. */
 import { openHubSocket, type HubSocket } from './hub-socket';
 
 const ENTRIES = Buffer.from('{"kind":"entries","cursor":{"sequence":');
@@ -7,7 +7,7 @@ const COMMA = 0x2c;
 export interface HubListenerOptions {
   readonly port: number;
   readonly token: string;
-  /** The cursor to start from; absent = the beginning of the log. */
+  /** The cursor to start from. Defaults to the beginning of the log. */
   readonly cursor?: { readonly sequence: number; readonly digest: string };
   /** Called with the sequence of the newest entry received. */
   readonly onSequence: (sequence: number) => void;
@@ -20,7 +20,7 @@ function sequenceOf(payload: Buffer): number | undefined {
   return Number(payload.toString('latin1', ENTRIES.length, end));
 }
 
-/** Resolves when the hub has answered `listening`. */
+/** Opens a listener. Resolves when the hub responds with `listening`. */
 export async function openHubListener(options: HubListenerOptions): Promise<HubSocket> {
   const { port, token, cursor, onSequence } = options;
   let isListening: () => void = () => undefined;
@@ -29,7 +29,7 @@ export async function openHubListener(options: HubListenerOptions): Promise<HubS
     isListening = resolve;
     failed = reject;
   });
-  listening.catch(() => undefined); // The caller awaits it below, but the connection may fail before that.
+  listening.catch(() => undefined); // Awaited below, but the connection may fail before then.
   const onText = (payload: Buffer): void => {
     const sequence = sequenceOf(payload);
     if (sequence === undefined) onOther(payload.toString());
@@ -39,7 +39,7 @@ export async function openHubListener(options: HubListenerOptions): Promise<HubS
     if (text.startsWith('{"kind":"listening"')) isListening();
     else if (text.startsWith('{"kind":"hello"')) {
       socket.send(JSON.stringify({ kind: 'listen', request: 1, ...(cursor && { cursor }) }));
-    } else failed(new Error(`the hub said ${text}`));
+    } else failed(new Error(`unexpected message from the hub: ${text}`));
   };
   const onEnd = (error: Error): void => {
     failed(error);

@@ -1,19 +1,16 @@
-/** A session that sends requests and publishes entries: numbered requests, answers parsed as JSON. */
+/** A minimal hub session that sends numbered requests, publishes entries and parses the JSON responses. */
 import type { Hello, PublishResult, ServerMessage } from '../../core/protocol/responses';
 import { openHubSocket, type HubSocket } from './hub-socket';
 import { payload } from './payload';
 
 const ID_PREFIX = '0193f0a0-0000-7000-8000-';
 
-/**
- * An entry of the bench as JSON text, in the order and form that a client sends. Its id has the form of a version 7
- * UUID.
- */
+/** Returns a benchmark entry as JSON, formatted the way a client sends it. Its ID looks like a version 7 UUID. */
 export const entryText = (number: number): string =>
   `{"id":"${ID_PREFIX}${number.toString(16).padStart(12, '0')}","type":"decision","content":"${payload(number)}",` +
   '"timestamp":"2026-01-01T00:00:00Z"}';
 
-/** One counter for all sessions, because a repeated id would be answered without a write. */
+/** A counter shared by all sessions, because a duplicate ID would be acknowledged without a write. */
 let published = 0;
 
 interface Waiting {
@@ -34,7 +31,7 @@ export class HubSession {
   }
 
   private async connect(port: number, token: string): Promise<void> {
-    // The hub sends the first message. Its hello counts as the answer to request 0, which is never sent.
+    // The hub speaks first. Treat its hello as the response to request 0, which is never sent.
     const hello = new Promise<ServerMessage>((resolve, reject) => this.answers.set(0, { resolve, reject }));
     this.socket = await openHubSocket({
       port,
@@ -43,7 +40,7 @@ export class HubSession {
       onEnd: (error) => this.fail(error),
     });
     const first = await hello;
-    if (first.kind !== 'hello') throw new Error(`the hub began with ${first.kind}`);
+    if (first.kind !== 'hello') throw new Error(`expected hello from the hub, but got ${first.kind}`);
     this.receivedHello = first;
   }
 

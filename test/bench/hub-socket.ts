@@ -1,6 +1,6 @@
 /**
- * A minimal WebSocket client for the bench, so that the hub's clients cost as little as those of the other servers: a
- * bare socket, a manual handshake, and frames split without copying. It passes received data on as bytes.
+ * A minimal WebSocket client, so that hub clients are as cheap as the other servers' clients. It uses a raw socket and
+ * a manual handshake, splits frames without copying, and delivers payloads as bytes.
  */
 import { randomBytes } from 'node:crypto';
 import { SUBPROTOCOL } from '../../core/protocol/responses';
@@ -17,17 +17,17 @@ export interface HubSocketOptions {
   readonly port: number;
   readonly token: string;
   readonly onText: (payload: Buffer) => void;
-  /** Called when the session has ended: refused, closed or broken. */
+  /** Called when the session is rejected, closed or lost. */
   readonly onEnd: (error: Error) => void;
 }
 
 export interface HubSocket {
-  /** Text of ASCII characters only. */
+  /** Sends a text frame. The text must be ASCII. */
   readonly send: (text: string) => void;
   readonly close: () => void;
 }
 
-/** Creates a masked client frame with space for its payload (RFC 6455, 5.3). A mask of zeros is valid too. */
+/** Creates a masked client frame with room for its payload (RFC 6455, 5.3). An all-zero mask is valid. */
 function clientFrame(opcode: number, length: number): { readonly frame: Buffer; readonly at: number } {
   const extra = length < 126 ? 0 : length < 65_536 ? 2 : 8;
   const at = 2 + extra + MASK_BYTES;
@@ -50,7 +50,7 @@ function textFrame(text: string): Buffer {
 class Frames {
   private chunks: Buffer[] = [];
   private held = 0;
-  /** Number of bytes required before the next attempt to read a frame. */
+  /** The number of bytes needed before trying to read the next frame. */
   private needed = 2;
 
   push(chunk: Buffer, onFrame: (opcode: number, payload: Buffer) => void): void {
@@ -73,7 +73,7 @@ class Frames {
   }
 }
 
-/** Start and end of the payload of the frame at `at`; `undefined` if its header is incomplete. */
+/** Returns the payload range of the frame at offset `at`, or `undefined` if its header is incomplete. */
 function frameAt(bytes: Buffer, at: number): { readonly start: number; readonly end: number } | undefined {
   const left = bytes.length - at;
   if (left < 2) return undefined;
@@ -97,7 +97,7 @@ function upgradeRequest(port: number, token: string): string {
   return `${lines.join('\r\n')}${HEADERS_END}`;
 }
 
-/** Resolves when the connection is open. The hub's `hello` is the first text. */
+/** Opens a connection. The first message received is the hub's `hello`. */
 export async function openHubSocket(options: HubSocketOptions): Promise<HubSocket> {
   const { port, token, onText, onEnd } = options;
   const frames = new Frames();
@@ -114,7 +114,7 @@ export async function openHubSocket(options: HubSocketOptions): Promise<HubSocke
     const [status = ''] = greeting.split('\r\n');
     const rest = Buffer.from(greeting.slice(end + HEADERS_END.length), 'latin1');
     greeting = undefined;
-    if (!status.startsWith('HTTP/1.1 101')) onEnd(new Error(`the hub refused the session: ${status}`));
+    if (!status.startsWith('HTTP/1.1 101')) onEnd(new Error(`the hub rejected the session: ${status}`));
     else if (rest.length > 0) frames.push(rest, onFrame);
   };
   const onData = (chunk: Buffer): void => {

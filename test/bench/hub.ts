@@ -1,4 +1,4 @@
-/** The real hub in its own process: started with `ctx hub start`, without rate limits, with one registered client. */
+/** Runs a real hub process with `ctx hub start`, with rate limits disabled and one registered client. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { startChild, type Child } from './children';
@@ -9,13 +9,13 @@ import type { FanOut } from './loops';
 import { cpuSeconds } from './machine';
 import type { HubSocket } from './hub-socket';
 
-export const HUB_DURABILITY = 'hub: fdatasync before an answer';
+export const HUB_DURABILITY = 'hub: fdatasync before acknowledging';
 
 export const CTX = path.resolve('dist/ctx.js');
 const START_DEADLINE_MS = 120_000;
 /**
- * Turns off the limits of rates and sessions that an operator can set. All checks of messages stay on. Runs without
- * TLS, like all servers in the comparison.
+ * Flags that lift the configurable rate and session limits. Message validation stays on. Like every server in the
+ * comparison, the hub runs without TLS.
  */
 export const LIMITS_OFF = [
   '--behind-proxy',
@@ -36,7 +36,7 @@ export interface Hub {
   readonly close: () => Promise<void>;
 }
 
-/** Runs `node ctx hub start` until it prints its address. */
+/** Starts a hub and waits until it prints its address. */
 export async function launchHub(
   dataDir: string,
   nodeOptions: readonly string[] = [],
@@ -61,10 +61,10 @@ export async function startHub(
 ): Promise<Hub> {
   const { child, port } = await launchHub(dataDir, nodeOptions, flags, program);
   const admin = await HubSession.open(port, fs.readFileSync(path.join(dataDir, 'admin.token'), 'utf8').trim());
-  // Hubs over one database share their clients, so each hub uses its own client.
+  // Hubs that share a database also share clients, so give each hub its own client name.
   const answer = await admin.ask({ kind: 'register', project: 'bench', client: `port-${port}@loopback` });
   admin.close();
-  if (answer.kind !== 'registered') throw new Error(`the hub answered ${answer.kind} to register`);
+  if (answer.kind !== 'registered') throw new Error(`unexpected response to register: ${answer.kind}`);
   const { token } = answer;
   const closing: (() => void)[] = [];
   const openSession = async (): Promise<HubSession> => {

@@ -1,4 +1,4 @@
-/** Fills a data directory with the bench's entries. */
+/** Fills a data directory with benchmark entries. */
 import { fillLog } from '../support/fill-log';
 import { payload } from './payload';
 

@@ -1,4 +1,4 @@
-/** The loops that drive every contender in the same way. Each sends the next request only after an answer. */
+/** Closed-loop load generators shared by all contenders. Each sends its next request only after a response. */
 import { within } from './children';
 import type { Sample } from './rounds';
 
@@ -7,7 +7,7 @@ const SLICE_DEADLINE_MS = 30_000;
 /** Publishes one entry; resolves when the server has acknowledged it. */
 export type PublishOne = () => Promise<unknown>;
 
-/** Keeps `inFlight` publishes pending for the length of the slice. Those pending at its end are awaited and counted. */
+/** Keeps `inFlight` publishes pending for one slice. Requests still pending at the end are awaited and counted. */
 export async function publishLoop(publish: PublishOne, inFlight: number, sliceMs: number): Promise<Sample> {
   const began = performance.now();
   const end = began + sliceMs;
@@ -18,14 +18,14 @@ export async function publishLoop(publish: PublishOne, inFlight: number, sliceMs
       count += 1;
     }
   };
-  await within('a slice of publishing', SLICE_DEADLINE_MS, Promise.all(Array.from({ length: inFlight }, lane)));
+  await within('a publishing slice', SLICE_DEADLINE_MS, Promise.all(Array.from({ length: inFlight }, lane)));
   return { count, seconds: (performance.now() - began) / 1000 };
 }
 
 const WARM_IN_FLIGHT = 64;
 const WARM_MS = 2_000;
 
-/** Runs each contender for a while before measuring, because people rarely wait for a server that has just started. */
+/** Warms up a contender before measuring, because users rarely hit a server that has just started. */
 export async function warmUp(publish: PublishOne): Promise<void> {
   await publishLoop(publish, WARM_IN_FLIGHT, WARM_MS);
 }
@@ -34,19 +34,17 @@ export async function warmUp(publish: PublishOne): Promise<void> {
 export interface FanOut {
   readonly listeners: number;
   /**
-   * Sends this many entries at once. Resolves when they are acknowledged, or immediately if there are no
-   * acknowledgements.
+   * Sends a burst of entries. Resolves when they are acknowledged, or immediately if the server doesn't acknowledge.
    */
   readonly publish: (entries: number) => Promise<unknown>;
-  /** Resolves when every listener has received this many entries since the beginning. */
+  /** Resolves when every listener has received this many entries in total. */
   readonly reached: (entries: number) => Promise<void>;
-  /** CPU seconds that the server has used so far. */
+  /** Returns the CPU seconds that the server has used so far. */
   readonly cpuSeconds: () => number;
 }
 
 /**
- * Publishes bursts of `size` entries, each delivered to all listeners before the next. Measures deliveries per CPU
- * second of the server.
+ * Publishes bursts of `size` entries, waiting for full delivery after each. Measures deliveries per server CPU second.
  */
 export function burstSlices(fanOut: FanOut, size: number): (sliceMs: number) => Promise<Sample> {
   let sent = 0;

@@ -1,20 +1,17 @@
 /**
- * Measures the machine and single processes through Linux's /proc: a process's CPU time to the nanosecond, memory, and
- * the load of processes outside the bench. On other systems these figures are unknown, and the report says so.
+ * Reads per-process CPU time (in nanoseconds), memory and background load from Linux's /proc. On other systems, these
+ * metrics are reported as unavailable.
  */
 import fs from 'node:fs';
 import os from 'node:os';
 
 export const hasProc = process.platform === 'linux' && fs.existsSync('/proc/self/schedstat');
 
-/**
- * Unit of the CPU times in /proc/stat: Linux counts hundredths of a second on every platform that Node supports
- * (USER_HZ).
- */
+/** The unit of CPU time in /proc/stat. USER_HZ is 100 on every Linux platform that Node supports. */
 const TICK_MS = 10;
 /**
- * Flag of kernel threads in /proc/<pid>/stat. Their work (journal, softirq) was caused by the writing process, so it
- * counts as ours.
+ * The kernel thread flag in /proc/<pid>/stat. Kernel work (journal, softirq) is caused by the benchmark's writes, so it
+ * doesn't count as background load.
  */
 const PF_KTHREAD = 0x00200000;
 
@@ -22,12 +19,12 @@ function readText(file: string): string | undefined {
   try {
     return fs.readFileSync(file, 'utf8');
   } catch {
-    // The process or thread has just ended, so it no longer counts.
+    // The process or thread has just exited, so it no longer counts.
     return undefined;
   }
 }
 
-/** CPU seconds of all threads of a running process. */
+/** Returns the CPU seconds used by all threads of a running process. */
 export function cpuSeconds(pid: number): number {
   let nanoseconds = 0;
   for (const thread of fs.readdirSync(`/proc/${pid}/task`)) {
@@ -37,10 +34,10 @@ export function cpuSeconds(pid: number): number {
   return nanoseconds / 1e9;
 }
 
-/** Resident memory of a process in bytes. */
+/** Returns a process's resident memory in bytes. */
 export function residentBytes(pid: number): number {
   const match = /^VmRSS:\s+(\d+) kB$/m.exec(readText(`/proc/${pid}/status`) ?? '');
-  if (match === null) throw new Error(`The resident memory of process ${pid} cannot be read.`);
+  if (match === null) throw new Error(`Cannot read the resident memory of process ${pid}.`);
   return Number(match[1]) * 1024;
 }
 
@@ -53,25 +50,25 @@ interface ProcessTimes {
 function timesOf(pid: string): ProcessTimes | undefined {
   const text = readText(`/proc/${pid}/stat`);
   if (text === undefined) return undefined;
-  // Fields after the command name, which is in parentheses and may contain anything. The first one is the state.
+  // Take the fields after the command name, which is in parentheses and may contain anything. The state comes first.
   const fields = text
     .slice(text.lastIndexOf(')') + 2)
     .split(' ')
     .map(Number);
   const [parent, flags = 0] = [fields[1], fields[6]];
-  // User and system time, of the process itself and of its children that have ended.
+  // Sum the user and system time of the process and its exited children.
   const ticks = fields.slice(11, 15).reduce((sum, each) => sum + each, 0);
   return { kernel: (flags & PF_KTHREAD) !== 0, parent: String(parent), ms: ticks * TICK_MS };
 }
 
-/** Busy time of the whole machine so far, including the time that the hypervisor took (steal). */
+/** Returns the machine's total busy time so far, including hypervisor steal time. */
 function busyMs(): number {
   const [, ...ticks] = (readText('/proc/stat') ?? '').split('\n')[0]?.split(/\s+/) ?? [];
   const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0, steal = 0] = ticks.map(Number);
   return (user + nice + system + irq + softirq + steal) * TICK_MS;
 }
 
-/** Time used so far by this process, all processes below it and the kernel's own threads. */
+/** Returns the CPU time used so far by this process, its descendants and kernel threads. */
 function oursMs(): number {
   const pids = fs.readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   const all = new Map(pids.map((pid) => [pid, timesOf(pid)]));
@@ -82,7 +79,7 @@ function oursMs(): number {
   return [...all].reduce((sum, [pid, times]) => (isOurs(pid) ? sum + (times?.ms ?? 0) : sum), 0);
 }
 
-/** See `watchMachine` of the rounds. */
+/** Implements `RoundsOptions.watchMachine`. */
 export function watchMachine(): () => number | undefined {
   if (!hasProc) return () => undefined;
   const began = performance.now();

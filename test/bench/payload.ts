@@ -1,10 +1,10 @@
-/** The published text: 512 bytes, different every time, and the same for every contender. */
+/** The benchmark payload: 512 bytes, unique per entry and identical across contenders. */
 export const PAYLOAD_BYTES = 512;
 
 const FILLER = 'Decided to keep the shared log as plain JSON lines so that it can be read with ordinary tools. ';
 const body = FILLER.repeat(Math.ceil(PAYLOAD_BYTES / FILLER.length));
 
-/** Exactly {@link PAYLOAD_BYTES} bytes of plain ASCII that JSON does not escape, starting with the number. */
+/** Returns exactly {@link PAYLOAD_BYTES} bytes of ASCII that needs no JSON escaping, starting with the entry number. */
 export function payload(number: number): string {
   const title = `Entry ${number} `;
   return title + body.slice(0, PAYLOAD_BYTES - title.length - 1) + '.';

@@ -1,4 +1,4 @@
-/** The folder in which the bench writes. It is on a real file system, because fdatasync costs nothing in memory. */
+/** The benchmarks' scratch directory. It is on a real disk, because fdatasync is free on an in-memory file system. */
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -20,12 +20,12 @@ export class Place {
     this.memory = hasMemory ? fs.mkdtempSync(path.join(SHARED_MEMORY, 'ctx-bench-')) : undefined;
   }
 
-  /** A new folder on disk. */
+  /** Creates a directory on disk. */
   dir(name: string): string {
     return fs.mkdtempSync(path.join(this.root, `${name}-`));
   }
 
-  /** A new folder in memory, where syncs cost nothing; `undefined` if the system has none. */
+  /** Creates a directory on an in-memory file system. Returns `undefined` if the system has none. */
   memoryDir(name: string): string | undefined {
     return this.memory === undefined ? undefined : fs.mkdtempSync(path.join(this.memory, `${name}-`));
   }

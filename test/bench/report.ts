@@ -1,4 +1,4 @@
-/** Rows of the result: computed from rounds, printed as a table for people, and written as JSON for programs. */
+/** Builds result rows from rounds, and outputs them as a table and as JSON. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { compare, keepQuiet, type Comparison, type Finished } from './rounds';
@@ -15,20 +15,20 @@ export const atMost = (value: number): Goal => ({ kind: 'at most', value });
 export interface Row {
   readonly group: string;
   readonly name: string;
-  /** The other contender. Absent if the figure is only about the hub. */
+  /** The contender compared with the hub. Absent for a hub-only measurement. */
   readonly against?: string;
   readonly unit: string;
   readonly ours?: number;
   readonly other?: number;
-  /** The hub's result divided by the other's: median of the rounds, with its quartiles. */
+  /** The hub's result divided by the other contender's, as the median across rounds. */
   readonly ratio?: number;
   readonly spread?: readonly [number, number];
   readonly goal?: Goal;
   readonly reached?: boolean;
-  /** What an acknowledgement guarantees on each side. */
+  /** What an acknowledgment guarantees on each side. */
   readonly durability: string;
   readonly rounds?: { readonly kept: number; readonly discarded: number; readonly noisy: boolean };
-  /** Why there is no figure, or what to know about the figure. */
+  /** The reason that there is no result, or a caveat about the result. */
   readonly note?: string;
 }
 
@@ -47,7 +47,7 @@ export interface ComparisonSpec {
 const meets = (goal: Goal, value: number): boolean =>
   goal.kind === 'at least' ? value >= goal.value : value <= goal.value;
 
-/** @param wanted number of quiet rounds requested */
+/** Builds a row that compares two contenders. @param wanted the number of quiet rounds requested */
 export function comparisonRow(finished: Finished, wanted: number, spec: ComparisonSpec): Row {
   const { group, name, unit, goal, durability, note } = spec;
   const base = { group, name, against: spec.other, unit, durability, ...(goal && { goal }), ...(note && { note }) };
@@ -75,12 +75,12 @@ const figures = ({ ours, other, ratio, spread }: Comparison): Pick<Row, 'ours' |
   spread,
 });
 
-/** A figure without a comparison: memory, processor use, latency. */
+/** Builds a row for a standalone measurement, such as memory, CPU usage or latency. */
 export function figureRow(row: Omit<Row, 'reached'> & { readonly ours: number }): Row {
   return row.goal === undefined ? row : { ...row, reached: meets(row.goal, row.ours) };
 }
 
-/** A row that could not be measured, and why. */
+/** Builds a row for a measurement that was skipped, with the reason. */
 export function missingRow(row: Pick<Row, 'group' | 'name' | 'goal' | 'against'> & { readonly note: string }): Row {
   return { unit: '', durability: '', ...row };
 }
@@ -115,10 +115,10 @@ function verdict({ reached, rounds, ratio, ours }: Row): string {
   const noisy = rounds?.noisy === true ? ', noisy' : '';
   if (ratio === undefined && ours === undefined) return 'not measured';
   if (reached === undefined) return `no goal${noisy}`;
-  return `${reached ? 'reached' : 'MISSED'}${noisy}`;
+  return `${reached ? 'met' : 'MISSED'}${noisy}`;
 }
 
-const HEADINGS = ['work', 'hub', 'against', 'its figure', 'ratio (quartiles)', 'goal', 'verdict'] as const;
+const HEADINGS = ['workload', 'hub', 'compared with', 'its result', 'ratio (quartiles)', 'goal', 'verdict'] as const;
 
 /** Formats one table per group, with the durability and notes below it. */
 export function formatTable(group: string, rows: readonly Row[]): string {

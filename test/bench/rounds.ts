@@ -1,11 +1,11 @@
 /**
- * Contenders take turns in short slices, so that other load on the machine affects all of them equally. The result is
- * the median of the ratios per round. Rounds in which other processes kept the machine busy are discarded. This file
- * knows nothing about the contenders' work.
+ * Runs contenders round-robin in short time slices, so that background load affects them equally. The result is the
+ * median of the per-round ratios. Rounds with too much background load are discarded. This module is independent of the
+ * workload.
  */
 import { median, quantile } from './statistics';
 
-/** The work done in a slice and its cost: wall-clock seconds, or CPU seconds of the server. */
+/** The work done in a slice and its cost, in wall-clock seconds or server CPU seconds. */
 export interface Sample {
   readonly count: number;
   readonly seconds: number;
@@ -19,33 +19,31 @@ export interface Contender {
 export interface Round {
   /** Samples by contender. A contender that failed in this round is missing. */
   readonly samples: ReadonlyMap<string, Sample>;
-  /** Average number of cores that processes outside the bench used during the round; `undefined` if unknown. */
+  /** The average number of cores used by background processes during the round, or `undefined` if unknown. */
   readonly foreignCores: number | undefined;
 }
 
 export interface RoundsOptions {
   readonly rounds: number;
   readonly sliceMs: number;
-  /** Maximum number of rounds to run for `rounds` quiet ones. */
+  /** The maximum number of rounds to run while trying to get `rounds` quiet rounds. */
   readonly maxRounds: number;
-  /** Starts watching the machine. @returns a function that returns how many cores other processes have used since */
+  /** Starts measuring background load. @returns a getter for the cores used by other processes since the call */
   readonly watchMachine: () => () => number | undefined;
 }
 
 export interface Finished {
   readonly rounds: readonly Round[];
-  /** Why contenders were excluded, by name. */
+  /** The reason that each failed contender was excluded, by name. */
   readonly failures: ReadonlyMap<string, string>;
 }
 
-/** If other processes use more than this part of a core, the round counts as noisy. */
+/** A round is noisy if background processes use more than this fraction of a core. */
 export const QUIET_CORES = 0.15;
 
 export const isQuiet = (round: Round): boolean => round.foreignCores === undefined || round.foreignCores <= QUIET_CORES;
 
-/**
- * Runs rounds until enough of them were quiet. The order rotates, so that no contender always runs after the same one.
- */
+/** Runs rounds until enough are quiet. The order rotates, so that no contender always follows the same one. */
 export async function runRounds(contenders: readonly Contender[], options: RoundsOptions): Promise<Finished> {
   const rounds: Round[] = [];
   const failures = new Map<string, string>();
@@ -86,11 +84,11 @@ async function attempt(
 export interface Kept {
   readonly rounds: readonly Round[];
   readonly discarded: number;
-  /** Whether too few rounds were quiet, so that the least noisy ones were added. */
+  /** Whether noisy rounds had to be included because too few were quiet. */
   readonly noisy: boolean;
 }
 
-/** Selects the quiet rounds. If there are fewer than `wanted`, it adds the least noisy ones, and the result says so. */
+/** Selects the quiet rounds. If there are fewer than `wanted`, adds the least noisy rounds and sets `noisy`. */
 export function keepQuiet(rounds: readonly Round[], wanted: number): Kept {
   const quiet = rounds.filter(isQuiet);
   if (quiet.length >= wanted) return { rounds: quiet, discarded: rounds.length - quiet.length, noisy: false };
@@ -106,7 +104,7 @@ export function keepQuiet(rounds: readonly Round[], wanted: number): Kept {
 const rate = (sample: Sample): number => sample.count / sample.seconds;
 
 export interface Comparison {
-  /** Median of the ratios of all rounds, for rates, or for times if `measure` is `time`. */
+  /** The median per-round ratio of rates, or of times if `measure` is `time`. */
   readonly ratio: number;
   /** Quartiles of the ratios, which show how reliable the median is. */
   readonly spread: readonly [number, number];
@@ -116,7 +114,7 @@ export interface Comparison {
   readonly rounds: number;
 }
 
-/** @returns `undefined` if no round has both contenders */
+/** Compares two contenders. @returns `undefined` if no round includes both */
 export function compare(
   rounds: readonly Round[],
   ours: string,

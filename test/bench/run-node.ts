@@ -7,7 +7,7 @@ export interface RunIn {
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** @throws Error with its standard error output, if the exit code is not 0 */
+/** Runs Node with the given arguments. @throws Error containing stderr if the exit code is nonzero */
 export function runNode(args: readonly string[], { cwd, env }: RunIn): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'ignore', 'pipe'] });
@@ -16,7 +16,7 @@ export function runNode(args: readonly string[], { cwd, env }: RunIn): Promise<v
     child.once('error', reject);
     child.once('close', (code) => {
       if (code === 0) resolve();
-      else reject(new Error(`${args.join(' ')} ended with ${String(code)}: ${complaint}`));
+      else reject(new Error(`${args.join(' ')} exited with ${String(code)}: ${complaint}`));
     });
   });
 }

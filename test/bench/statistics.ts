@@ -1,11 +1,9 @@
-/**
- * The few statistics that the bench needs. All of them reject an empty list, because a figure without data is a bug.
- */
+/** Basic statistics for benchmarks. Every function rejects an empty list, because a result without data is a bug. */
 import assert from 'node:assert/strict';
 
-/** Linear interpolation between the nearest ranks. `share` is in [0, 1]. */
+/** Returns a quantile, interpolating linearly between the nearest ranks. `share` is in [0, 1]. */
 export function quantile(values: readonly number[], share: number): number {
-  assert.ok(values.length > 0, 'a quantile of no values');
+  assert.ok(values.length > 0, 'cannot compute a quantile of an empty list');
   const sorted = [...values].sort((a, b) => a - b);
   const place = share * (sorted.length - 1);
   const low = sorted[Math.floor(place)] ?? NaN;

@@ -1,7 +1,7 @@
 /**
- * A minimal log server in Node, as a lower bound. It runs in its own process. It receives fixed-size frames over bare
- * TCP, appends them in batches with one fdatasync each while the next batch is collected, and answers each frame with
- * one byte. It does not parse, check, hash or remember anything. argv: frame size in bytes, file. Prints `port <port>`.
+ * A minimal Node log server, used as a lower bound. It runs in its own process, receives fixed-size frames over raw
+ * TCP, appends each batch with one fdatasync while collecting the next, and acknowledges each frame with one byte. It
+ * does no parsing, validation, hashing or indexing. Arguments: frame size in bytes, file. Prints `port <port>`.
  */
 import fs from 'node:fs';
 import net from 'node:net';

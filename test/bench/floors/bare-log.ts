@@ -1,11 +1,11 @@
-/** Drives the server of bare-log-server.ts. */
+/** The benchmark client for bare-log-server.ts. */
 import path from 'node:path';
 import { startChild } from '../children';
 import type { PublishOne } from '../loops';
 import { connectPeer, ReplyQueue } from '../peers/socket';
 
 export const BARE_LOG = 'bare Node log server';
-export const BARE_LOG_DURABILITY = 'bare server: one fdatasync per batch before its answers, nothing else';
+export const BARE_LOG_DURABILITY = 'bare server: one fdatasync per batch before acknowledging, no other work';
 
 const SERVER = path.join(__dirname, 'floors', 'bare-log-server.js');
 const START_DEADLINE_MS = 10_000;
@@ -15,7 +15,7 @@ export interface BareLog {
   readonly close: () => Promise<void>;
 }
 
-/** @param frameBytes length of a line in the hub's log */
+/** Starts the server. @param frameBytes the length of a line in the hub's log */
 export async function startBareLog(dir: string, frameBytes: number): Promise<BareLog> {
   const args = [SERVER, String(frameBytes), path.join(dir, 'floor.log')];
   const child = await startChild('bare log server', process.execPath, args, { cwd: dir });
@@ -30,7 +30,7 @@ export async function startBareLog(dir: string, frameBytes: number): Promise<Bar
   };
 }
 
-/** Sends frames to a server that answers one byte for each, in order. */
+/** Sends frames to a server that acknowledges each with one byte, in order. */
 export async function driveFrames(
   port: number,
   frameBytes: number,

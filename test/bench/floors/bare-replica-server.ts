@@ -1,7 +1,7 @@
 /**
- * A minimal replicated log in Node, as a lower bound. It works like bare-log-server.ts, but also sends each batch to
- * the followers, which are bare log servers, and answers when two of three have it on disk. No terms, no checks, no
- * recovery. argv: frame size in bytes, file, ports of the followers. Prints `port <port>`.
+ * A minimal replicated log in Node, used as a lower bound. It works like bare-log-server.ts, but also sends each batch
+ * to its followers (bare log servers) and acknowledges once two of three servers have it on disk. It has no terms,
+ * validation or recovery. Arguments: frame size in bytes, file, follower ports. Prints `port <port>`.
  */
 import fs from 'node:fs';
 import net from 'node:net';
@@ -11,7 +11,7 @@ const file = fs.openSync(process.argv[3] ?? '', 'a');
 const followers = process.argv
   .slice(4)
   .map((port) => net.connect({ port: Number(port), host: '127.0.0.1', noDelay: true }));
-/** Number of frames on disk: here, then at each follower. */
+/** The number of frames on disk: on this server first, then on each follower. */
 const durable = [0, ...followers.map(() => 0)];
 let answered = 0;
 let gathered: Buffer[] = [];

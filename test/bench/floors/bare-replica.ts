@@ -1,11 +1,12 @@
-/** Drives the servers of bare-replica-server.ts: one server that replicates to two bare log servers. */
+/** The benchmark client for bare-replica-server.ts, which replicates to two bare log servers. */
 import path from 'node:path';
 import { startChild, type Child } from '../children';
 import type { PublishOne } from '../loops';
 import { driveFrames } from './bare-log';
 
 export const BARE_REPLICA = 'bare replication loop';
-export const BARE_REPLICA_DURABILITY = 'bare loop: fdatasync on two of three before an answer, nothing else';
+export const BARE_REPLICA_DURABILITY =
+  'bare loop: fdatasync on two of three servers before acknowledging, no other work';
 
 const server = (name: string): string => path.join(__dirname, 'floors', `${name}.js`);
 const START_DEADLINE_MS = 10_000;
@@ -16,7 +17,11 @@ async function start(name: string, dir: string, frameBytes: number, more: readon
   return [child, Number((await child.says(/port (\d+)/, START_DEADLINE_MS))[1])];
 }
 
-/** @param dirs folders of the three servers @param frameBytes length of a line in the hub's log */
+/**
+ * Starts the servers.
+ * @param dirs the three servers' directories
+ * @param frameBytes the length of a line in the hub's log
+ */
 export async function startBareReplica(
   dirs: readonly [string, string, string],
   frameBytes: number,

@@ -1,7 +1,7 @@
 /**
- * A minimal log server over PostgreSQL, as a lower bound. It works like bare-log-server.ts, but each batch becomes
- * rows, with the tables, indexes and statement of the hub (hub/engine/postgres). It does not parse, check or hash
- * anything. argv: frame size in bytes, URL of the database. Prints `port <port>`.
+ * A minimal PostgreSQL-backed log server, used as a lower bound. It works like bare-log-server.ts, but inserts each
+ * batch as rows, using the hub's tables, indexes and statement (hub/engine/postgres). It does no parsing, validation or
+ * hashing. Arguments: frame size in bytes, database URL. Prints `port <port>`.
  */
 import net from 'node:net';
 import { Client } from 'pg';
@@ -21,7 +21,7 @@ const APPEND = `with moved as (
     insert into bare.entries select row.* from moved, unnest(string_to_array($5, ',')::bigint[], ${COLUMNS}) as row)
   select count(*)::int as moved from moved`;
 
-/** As long as a SHA-256. */
+/** Returns a fake digest with the length of a SHA-256. */
 const digestOf = (sequence: number): string => sequence.toString(16).padStart(64, '0');
 
 const frameBytes = Number(process.argv[2]);

@@ -1,4 +1,4 @@
-/** The lower bound for reading a log: looks at every byte of the file once, for line feeds. */
+/** The lower bound for reading a log: scans every byte of the file once for newlines. */
 import fs from 'node:fs';
 
 export const NEWLINE_SCAN = 'newline scan';
@@ -6,7 +6,7 @@ export const NEWLINE_SCAN = 'newline scan';
 const CHUNK_BYTES = 1024 * 1024;
 const LINE_FEED = 0x0a;
 
-/** @returns the number of line feeds */
+/** Returns the number of newlines in the file. */
 export function newlineScan(file: string): number {
   const fd = fs.openSync(file, 'r');
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);

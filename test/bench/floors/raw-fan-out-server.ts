@@ -1,7 +1,7 @@
 /**
- * A minimal fan-out server, as a lower bound. It runs in its own process: a bare TCP server that writes every frame to
- * every listener separately. To its listeners it looks like a hub, so that they cost the same as a hub's. argv: frame
- * size in bytes. Prints `ports <publish> <listen>`.
+ * A minimal fan-out server, used as a lower bound. It runs in its own process and writes every frame to each listener
+ * separately over raw TCP. It imitates a hub's handshake, so that its listeners cost the same as a hub's. Argument:
+ * frame size in bytes. Prints `ports <publish> <listen>`.
  */
 import net from 'node:net';
 

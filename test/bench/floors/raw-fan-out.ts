@@ -1,4 +1,4 @@
-/** Drives the bare TCP server of raw-fan-out-server.ts, with the same listeners as for the hub. */
+/** The benchmark client for raw-fan-out-server.ts. It uses the same listeners as the hub benchmark. */
 import path from 'node:path';
 import { startChild } from '../children';
 import { Deliveries } from '../deliveries';
@@ -8,13 +8,13 @@ import { cpuSeconds } from '../machine';
 import { connectPeer } from '../peers/socket';
 
 export const RAW_TCP = 'raw TCP from Node, one write per entry and listener';
-export const RAW_TCP_DURABILITY = 'raw TCP: nothing is parsed, checked or stored';
+export const RAW_TCP_DURABILITY = 'raw TCP: nothing is parsed, validated or stored';
 
-/** The server's bundle, next to this one. */
+/** The path to the server's bundle. */
 const SERVER = path.join(__dirname, 'floors', 'raw-fan-out-server.js');
 const START_DEADLINE_MS = 10_000;
 
-/** The hub's frame for one entry, containing only the sequence. */
+/** Builds a frame shaped like the hub's frame for one entry, containing only the sequence. */
 function entriesFrame(sequence: number, frameBytes: number): Buffer {
   const frame = Buffer.alloc(frameBytes, ' ');
   frame[0] = 0x81;
@@ -24,7 +24,7 @@ function entriesFrame(sequence: number, frameBytes: number): Buffer {
   return frame;
 }
 
-/** @param frameBytes length of the hub's frame for one entry */
+/** Starts the server. @param frameBytes the length of the hub's frame for one entry */
 export async function startRawFanOut(
   dir: string,
   listeners: number,

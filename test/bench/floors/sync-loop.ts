@@ -6,7 +6,7 @@ import type { Contender } from '../rounds';
 export const SYNC_LOOP = 'write+fdatasync loop';
 export const SYNC_LOOP_DURABILITY = 'loop: fdatasync after every line';
 
-/** @param lineBytes length of the hub's line for the same entry */
+/** Creates the contender. @param lineBytes the length of the hub's log line for the same entry */
 export function syncLoop(dir: string, lineBytes: number): Contender & { readonly close: () => void } {
   const file = fs.openSync(path.join(dir, 'floor.jsonl'), 'a');
   const line = Buffer.alloc(lineBytes, 'x');

@@ -1,6 +1,6 @@
 /**
- * Three nodes on one machine: publishing at the leader with 64 entries in flight, and how long writes fail after a kill
- * -9 of the leader.
+ * Benchmarks three nodes on one machine: publish throughput at the leader with 64 entries in flight, and failover time
+ * after `kill -9` of the leader.
  */
 import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { BARE_REPLICA, BARE_REPLICA_DURABILITY, startBareReplica } from '../floors/bare-replica';
@@ -14,12 +14,12 @@ import { median, quantile } from '../statistics';
 
 const GROUP = 'cluster';
 const HUB = 'hub, 3 nodes';
-const HUB_DURABILITY = 'hub: fdatasync on two of three before an answer';
+const HUB_DURABILITY = 'hub: fdatasync on two of three nodes before acknowledging';
 const IN_FLIGHT = 64;
-/** Length of a line for the bench's entries in entries.jsonl. */
+/** The length of a benchmark entry's line in entries.jsonl. */
 const LINE_BYTES = 800;
 const KILLS = 11;
-/** Half of etcd's default times, which are 1 s without a leader and a heartbeat of 100 ms. */
+/** Half of etcd's defaults, which are a 1 s election timeout and a 100 ms heartbeat. */
 const ETCD_TUNED = ['--heartbeat-interval', '50', '--election-timeout', '500'];
 
 export async function clusterGroup(bench: Bench): Promise<readonly Row[]> {
@@ -72,7 +72,7 @@ interface Failing {
   readonly failover: () => Promise<number>;
 }
 
-/** The contenders take turns, so that other load on the machine affects all of them equally. */
+/** Measures failover time. Contenders alternate, so that background load affects them equally. */
 async function failoverRows(bench: Bench): Promise<readonly Row[]> {
   const { place, peers } = bench;
   const closer = new Closer();
@@ -81,10 +81,13 @@ async function failoverRows(bench: Bench): Promise<readonly Row[]> {
     const hub = closer.add(await HubCluster.start(place.dir('cluster')));
     const others = new Map<string, Failing>();
     if (peers.etcd !== undefined) {
-      others.set('etcd, default times', closer.add(await EtcdCluster.start(peers.etcd, place.dir('etcd'))));
-      others.set('etcd, half of them', closer.add(await EtcdCluster.start(peers.etcd, place.dir('etcd'), ETCD_TUNED)));
+      others.set('etcd, default timeouts', closer.add(await EtcdCluster.start(peers.etcd, place.dir('etcd'))));
+      others.set(
+        'etcd, halved timeouts',
+        closer.add(await EtcdCluster.start(peers.etcd, place.dir('etcd'), ETCD_TUNED)),
+      );
     }
-    bench.say(`cluster, ${kills} times kill -9 of the leader`);
+    bench.say(`cluster, killing the leader ${kills} times`);
     const times = new Map<string, number[]>();
     for (let kill = 0; kill < kills; kill++) {
       for (const [name, cluster] of new Map<string, Failing>([[HUB, hub], ...others])) {
@@ -110,8 +113,8 @@ function failoverTable(times: ReadonlyMap<string, readonly number[]>, kills: num
     return { ...facts, ours: median(ours), other: median(theirs), ratio, ...reached };
   };
   return [
-    row('etcd, default times', atMost(0.25)),
-    row('etcd, half of them'),
-    figureRow({ ...base, name: `${name}, slowest tenth`, ours: quantile(ours, 0.9) }),
+    row('etcd, default timeouts', atMost(0.25)),
+    row('etcd, halved timeouts'),
+    figureRow({ ...base, name: `${name}, p90`, ours: quantile(ours, 0.9) }),
   ];
 }

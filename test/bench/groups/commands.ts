@@ -1,7 +1,7 @@
 /**
- * What daily work costs with a hub on the same machine, its answer included: processor time and memory of the whole
- * process. Both depend little on what else the machine does. The entries and questions are the real ones of
- * `$CTX_SAMPLES`, repeated; without it they are generated.
+ * Measures the CPU time and memory of everyday commands against a local hub, including the round trip. Both metrics are
+ * largely independent of background load. Entries and queries are repeated from the real samples in `$CTX_SAMPLES`, or
+ * generated if it isn't set.
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -26,13 +26,15 @@ const FEW = 3_000;
 const MANY = 300_000;
 const PROJECTS = 10;
 const RUNS = 15;
-/** The later half counts. */
+/** The number of requests per measurement. The first half is warm-up. */
 const ANSWERS = 120;
-/** Nobody asks again at once, and a process that does lets others use the database first. */
+/**
+ * The pause between requests. Users don't send requests back to back, and a process that does must yield the database.
+ */
 const BETWEEN_MS = 15;
 const MIB = 1024 * 1024;
 
-/** Loaded before the command. Nobody else can read its peak memory, and `maxRSS` would be at least that of the bench. */
+/** A script preloaded into the command to report its own usage. `maxRSS` would include the benchmark process's peak. */
 const METER = String.raw`process.on('exit', () => {
   const fs = require('node:fs');
   const { user, system } = process.cpuUsage();
@@ -57,7 +59,7 @@ function costOf(args: readonly string[], { cwd, env }: RunIn, input = ''): Promi
     child.stdio[3]?.on('data', (part: Buffer) => (text += part.toString()));
     child.once('error', reject);
     child.once('close', (code) => {
-      if (text === '' || code !== 0) return reject(new Error(`${args.join(' ')} ended with ${String(code)}.`));
+      if (text === '' || code !== 0) return reject(new Error(`${args.join(' ')} exited with ${String(code)}.`));
       resolve(JSON.parse(text) as Cost);
     });
     child.stdin?.end(input);
@@ -69,7 +71,7 @@ const row = (name: string, ours: number, unit: string, most?: number): Row =>
 
 interface Texts {
   readonly entryAt: (number: number) => StampedEntry;
-  /** As a person asks, and in an agent's search words. */
+  /** Returns a query in two forms: a user's question and an agent's keywords. */
   readonly askedAt: (number: number) => { readonly question: string; readonly words: string };
 }
 
@@ -98,7 +100,7 @@ const mibIn = (dir: string): number =>
     .readdirSync(dir, { recursive: true })
     .reduce((sum, name) => sum + fs.statSync(path.join(dir, String(name))).size, 0) / MIB;
 
-/** The first project receives everything, for all of them. */
+/** Connects the projects. The first project's sync fills the cache that they all share. */
 async function connectProjects(home: string, port: number, dataDir: string) {
   const env = { ...process.env, HOME: home, CTX_HOME: path.join(home, '.ctx') };
   const places = Array.from({ length: PROJECTS }, (_, at) => ({ cwd: path.join(home, `place-${at}`), env }));
@@ -112,15 +114,15 @@ async function connectProjects(home: string, port: number, dataDir: string) {
   }
   const [place = { cwd: home, env }] = places;
   const rows = [
-    row('the first project receives everything', syncs[0] ?? NaN, 's'),
-    row('… on disk, for all projects', mibIn(path.join(env.CTX_HOME, 'received')), 'MiB'),
-    row('a further project is ready', median(syncs.slice(1)), 's', 1),
-    row('… on disk', mibIn(place.cwd), 'MiB', 12),
+    row('initial sync, first project', syncs[0] ?? NaN, 's'),
+    row('… disk usage, shared by all projects', mibIn(path.join(env.CTX_HOME, 'received')), 'MiB'),
+    row('initial sync, each additional project', median(syncs.slice(1)), 's', 1),
+    row('… disk usage', mibIn(place.cwd), 'MiB', 12),
   ];
   return { place, rows };
 }
 
-/** In turns with a Node that does nothing. @param argsAt the command for a question */
+/** Measures a command, alternating with an empty Node process. @param argsAt returns the arguments for a query */
 async function commandRows(
   name: string,
   place: RunIn,
@@ -145,7 +147,7 @@ async function commandRows(
   ];
 }
 
-/** Processor time of a running process for one piece of work. */
+/** Returns the CPU time that a running process spends on one operation. */
 async function msOf(pid: number, work: () => Promise<unknown>): Promise<number> {
   await delay(BETWEEN_MS);
   const began = cpuSeconds(pid);
@@ -153,7 +155,7 @@ async function msOf(pid: number, work: () => Promise<unknown>): Promise<number> 
   return (cpuSeconds(pid) - began) * 1_000;
 }
 
-/** The median, once the process is warm. */
+/** Returns the median measurement after warm-up. */
 async function usually(measure: (run: number) => Promise<number>): Promise<number> {
   const times: number[] = [];
   for (let run = 0; run < ANSWERS; run++) times.push(await measure(run));
@@ -165,7 +167,7 @@ async function agentRows(place: RunIn, { askedAt }: Texts, count: number): Promi
   const ms = await usually((run) => msOf(pid, () => search(askedAt(run).words)));
   const mib = residentBytes(pid) / MIB;
   await close();
-  return [row('ctx mcp, an answer', ms, 'ms', count > FEW ? 100 : 10), row('… memory', mib, 'MiB')];
+  return [row('ctx mcp, per response', ms, 'ms', count > FEW ? 100 : 10), row('… memory', mib, 'MiB')];
 }
 
 async function pageRows(hub: Hub, { askedAt }: Texts, count: number): Promise<readonly Row[]> {
@@ -179,18 +181,18 @@ async function pageRows(hub: Hub, { askedAt }: Texts, count: number): Promise<re
   const search = await usually((run) => msOf(pid, () => list(askedAt(run).question)));
   const same = await usually(() => msOf(pid, list));
   const { publish } = await hub.openSession();
-  // In pairs, because the machine's speed changes by more than the difference.
+  // Measure in pairs, because the machine's speed varies by more than the difference being measured.
   const more = await usually(() => publish().then(async () => (await msOf(pid, list)) - (await msOf(pid, list))));
   return [
-    row('page, the hub makes its index', indexing, 's'),
-    row('… a search', search, 'ms', count > FEW ? 150 : 20),
-    row('… the newest entries', same, 'ms'),
-    row('… what one more entry adds to that', more, 'ms', 5),
-    row('… memory above that without visitors', (residentBytes(pid) - alone) / MIB, 'MiB'),
+    row('web UI, building the index', indexing, 's'),
+    row('… search', search, 'ms', count > FEW ? 150 : 20),
+    row('… listing recent entries', same, 'ms'),
+    row('… extra cost after one new entry', more, 'ms', 5),
+    row('… extra memory while in use', (residentBytes(pid) - alone) / MIB, 'MiB'),
   ];
 }
 
-/** As long as the official client waits, and not processor time. */
+/** Measures latency as seen by the official MCP client, rather than CPU time. */
 async function hubAgentRow({ port, token }: Hub, { askedAt }: Texts): Promise<Row> {
   const agent = await connectAgent(`127.0.0.1:${port}`, token);
   const times: number[] = [];
@@ -201,7 +203,7 @@ async function hubAgentRow({ port, token }: Hub, { askedAt }: Texts): Promise<Ro
     times.push(performance.now() - began);
   }
   await agent.close();
-  return row("the hub's /mcp, an answer", median(times.slice(ANSWERS / 2)), 'ms', 50);
+  return row('hub /mcp, per response', median(times.slice(ANSWERS / 2)), 'ms', 50);
 }
 
 async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
@@ -221,7 +223,7 @@ async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
     rows.push(await hubAgentRow(hub, given));
     await hub.close();
     const hook = ['agent', '--hook', '--prompt'];
-    rows.push(...(await commandRows('ctx agent --hook --prompt, hub away', place, given, () => hook)));
+    rows.push(...(await commandRows('ctx agent --hook --prompt, hub offline', place, given, () => hook)));
     return rows.map((each) => ({ ...each, name: `${count}: ${each.name}` }));
   } finally {
     await hub.close();

@@ -1,4 +1,6 @@
-/** One publisher, many listeners: deliveries per CPU second of the server, and entries per second end to end. */
+/**
+ * Benchmarks one publisher with many listeners: deliveries per server CPU second, and end-to-end entries per second.
+ */
 import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { RAW_TCP, RAW_TCP_DURABILITY, startRawFanOut } from '../floors/raw-fan-out';
 import { HUB_DURABILITY, startHub } from '../hub';
@@ -12,7 +14,7 @@ import type { Contender } from '../rounds';
 
 const GROUP = 'fanout';
 const HUB = 'hub';
-/** Length of the hub's frame for one of the bench's entries. */
+/** The length of the hub's frame for one benchmark entry. */
 const FRAME_BYTES = 880;
 const BURST = 16;
 const WINDOW = 64;
@@ -48,7 +50,7 @@ async function perCpu(bench: Bench, { listeners, burst, goal }: CpuGoal): Promis
   const many = listeners.toLocaleString('en-US');
   const name = burst === 1 ? `one at a time to ${many}` : `bursts of ${burst} to ${many}`;
   if (!hasProc) {
-    const note = 'the CPU time of a process is read from /proc, which is not here';
+    const note = 'measuring CPU time requires /proc';
     return missingRow({ group: GROUP, name, against: RAW_TCP, goal, note });
   }
   bench.say(`fan-out, ${name}`);

@@ -1,4 +1,4 @@
-/** The cost of an idle hub with one listener. */
+/** Measures the CPU usage of an idle hub with one listener. */
 import { pause } from '../children';
 import { Closer, type Bench } from '../bench';
 import { startHub } from '../hub';
@@ -10,8 +10,7 @@ const SETTLE_MS = 2_000;
 const MB = 1e6;
 
 export async function idleGroup(bench: Bench): Promise<readonly Row[]> {
-  if (!hasProc)
-    return [missingRow({ group: GROUP, name: 'idle', note: 'processor time is read from /proc, which is not here' })];
+  if (!hasProc) return [missingRow({ group: GROUP, name: 'idle', note: 'measuring CPU time requires /proc' })];
   const watchedMs = bench.quick ? 5_000 : 30_000;
   bench.say(`idle, ${watchedMs / 1000} s`);
   const closer = new Closer();
@@ -28,7 +27,7 @@ export async function idleGroup(bench: Bench): Promise<readonly Row[]> {
     return [
       figureRow({
         ...facts,
-        name: `processor, over ${watchedMs / 1000} s`,
+        name: `CPU usage over ${watchedMs / 1000} s`,
         unit: '% of a core',
         ours: percent,
         goal: atMost(0.5),

@@ -1,6 +1,5 @@
 /**
- * Resident memory of the hub: after receiving 100,000 entries over the wire, and how much a million old entries add at
- * a start.
+ * Measures the hub's resident memory after receiving 100,000 entries, and after starting with a million stored entries.
  */
 import { pause } from '../children';
 import { Closer, type Bench } from '../bench';
@@ -13,14 +12,13 @@ const GROUP = 'memory';
 const TAKEN = 100_000;
 const PER_REQUEST = 64;
 const REQUESTS_UNDER_WAY = 8;
-/** Gives the garbage collector and the allocator time to release memory after a start or a load. */
+/** The time allowed for the garbage collector and allocator to release memory after startup or load. */
 const SETTLE_MS = 3_000;
 const MB = 1e6;
-const DURABILITY = 'hub: fdatasync before an answer';
+const DURABILITY = 'hub: fdatasync before acknowledging';
 
 export async function memoryGroup(bench: Bench): Promise<readonly Row[]> {
-  if (!hasProc)
-    return [missingRow({ group: GROUP, name: 'memory', note: 'memory is read from /proc, which is not here' })];
+  if (!hasProc) return [missingRow({ group: GROUP, name: 'memory', note: 'measuring memory requires /proc' })];
   const entries = bench.quick ? 200_000 : 1_000_000;
   bench.say('memory, publishing');
   const taken = await afterTaking(bench);
@@ -34,7 +32,7 @@ export async function memoryGroup(bench: Bench): Promise<readonly Row[]> {
   return [
     figureRow({
       ...facts,
-      name: `after taking ${TAKEN.toLocaleString('en-US')} entries`,
+      name: `after receiving ${TAKEN.toLocaleString('en-US')} entries`,
       unit: 'MB',
       ours: taken / MB,
       goal: atMost(115),
@@ -43,7 +41,7 @@ export async function memoryGroup(bench: Bench): Promise<readonly Row[]> {
     figureRow({ ...facts, name: `started with ${many} entries`, unit: 'MB', ours: full / MB }),
     figureRow({
       ...facts,
-      name: `per entry, of ${many}`,
+      name: `per entry, with ${many} entries`,
       unit: 'bytes',
       ours: Math.max(0, full - empty) / entries,
       goal: atMost(64),

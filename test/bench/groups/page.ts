@@ -1,4 +1,4 @@
-/** What an open page costs those who publish: two equal hubs, one with a page that reads the newest entries whenever some have come. */
+/** Measures the web UI's effect on publish throughput, by comparing two hubs, one with a simulated browser attached. */
 import { WebSocket } from 'ws';
 import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { HUB_DURABILITY, startHub, type Hub } from '../hub';
@@ -6,9 +6,9 @@ import { publishLoop, warmUp, type PublishOne } from '../loops';
 import { atLeast, comparisonRow, type Row } from '../report';
 
 const GROUP = 'page';
-const OPEN = 'hub, a page open';
-const CLOSED = 'hub, no page open';
-/** As `hub/web-ui/state.ts` waits before it asks again. */
+const OPEN = 'hub, web UI open';
+const CLOSED = 'hub, web UI closed';
+/** The refresh delay used by `hub/web-ui/state.ts`. */
 const CALM_MS = 250;
 
 export async function pageGroup(bench: Bench): Promise<readonly Row[]> {
@@ -24,12 +24,12 @@ export async function pageGroup(bench: Bench): Promise<readonly Row[]> {
     }
     const rows: Row[] = [];
     for (const inFlight of [1, 64]) {
-      bench.say(`page, ${inFlight} in flight`);
+      bench.say(`web UI, ${inFlight} in flight`);
       const contenders = [...publishers].map(([name, publish]) => ({
         name,
         slice: (ms: number) => publishLoop(publish, inFlight, ms),
       }));
-      // With 64, the processor is the limit, and whatever else the hub does takes a part of it.
+      // With 64 in flight the hub is CPU-bound, so any other work reduces throughput.
       const facts = {
         group: GROUP,
         name: `publish, ${inFlight} in flight`,
@@ -47,7 +47,7 @@ export async function pageGroup(bench: Bench): Promise<readonly Row[]> {
 export async function signIn(hub: Hub) {
   const session = await hub.openSession();
   const answer = await session.ask({ kind: 'page_code' });
-  if (answer.kind !== 'page_code') throw new Error(`the hub answered ${answer.kind} to page_code`);
+  if (answer.kind !== 'page_code') throw new Error(`unexpected response to page_code: ${answer.kind}`);
   const home = `http://127.0.0.1:${hub.port}`;
   const own = { origin: home, 'sec-fetch-site': 'same-origin' };
   const body = JSON.stringify({ code: answer.code });
@@ -55,13 +55,13 @@ export async function signIn(hub: Hub) {
   const headers = { ...own, cookie: signedIn.headers.get('set-cookie')?.split(';')[0] ?? '' };
   const get = async (url: string): Promise<unknown> => {
     const response = await fetch(home + url, { headers });
-    if (!response.ok) throw new Error(`the hub answered ${response.status} to the page`);
+    if (!response.ok) throw new Error(`the web UI request failed with status ${response.status}`);
     return response.json();
   };
   return { home, headers, get };
 }
 
-/** Asks the hub for the same as a browser with the page. */
+/** Sends the same requests as a browser that has the web UI open. */
 async function openPage(hub: Hub): Promise<{ readonly close: () => void }> {
   const { home, headers, get } = await signIn(hub);
   const read = (): Promise<unknown> => get('/v1/entries');

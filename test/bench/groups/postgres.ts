@@ -1,6 +1,6 @@
 /**
- * Two hubs over one PostgreSQL server: publishing compared with the same SQL without a hub, how soon the other hub's
- * listeners get an entry, how soon a new hub process is ready, and the cost of thousands of listeners.
+ * Benchmarks two hubs sharing one PostgreSQL server: publish throughput compared with the same SQL without a hub,
+ * cross-hub delivery latency, startup time, and the cost of thousands of listeners.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -15,14 +15,14 @@ import { atLeast, atMost, comparisonRow, figureRow, missingRow, type Row } from 
 import { median, quantile } from '../statistics';
 
 const GROUP = 'postgres';
-const HUB = 'hub over PostgreSQL';
+const HUB = 'hub on PostgreSQL';
 const BARE = 'bare SQL loop';
-const DURABILITY = 'PostgreSQL has synced it before an answer';
+const DURABILITY = 'PostgreSQL commits before each acknowledgment';
 const IN_FLIGHT = 64;
-/** Length of a line for the bench's entries in entries.jsonl. */
+/** The length of a benchmark entry's line in entries.jsonl. */
 const LINE_BYTES = 800;
 const START_DEADLINE_MS = 60_000;
-/** After this time, a hub has the entries that others published. */
+/** The time allowed for a hub to catch up with entries published through other hubs. */
 const SETTLED_MS = 1_500;
 const LISTENERS = 10_000;
 
@@ -50,7 +50,7 @@ export async function postgresGroup(bench: Bench): Promise<readonly Row[]> {
     const start = async (): Promise<Hub> =>
       closer.add(await startHub(path.join(bench.place.dir('hub'), 'data'), [], flags));
     const first = await start();
-    // Before the second hub starts, because it would read every entry on the same cores.
+    // Measure this before starting the second hub, which would compete for CPU by reading every entry.
     const published = await publishRow(bench, closer, server, first);
     const second = await start();
     return [
@@ -83,12 +83,12 @@ async function publishRow(bench: Bench, closer: Closer, server: PostgresServer, 
   return comparisonRow(finished, roundsWanted(bench), { ...facts, goal: atLeast(0.8), durability: DURABILITY });
 }
 
-/** Publishes one entry at a time at one hub, and measures when a listener of the other hub sees it. */
+/** Publishes one entry at a time to one hub, and measures when a listener on the other hub receives it. */
 async function seenRows(bench: Bench, at: Hub, elsewhere: Hub): Promise<readonly Row[]> {
   const count = bench.quick ? 100 : 1_000;
-  bench.say(`postgres, ${count} entries seen at the other hub`);
+  bench.say(`postgres, delivering ${count} entries to the other hub`);
   const session = await at.openSession();
-  // Wait, so that the listener begins at the end of the log.
+  // Wait, so that the listener starts at the end of the log.
   await pause(SETTLED_MS);
   const fanOut = await elsewhere.fanOut(1);
   const times: number[] = [];
@@ -99,12 +99,12 @@ async function seenRows(bench: Bench, at: Hub, elsewhere: Hub): Promise<readonly
   }
   const facts = { group: GROUP, unit: 'ms', durability: DURABILITY };
   return [
-    figureRow({ ...facts, name: 'publish to seen at another hub, p50', ours: quantile(times, 0.5), goal: atMost(10) }),
+    figureRow({ ...facts, name: 'cross-hub delivery latency, p50', ours: quantile(times, 0.5), goal: atMost(10) }),
     figureRow({ ...facts, name: '… p99', ours: quantile(times, 0.99) }),
   ];
 }
 
-/** Measures a process without its own data, from its start until it listens on its port. */
+/** Measures how long a process with no local data takes to start listening. */
 async function readyRow(bench: Bench, hub: Hub, flags: readonly string[]): Promise<Row> {
   const starts = bench.quick ? 3 : 11;
   const { hello } = await hub.openSession();
@@ -141,13 +141,13 @@ async function listenerRows(bench: Bench, ...hubs: readonly Hub[]): Promise<read
   const facts = { group: GROUP, durability: DURABILITY };
   const name = `${listeners} listeners on ${hubs.length} hubs`;
   return [
-    figureRow({ ...facts, unit: 'KiB', name: `${name}: memory of a listener`, ours: each }),
+    figureRow({ ...facts, unit: 'KiB', name: `${name}: memory per listener`, ours: each }),
     figureRow({
       ...facts,
       unit: 'µs',
-      name: '… CPU for an entry and listener',
+      name: '… CPU time per entry per listener',
       ours: ((cpu() - cpuBefore) * 1e6) / entries / listeners,
     }),
-    figureRow({ ...facts, unit: 'ms', name: '… publish to seen by all', ours: delivered / entries }),
+    figureRow({ ...facts, unit: 'ms', name: '… latency to all listeners', ours: delivered / entries }),
   ];
 }

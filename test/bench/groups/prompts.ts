@@ -1,7 +1,7 @@
 /**
- * `ctx agent --hook --prompt`: how often it speaks when another project has the answer, how often it is right then, how
- * often it speaks for nothing, and how long each prompt waits. The data is not part of the project: `$CTX_SAMPLES` names
- * its folder.
+ * Benchmarks `ctx agent --hook --prompt`: how often it suggests entries when a relevant one exists, how often those
+ * suggestions are correct, its false positive rate, and its latency. The data set isn't in this repository, so set
+ * `$CTX_SAMPLES` to its directory.
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -20,12 +20,12 @@ const GROUP = 'prompts';
 const BATCH = 1_000;
 
 interface Told {
-  /** Numbers of the entries. */
+  /** The numbers of the suggested entries. */
   readonly sequences: readonly number[];
   readonly ms: number;
 }
 
-/** Each prompt begins a conversation. */
+/** Runs the hook for one prompt, as the start of a new conversation. */
 function ask(prompt: string, { cwd, env }: RunIn): Promise<Told> {
   const began = performance.now();
   return new Promise((resolve, reject) => {
@@ -75,7 +75,7 @@ async function qualityRows(dir: string, bench: Bench): Promise<readonly Row[]> {
   for (let at = 0; at < stored.length; at += BATCH) {
     await mirrorEntries(place.cwd, place.env, stored.slice(at, at + BATCH) satisfies readonly Partial<StoredEntry>[]);
   }
-  bench.say(`${asked.length} prompts that an entry answers, and ${EVERYDAY.length} others`);
+  bench.say(`${asked.length} prompts with a relevant entry, and ${EVERYDAY.length} without`);
   const told = await askAll(
     asked.map(({ question }) => question),
     place,
@@ -86,9 +86,9 @@ async function qualityRows(dir: string, bench: Bench): Promise<readonly Row[]> {
   const right = isRight.filter(Boolean).length / (rate(told) * told.length);
   const everyday = await askAll(EVERYDAY, place);
   return [
-    row('speaks when an entry has the answer', rate(told), '', atLeast(0.5)),
-    row('… and names it', right, '', atLeast(0.9)),
-    row('speaks when none has', rate(everyday), '', atMost(0.1)),
+    row('suggestion rate when a relevant entry exists', rate(told), '', atLeast(0.5)),
+    row('… suggestions that include that entry', right, '', atLeast(0.9)),
+    row('false positive rate', rate(everyday), '', atMost(0.1)),
     row(`time, ${stored.length} entries`, median([...told, ...everyday].map(({ ms }) => ms)), 'ms', atMost(300)),
   ];
 }
@@ -98,5 +98,5 @@ export async function promptsGroup(bench: Bench): Promise<readonly Row[]> {
   const hasData = process.env['CTX_SAMPLES'] !== undefined && fs.existsSync(dir);
   return hasData
     ? await qualityRows(dir, bench)
-    : [missingRow({ group: GROUP, name: 'retrieval-dev', note: 'CTX_SAMPLES names no folder that has it' })];
+    : [missingRow({ group: GROUP, name: 'retrieval-dev', note: 'data set not found in $CTX_SAMPLES' })];
 }

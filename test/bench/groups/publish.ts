@@ -1,5 +1,5 @@
 /**
- * Publishing with 1, 16 and 64 entries in flight over one connection. Each entry is acknowledged when it is durable.
+ * Benchmarks publishing with 1, 16 and 64 entries in flight on one connection. Entries are acknowledged once durable.
  */
 import path from 'node:path';
 import { Closer, race, roundsWanted, type Bench } from '../bench';
@@ -18,13 +18,13 @@ const GROUP = 'publish';
 const HUB = 'hub';
 const NO_SYNC = 'hub without sync';
 const BASELINE = 'baseline hub';
-/** Length of a line for the bench's entries in entries.jsonl. */
+/** The length of a benchmark entry's line in entries.jsonl. */
 const LINE_BYTES = 800;
 
 interface Opponent {
   readonly name: string;
   readonly durability: string;
-  /** Why the server is not included. */
+  /** The reason that the server was skipped. */
   readonly missing?: string | undefined;
 }
 
@@ -91,8 +91,8 @@ async function open(
   if (memory !== undefined) publishers.set(NO_SYNC, await hubPublisher(memory, closer));
   opponents.push({
     name: NO_SYNC,
-    durability: 'hub without sync: the same with its data directory in memory',
-    missing: memory === undefined ? 'there is no file system in memory here' : undefined,
+    durability: 'hub without sync: the same hub with its data directory in memory',
+    missing: memory === undefined ? 'no in-memory file system is available' : undefined,
   });
   const baseline = process.env['CTX_BASELINE'];
   if (baseline !== undefined) {
@@ -126,7 +126,7 @@ function row(
   inFlight: number,
   goal: Goal | undefined,
 ): Row {
-  if (opponent === undefined || finished === undefined) throw new Error('a goal without an opponent');
+  if (opponent === undefined || finished === undefined) throw new Error('a goal has no matching opponent');
   const facts = { group: GROUP, name: `${inFlight} in flight`, ...(goal && { goal }) };
   if (opponent.missing !== undefined) return missingRow({ ...facts, against: opponent.name, note: opponent.missing });
   return comparisonRow(finished, roundsWanted(bench), {

@@ -1,6 +1,6 @@
 /**
- * How often a search finds the answer among the first five: developers' questions to real entries, and LoCoMo, a public
- * set of conversations. The data is not part of the project: `$CTX_SAMPLES` names its folder.
+ * Measures search recall@5 on developers' questions about real entries, and on LoCoMo, a public conversation data set.
+ * The data isn't in this repository, so set `$CTX_SAMPLES` to its directory.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -34,8 +34,8 @@ interface Score {
 }
 
 /**
- * Searches as everybody does: the index of the machine finds candidates, and the ranking orders them.
- * @param part whether each answer counts for itself, or the first one found is enough
+ * Scores queries with the production search: the local index finds candidates and the ranker orders them.
+ * @param part whether each relevant entry counts separately, or finding any one is enough
  */
 async function score(
   bench: Bench,
@@ -70,7 +70,7 @@ const linesOf = (file: string): readonly string[] => fs.readFileSync(file, 'utf8
 
 interface Developers {
   readonly entries: readonly Known[];
-  /** The same, with two questions that each of them answers. */
+  /** The same entries, each with two search questions added. */
   readonly withQuestions: readonly Known[];
   readonly asked: readonly {
     readonly question: string;
@@ -101,10 +101,10 @@ async function developers(dir: string, bench: Bench): Promise<readonly Row[]> {
   const people = asked.map(({ question: text, answers }) => ({ text, answers }));
   const agents = asked.map(({ words: text, answers }) => ({ text, answers }));
   return [
-    row("people's questions, within 5", (await score(bench, entries, people, false)).recall),
-    row('… entries with the questions they answer', (await score(bench, withQuestions, people, false)).recall, 0.82),
-    row("an agent's search words, within 5", (await score(bench, entries, agents, false)).recall),
-    row('… entries with the questions they answer', (await score(bench, withQuestions, agents, false)).recall, 0.96),
+    row('user questions, recall@5', (await score(bench, entries, people, false)).recall),
+    row('… entries with search questions', (await score(bench, withQuestions, people, false)).recall, 0.82),
+    row('agent keywords, recall@5', (await score(bench, entries, agents, false)).recall),
+    row('… entries with search questions', (await score(bench, withQuestions, agents, false)).recall, 0.96),
   ];
 }
 
@@ -113,7 +113,7 @@ interface Conversation {
   readonly qa: readonly { readonly question: string; readonly evidence?: readonly string[] }[];
 }
 
-/** Each session is one entry. The evidence `D3:7` is the seventh turn of the third session. */
+/** Scores LoCoMo, with one entry per session. The evidence ID `D3:7` means the seventh turn of the third session. */
 async function conversations(dir: string, bench: Bench): Promise<readonly Row[]> {
   const all = JSON.parse(fs.readFileSync(path.join(dir, 'locomo10.json'), 'utf8')) as readonly Conversation[];
   const corrected = JSON.parse(fs.readFileSync(path.join(dir, 'corrected-evidence.json'), 'utf8')) as Readonly<
@@ -140,7 +140,7 @@ async function conversations(dir: string, bench: Bench): Promise<readonly Row[]>
     }
   }
   const { recall, mrr } = await score(bench, entries, questions, true);
-  return [row(`LoCoMo, ${questions.length} questions, within 5`, recall), row('… mean reciprocal rank', mrr)];
+  return [row(`LoCoMo, ${questions.length} questions, recall@5`, recall), row('… mean reciprocal rank', mrr)];
 }
 
 export async function recallGroup(bench: Bench): Promise<readonly Row[]> {
@@ -150,7 +150,7 @@ export async function recallGroup(bench: Bench): Promise<readonly Row[]> {
   for (const [name, measure] of Object.entries(sets)) {
     const dir = path.join(samples ?? '', name);
     if (samples !== undefined && fs.existsSync(dir)) rows.push(...(await measure(dir, bench)));
-    else rows.push(missingRow({ group: GROUP, name, note: 'CTX_SAMPLES names no folder that has it' }));
+    else rows.push(missingRow({ group: GROUP, name, note: 'data set not found in $CTX_SAMPLES' }));
   }
   return rows;
 }

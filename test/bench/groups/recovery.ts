@@ -1,4 +1,4 @@
-/** A hub starts with a million entries, with a checkpoint and without one. One slice is one start of a real process. */
+/** Measures hub startup with a million entries, with and without a checkpoint. Each slice starts one real process. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { race, type Bench } from '../bench';
@@ -9,15 +9,15 @@ import { atMost, comparisonRow, type Row } from '../report';
 import type { Sample } from '../rounds';
 
 const GROUP = 'recovery';
-const VERIFIED = 'hub, everything verified';
-const CHECKPOINT = 'hub, by its checkpoint';
+const VERIFIED = 'hub, full verification';
+const CHECKPOINT = 'hub, from checkpoint';
 const ROUNDS = 5;
 
 export async function recoveryGroup(bench: Bench): Promise<readonly Row[]> {
   const entries = bench.quick ? 100_000 : 1_000_000;
   const rounds = bench.quick ? 3 : ROUNDS;
   const folder = bench.place.dir('hub');
-  bench.say(`recovery, making a log of ${entries} entries`);
+  bench.say(`recovery, generating a log of ${entries} entries`);
   await makeLog(folder, entries);
   const log = path.join(folder, 'entries.jsonl');
   const megabytes = Math.round(fs.statSync(log).size / 1e6);
@@ -40,7 +40,7 @@ export async function recoveryGroup(bench: Bench): Promise<readonly Row[]> {
   );
   const name = `start with ${entries.toLocaleString('en-US')} entries (${megabytes} MB), time`;
   const row = { group: GROUP, other: NEWLINE_SCAN, measure: 'time', unit: 'entries/s' } as const;
-  const durability = 'time from the start of the process until it listens; the file is in the page cache';
+  const durability = 'time from process start until it listens, with the log in the page cache';
   return [
     comparisonRow(finished, rounds, {
       ...row,

@@ -1,4 +1,4 @@
-/** A new listener reads a log of 100,000 entries from the beginning. One slice is one complete replay. */
+/** Measures how long a new listener takes to read a log of 100,000 entries. Each slice is one complete replay. */
 import { Closer, race, type Bench } from '../bench';
 import { startHub, type Hub } from '../hub';
 import { openHubListener } from '../hub-listener';
@@ -17,7 +17,7 @@ const GOAL = atMost(0.85);
 const DEADLINE_MS = 60_000;
 const ROUNDS = 7;
 const NAME = `${ENTRIES.toLocaleString('en-US')} entries, time`;
-const DURABILITY = 'what is read was synced before';
+const DURABILITY = 'all data is synced before it is read';
 
 export async function replayGroup(bench: Bench): Promise<readonly Row[]> {
   const { nats } = bench.peers;
@@ -28,11 +28,11 @@ export async function replayGroup(bench: Bench): Promise<readonly Row[]> {
   }
   const closer = new Closer();
   try {
-    bench.say(`replay, filling both with ${ENTRIES} entries`);
+    bench.say(`replay, loading ${ENTRIES} entries into both servers`);
     const folder = bench.place.dir('hub');
     await makeLog(folder, ENTRIES);
     const hub = closer.add(await startHub(folder));
-    // Reading does not depend on how the data was synced, and filling is faster without syncs.
+    // Sync settings don't affect reads, and loading is faster without syncs.
     const stream = closer.add(await startNats(nats.command, bench.place.dir('nats'), false));
     await stream.fill(ENTRIES);
     bench.say('replay');

@@ -1,4 +1,4 @@
-/** How long a search takes over the entries of many projects: with `ctx search`, and by an agent over `ctx mcp`. */
+/** Measures search time across many projects' entries, with `ctx search` and `ctx mcp`. */
 import path from 'node:path';
 import { ENTRY_TYPES, type StoredEntry } from '../../../core/entry/entry';
 import { mirrorEntries } from '../../support/mirror';
@@ -14,11 +14,11 @@ const SEARCH = 'ctx search';
 const MCP = 'ctx mcp';
 const ENTRIES = 21_000;
 const QUICK_ENTRIES = 2_100;
-/** Typical number of words in decisions and learnings of real projects. */
+/** The typical word count of real decisions and learnings. */
 const WORDS = 200;
 const BATCH = 1_000;
 
-/** Generates text with the word frequencies of a language: a few words are frequent, most are rare. */
+/** Generates text with natural word frequencies: a few words are common, and most are rare. */
 function words(seed: number): string {
   const chosen: string[] = [];
   for (let at = 0, state = seed; at < WORDS; at++) {
@@ -30,7 +30,7 @@ function words(seed: number): string {
   return chosen.join(' ');
 }
 
-/** One of 30 projects wrote it. */
+/** Generates an entry from one of 30 projects. */
 export function entry(sequence: number): StoredEntry {
   const at = '2026-01-31T09:30:00Z';
   return {
@@ -40,7 +40,7 @@ export function entry(sequence: number): StoredEntry {
   };
 }
 
-/** Stores generated entries of 30 projects. */
+/** Stores generated entries from 30 projects in the local cache. */
 async function receive(project: string, env: NodeJS.ProcessEnv, count: number): Promise<void> {
   for (let first = 1; first <= count; first += BATCH) {
     await mirrorEntries(
@@ -51,7 +51,7 @@ async function receive(project: string, env: NodeJS.ProcessEnv, count: number): 
   }
 }
 
-/** Measures the time from the start of the process to its first answer. */
+/** Measures the time from process start to the first response. */
 async function firstAnswers(sliceMs: number, place: RunIn): Promise<Sample> {
   let seconds = 0;
   let count = 0;
@@ -67,7 +67,7 @@ async function firstAnswers(sliceMs: number, place: RunIn): Promise<Sample> {
 
 export async function searchGroup(bench: Bench): Promise<readonly Row[]> {
   const count = bench.quick ? QUICK_ENTRIES : ENTRIES;
-  bench.say(`search through ${count} entries`);
+  bench.say(`search, ${count} entries`);
   const project = bench.place.dir('project');
   const env = { ...process.env, HOME: project, CTX_HOME: path.join(project, 'home') };
   const run = (args: readonly string[]): Promise<void> => runNode(args, { cwd: project, env });
@@ -86,7 +86,7 @@ export async function searchGroup(bench: Bench): Promise<readonly Row[]> {
       ...{ measure: 'time', unit: 'runs/s', durability: '' },
     }),
     comparisonRow(finished, roundsWanted(bench), {
-      ...{ group: 'search', name: `${MCP}, first answer, time`, ours: MCP, other: BARE_NODE },
+      ...{ group: 'search', name: `${MCP}, time to first response`, ours: MCP, other: BARE_NODE },
       ...{ measure: 'time', unit: 'starts/s', durability: '' },
     }),
   ];

@@ -1,7 +1,6 @@
 /**
- * How long an entry takes from one project to another. It is shared as in an editor (outbox, session, publish). It
- * counts as seen when `ctx connection listen` of the other project prints it, which happens after it is in that
- * project's mirror.
+ * Measures end-to-end latency between two projects. An entry is shared the way an editor shares it (outbox, session,
+ * publish). It counts as seen when `ctx connection listen` prints it in the other project, after caching it locally.
  */
 import path from 'node:path';
 import { randomUUID } from 'node:crypto';
@@ -18,9 +17,9 @@ import { quantile } from '../statistics';
 
 const GROUP = 'share-to-seen';
 const SEEN_DEADLINE_MS = 10_000;
-/** Waits between the shares, because people share only now and then. */
+/** The pause between shares, because users share only occasionally. */
 const REST_MS = 30;
-const DURABILITY = 'outbox synced, hub synced before its answer, mirror written';
+const DURABILITY = 'outbox synced, hub synced before acknowledging, local cache written';
 
 interface Project {
   readonly dir: string;
@@ -70,7 +69,7 @@ async function measure({ dir, env }: Project, listener: Child, shares: number): 
     const began = performance.now();
     const seen = listener.says(new RegExp(id), SEEN_DEADLINE_MS).then(() => performance.now() - began);
     const outcome = await shareEntry(dir, entry, { env });
-    if (outcome.kind !== 'shared') throw new Error(`an entry was not shared but is ${outcome.kind}`);
+    if (outcome.kind !== 'shared') throw new Error(`expected the entry to be shared, but it is ${outcome.kind}`);
     times.push(await seen);
     await pause(REST_MS);
   }

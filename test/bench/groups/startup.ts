@@ -1,4 +1,4 @@
-/** How long short commands take, compared with a Node process that does nothing. One slice is as many runs as fit. */
+/** Compares the run time of short commands with an empty Node process. Each slice has as many runs as fit in it. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { race, roundsWanted, type Bench } from '../bench';
@@ -13,10 +13,10 @@ const ADD = 'ctx add';
 const VERSION = 'ctx --version';
 const HOOK = 'ctx agent --hook';
 
-const ONLY_IN_AN_EDITOR = 'the bench starts no editor';
+const ONLY_IN_AN_EDITOR = 'requires an editor, which the benchmark does not start';
 const IN_AN_EDITOR: readonly (readonly [name: string, goal: Goal])[] = [
-  ['extension, its own part of the activation, ms', atMost(50)],
-  ['extension, a feed of 10,000 entries opens, ms', atMost(200)],
+  ['extension activation (own code only), ms', atMost(50)],
+  ['extension, opening a feed of 10,000 entries, ms', atMost(200)],
 ];
 
 const ADD_ARGUMENTS = [
@@ -25,7 +25,7 @@ const ADD_ARGUMENTS = [
 ];
 
 export async function startupGroup(bench: Bench): Promise<readonly Row[]> {
-  bench.say('start-up of commands');
+  bench.say('command startup');
   const project = bench.place.dir('project');
   const env = { ...process.env, HOME: project, CTX_HOME: path.join(project, 'home') };
   const run = (args: readonly string[]): Promise<void> => runNode(args, { cwd: project, env });

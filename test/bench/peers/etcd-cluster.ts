@@ -1,4 +1,4 @@
-/** etcd for comparison: three members with their default settings, or with other election times. */
+/** A three-member etcd cluster for comparison, with default or custom election timeouts. */
 import http2 from 'node:http2';
 import { accepts, freePort, pause, startChild, type Child } from '../children';
 import { untilStored } from '../hub-cluster';
@@ -6,7 +6,7 @@ import { payload } from '../payload';
 import { put } from './etcd';
 
 export const ETCD_CLUSTER = 'etcd, 3 members';
-export const ETCD_CLUSTER_DURABILITY = 'etcd: fdatasync on two of three before an answer';
+export const ETCD_CLUSTER_DURABILITY = 'etcd: fdatasync on two of three members before acknowledging';
 
 const LEADER_DEADLINE_MS = 30_000;
 
@@ -81,12 +81,12 @@ export class EtcdCluster {
 
   /**
    * Kills the leader, and publishes at another member until an entry is acknowledged.
-   * @returns the time in seconds; the killed member is running again
+   * @returns the failover time in seconds, after restarting the killed member
    */
   async failover(): Promise<number> {
     const leader = await this.leader();
     const other = this.members.find((member) => member !== leader);
-    if (other === undefined) throw new Error('a cluster of one');
+    if (other === undefined) throw new Error('the cluster has only one member');
     const session = this.session(other.port);
     await this.put(session);
     const began = performance.now();

@@ -8,7 +8,7 @@ import type { PublishOne } from '../loops';
 import { payload } from '../payload';
 
 export const ETCD = 'etcd';
-export const ETCD_DURABILITY = 'etcd: fdatasync of the write-ahead log before an answer';
+export const ETCD_DURABILITY = 'etcd: fdatasync of the write-ahead log before acknowledging';
 
 export interface Etcd {
   readonly publish: PublishOne;
@@ -46,14 +46,14 @@ export async function startEtcd(command: string, dir: string): Promise<Etcd> {
   };
 }
 
-/** A protobuf field of type bytes (wire type 2). Lengths below 16,384 take one or two bytes. */
+/** Encodes a protobuf bytes field (wire type 2). Lengths below 16,384 take one or two bytes. */
 function bytesField(field: number, text: string): Buffer {
   const value = Buffer.from(text);
   const length = value.length < 0x80 ? [value.length] : [(value.length & 0x7f) | 0x80, value.length >> 7];
   return Buffer.concat([Buffer.from([(field << 3) | 2, ...length]), value]);
 }
 
-/** A gRPC message: a byte for "not compressed", the length in four bytes, and the message. */
+/** Frames a gRPC message: a compression flag byte, a four-byte length and the message. */
 function grpcMessage(message: Buffer): Buffer {
   const prefix = Buffer.alloc(5);
   prefix.writeUInt32BE(message.length, 1);
@@ -76,7 +76,7 @@ export function put(session: http2.ClientHttp2Session, key: string, value: strin
     request.on('trailers', note);
     request.once('error', reject);
     request.once('close', () =>
-      status === '0' ? resolve() : reject(new Error(`etcd answered status ${String(status)}`)),
+      status === '0' ? resolve() : reject(new Error(`etcd returned status ${String(status)}`)),
     );
     request.resume();
     request.end(grpcMessage(Buffer.concat([bytesField(1, key), bytesField(2, value)])));

@@ -14,7 +14,7 @@ const STREAM = 'ENTRIES';
 const READY_DEADLINE_MS = 30_000;
 const ANSWER_MS = 2_000;
 
-/** @param command nats-server 2.10 or newer */
+/** Starts the cluster. @param command nats-server 2.10 or later */
 export async function startNatsCluster(
   command: string,
   dir: string,
@@ -50,7 +50,7 @@ export async function startNatsCluster(
   };
 }
 
-/** Creates the stream as soon as the servers have found each other, and connects to its leader. */
+/** Creates the stream once the cluster has formed, and connects to the stream's leader. */
 async function connectToLeader(ports: readonly number[]): Promise<NatsConnection> {
   const [first = 0] = ports;
   const connection = await NatsConnection.open(first);
@@ -81,14 +81,14 @@ interface StreamAnswer {
   readonly cluster?: { readonly leader?: string };
 }
 
-/** Servers that have not yet found each other do not answer. */
+/** Creates the stream, with a timeout because servers don't respond until the cluster has formed. */
 async function createStream(connection: NatsConnection, stream: string): Promise<StreamAnswer> {
   const request = connection.request(`$JS.API.STREAM.CREATE.${STREAM}`, stream);
-  const silence = pause(ANSWER_MS).then(() => Buffer.from('{"error":{"description":"no answer"}}'));
+  const silence = pause(ANSWER_MS).then(() => Buffer.from('{"error":{"description":"no response"}}'));
   return JSON.parse((await Promise.race([request, silence])).toString()) as StreamAnswer;
 }
 
 function refuseErrors(answer: Buffer): void {
   const { error } = JSON.parse(answer.toString()) as { error?: { description?: string } };
-  if (error !== undefined) throw new Error(`JetStream refused: ${error.description ?? 'no reason given'}`);
+  if (error !== undefined) throw new Error(`JetStream error: ${error.description ?? 'no reason given'}`);
 }

@@ -1,9 +1,9 @@
-/** The part of the NATS text protocol that the bench needs: CONNECT, PUB, SUB and MSG on one connection. */
+/** A minimal NATS client that supports CONNECT, PUB, SUB and MSG on one connection. */
 import { connectPeer, type PeerSocket } from './socket';
 
 export type MessageHandler = (payload: Buffer) => void;
 
-/** Splits a stream of chunks into lines and payloads, and passes messages on by subscription id. */
+/** Splits a byte stream into lines and payloads, and dispatches messages by subscription ID. */
 class Parser {
   private rest: Buffer = Buffer.alloc(0);
 
@@ -61,7 +61,7 @@ export class NatsConnection {
       (line) => {
         if (line === 'PONG') isReady();
         else if (line === 'PING') this.socket?.write('PONG\r\n');
-        else if (line.startsWith('-ERR')) this.fail(new Error(`nats-server said ${line}`));
+        else if (line.startsWith('-ERR')) this.fail(new Error(`nats-server returned ${line}`));
       },
     );
     this.socket = await connectPeer(
@@ -105,7 +105,7 @@ export class NatsConnection {
     });
   }
 
-  /** Resolves when the server has handled everything sent before. */
+  /** Resolves when the server has processed everything sent so far. */
   async settle(): Promise<void> {
     const answered = new Promise<void>((resolve) => this.subscribe(`${this.inbox}-echo`, () => resolve()));
     this.publish(`${this.inbox}-echo`, '');

@@ -12,21 +12,21 @@ import { payload } from '../payload';
 import { NatsConnection } from './nats-connection';
 
 export const JETSTREAM = 'JetStream sync-always';
-export const JETSTREAM_DURABILITY = 'JetStream: file store, fsync of every message before its answer';
+export const JETSTREAM_DURABILITY = 'JetStream: file store, fsync of every message before acknowledging';
 export const NATS_CORE = 'NATS core';
 export const NATS_CORE_DURABILITY = 'NATS core: nothing is stored';
 
 const SUBJECT = 'entries';
 const STREAM = 'ENTRIES';
-/** Number of entries sent without waiting while a stream is filled. */
+/** The number of entries in flight while a stream is being filled. */
 const FILL_WINDOW = 1000;
 
 export interface Nats {
-  /** JetStream: resolves when the stream has acknowledged the entry. */
+  /** Publishes to JetStream. Resolves when the stream has acknowledged the entry. */
   readonly publish: PublishOne;
   /** Starts listeners, each with its own push consumer. */
   readonly streamFanOut: (listeners: number) => Promise<FanOut>;
-  /** Starts plain subscribers. Publishing has no acknowledgement. */
+  /** Starts core NATS subscribers. Publishes aren't acknowledged. */
   readonly coreFanOut: (listeners: number) => Promise<FanOut>;
   /** Stores entries until the stream has `count` of them. */
   readonly fill: (count: number) => Promise<void>;
@@ -35,7 +35,7 @@ export interface Nats {
   readonly close: () => Promise<void>;
 }
 
-/** @param syncAlways needs nats-server 2.10 or newer */
+/** Starts a NATS server. @param syncAlways requires nats-server 2.10 or later */
 export async function startNats(command: string, dir: string, syncAlways: boolean): Promise<Nats> {
   const port = await freePort();
   const config = path.join(dir, 'nats.conf');
@@ -111,7 +111,7 @@ class NatsServer implements Nats {
     };
   }
 
-  /** Creates a push consumer without acknowledgements, which is the cheapest way to read in JetStream. */
+  /** Creates a push consumer without acknowledgments, which is the cheapest way to read from JetStream. */
   private async consume(connection: NatsConnection, from: 'new' | 'all', onEntry: () => void): Promise<void> {
     this.consumers += 1;
     const inbox = `deliver.${this.consumers}`;
@@ -155,5 +155,5 @@ class NatsServer implements Nats {
 
 function check(answer: Buffer): void {
   const { error } = JSON.parse(answer.toString()) as { error?: { description?: string } };
-  if (error !== undefined) throw new Error(`JetStream refused: ${error.description ?? 'no reason given'}`);
+  if (error !== undefined) throw new Error(`JetStream error: ${error.description ?? 'no reason given'}`);
 }

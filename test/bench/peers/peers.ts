@@ -1,7 +1,4 @@
-/**
- * Finds the servers for comparison on this machine. `npm run bench:peers` installs them; the bench itself never
- * installs anything.
- */
+/** Finds the installed comparison servers. `npm run bench:peers` installs them; benchmarks never install anything. */
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -41,11 +38,11 @@ export function findPeers(): Peers {
 export const NO_REDIS = `redis-server is not installed (${INSTALL})`;
 export const NO_ETCD = `etcd is not installed (${INSTALL})`;
 
-/** Why JetStream cannot be compared at equal durability; `undefined` if it can. */
+/** Returns why JetStream can't be compared at equal durability, or `undefined` if it can. */
 export function noJetStream(peers: Peers): string | undefined {
   if (peers.nats === undefined) return `nats-server is not installed (${INSTALL})`;
   if (peers.nats.syncsAlways) return undefined;
-  return `nats-server ${peers.nats.version} cannot sync every message, 2.10 can (${INSTALL} builds one where Go is installed)`;
+  return `nats-server ${peers.nats.version} cannot sync every message; 2.10 or later is required (${INSTALL} builds it if Go is installed)`;
 }
 
 export const describePeers = ({ redis, etcd, nats }: Peers): string =>

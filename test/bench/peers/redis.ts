@@ -7,7 +7,7 @@ import { payload } from '../payload';
 import { RespConnection, type Reply } from './resp';
 
 export const REDIS = 'Redis appendfsync always';
-export const REDIS_DURABILITY = 'Redis: fsync of the append-only file before an answer';
+export const REDIS_DURABILITY = 'Redis: fsync of the append-only file before acknowledging';
 
 const STREAM = 'entries';
 const READ_COUNT = '1000';
@@ -71,7 +71,7 @@ async function fanOut(
   };
 }
 
-/** Ends when its connection is closed. */
+/** Reads entries until the connection is closed. */
 async function listen(connection: RespConnection, onEntries: (count: number) => void): Promise<never> {
   let last = '$';
   for (;;) {
@@ -82,7 +82,7 @@ async function listen(connection: RespConnection, onEntries: (count: number) => 
   }
 }
 
-/** XREAD answers `[[stream, [[id, [field, value]], …]]]`. */
+/** Extracts the IDs from an XREAD reply, which has the form `[[stream, [[id, [field, value]], …]]]`. */
 function idsOf(reply: Reply): string[] {
   const streams = Array.isArray(reply) ? (reply as readonly Reply[]) : [];
   const entries = (streams[0] as readonly Reply[] | undefined)?.[1] as readonly (readonly Reply[])[] | undefined;

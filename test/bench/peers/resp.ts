@@ -1,7 +1,4 @@
-/**
- * The part of Redis's RESP2 protocol that the bench needs: requests as arrays of bulk strings, and replies parsed from
- * chunks.
- */
+/** A minimal Redis RESP2 client. It sends requests as arrays of bulk strings and parses replies incrementally. */
 import { connectPeer, ReplyQueue, type PeerSocket } from './socket';
 
 export type Reply = string | number | null | readonly Reply[];
@@ -16,7 +13,7 @@ export class ReplyParser {
   private bytes: Buffer = Buffer.alloc(0);
   private at = 0;
 
-  /** @throws Error for an error reply, because every request of the bench must succeed */
+  /** Parses a chunk. @throws Error for an error reply, because every benchmark request must succeed */
   push(chunk: Buffer): Reply[] {
     this.bytes = this.at === this.bytes.length ? chunk : Buffer.concat([this.bytes.subarray(this.at), chunk]);
     this.at = 0;
@@ -54,7 +51,7 @@ export class ReplyParser {
       case '*':
         return this.array(Number(rest));
       default:
-        throw new Error(`Redis answered ${line}`);
+        throw new Error(`Redis returned ${line}`);
     }
   }
 
@@ -78,7 +75,7 @@ export class ReplyParser {
   }
 }
 
-/** One connection; requests are pipelined. */
+/** A connection that pipelines its requests. */
 export class RespConnection {
   private readonly replies = new ReplyQueue<Reply>();
   private socket: PeerSocket | undefined;

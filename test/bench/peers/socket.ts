@@ -1,4 +1,4 @@
-/** A TCP connection to a server for comparison. An error on it ends the contender instead of being lost. */
+/** A TCP connection to a comparison server. A connection error fails the contender instead of being swallowed. */
 import net from 'node:net';
 
 export interface PeerSocket {
@@ -6,7 +6,7 @@ export interface PeerSocket {
   readonly close: () => void;
 }
 
-/** Combines all writes of one turn into one system call, so that all clients cost equally little. */
+/** Coalesces the writes in each event loop tick into one system call, so that all clients are equally cheap. */
 function gatherWrites(socket: net.Socket): void {
   if (socket.writableCorked > 0) return;
   socket.cork();
@@ -44,7 +44,7 @@ export function connectPeer(
   });
 }
 
-/** Matches replies to requests, which are answered in order. */
+/** Matches replies to requests, relying on replies arriving in order. */
 export class ReplyQueue<T> {
   private readonly waiting: { readonly resolve: (value: T) => void; readonly reject: (error: Error) => void }[] = [];
   private next = 0;
