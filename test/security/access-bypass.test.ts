@@ -45,9 +45,9 @@ describe('T26: closed doors', function () {
     assert.equal((await guest.run('shop', 'connection', 'register')).code, 0);
     assert.deepEqual(await idsOf(guest, 'shop'), ['01a2a54a-billing', '01b3c65d-billing']);
     const asAda = await limited.run('.', 'hub', 'invite', 'ada');
-    assert.deepEqual([asAda.code, asAda.stderr.includes('ada may read more on this hub than you')], [77, true]);
+    assert.deepEqual([asAda.code, asAda.stderr.includes('ada has broader read access')], [77, true]);
     const redacted = await limited.run('.', 'hub', 'hide', 'shop/01a2a54a-shop');
-    assert.match(redacted.stderr, /There is no entry shop/);
+    assert.match(redacted.stderr, /Entry shop\/\S+ was not found/);
   });
 
   it('nor somebody whose machine the admin token has registered elsewhere', async () => {
@@ -59,7 +59,7 @@ describe('T26: closed doors', function () {
     await operate(hub, 'role', 'olga', 'operator');
     await operate(hub, 'client', 'grant', 'olga', '--origins', 'billing');
     const asDora = await limited.run('.', 'hub', 'invite', 'dora');
-    assert.deepEqual([asDora.code, asDora.stderr.includes('dora may read more on this hub than you')], [77, true]);
+    assert.deepEqual([asDora.code, asDora.stderr.includes('dora has broader read access')], [77, true]);
   });
 
   it('whoever shares as a project hears of others who begin to, and so does the operator', async () => {
@@ -88,7 +88,7 @@ describe('T26: closed doors', function () {
     await session.publish([published('01a2a54a-another')]);
     await session.close();
     const several = await hubCommand(hub.dataDir, 'redact', 'shop/01a2a54a');
-    assert.deepEqual([several.code, several.stderr.includes('Several entries begin with')], [65, true], several.stderr);
+    assert.deepEqual([several.code, several.stderr.includes('Several entries match')], [65, true], several.stderr);
     assert.ok((await idsOf(founder, 'shop')).includes('01a2a54a-shop'));
     assert.equal((await hubCommand(hub.dataDir, 'redact', 'shop/01a2a54a-a')).code, 0);
     assert.ok(!(await idsOf(founder, 'shop')).includes('01a2a54a-another'));

@@ -98,7 +98,7 @@ describe('T16 a newer version that waits', function () {
     const before = versions();
     await restart();
     const { stderr } = await shop.ctx(['connection', 'publish']);
-    assert.equal(stderr.match(/older version \S+ was taken back/g)?.length, 2, stderr);
+    assert.equal(stderr.match(/previous version \S+ was retracted/g)?.length, 2, stderr);
     assert.equal(versions(), before);
   });
 

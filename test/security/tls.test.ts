@@ -30,8 +30,8 @@ const BAD_FLAGS: readonly (readonly [string, readonly string[], RegExp, number])
     /no.* certificate/,
     78,
   ],
-  ['a key of another one', ['--tls-cert', 'good.cert.pem', '--tls-key', 'other.key.pem'], /not the private key of/, 78],
-  ['half a chain', ['--tls-cert', 'half.cert.pem', '--tls-key', 'good.key.pem'], /half\.cert.*chain is damaged/, 78],
+  ['a key of another one', ['--tls-cert', 'good.cert.pem', '--tls-key', 'other.key.pem'], /not the private key for/, 78],
+  ['half a chain', ['--tls-cert', 'half.cert.pem', '--tls-key', 'good.key.pem'], /half\.cert.*chain is corrupt/, 78],
   ['a file that is no key', ['--tls-cert', 'good.cert.pem', '--tls-key', 'good.cert.pem'], /private key in PEM/, 78],
 ];
 
@@ -202,7 +202,7 @@ describe('TLS', () => {
     await until('the mismatch is reported', () => (reported?.what ?? '').includes('not the private key'));
     copy('good', 'key');
     copy('half', 'cert');
-    await until('half a chain is reported', () => (reported?.what ?? '').includes('chain is damaged'));
+    await until('half a chain is reported', () => (reported?.what ?? '').includes('chain is corrupt'));
     assert.deepEqual(renewed, []);
     copy('good', 'cert');
     await until('it is taken up', () => renewed.length > 0);

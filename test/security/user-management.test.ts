@@ -84,7 +84,7 @@ onEachLayout('people', (layout) => {
     assert.match(entries.find(({ origin }) => origin === 'shop')?.client ?? '', /^bob@/);
     const refused = await share(reader, 'web', 'Readers write');
     assert.notEqual(refused.code, 0);
-    assert.match(refused.stderr, /cyd has the role reader/);
+    assert.match(refused.stderr, /cyd has the reader role/);
     assert.equal((await reader.run('web', 'hub', 'people', '--addr', last().address)).code, 77);
     const session = await openSession({ address: first().address, token: first().adminToken });
     await assert.rejects(session.register('shop', { client: 'bob@desk' }), { code: 'forbidden' });
@@ -215,7 +215,7 @@ onEachLayout('people', (layout) => {
     const line = await invited(first(), 'gus');
     assert.equal((await newMachine().run('.', 'join', line)).code, 0);
     await operate(first(), 'role', 'gus', 'reader');
-    await assert.rejects(invited(first(), 'control'), /stands for the operator of the hub's machine/);
+    await assert.rejects(invited(first(), 'control'), /is reserved/);
     await operate(first(), 'remove', 'gus');
     for (const hub of layout().hubs) {
       const { lines, other_nodes } = await operate<{
@@ -231,7 +231,7 @@ onEachLayout('people', (layout) => {
     }
   });
 
-  it('T08: a person takes back at most 20 entries an hour, on all nodes together', async () => {
+  it('T08: a person takes back at most 20 entries per hour, on all nodes together', async () => {
     const machine = await joined(first(), 'pia');
     assert.equal((await machine.run('kiln', 'connection', 'register')).code, 0);
     const { token, trust } = await requireConnection(
@@ -249,7 +249,7 @@ onEachLayout('people', (layout) => {
       sessions[at].mark({ mark: 'redacted', reason: '', of: { origin: 'kiln', id } });
     for (const [at, id] of ids.slice(1).entries()) await redact(id, at % 2 === 0 ? 0 : 1);
     for (const at of [0, 1] as const) {
-      await assert.rejects(redact('kiln-0', at), { code: 'forbidden', message: /20 entries an hour/ });
+      await assert.rejects(redact('kiln-0', at), { code: 'forbidden', message: /20 entries per hour/ });
     }
     for (const session of sessions) await session.close();
   });

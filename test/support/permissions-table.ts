@@ -153,7 +153,7 @@ const READING: Readonly<Record<string, (folder: Folder) => Promise<readonly stri
     const agent = await connectAgent(person.hub.address, token);
     const found = await until('the index is complete', async () => {
       const text = await agent.call('search_team_knowledge', { query: 'marker', limit: 50 });
-      return text.includes('still reads') ? undefined : idsIn(text);
+      return text.includes('still indexing') ? undefined : idsIn(text);
     });
     const ids = ENTRIES.map(({ id }) => id);
     assert.deepEqual(idsIn(await agent.call('get_team_entries', { ids })), found);
@@ -481,7 +481,7 @@ export function rightsTable(layout: () => Layout): void {
         const flagged = await (isAllowed
           ? agent.call('flag_team_entry', flag)
           : agent.refusal('flag_team_entry', flag));
-        assert.match(flagged, isAllowed ? /Marked as wrong/ : /has the role reader/);
+        assert.match(flagged, isAllowed ? /Marked as wrong/ : /has the reader role/);
         await agent.close();
       }
     });

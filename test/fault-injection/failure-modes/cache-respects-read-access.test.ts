@@ -115,7 +115,7 @@ describe('FM-44: mirror and journal hold what is granted', function () {
     await grant('--types', 'task');
     await mirrors(wanted((_project, type) => type === 'task'));
     await ended(listener);
-    assert.match((await listener.finished).stderr, /The operator changed what this client may do/);
+    assert.match((await listener.finished).stderr, /operator changed this client's permissions/);
   });
 
   it('a change while nothing runs is noticed at the next sync, and told by status', async () => {

@@ -21,7 +21,7 @@ describe('FM-68: hub.key is lost', () => {
     for (const attempt of [1, 2]) {
       const refused = await refusedStart(hub.dataDir);
       assert.equal(refused.code, 78, `${attempt}: ${refused.stderr}`);
-      assert.match(refused.stderr, /hub\.key is missing.*Copy it back from a backup.*--new-key/);
+      assert.match(refused.stderr, /hub\.key is missing.*from a backup.*--new-key/);
     }
     fs.writeFileSync(file, key, { mode: 0o600 });
     const args = ['--port', String(hub.port)];

@@ -48,7 +48,7 @@ describe('the first hour', function () {
     const { stdout } = await inFolder('.', 'hub', 'people');
     const [, name = ''] = /^(\S+) +writer +active +\S+ +- +shop$/m.exec(stdout) ?? [];
     assert.notEqual(name, '', stdout);
-    assert.match((await inFolder('.', 'hub', 'role', name, 'reader')).stderr, /was not invited/);
+    assert.match((await inFolder('.', 'hub', 'role', name, 'reader')).stderr, /is not a user/);
   });
 
   it('a list of unused people says why it is empty', async () => {

@@ -43,7 +43,7 @@ describe('standard output that fails', function () {
     hub.stderr?.setEncoding('utf8').on('data', (text: string) => (log += text));
     const ended = new Promise((resolve) => hub.once('exit', resolve));
     try {
-      await until('the hub has noticed', () => log.includes('standard output failed'), 20_000);
+      await until('the hub has noticed', () => log.includes('failed to write to standard output'), 20_000);
       const { address } = JSON.parse(fs.readFileSync(path.join(dataDir, 'hub.json'), 'utf8')) as { address: string };
       assert.equal((await fetch(`http://${address}/healthz`)).status, 200);
       hub.kill('SIGTERM');

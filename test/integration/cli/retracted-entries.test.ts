@@ -114,7 +114,7 @@ describe('an entry that was taken back', function () {
     const number = await share('Tea is served at four', bob);
     const others = await shop.ctx(['retract', String(number)]);
     assert.equal(others.code, 77, others.stderr);
-    assert.match(others.stderr, /Other people wrote this entry/);
+    assert.match(others.stderr, /written by another user/);
     const elsewhere = await web.ctx(['retract', String(number)]);
     assert.equal(elsewhere.code, 65, elsewhere.stderr);
     assert.ok(elsewhere.stderr.includes(`ctx hub redact shop/${idOf(number)}`), elsewhere.stderr);

@@ -37,7 +37,7 @@ describe('hub: life', () => {
     assert.match(lines[0] ?? '', /^ctx hub listening on 127\.0\.0\.1:\d+$/);
     assert.equal(lines[1], `Data directory: ${dataDir}`);
     const token = fs.readFileSync(path.join(dataDir, 'admin.token'), 'utf8').trim();
-    assert.equal(lines[2], `Admin token (shown once, kept in ${path.join(dataDir, 'admin.token')}): ${token}`);
+    assert.equal(lines[2], `Admin token (shown once, saved in ${path.join(dataDir, 'admin.token')}): ${token}`);
     const { pid, address } = hubFile();
     assert.equal(lines[0], `ctx hub listening on ${address}`);
     const session = await openSession({ address, token });
@@ -78,7 +78,7 @@ describe('hub: life', () => {
     fs.rmSync(file);
     // In the foreground, a service manager may store standard output, so it must not contain a secret.
     const foreground = await startHub({ dataDir });
-    assert.match(foreground.process.stdout(), /Admin token: kept in \S+admin\.token$/m);
+    assert.match(foreground.process.stdout(), /Admin token: saved in \S+admin\.token$/m);
     assert.equal(foreground.process.stdout().includes(foreground.adminToken), false);
     await foreground.stop();
     fs.rmSync(file);
@@ -150,9 +150,9 @@ describe('hub: life', () => {
 
   it('a start with bad flags says which, and leaves nothing behind', async () => {
     for (const [flags, code, says] of [
-      [['--port', '70000'], 64, /--port must be a whole number from 0 to 65535/],
+      [['--port', '70000'], 64, /--port must be an integer from 0 to 65535/],
       [['--port', '9900x'], 64, /--port/],
-      [['--behind-proxy', '10.0.0.0/33'], 64, /--behind-proxy must be an address or a range/],
+      [['--behind-proxy', '10.0.0.0/33'], 64, /--behind-proxy must be an IP address or a range/],
       [['--allow-origin', 'example.org'], 64, /--allow-origin/],
       [['--no-such-flag'], 64, /unknown option/],
     ] as const) {

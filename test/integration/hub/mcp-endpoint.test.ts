@@ -27,7 +27,7 @@ describe('/mcp on a hub', function () {
     const agent = await connectAgent(hub.address, tokenOf(invited), revision);
     const text = await until('the index is complete', async () => {
       const found = await agent.call('search_team_knowledge', { query });
-      return found.includes('still reads') ? undefined : found;
+      return found.includes('still indexing') ? undefined : found;
     });
     await agent.close();
     return text;
@@ -95,7 +95,7 @@ describe('/mcp on a hub', function () {
       fs.mkdirSync(path.join(job.cwd, '.context'));
       const refused = await ctx(['connection', 'register'], job);
       assert.equal(refused.code, 77, refused.stderr);
-      assert.match(refused.stderr, /helper's token can only read\. To do more, join .*ctx hub invite/);
+      assert.match(refused.stderr, /helper's token is read-only.*ctx hub invite/);
     }
   });
 

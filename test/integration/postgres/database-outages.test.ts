@@ -65,7 +65,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     await server.kill9();
     const waiting = store(engine, 'during');
     const fault = await until('the status says why', () => engine.status().writeFault);
-    assert.match(fault, /^The database at 127\.0\.0\.1:\d+\/postgres is not reached: /);
+    assert.match(fault, /^The database at 127\.0\.0\.1:\d+\/postgres is unreachable: /);
     await server.restart();
     assert.equal(await waiting, 'stored');
     assert.equal(engine.status().writeFault, undefined);
@@ -77,7 +77,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     const opening = open();
     await server.restart();
     const { engine, warnings } = await opening;
-    assert.match(warnings.join(), /is not reached: .* Trying for 60 s/);
+    assert.match(warnings.join(), /is unreachable: .* Retrying for up to 60 s/);
     assert.equal(await store(engine, 'first'), 'stored');
   });
 
@@ -127,7 +127,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
       where wait_event = 'SyncRep' and query like '%insert into ${schema}.entries%'`;
     await until('the write was cancelled', async () => (await server.ask<{ done: boolean }>(cancelled))[0]?.done);
     await until('the server has it alone', async () => (await ids()).includes('during'));
-    await until('the hub does not trust it', () => engine.status().writeFault?.includes('a standby may not have it'));
+    await until('the hub does not trust it', () => engine.status().writeFault?.includes('may not have reached a standby'));
     // Another hub sees the entry, but does not confirm it either.
     await until('the other sees it', () => other.engine.head().sequence === 2);
     const tries = other.proxy.accepted;
@@ -226,7 +226,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     const [writer, { engine }] = [await open(), await open(server.url(schema, proxy.port))];
     await store(writer.engine, 'first');
     await until('it is heard', () => engine.head().sequence === 1);
-    const told = ({ status }: LogEngine): boolean => status().database?.includes('no notifications arrive') === true;
+    const told = ({ status }: LogEngine): boolean => status().database?.includes('notifications are not arriving') === true;
     await until('the status says so', () => told(engine), 30_000);
     assert.ok(proxy.faults > 0 && !told(writer.engine));
     await proxy.close();
@@ -236,7 +236,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     await server.stop();
     await server.restart('fsync=off');
     try {
-      await assert.rejects(open(), /has fsync = off, and a hub needs on/);
+      await assert.rejects(open(), /has fsync = off, but the hub requires on/);
     } finally {
       await server.stop();
       await server.restart();

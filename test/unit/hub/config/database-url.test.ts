@@ -29,7 +29,7 @@ describe('URL of a database', () => {
 
   it('across a network it takes a verified certificate, or the word of the operator', () => {
     const base = 'postgres://ada:secret@db.example.org/ctx';
-    assert.match(refusal(base), /Refusing the database at db\.example\.org.*sslmode=verify-full/);
+    assert.match(refusal(base), /Refusing to connect to the database at db\.example\.org.*sslmode=verify-full/);
     for (const mode of ['require', 'prefer', 'no-verify']) refusal(`${base}?sslmode=${mode}`);
     refusal('postgres://ada:secret@localhost,db.example.org/ctx');
     refusal('postgres://ada:secret@localhost/ctx?host=db.example.org');
@@ -49,7 +49,7 @@ describe('URL of a database', () => {
     ]) {
       assert.doesNotMatch(refusal(text), /ada|cret/);
     }
-    assert.match(refusal('postgres://localhost/ctx?schema=a-b'), /schema "a-b"/);
+    assert.match(refusal('postgres://localhost/ctx?schema=a-b'), /schema name "a-b"/);
   });
 
   it('comes from a file or from the environment', () => {
