@@ -23,18 +23,18 @@ const bad = (why: string): HubError =>
   new HubError('config', `The database URL ${why}. Use the form ${EXAMPLE} (encode a / in the password as %2F)`);
 
 /** System CA bundle locations on Debian, Red Hat, Alpine and macOS. */
-const SYSTEM_AUTHORITIES = [
+const SYSTEM_CA_BUNDLES = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
   '/etc/ssl/cert.pem',
 ];
 
 /** Rewrites `sslmode` and `sslrootcert` so that the client library interprets them the way libpq does. */
-function asLibraryReads(query: URLSearchParams, env: ProgramIo['env']): void {
+function normalizeSslOptions(query: URLSearchParams, env: ProgramIo['env']): void {
   const [mode, root] = [query.get('sslmode'), query.get('sslrootcert')];
   if (root === 'system') {
     if (mode !== 'verify-full') throw bad('needs sslmode=verify-full with sslrootcert=system');
-    const found = [env['SSL_CERT_FILE'], ...SYSTEM_AUTHORITIES].find(
+    const found = [env['SSL_CERT_FILE'], ...SYSTEM_CA_BUNDLES].find(
       (file) => file !== undefined && fs.existsSync(file),
     );
     if (found === undefined)
@@ -75,7 +75,7 @@ export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
   const schema = query.get('schema') ?? DEFAULT_SCHEMA;
   query.delete('schema');
   if (!SCHEMA.test(schema)) throw bad(`has the invalid schema name "${schema}" (allowed characters: a-z, 0-9 and _)`);
-  asLibraryReads(query, env);
+  normalizeSslOptions(query, env);
   const servers: readonly DatabaseServer[] = hosts.split(',').map((host) => serverOf(start, host, rest, query));
   return {
     place: `${servers.map(({ place }) => place).join(', ')} (schema ${schema})`,

@@ -79,7 +79,7 @@ class FileEngine {
       if (plan.lines.length > 0) await this.store.append(plan.lines);
       if (plan.clients !== undefined) await this.store.replaceClients(plan.clients, 'unless edited');
     } catch (error) {
-      refuse(batch, error);
+      rejectBatch(batch, error);
       return;
     }
     plan.commit();
@@ -87,7 +87,7 @@ class FileEngine {
     // If the redaction fails, the commands get the error and the next start completes the redaction.
     if (redacted.length > 0) {
       const done = this.store.redact(redacted).then(() => this.store.endRedaction());
-      await done.catch((error: unknown) => refuse(batch, error));
+      await done.catch((error: unknown) => rejectBatch(batch, error));
     }
     resolveBatch(batch, plan.results);
     if (lines.length > 0) this.loop.emit('lines', lines);
@@ -114,7 +114,7 @@ class FileEngine {
 /**
  * Fails every command in the batch. An unexpected error stops the hub, because its state may no longer match the disk.
  */
-function refuse(batch: readonly QueuedCommand[], error: unknown): void {
+function rejectBatch(batch: readonly QueuedCommand[], error: unknown): void {
   for (const { reject } of batch) reject(error);
   if (!(error instanceof HubError)) throw error;
 }

@@ -17,7 +17,7 @@ export class HiddenEntries {
   /** The sequences of redacted entries, which can never be unhidden. */
   private readonly redacted = new Set<number>();
   /** Redaction times in milliseconds, by entry key. */
-  private readonly takenBack = new Map<string, number>();
+  private readonly redactedAt = new Map<string, number>();
   /** The same times for versions rejected by {@link checkVersion}, because even newer versions may follow. */
   private readonly refused = new Map<string, number>();
   /** The redactions of at least the last hour. `at` is in milliseconds. */
@@ -43,7 +43,7 @@ export class HiddenEntries {
     // An entry that is already redacted is a duplicate, so resending it can't restore its text.
     if (supersedes === undefined || this.isRedacted({ origin, id })) return;
     const before = entryKey({ origin, id: supersedes });
-    const at = this.takenBack.get(before) ?? this.refused.get(before);
+    const at = this.redactedAt.get(before) ?? this.refused.get(before);
     if (at === undefined || Date.parse(timestamp) > at) return;
     if (this.refused.size >= MAX_REFUSED) this.refused.clear();
     this.refused.set(entryKey({ origin, id }), at);
@@ -52,7 +52,7 @@ export class HiddenEntries {
   }
 
   isRedacted(entry: Pick<StampedEntry, 'origin' | 'id'>): boolean {
-    return this.takenBack.has(entryKey(entry));
+    return this.redactedAt.has(entryKey(entry));
   }
 
   /** Returns the redactions made on any node within the last hour. */
@@ -68,7 +68,7 @@ export class HiddenEntries {
       const { client, received_at } = parseLineTail(line);
       const at = Date.parse(received_at);
       if (kind === 'redacted') {
-        for (const id of ids) this.takenBack.set(entryKey({ origin, id }), at);
+        for (const id of ids) this.redactedAt.set(entryKey({ origin, id }), at);
         if (at > Date.now() - HOUR_MS) this.redactions.push({ client, at, entries: ids.length });
       }
       for (const sequence of sequences) {

@@ -87,13 +87,13 @@ export async function replayMarks(
   const backupEnd = await lastReceived(engine);
   const inBackup = (await engine.marks()).flatMap((line) => toMarkRecord(line) ?? []);
   const inAudit = lines.flatMap((line) => recordSchema.safeParse(line).data ?? []);
-  const wanted = new Map(foldMarks([...inAudit.filter(({ hub }) => hub === engine.hubId), ...inBackup]));
-  for (const [key, mark] of replaced) if (wanted.get(key) !== 'redacted') wanted.set(key, mark);
-  for (const [key, mark] of foldMarks(inBackup)) if (wanted.get(key) === mark) wanted.delete(key);
-  const count = wanted.size === 0 ? 0 : await reapplyWithdrawals(engine, wanted);
+  const withdrawals = new Map(foldMarks([...inAudit.filter(({ hub }) => hub === engine.hubId), ...inBackup]));
+  for (const [key, mark] of replaced) if (withdrawals.get(key) !== 'redacted') withdrawals.set(key, mark);
+  for (const [key, mark] of foldMarks(inBackup)) if (withdrawals.get(key) === mark) withdrawals.delete(key);
+  const count = withdrawals.size === 0 ? 0 : await reapplyWithdrawals(engine, withdrawals);
 
   const redo: RedoItem[] = [];
-  for (const [key, mark] of wanted) {
+  for (const [key, mark] of withdrawals) {
     const [origin = '', id = ''] = key.split('/');
     if ((await engine.find({ origin, id })) === undefined) redo.push(redoMark(mark, key));
   }

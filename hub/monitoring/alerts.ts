@@ -44,23 +44,23 @@ export const toAlertCause = (name: AlertName, { fact, advice }: HubError): Alert
 export const formatAlert = ({ name, what, next = ALERTS[name] }: AlertCause): string => `${what} ${next}`;
 
 /** The polling interval for alerts. Explicit queries always get the current state. */
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 export class Alerts {
   private readonly reported = new Map<string, AlertCause>();
   private readonly sources: (() => readonly AlertCause[])[] = [];
   private known: ReadonlyMap<AlertName, Alert> = new Map();
-  private readonly timer = setInterval(() => this.list(), LOOK_MS).unref();
+  private readonly timer = setInterval(() => this.list(), POLL_MS).unref();
 
   constructor(private readonly log: Logger) {}
 
   /**
-   * Raises an alert, or clears it if `fault` is undefined.
+   * Raises an alert, or clears it if `cause` is undefined.
    * @param subject the component, which has at most one alert
    */
-  report(subject: string, fault: AlertCause | undefined): void {
-    if (fault === undefined) this.reported.delete(subject);
-    else this.reported.set(subject, fault);
+  report(subject: string, cause: AlertCause | undefined): void {
+    if (cause === undefined) this.reported.delete(subject);
+    else this.reported.set(subject, cause);
   }
 
   follow(source: () => readonly AlertCause[]): void {
@@ -70,8 +70,8 @@ export class Alerts {
   list(): readonly Alert[] {
     const before = this.known;
     const now = new Map<AlertName, Alert>();
-    for (const fault of [...this.sources.flatMap((source) => source()), ...this.reported.values()]) {
-      const { name, what, next = ALERTS[name] } = fault;
+    for (const cause of [...this.sources.flatMap((source) => source()), ...this.reported.values()]) {
+      const { name, what, next = ALERTS[name] } = cause;
       const same = now.get(name);
       const since = before.get(name)?.since ?? new Date().toISOString();
       now.set(name, { name, what: same === undefined ? what : `${same.what} ${what}`, next, since });

@@ -95,8 +95,8 @@ async function readAuditLog(dataDir: string, { since = '', person }: AuditQuery)
     const file = age === 0 ? auditPath(dataDir) : `${auditPath(dataDir)}.${age}`;
     const text = await fsp.readFile(file, 'utf8').catch(ignoreErrno('ENOENT')).catch(rethrowFileError('read', file));
     const lines = parseAuditLog(text ?? '');
-    const wanted = lines.filter((each) => each.at >= since && (person === undefined || isAbout(each, person)));
-    found = [...toEvents(wanted), ...found];
+    const matching = lines.filter((each) => each.at >= since && (person === undefined || isAbout(each, person)));
+    found = [...toEvents(matching), ...found];
     if ((lines[0]?.at ?? '') < since) break;
   }
   return found.slice(-MAX_AUDIT_LINES);

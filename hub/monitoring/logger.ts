@@ -117,7 +117,7 @@ const MAX_KEPT = 64;
 const OTHERS = 'other addresses';
 
 /** A rejection report. `times` is the number of rejections it covers, and `facts` describes the latest one. */
-type Refusal = Readonly<{ from: string; why: string; times: number; facts: Readonly<Record<string, string>> }>;
+type Rejection = Readonly<{ from: string; why: string; times: number; facts: Readonly<Record<string, string>> }>;
 
 /**
  * Throttles rejection logging, because clients may retry rapidly: logs the first immediately, then a count every
@@ -125,16 +125,16 @@ type Refusal = Readonly<{ from: string; why: string; times: number; facts: Reado
  */
 export class RejectionLog {
   /** The tracked rejections, each with its count since the last report. */
-  private readonly kept = new Map<string, Refusal>();
+  private readonly kept = new Map<string, Rejection>();
   private readonly timer = setInterval(() => this.logRepeats(), REPEAT_INTERVAL_MS).unref();
 
-  constructor(private readonly say: (refusal: Refusal) => void) {}
+  constructor(private readonly report: (rejection: Rejection) => void) {}
 
-  record(address: string, why: string, info: Refusal['facts'] = {}): void {
+  record(address: string, why: string, info: Rejection['facts'] = {}): void {
     const isKept = this.kept.size < MAX_KEPT || this.kept.has(`${address} ${why}`);
     const from = isKept ? address : OTHERS;
     const before = this.kept.get(`${from} ${why}`);
-    if (before === undefined) this.say({ from, why, times: 1, facts: info });
+    if (before === undefined) this.report({ from, why, times: 1, facts: info });
     this.kept.set(`${from} ${why}`, { from, why, times: before === undefined ? 0 : before.times + 1, facts: info });
   }
 
@@ -147,7 +147,7 @@ export class RejectionLog {
     for (const [key, refusal] of this.kept) {
       if (refusal.times === 0) this.kept.delete(key);
       else {
-        this.say(refusal);
+        this.report(refusal);
         this.kept.set(key, { ...refusal, times: 0 });
       }
     }

@@ -145,7 +145,7 @@ const numberAt = (data: Buffer, at: number, size: number): number =>
  * Whether the ClientHello (RFC 8446, 4.1.2) uses SNI or offers HTTP/2, as all browsers do. ctx clients that have pinned
  * the hub key do neither.
  */
-function isStranger(hello: Buffer): boolean {
+function isThirdPartyClient(hello: Buffer): boolean {
   let at = 43; // Next come the length-prefixed session ID, cipher suites and compression methods.
   for (const size of [1, 2, 1]) at += size + numberAt(hello, at, size);
   at += 2;
@@ -163,7 +163,7 @@ function isStranger(hello: Buffer): boolean {
  * @param own the certificate for ctx clients, which pin the hub key
  * @returns a function that sets the operator's certificate, which is served to all other callers
  */
-export function addTls(server: http.Server, own: Certificate): (given: Certificate) => void {
+export function addTls(server: http.Server, own: Certificate): (certificate: Certificate) => void {
   const answer = server.listeners('connection') as ((this: http.Server, socket: Socket) => void)[];
   server.removeAllListeners('connection');
   const serve = (socket: Socket): void => answer.forEach((each) => each.call(server, socket));
@@ -190,15 +190,15 @@ export function addTls(server: http.Server, own: Certificate): (given: Certifica
       if (isTls && first.length < 5 + numberAt(first, 3, 2)) return void socket.once('readable', read);
       clearTimeout(late);
       socket.unshift(first);
-      if (isTls) (isStranger(first) ? forStrangers : forClients).emit('connection', socket);
+      if (isTls) (isThirdPartyClient(first) ? forStrangers : forClients).emit('connection', socket);
       else serve(socket);
     };
     socket.on('error', drop).once('readable', read);
   });
-  return (given) => {
-    forStrangers.setSecureContext(secured(given));
+  return (certificate) => {
+    forStrangers.setSecureContext(secured(certificate));
     // Clients accept any certificate that contains the hub key.
-    const isForAll = new X509Certificate(given.cert).checkPrivateKey(crypto.createPrivateKey(own.key));
-    if (isForAll) forClients.setSecureContext(secured(given));
+    const isForAll = new X509Certificate(certificate.cert).checkPrivateKey(crypto.createPrivateKey(own.key));
+    if (isForAll) forClients.setSecureContext(secured(certificate));
   };
 }

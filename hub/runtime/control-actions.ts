@@ -26,7 +26,7 @@ export interface ControlDeps extends Pick<SessionContext, 'people' | 'clients' |
 }
 
 const taking =
-  <T>(schema: z.ZodType<T>, act: (given: T) => Promise<object>): ControlAction =>
+  <T>(schema: z.ZodType<T>, act: (parsed: T) => Promise<object>): ControlAction =>
   (parameters) =>
     act(parseWithSchema(schema, parameters, 'invalid', 'Invalid request'));
 

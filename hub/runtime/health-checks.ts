@@ -45,7 +45,7 @@ const CERTIFICATE_CHECK_MS = 60_000;
 
 export function watchCertificate(
   files: CertificateFiles,
-  report: (fault: AlertCause | undefined) => void,
+  report: (cause: AlertCause | undefined) => void,
   use: (certificate: OperatorCertificate) => void,
   intervalMs = CERTIFICATE_CHECK_MS,
 ): () => void {

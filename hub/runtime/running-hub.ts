@@ -63,7 +63,7 @@ export interface RunningHubDeps {
 const TRUST_CHECK_MS = 500;
 
 /** The fraction of the session limit at which the hub raises an alert. */
-const NEARLY_ALL = 0.9;
+const SESSION_ALERT_RATIO = 0.9;
 
 const rfc3339 = (): string => new Date().toISOString();
 
@@ -89,7 +89,7 @@ export class RunningHub {
   private readonly sessions: SessionTable;
   private readonly server: HubServer;
   private readonly trustCheck = setInterval(() => {
-    if (this.given.opened.engine.tokensUntrustedBecause() !== undefined) this.sessions.recheck();
+    if (this.deps.opened.engine.tokensUntrustedBecause() !== undefined) this.sessions.recheck();
   }, TRUST_CHECK_MS).unref();
   /** The components to close after the server, in order. */
   private readonly parts: readonly ({ close: () => void | Promise<void> } | undefined)[];
@@ -99,12 +99,12 @@ export class RunningHub {
   /** The `host:port` address, set once the server is listening. */
   address = '';
 
-  constructor(private readonly given: RunningHubDeps) {
-    const { log, config, crash, key, alerts, opened } = given;
+  constructor(private readonly deps: RunningHubDeps) {
+    const { log, config, crash, key, alerts, opened } = deps;
     const { engine, hidden } = opened;
-    this.instance = deriveInstanceId(given.nonce);
-    this.admin = given.admin;
-    this.auth = new Authenticator(engine.clients, () => this.admin, given.control, deriveNodeToken(key));
+    this.instance = deriveInstanceId(deps.nonce);
+    this.admin = deps.admin;
+    this.auth = new Authenticator(engine.clients, () => this.admin, deps.control, deriveNodeToken(key));
     this.feed = new Feed(engine, hidden.sequences);
     const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
     engine.onClients(() => sessions.recheck());
@@ -118,7 +118,7 @@ export class RunningHub {
       log: engine,
       hidden: hidden.sequences,
       warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
-      report: (fault) => alerts.report('search index', fault),
+      report: (cause) => alerts.report('search index', cause),
     });
     this.server = new HubServer({
       sessions,
@@ -138,7 +138,7 @@ export class RunningHub {
 
   /** Creates the context shared by sessions, the web UI and local control. */
   private openContext(samples: HubStats): SessionContext {
-    const { audit, log, config, crash, key, opened } = this.given;
+    const { audit, log, config, crash, key, opened } = this.deps;
     const { engine, hidden } = opened;
     const { auth, feed, metrics } = this;
     const summary = new LogSummary(engine);
@@ -181,14 +181,14 @@ export class RunningHub {
     return {
       ...(await samples.overview()),
       database: engine.status().database,
-      problems: this.given.alerts.list().map(formatAlert),
+      problems: this.deps.alerts.list().map(formatAlert),
       people: toPersonRows(people.listPeople(), (name) => engine.clients.person(name) !== undefined),
     };
   }
 
   private routes(context: SessionContext, page: WebUiRoutes): Routes {
     const { gate, signIn, lastSeen } = context;
-    const { config, alerts, opened, crash, stop } = this.given;
+    const { config, alerts, opened, crash, stop } = this.deps;
     // This grants nothing extra: an operator on the hub host can already read the admin token.
     const pageCode = () => ({
       code: signIn.newCode({ kind: 'admin', id: this.admin.id }),
@@ -223,8 +223,8 @@ export class RunningHub {
   }
 
   status(identity: Identity): StatusInfo {
-    const { opened, config, version } = this.given;
-    const alerts = this.given.alerts.list();
+    const { opened, config, version } = this.deps;
+    const alerts = this.deps.alerts.list();
     const { engine, database, role } = opened.engine.status();
     return {
       hub: opened.engine.hubId,
@@ -249,7 +249,7 @@ export class RunningHub {
   useCertificate(certificate: OperatorCertificate): void {
     this.certificate = certificate;
     this.server.useCertificate(certificate);
-    this.given.log.info({ valid_to: certificate.validTo }, 'certificate in use');
+    this.deps.log.info({ valid_to: certificate.validTo }, 'certificate in use');
   }
 
   /** Replaces the admin token and closes sessions that use the old token. */
@@ -259,7 +259,7 @@ export class RunningHub {
   }
 
   private async rotateAdmin(): Promise<{ readonly token: string; readonly file: string }> {
-    const { config, key, audit } = this.given;
+    const { config, key, audit } = this.deps;
     const { kept, made } = await createAdminToken(config.secrets, key.trust);
     this.replaceAdmin(kept);
     audit.note('admin_token_made', { token_id: kept.id });
@@ -268,7 +268,7 @@ export class RunningHub {
 
   /** Finishes in-flight requests, then closes the sessions and the log. */
   async close(): Promise<void> {
-    const { engine } = this.given.opened;
+    const { engine } = this.deps.opened;
     await engine.handOver();
     this.stopping = true;
     clearInterval(this.trustCheck);
@@ -279,18 +279,18 @@ export class RunningHub {
 
   /** Returns the node samples for the web UI. A hub that shares a database reports only itself. */
   private async nodes(): Promise<readonly NodeSample[]> {
-    const { opened, config } = this.given;
+    const { opened, config } = this.deps;
     if (opened.cluster !== undefined) return toNodeSamples(await opened.cluster.members());
     const free_bytes = await readFreeBytes(config.dataDir);
     return [{ name: this.address, state: 'leads', behind: 0, free_bytes }];
   }
 
   private activeClients(): number {
-    return this.given.opened.engine.clients.list().filter((record) => record.revoked_at === undefined).length;
+    return this.deps.opened.engine.clients.list().filter((record) => record.revoked_at === undefined).length;
   }
 
   private hello(identity: SessionIdentity): Hello {
-    const { engine } = this.given.opened;
+    const { engine } = this.deps.opened;
     const info: Omit<Hello, 'time'> = {
       kind: 'hello',
       versions: [PROTOCOL_VERSION],
@@ -313,16 +313,16 @@ export class RunningHub {
   }
 
   private sessionAlerts(): readonly AlertCause[] {
-    const { maxSessions } = this.given.config.limits;
+    const { maxSessions } = this.deps.config.limits;
     const { size } = this.sessions;
-    if (size < maxSessions * NEARLY_ALL) return [];
+    if (size < maxSessions * SESSION_ALERT_RATIO) return [];
     const rest = size < maxSessions ? 'the limit is almost reached' : 'new sessions are being rejected';
     return [{ name: 'sessions', what: `${size} of ${maxSessions} sessions are open: ${rest}.` }];
   }
 
   private followFigures(gate: RequestGate): void {
     const { metrics, feed, sessions, server } = this;
-    const { opened, alerts, config } = this.given;
+    const { opened, alerts, config } = this.deps;
     const { engine, cluster } = opened;
     metrics.follow('sessions', 'Open sessions.', () => sessions.size);
     metrics.follow('listeners', 'Sessions listening for new entries.', () => feed.counts().listeners);

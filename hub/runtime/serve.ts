@@ -153,8 +153,8 @@ export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }
   });
   const progress = showProgress(io, READING_LOG);
   // An interrupt cancels startup.
-  const callOff = (): void => void child.kill();
-  io.signal.addEventListener('abort', callOff);
+  const cancel = (): void => void child.kill();
+  io.signal.addEventListener('abort', cancel);
   let timer: NodeJS.Timeout | undefined;
   const serving = new Promise<string>((resolve, reject) => {
     const fail = (why: string): void =>
@@ -185,7 +185,7 @@ export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }
   });
   const text = await serving.finally(() => {
     clearTimeout(timer);
-    io.signal.removeEventListener('abort', callOff);
+    io.signal.removeEventListener('abort', cancel);
     progress.end();
     child.removeAllListeners();
     if (child.connected) child.disconnect();

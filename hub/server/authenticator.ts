@@ -58,7 +58,7 @@ export const getAuditName = (identity: Identity): string =>
   identity.person ?? (identity.kind === 'client' ? identity.client : identity.kind);
 
 /** A dummy token hashed in place of an invalid one, so that both cases take the same time. */
-const NOBODY: Token = { kind: 'cli', id: '0'.repeat(16), secret: '0'.repeat(64) };
+const DUMMY_TOKEN: Token = { kind: 'cli', id: '0'.repeat(16), secret: '0'.repeat(64) };
 /** A digest that matches no secret. */
 const NO_DIGEST = 'f'.repeat(64);
 
@@ -78,7 +78,7 @@ export class Authenticator {
     const presented = authorization?.startsWith('Bearer ') === true ? authorization.slice('Bearer '.length) : '';
     // `curl` and Prometheus send the entire contents of admin.token, including the trust suffix.
     const parsed = parseToken(splitTrust(presented).token);
-    const { kind, id, secret } = parsed ?? NOBODY;
+    const { kind, id, secret } = parsed ?? DUMMY_TOKEN;
     const owner = this.find(kind, id);
     const matches = sameDigest(sha256Hex(secret), owner?.digest ?? NO_DIGEST);
     return parsed !== undefined && matches ? owner : undefined;

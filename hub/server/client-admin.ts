@@ -10,7 +10,7 @@ import type { ClientRecord } from '../state/records';
 import { type MachineIdentity, mintToken } from './authenticator';
 import type { HubContext } from './hub-context';
 
-interface Wanted {
+interface Registration {
   readonly project: string;
   readonly repository?: string | undefined;
 }
@@ -28,8 +28,8 @@ export class ClientAdmin {
   constructor(private readonly context: HubContext) {}
 
   /** Registers a client. @param access the read access granted by an operator on the hub host */
-  register(wanted: Wanted, client: string, access?: ClientAccess) {
-    const info = { ...wanted, client, ...(access && { access }) };
+  register(registration: Registration, client: string, access?: ClientAccess) {
+    const info = { ...registration, client, ...(access && { access }) };
     // When approval is required, always use a new ID. Otherwise another token could replace the one under review.
     return this.context.needsApproval && access === undefined
       ? this.enter({ ...info, access: { pending: true } }, 'admin')
@@ -40,9 +40,9 @@ export class ClientAdmin {
    * Registers a project for an invited user, without further approval.
    * @param clientId the folder's previous client, to replace
    */
-  async registerFrom({ client, person }: MachineIdentity, wanted: Wanted, clientId?: string) {
-    const guest = (await this.isGuest(person, wanted.project)) ? ({ is_guest: true } as const) : {};
-    return this.enter({ ...wanted, client, person, ...guest }, person, ({ id }) => id === clientId);
+  async registerFrom({ client, person }: MachineIdentity, registration: Registration, clientId?: string) {
+    const guest = (await this.isGuest(person, registration.project)) ? ({ is_guest: true } as const) : {};
+    return this.enter({ ...registration, client, person, ...guest }, person, ({ id }) => id === clientId);
   }
 
   /** Changes a client's read access. @returns the new access, or undefined for unlimited access */
@@ -77,7 +77,7 @@ export class ClientAdmin {
    * @param isSame whether an existing client with the same names keeps its ID and only gets a new secret
    */
   private async enter(
-    { repository, ...facts }: Wanted & Pick<ClientRecord, 'client' | 'person' | 'access' | 'is_guest'>,
+    { repository, ...facts }: Registration & Pick<ClientRecord, 'client' | 'person' | 'access' | 'is_guest'>,
     by: string,
     isSame: (record: ClientRecord) => boolean = () => false,
   ) {
@@ -95,9 +95,9 @@ export class ClientAdmin {
     const isReader = person !== undefined && clients.person(person)?.role === 'reader';
     const others = isReader ? [] : clients.peopleOf(project).filter((name) => name !== (person ?? client));
     // Find clients that share a different repository under the same project name.
-    const isStrange = ({ id: other, project: name, repository: its = repository }: ClientRecord): boolean =>
+    const isOtherRepository = ({ id: other, project: name, repository: its = repository }: ClientRecord): boolean =>
       name === project && its !== repository && repository !== undefined && clients.active(other) !== undefined;
-    const found = isReader ? [] : clients.list().filter(isStrange);
+    const found = isReader ? [] : clients.list().filter(isOtherRepository);
     const strangers = [...new Set(found.map((each) => each.person ?? each.client))].sort();
     const also = others.length === 0 ? {} : { also: others.join(', ') };
     audit.note('register', { by, client_id: id, project, client, ...also });

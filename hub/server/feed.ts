@@ -80,12 +80,12 @@ export class Feed {
   /** Adds a listener. @throws HubError `diverged` if the cursor doesn't match this log */
   async listen(
     socket: FeedSocket,
-    wanted: LineFilter,
+    requested: LineFilter,
     cursor: Cursor | undefined,
     fail: (error: unknown) => void,
     owner = '',
   ): Promise<FeedListener> {
-    const { position, filter } = await this.lines.startingAt(cursor, wanted);
+    const { position, filter } = await this.lines.startingAt(cursor, requested);
     return { socket, owner, filter, position, lastSentSequence: position, fail };
   }
 
@@ -125,8 +125,8 @@ export class Feed {
 
   private deliver({ filter, listeners }: Group, part: readonly LogLine[], end: Cursor): void {
     if (listeners.size === 0) return;
-    const wanted = this.lines.visible(filter, part);
-    const frame = wanted.length === 0 ? undefined : encodeEntriesFrame(wanted, toReaderCursor(filter, end));
+    const matching = this.lines.visible(filter, part);
+    const frame = matching.length === 0 ? undefined : encodeEntriesFrame(matching, toReaderCursor(filter, end));
     for (const listener of listeners) {
       if (frame === undefined) listener.position = end.sequence;
       else if (listener.socket.offer(frame, MAX_UNSENT_FEED_BYTES)) this.sent(listener, end);

@@ -7,7 +7,7 @@ import { HubError } from '../../core/base/errors';
 import { parseStrictJson } from '../../core/protocol/strict-json';
 import { toWireError } from '../../core/protocol/responses';
 
-const REFUSALS = {
+const REJECTIONS = {
   400: { code: 'invalid', message: 'Invalid request.' },
   401: { code: 'unauthenticated', message: 'A valid token is required.' },
   403: { code: 'forbidden', message: 'This host or origin is not allowed, or HTTPS is required.' },
@@ -19,10 +19,10 @@ const REFUSALS = {
   503: { code: 'going_away', message: 'The hub has too many open sessions. Try again in a moment.' },
 } as const;
 
-export type RejectionStatus = keyof typeof REFUSALS;
+export type RejectionStatus = keyof typeof REJECTIONS;
 
-function refusal(status: RejectionStatus, message: string = REFUSALS[status].message) {
-  const body = `${JSON.stringify({ error: { ...REFUSALS[status], message } })}\n`;
+function refusal(status: RejectionStatus, message: string = REJECTIONS[status].message) {
+  const body = `${JSON.stringify({ error: { ...REJECTIONS[status], message } })}\n`;
   const headers = {
     connection: 'close',
     'content-type': 'application/json',

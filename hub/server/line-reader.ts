@@ -75,9 +75,9 @@ export class LineReader {
    * @param to the last line to read (default: the end of the log)
    * @throws HubError see {@link startingAt}
    */
-  async page(given: LineFilter, owner: string, cursor: Cursor | undefined, to: Cursor | undefined) {
-    let { position, filter } = await this.startingAt(cursor, given);
-    const last = to === undefined ? this.log.head().sequence : (await this.startingAt(to, given)).position;
+  async page(requested: LineFilter, owner: string, cursor: Cursor | undefined, to: Cursor | undefined) {
+    let { position, filter } = await this.startingAt(cursor, requested);
+    const last = to === undefined ? this.log.head().sequence : (await this.startingAt(to, requested)).position;
     let end = cursor;
     let scanned = 0;
     let kept = 0;
@@ -87,10 +87,10 @@ export class LineReader {
       if (range.last === position) break;
       const read = range.lines.filter((line) => line.sequence <= last);
       if (!range.isWhole) filter = getPartialFilter(filter);
-      const wanted = this.visible(filter, read);
-      lines.push(...wanted);
+      const matching = this.visible(filter, read);
+      lines.push(...matching);
       scanned += bytesOf(read);
-      kept += bytesOf(wanted);
+      kept += bytesOf(matching);
       position = Math.min(range.last, last);
       const tip = read.at(-1);
       if (tip !== undefined) end = toReaderCursor(filter, tip);

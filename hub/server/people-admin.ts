@@ -78,7 +78,7 @@ function checkName(name: string): void {
 }
 
 /** Requires local control, so that an operator's stolen laptop can't be used to create more operators. */
-function requireOwnMachine({ kind }: Identity, what: string): void {
+function requireHubHost({ kind }: Identity, what: string): void {
   if (kind === 'control') return;
   throw new HubError('forbidden', `You must be on the hub host to ${what}. Run the same command there.`);
 }
@@ -166,10 +166,10 @@ export class PeopleAdmin {
     checkName(name);
     if (valid_ms > MAX_VALID_MS) throw new HubError('invalid', 'An invitation can be valid for at most 90 days.');
     const known = engine.clients.person(name);
-    if ((role ?? known?.role) === 'operator' && by.person !== name) requireOwnMachine(by, 'invite operators');
+    if ((role ?? known?.role) === 'operator' && by.person !== name) requireHubHost(by, 'invite operators');
     // The admin token alone must not be able to gain a user's read access.
     if (this.parts.needsApproval && by.kind === 'admin' && !('page' in by)) {
-      requireOwnMachine(by, 'invite users with the admin token, because this hub requires approval for registrations');
+      requireHubHost(by, 'invite users with the admin token, because this hub requires approval for registrations');
     }
     const limits = this.limitsFor(name, by);
     const code = randomBytes(16).toString('base64url');
@@ -196,15 +196,15 @@ export class PeopleAdmin {
     audit.note('invite', { by: getAuditName(by), person: name, role: person.role, expires_at });
     const joined = request.machine && (await this.join({ ...request.machine, is_agent: true }, id, from));
     const { addresses, trust, certificate } = reach();
-    const wanted = (request.addresses ?? []).map((each) => parseHubAddress(each).text);
-    const all = wanted.length === 0 ? addresses : [...new Set(wanted)];
+    const requested = (request.addresses ?? []).map((each) => parseHubAddress(each).text);
+    const all = requested.length === 0 ? addresses : [...new Set(requested)];
     return {
       kind: 'invited',
       name,
       role: person.role,
       line: formatInvitation({ addresses: all, code, trust }),
       expires_at,
-      only_here: wanted.length === 0 && isLoopbackOnly(addresses),
+      only_here: requested.length === 0 && isLoopbackOnly(addresses),
       adopted: adopted.map(({ client, project }) => `${client} (${project})`),
       ...(joined && { client: joined.client }),
       agent_address: trust === CERTIFICATE_AUTHORITY ? all[0] : certificate && findCertifiedAddress(all, certificate),
@@ -213,7 +213,7 @@ export class PeopleAdmin {
 
   /** Creates a token for CI jobs that can share as one project and read only that project's entries. */
   private async inviteRepository(project: string, by: Identity): Promise<OrderAnswer> {
-    requireOwnMachine(by, 'create a repository token');
+    requireHubHost(by, 'create a repository token');
     const { clients, reach } = this.parts;
     const name = repositoryClientName(project);
     const { token } = await clients.register({ project }, name, { origins: [project] });
@@ -255,7 +255,7 @@ export class PeopleAdmin {
   }
 
   private async changeRole({ name, role }: Wanted<'person_role'>, by: Identity): Promise<OrderAnswer> {
-    if (role === 'operator') requireOwnMachine(by, 'grant the operator role');
+    if (role === 'operator') requireHubHost(by, 'grant the operator role');
     const { engine } = this.parts;
     const { person } = await executeCommand(engine, { kind: 'role', name, role }, 'person');
     this.parts.audit.note('role', { by: getAuditName(by), person: name, role });

@@ -5,14 +5,14 @@ import type { RequestKind } from '../../core/protocol/requests';
 import type { Identity, SessionIdentity } from './authenticator';
 
 /** How a caller authenticated: the token kind, or `page` for the web UI cookie. */
-type Means = SessionIdentity['kind'] | 'page' | 'repository' | 'agent';
+type Credential = SessionIdentity['kind'] | 'page' | 'repository' | 'agent';
 
 /** Actions requested over HTTP rather than in a session, such as by the web UI or monitoring. */
-type HttpDeed = 'page_entries' | 'page_hub' | 'page_mark' | 'page_invite' | 'page_remove' | 'mcp' | 'figures';
-type Action = RequestKind | HttpDeed;
+type HttpAction = 'page_entries' | 'page_hub' | 'page_mark' | 'page_invite' | 'page_remove' | 'mcp' | 'figures';
+type Action = RequestKind | HttpAction;
 
 /** The minimum role for each action, by credential. Credentials that aren't listed are denied. */
-export const PERMISSIONS: Readonly<Record<Action, Readonly<Partial<Record<Means, Role>>>>> = {
+export const PERMISSIONS: Readonly<Record<Action, Readonly<Partial<Record<Credential, Role>>>>> = {
   publish: { client: 'writer', repository: 'writer' },
   // A machine token has no project, so it owns no entries.
   mark: { client: 'writer', machine: 'operator', admin: 'operator' },
@@ -40,7 +40,7 @@ export const PERMISSIONS: Readonly<Record<Action, Readonly<Partial<Record<Means,
   figures: { client: 'reader', machine: 'reader', agent: 'reader', admin: 'reader', page: 'reader' },
 };
 
-const NEEDED: Readonly<Record<Means, string>> = {
+const NEEDED: Readonly<Record<Credential, string>> = {
   client: 'a project token (ctx connection register)',
   machine: 'a machine token (ctx join)',
   invitation: 'an invitation (ctx hub invite)',
@@ -50,7 +50,7 @@ const NEEDED: Readonly<Record<Means, string>> = {
   agent: 'an agent token (ctx hub invite --agent)',
 };
 
-function meansOf(identity: SessionIdentity): Means {
+function meansOf(identity: SessionIdentity): Credential {
   if ('page' in identity) return 'page';
   if (identity.kind === 'machine' && identity.isAgent) return 'agent';
   const isRepository = identity.kind === 'client' && identity.client === repositoryClientName(identity.project);
@@ -61,32 +61,32 @@ function meansOf(identity: SessionIdentity): Means {
  * Whether the identity can perform the action. Local control always can: its secret implies access to the data
  * directory.
  */
-export function hasPermission(identity: Identity, deed: Action): boolean {
+export function hasPermission(identity: Identity, action: Action): boolean {
   if (identity.kind === 'control') return identity.isNode !== true;
-  const least = PERMISSIONS[deed][meansOf(identity)];
+  const least = PERMISSIONS[action][meansOf(identity)];
   return least !== undefined && includesRole(identity.role, least);
 }
 
 /** Checks a permission. @throws HubError `forbidden`, explaining what the action requires */
-export function requirePermission(identity: SessionIdentity, deed: Action): void {
-  if (!hasPermission(identity, deed)) throw new HubError('forbidden', whyNot(identity, deed));
+export function requirePermission(identity: SessionIdentity, action: Action): void {
+  if (!hasPermission(identity, action)) throw new HubError('forbidden', whyNot(identity, action));
 }
 
-function whyNot(identity: SessionIdentity, deed: Action): string {
+function whyNot(identity: SessionIdentity, action: Action): string {
   const { person = 'This client', role } = identity;
-  const means = meansOf(identity);
-  const least = PERMISSIONS[deed][means];
-  if (means === 'agent') {
+  const credential = meansOf(identity);
+  const least = PERMISSIONS[action][credential];
+  if (credential === 'agent') {
     return `${person}'s token is read-only. For write access, join with your own invitation: ctx hub invite <your name>`;
   }
   if (least === undefined) {
-    const needed = (Object.keys(PERMISSIONS[deed]) as Means[]).map((each) => NEEDED[each]).join(' or ');
-    return `This token is not allowed to send "${deed}", which requires ${needed}.`;
+    const needed = (Object.keys(PERMISSIONS[action]) as Credential[]).map((each) => NEEDED[each]).join(' or ');
+    return `This token is not allowed to send "${action}", which requires ${needed}.`;
   }
-  if (means === 'machine' && deed === 'mark') {
+  if (credential === 'machine' && action === 'mark') {
     return 'Only an operator can do this outside a project. Run "ctx retract" or "ctx flag" from your project.';
   }
-  return `${person} has the ${role} role on this hub, but "${deed}" requires the ${least} role. An operator can change roles: ctx hub role`;
+  return `${person} has the ${role} role on this hub, but "${action}" requires the ${least} role. An operator can change roles: ctx hub role`;
 }
 
 /**
@@ -106,7 +106,7 @@ const COSTS: Readonly<Partial<Record<RequestKind, number>>> = {
 };
 
 /** Returns a request's rate limit cost. @param kind any request other than `publish` */
-export function getRequestCost(kind: RequestKind, { kind: means }: SessionIdentity): number {
+export function getRequestCost(kind: RequestKind, { kind: credential }: SessionIdentity): number {
   // Setting up a hub involves registering many clients with the admin token.
-  return COSTS[kind === 'register' && means === 'admin' ? 'person_invite' : kind] ?? 0;
+  return COSTS[kind === 'register' && credential === 'admin' ? 'person_invite' : kind] ?? 0;
 }

@@ -71,7 +71,7 @@ export class Session {
    * Whether a request is revoking permissions. Operators who revoke their own still get a response before
    * disconnecting.
    */
-  private isTakingRights = false;
+  private isRevokingAccess = false;
   /** The permissions when the session opened. If they change, the session closes and the client reconnects. */
   private readonly openedWith: string;
 
@@ -106,7 +106,7 @@ export class Session {
 
   /** Closes the session if its token or access has changed, or if this node may have missed such a change. */
   recheck(): void {
-    if (!this.socket.isOpen() || this.isTakingRights || this.isOver() || this.rights() === this.openedWith) return;
+    if (!this.socket.isOpen() || this.isRevokingAccess || this.isOver() || this.rights() === this.openedWith) return;
     // The client reconnects automatically and picks up its new permissions.
     this.endWith(new HubError('going_away', "An operator changed this client's permissions. Reconnect to continue."));
   }
@@ -186,10 +186,10 @@ export class Session {
     const full = this.socket.unsentBytes() > MAX_UNSENT_RESPONSE_BYTES;
     if (full) void this.socket.drainedTo(MAX_UNSENT_RESPONSE_BYTES / 2).then(() => this.throttle());
     const isBusy = this.pending.size >= MAX_PENDING_REQUESTS || this.pendingBytes >= MAX_PENDING_REQUEST_BYTES;
-    const wanted = isBusy || full;
-    if (wanted === this.paused) return;
-    this.paused = wanted;
-    if (wanted) this.socket.ws.pause();
+    const shouldPause = isBusy || full;
+    if (shouldPause === this.paused) return;
+    this.paused = shouldPause;
+    if (shouldPause) this.socket.ws.pause();
     else this.socket.ws.resume();
   }
 
@@ -217,12 +217,12 @@ export class Session {
 
   private async administer(request: PeopleRequest): Promise<void> {
     const { identity, from } = this;
-    this.isTakingRights = request.kind === 'person_remove' || request.kind === 'person_role';
+    this.isRevokingAccess = request.kind === 'person_remove' || request.kind === 'person_role';
     try {
       const answer = await this.context.people.handle(request, identity, from);
       this.answer({ ...answer, request: request.request });
     } finally {
-      this.isTakingRights = false;
+      this.isRevokingAccess = false;
       this.recheck();
     }
   }
@@ -314,11 +314,11 @@ export class Session {
 
   private async register({ request, project, repository, client = '', client_id }: Asked<'register'>): Promise<void> {
     const { clients, engine } = this.context;
-    const wanted = { project, repository };
+    const registration = { project, repository };
     const { clientId, token, ...others } =
       this.identity.kind === 'machine'
-        ? await clients.registerFrom(this.identity, wanted, client_id)
-        : await clients.register(wanted, client);
+        ? await clients.registerFrom(this.identity, registration, client_id)
+        : await clients.register(registration, client);
     this.answer({ kind: 'registered', request, token, client_id: clientId, hub: engine.hubId, ...others });
   }
 

@@ -73,13 +73,13 @@ function answerFile(path: string, request: IncomingMessage, response: ServerResp
 }
 
 /** Parses a query string. @returns undefined for a query that the web UI would never send */
-function questionOf(given: URLSearchParams): EntryQuery | undefined {
-  const [type, project, from, to] = ['type', 'project', 'from', 'to'].map((name) => given.get(name) ?? undefined);
-  const after = Number(given.get('after') ?? 0);
+function parseQuery(params: URLSearchParams): EntryQuery | undefined {
+  const [type, project, from, to] = ['type', 'project', 'from', 'to'].map((name) => params.get(name) ?? undefined);
+  const after = Number(params.get('after') ?? 0);
   if (type !== undefined && !isEntryType(type)) return undefined;
   if ((project !== undefined && !isProjectName(project)) || !Number.isSafeInteger(after) || after < 0) return undefined;
   if (![from, to].every((day) => day === undefined || /^\d{4}-\d{2}-\d{2}$/.test(day))) return undefined;
-  return { from, to, q: (given.get('q') ?? '').slice(0, MAX_QUESTION), type, project, after };
+  return { from, to, q: (params.get('q') ?? '').slice(0, MAX_QUESTION), type, project, after };
 }
 
 export class WebUiRoutes {
@@ -174,7 +174,7 @@ export class WebUiRoutes {
     if (path === '/v1/projects') return this.projects(reader);
     if (path === '/v1/overview') return this.index.overview(reader);
     if (path !== '/v1/entries') return (await this.index.entry(Number(path.slice(12)), reader)) ?? 404;
-    const question = questionOf(query);
+    const question = parseQuery(query);
     return question === undefined ? 400 : this.index.list(question, reader);
   }
 

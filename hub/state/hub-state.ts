@@ -38,8 +38,8 @@ export type Plan = ReturnType<HubState['plan']>;
 export const createUnknownEntryError = (origin: string, id: string): HubError =>
   new HubError('invalid', `Entry ${origin}/${id} was not found on this hub.`);
 
-function personNamed({ people }: ClientTable, wanted: string | undefined): CommandResult {
-  const person = people.find(({ name }) => name === wanted);
+function personNamed({ people }: ClientTable, personName: string | undefined): CommandResult {
+  const person = people.find(({ name }) => name === personName);
   if (person === undefined) throw new Error('the changed user is missing from the client table');
   return { kind: 'person', person };
 }
@@ -161,11 +161,11 @@ export class HubState {
   private nextSequence: number;
   readonly directory: ClientDirectory;
 
-  /** @param given the initial state. `nextSequence` skips ahead of the head if the end of the log was lost. */
-  constructor(given: { readonly head: Cursor; readonly nextSequence?: number; readonly clients: ClientTable }) {
-    this.head = given.head;
-    this.nextSequence = given.nextSequence ?? given.head.sequence + 1;
-    this.directory = new ClientDirectory(given.clients);
+  /** @param initial the initial state. `nextSequence` skips ahead of the head if the end of the log was lost. */
+  constructor(initial: { readonly head: Cursor; readonly nextSequence?: number; readonly clients: ClientTable }) {
+    this.head = initial.head;
+    this.nextSequence = initial.nextSequence ?? initial.head.sequence + 1;
+    this.directory = new ClientDirectory(initial.clients);
   }
 
   get clients(): ClientTable {

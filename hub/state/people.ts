@@ -84,11 +84,11 @@ export function withInvited(table: ClientTable, { name, role, invitation }: Orde
 const MAX_MACHINE_NAME = 63;
 
 /** Returns an unused machine name: `laptop`, or `laptop-2` if the user already has a `laptop`. */
-function freeName(wanted: string, machines: readonly MachineRecord[]): string {
+function freeName(preferred: string, machines: readonly MachineRecord[]): string {
   const isFree = (name: string): boolean => machines.every((each) => each.name !== name);
   for (let number = 1; ; number++) {
     const end = number === 1 ? '' : `-${number}`;
-    const name = `${wanted.slice(0, MAX_MACHINE_NAME - end.length)}${end}`;
+    const name = `${preferred.slice(0, MAX_MACHINE_NAME - end.length)}${end}`;
     if (isFree(name)) return name;
   }
 }

@@ -24,14 +24,14 @@ export function parseEntryFields(content: string) {
 }
 
 /** The length of the prefix that is searched for an excerpt. */
-const BEGINNING = 16 * 1024;
+const MAX_SCANNED_CHARS = 16 * 1024;
 /** The fields that best summarize an entry. */
-const TELLING = ['decision', 'lesson', 'context'];
+const SUMMARY_FIELDS = ['decision', 'lesson', 'context'];
 
 /** Strips Markdown syntax and field labels, for display in a list. */
 function plainText(markdown: string): string {
   return markdown
-    .slice(0, BEGINNING)
+    .slice(0, MAX_SCANNED_CHARS)
     .replaceAll(/^\*\*[^*\n]{1,60}(?::\*\*|\*\*:)/gm, '')
     .replaceAll(/^[ \t]*(?:[-*+>]|#{1,6}|\d{1,9}[.)])[ \t]+/gm, '')
     .replaceAll(/!?\[([^\][]*)\]\([^()]*\)/g, '$1')
@@ -45,9 +45,9 @@ const LEAD = 30;
 
 /** Returns a one-line summary that doesn't repeat the entry's title. */
 export function extractSummary(content: string): string {
-  const { fields } = parseEntryFields(content.slice(0, BEGINNING));
+  const { fields } = parseEntryFields(content.slice(0, MAX_SCANNED_CHARS));
   const rank = ({ name }: EntryField): number =>
-    (TELLING.indexOf(fieldKey(name)) + TELLING.length + 1) % (TELLING.length + 1);
+    (SUMMARY_FIELDS.indexOf(fieldKey(name)) + SUMMARY_FIELDS.length + 1) % (SUMMARY_FIELDS.length + 1);
   const title = getTitle(content).toLowerCase();
   const texts = fields.toSorted((a, b) => rank(a) - rank(b)).map(({ text }) => plainText(text));
   return toSingleLine(texts.find((text) => !text.toLowerCase().startsWith(title)) ?? '', PASSAGE);

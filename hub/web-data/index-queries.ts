@@ -108,9 +108,9 @@ export const OVERVIEW_ROWS = 24;
 export function selectRecentEntries(sql: Sqlite, limits: Omit<EntryQuery, 'q'>, reader: ReadFilter): StoredEntry[] {
   const { type = null, project = null, from = '', to = '9', after } = limits;
   const order = 'order by written desc, sequence desc';
-  const wanted = `select sequence from entries indexed by by_time where ${CURRENT_CONDITION} and written between ? and ? || 'U'
+  const subquery = `select sequence from entries indexed by by_time where ${CURRENT_CONDITION} and written between ? and ? || 'U'
     and type = coalesce(?, type) and origin = coalesce(?, origin) ${order} limit ${OVERVIEW_ROWS} offset ?`;
-  return selectEntriesWhere(sql, reader, `sequence in (${wanted}) ${order}`, from, to, type, project, after);
+  return selectEntriesWhere(sql, reader, `sequence in (${subquery}) ${order}`, from, to, type, project, after);
 }
 
 /** Selects the newest version that the reader can read. @returns `undefined` if that is the entry itself */
@@ -188,8 +188,8 @@ export const addReferenceTitles = (sql: Sqlite, entry: StoredEntry, reader: Read
 function replacedBy(sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string | undefined {
   const { origin, supersedes, content } = entry;
   const named = getMetadataField(addReferenceTitles(sql, entry, reader), 'replaces')?.replace(/(?:^| )\([^()]*\)$/, '');
-  const wanted = `origin = ? and id = ? and ${READABLE_CONDITION}`;
-  const [older] = supersedes === undefined ? [] : selectEntriesWhere(sql, reader, wanted, origin, supersedes);
+  const condition = `origin = ? and id = ? and ${READABLE_CONDITION}`;
+  const [older] = supersedes === undefined ? [] : selectEntriesWhere(sql, reader, condition, origin, supersedes);
   const title = named ?? (older === undefined ? '' : getTitle(older.content));
   return title === '' || title === getTitle(content) ? undefined : `replaces “${toSingleLine(title)}”`;
 }

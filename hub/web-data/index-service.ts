@@ -44,7 +44,7 @@ interface IndexParts {
   /** Reports a non-fatal error that leaves the web UI's results incomplete. */
   readonly warn: (error: unknown) => void;
   /** Raises the health alert for an unusable index, or clears it. */
-  readonly report: (fault: AlertCause | undefined) => void;
+  readonly report: (cause: AlertCause | undefined) => void;
 }
 
 export class IndexService {

@@ -43,15 +43,15 @@ export class IndexWorker {
   }
 
   /** Calls an index method in the worker. Buffers are transferred, not copied. @throws HubError */
-  call<K extends Kind>(kind: K, ...given: Parameters<EntryIndex[K]>): ReturnType<EntryIndex[K]> {
+  call<K extends Kind>(kind: K, ...args: Parameters<EntryIndex[K]>): ReturnType<EntryIndex[K]> {
     // A worker started during shutdown would keep the process alive.
     if (this.hasEnded) return Promise.reject(STOPPING) as ReturnType<EntryIndex[K]>;
     const worker = (this.worker ??= this.start());
     const number = ++this.asked;
-    const buffers = given.flatMap((each: unknown) => (each instanceof Uint8Array ? [each.buffer as ArrayBuffer] : []));
+    const buffers = args.flatMap((each: unknown) => (each instanceof Uint8Array ? [each.buffer as ArrayBuffer] : []));
     return new Promise<unknown>((resolve, reject) => {
       this.waiting.set(number, { resolve, reject });
-      worker.postMessage({ number, kind, given } satisfies WorkerRequest, buffers);
+      worker.postMessage({ number, kind, given: args } satisfies WorkerRequest, buffers);
     }) as ReturnType<EntryIndex[K]>;
   }
 

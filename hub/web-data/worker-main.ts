@@ -8,7 +8,7 @@ import { EntryIndex } from './entry-index';
 import type { WorkerResponse, WorkerRequest } from './worker-client';
 
 const index = new EntryIndex(workerData as string) as unknown as Readonly<
-  Record<WorkerRequest['kind'], (...given: readonly unknown[]) => Promise<unknown>>
+  Record<WorkerRequest['kind'], (...args: readonly unknown[]) => Promise<unknown>>
 >;
 
 async function answerTo({ kind, given }: WorkerRequest): Promise<Omit<WorkerResponse, 'number'>> {

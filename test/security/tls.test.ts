@@ -30,7 +30,12 @@ const BAD_FLAGS: readonly (readonly [string, readonly string[], RegExp, number])
     /no.* certificate/,
     78,
   ],
-  ['a key of another one', ['--tls-cert', 'good.cert.pem', '--tls-key', 'other.key.pem'], /not the private key for/, 78],
+  [
+    'a key of another one',
+    ['--tls-cert', 'good.cert.pem', '--tls-key', 'other.key.pem'],
+    /not the private key for/,
+    78,
+  ],
   ['half a chain', ['--tls-cert', 'half.cert.pem', '--tls-key', 'good.key.pem'], /half\.cert.*chain is corrupt/, 78],
   ['a file that is no key', ['--tls-cert', 'good.cert.pem', '--tls-key', 'good.cert.pem'], /private key in PEM/, 78],
 ];

@@ -16,10 +16,10 @@ const UNIQUE = '23505';
 /**
  * Transient SQLSTATE classes: connection, resource, operator intervention, rollback, and transaction or lock timeouts.
  */
-const PASSING = /^(?:08|53|57|40|25P|55P03)/;
+const TRANSIENT = /^(?:08|53|57|40|25P|55P03)/;
 const WARNING_CLASS = '01';
 /** SQLSTATE classes for a denied connection, such as a wrong password or a nonexistent database. */
-const NOT_LET_IN = /^(?:28|3D)/;
+const ACCESS_DENIED = /^(?:28|3D)/;
 
 /** Whether the error is a unique constraint violation. */
 export const isUniqueViolation = (error: unknown): boolean => error instanceof DatabaseError && error.code === UNIQUE;
@@ -178,8 +178,8 @@ export class PgConnection {
     const at = `The database at ${this.server.place}`;
     if (code === DISK_FULL)
       return new HubError('disk_full', `${at} is out of disk space. Free up space, then try again.`);
-    if (code === READ_ONLY || PASSING.test(code)) return this.cut(message, code !== READ_ONLY);
-    const kind = NOT_LET_IN.test(code) ? 'config' : 'store_failed';
+    if (code === READ_ONLY || TRANSIENT.test(code)) return this.cut(message, code !== READ_ONLY);
+    const kind = ACCESS_DENIED.test(code) ? 'config' : 'store_failed';
     return new HubError(kind, `${at} returned an error: ${message} (SQLSTATE ${code}).`, { cause: error });
   }
 

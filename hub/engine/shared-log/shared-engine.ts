@@ -110,9 +110,9 @@ class SharedEngine {
   });
 
   private following: Promise<void> | undefined;
-  private fault: AlertCause | undefined;
+  private logAlert: AlertCause | undefined;
   /** The reason that the last write failed. Cleared by the next successful write. */
-  private refusal: AlertCause | undefined;
+  private writeAlert: AlertCause | undefined;
   lastContact: number;
 
   constructor(private readonly options: SharedEngineOptions) {
@@ -135,15 +135,15 @@ class SharedEngine {
   }
 
   get alerts(): readonly AlertCause[] {
-    return [this.fault, this.refusal].filter((fault) => fault !== undefined);
+    return [this.logAlert, this.writeAlert].filter((logAlert) => logAlert !== undefined);
   }
 
   /** Checks whether a full database has free space again. */
   async checkSpace(): Promise<void> {
-    if (this.refusal === undefined) return;
+    if (this.writeAlert === undefined) return;
     try {
       await this.options.log.tryWriting();
-      this.refusal = undefined;
+      this.writeAlert = undefined;
     } catch (error) {
       if (!(error instanceof HubError || error instanceof LogUnreachableError)) throw error;
     }
@@ -156,7 +156,7 @@ class SharedEngine {
     return (this.following ??= new Promise((resolve) => {
       this.loop.soon(async () => {
         this.following = undefined;
-        const taken = this.takeIn(this.options.log.statements);
+        const taken = this.applyRemoteChanges(this.options.log.statements);
         resolve(taken);
         await taken.catch((error: unknown) => this.failed(error));
       });
@@ -181,18 +181,18 @@ class SharedEngine {
   /** Records why the log is unavailable. An unexpected error or a replaced log terminates the process. */
   private failed(error: unknown): void {
     if (error instanceof HubError && error.code === 'diverged') this.options.crash(error);
-    else if (error instanceof HubError) this.fault = toAlertCause('database', error);
-    else if (error instanceof LogUnreachableError) this.fault = { name: 'database', what: error.message };
+    else if (error instanceof HubError) this.logAlert = toAlertCause('database', error);
+    else if (error instanceof LogUnreachableError) this.logAlert = { name: 'database', what: error.message };
     else throw error;
   }
 
   private reached(): void {
-    this.fault = undefined;
+    this.logAlert = undefined;
     this.lastContact = this.options.clock.monotonic();
   }
 
   /** Applies the changes that other processes have written since the last read. */
-  private async takeIn(log: LogStatements): Promise<void> {
+  private async applyRemoteChanges(log: LogStatements): Promise<void> {
     const { state } = this;
     const { head, clients, isSameHistory } = await log.position(state.head);
     if (!isSameHistory || head.sequence < state.head.sequence || clients < state.clients.version) throw otherHistory();
@@ -253,15 +253,15 @@ class SharedEngine {
       throw error;
     }
     if (error.code === 'diverged') this.options.crash(error);
-    if (error.code === 'disk_full') this.refusal = toAlertCause('disk_full', error);
-    if (error.code === 'store_failed') this.refusal = toAlertCause('database', error);
+    if (error.code === 'disk_full') this.writeAlert = toAlertCause('disk_full', error);
+    if (error.code === 'store_failed') this.writeAlert = toAlertCause('database', error);
     // This attempt was rejected, but an earlier attempt may have succeeded.
     const outcome = isMaybeDone ? 'unknown' : error.outcome;
     for (const { reject } of batch) reject(new HubError(error.code, error.message, { outcome, cause: error }));
   }
 
   private async catchUpAndStore(turn: LogStatements, batch: readonly QueuedCommand[]): Promise<boolean> {
-    await this.takeIn(turn);
+    await this.applyRemoteChanges(turn);
     const ids = getEntryKeys(batch.map(({ command }) => command)).map((key) => key.slice(key.indexOf('/') + 1));
     return this.store(turn, batch, ids.length === 0 ? [] : await turn.withIds(ids));
   }
@@ -283,7 +283,7 @@ class SharedEngine {
     if (lines.length > 0) {
       if (!(await log.append(this.state.head, lines, redacted))) return false;
       // A client change may succeed even when there is no room for entries.
-      this.refusal = undefined;
+      this.writeAlert = undefined;
     } else if (clients === undefined) await log.confirm();
     else if (!(await log.changeClients(this.state.clients, clients))) return false;
     plan.commit();

@@ -127,7 +127,9 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
       where wait_event = 'SyncRep' and query like '%insert into ${schema}.entries%'`;
     await until('the write was cancelled', async () => (await server.ask<{ done: boolean }>(cancelled))[0]?.done);
     await until('the server has it alone', async () => (await ids()).includes('during'));
-    await until('the hub does not trust it', () => engine.status().writeFault?.includes('may not have reached a standby'));
+    await until('the hub does not trust it', () =>
+      engine.status().writeFault?.includes('may not have reached a standby'),
+    );
     // Another hub sees the entry, but does not confirm it either.
     await until('the other sees it', () => other.engine.head().sequence === 2);
     const tries = other.proxy.accepted;
@@ -226,7 +228,8 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     const [writer, { engine }] = [await open(), await open(server.url(schema, proxy.port))];
     await store(writer.engine, 'first');
     await until('it is heard', () => engine.head().sequence === 1);
-    const told = ({ status }: LogEngine): boolean => status().database?.includes('notifications are not arriving') === true;
+    const told = ({ status }: LogEngine): boolean =>
+      status().database?.includes('notifications are not arriving') === true;
     await until('the status says so', () => told(engine), 30_000);
     assert.ok(proxy.faults > 0 && !told(writer.engine));
     await proxy.close();
