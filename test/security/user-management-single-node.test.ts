@@ -184,7 +184,7 @@ describe('people on one node', function () {
     assert.equal((await held.answer).statusCode, 401);
   });
 
-  it('T08: from other machines, a person takes back at most 20 entries an hour', async () => {
+  it('T08: from other machines, a person takes back at most 20 entries per hour', async () => {
     const machine = await joined(hub, 'pia');
     assert.equal((await machine.run('kiln', 'connection', 'register')).code, 0);
     const session = await projectSession(machine, 'kiln');
@@ -193,7 +193,7 @@ describe('people on one node', function () {
     const redact = (id: string): Promise<unknown> =>
       session.mark({ mark: 'redacted', reason: '', of: { origin: 'kiln', id } });
     for (const id of ids.slice(1)) await redact(id);
-    await assert.rejects(redact('kiln-0'), { code: 'forbidden', message: /20 entries an hour/ });
+    await assert.rejects(redact('kiln-0'), { code: 'forbidden', message: /20 entries per hour/ });
     await session.close();
     await operate(hub, 'redact', 'kiln/kiln-0');
   });

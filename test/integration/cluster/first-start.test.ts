@@ -117,9 +117,9 @@ describe('the first start of a cluster', function () {
     };
     assert.match(
       await told('192.0.2.1:9900'),
-      /warning: listening on 127\.0\.0\.1 only, .*192\.0\.2\.1:9900\. Give --host 192/,
+      /warning: listening on 127\.0\.0\.1 only, .*192\.0\.2\.1:9900\. Use --host 192/,
     );
-    assert.match(await told('127.0.0.1:9900'), /warning: 192\.0\.2\.2:9900 cannot reach .*--advertise, and --host/);
+    assert.match(await told('127.0.0.1:9900'), /warning: 192\.0\.2\.2:9900 cannot reach .*--advertise and --host/);
   });
 
   it('as a daemon says whom it waits for, and serves once they are there', async () => {

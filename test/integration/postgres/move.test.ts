@@ -120,7 +120,7 @@ describe('file → PostgreSQL → file (not run where there is none: install the
     await hub.stop();
     const refused = await hubCommand(hub.dataDir, 'move', '--engine-url-file', urlFile);
     assert.equal(refused.code, 78);
-    assert.match(refused.stderr, /holds another hub, with 4 entries.*\?schema=<name>/);
+    assert.match(refused.stderr, /contains another hub with 4 entries.*\?schema=<name>/);
     await (await startHub({ dataDir: hub.dataDir })).stop();
   });
 });

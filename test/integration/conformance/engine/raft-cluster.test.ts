@@ -111,7 +111,7 @@ describe('three nodes in one process', function () {
     await Promise.all(nodes.filter((node) => node !== first).map((node) => node.close()));
     const many = Array.from({ length: ENTRIES }, (_, i) => outcomeOf(first, `much-${i}`, 'x'.repeat(MIB)));
     const outcomes = await Promise.all(many);
-    const busy = outcomes.filter((each) => each.startsWith('rate_limited refused: The cluster is too slow'));
+    const busy = outcomes.filter((each) => each.startsWith('rate_limited refused: The cluster cannot keep up'));
     const lost = outcomes.filter((each) => /^no_leader (refused|unknown): There is no leader/.test(each));
     assert.equal(
       busy.length + lost.length,
