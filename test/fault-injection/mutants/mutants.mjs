@@ -569,7 +569,7 @@ export const mutants = [
   {
     name: 'does not notice that a shared log was restored to an older state',
     tests: SHARED,
-    edits: [['SharedEngine.takeIn', '!isSameHistory || head.sequence < state.head.sequence ||', '']],
+    edits: [['SharedEngine.applyRemoteChanges', '!isSameHistory || head.sequence < state.head.sequence ||', '']],
   },
   {
     name: 'says of what a lost connection may have written that it was refused',
