@@ -32,7 +32,7 @@ export interface MarkAuthor {
   readonly redacting?: (count: number) => void;
 }
 
-/** The author of marks made through local control on the hub host. */
+/** The author of marks made through local control on the hub's machine. */
 export const OPERATOR: MarkAuthor = { client: 'operator', readable: {} };
 
 /** Whether the client belongs to the given user, or has exactly that name. */

@@ -36,7 +36,7 @@ export interface MachineIdentity extends Owner {
   readonly isAgent?: boolean | undefined;
 }
 
-/** An operator on the hub host, authenticated by the secret in hub.json. */
+/** An operator on the hub's machine, authenticated by the secret in hub.json. */
 interface ControlIdentity {
   readonly kind: 'control';
   readonly digest?: string;

@@ -27,7 +27,7 @@ function checkNames(project: string, client: string): void {
 export class ClientAdmin {
   constructor(private readonly context: HubContext) {}
 
-  /** Registers a client. @param access the read access granted by an operator on the hub host */
+  /** Registers a client. @param access the read access granted by an operator on the hub's machine */
   register(registration: Registration, client: string, access?: ClientAccess) {
     const info = { ...registration, client, ...(access && { access }) };
     // When approval is required, always use a new ID. Otherwise another token could replace the one under review.

@@ -10,7 +10,7 @@ import { type Identity, getAuditName } from './authenticator';
 import type { HubContext } from './hub-context';
 
 /**
- * The number of entries that one user can redact per hour from outside the hub host. A stolen token must not be able to
+ * The number of entries that one user can redact per hour from outside the hub's machine. A stolen token must not be able to
  * wipe the log, even by issuing invitations under other names.
  */
 const REMOTE_REDACTIONS = 20;
@@ -60,7 +60,7 @@ export class EntryMarker {
     if (done + count <= REMOTE_REDACTIONS) return;
     throw new HubError(
       'forbidden',
-      `Each user can remotely retract or redact at most ${REMOTE_REDACTIONS} entries per hour. To remove more, run this on the hub host: ctx hub redact`,
+      `Each user can remotely retract or redact at most ${REMOTE_REDACTIONS} entries per hour. To remove more, run this on the hub's machine: ctx hub redact`,
     );
   }
 }

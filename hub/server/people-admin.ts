@@ -80,7 +80,7 @@ function checkName(name: string): void {
 /** Requires local control, so that an operator's stolen laptop can't be used to create more operators. */
 function requireHubHost({ kind }: Identity, what: string): void {
   if (kind === 'control') return;
-  throw new HubError('forbidden', `You must be on the hub host to ${what}. Run the same command there.`);
+  throw new HubError('forbidden', `You must be on the hub's machine to ${what}. Run the same command there.`);
 }
 
 const textOf = ({ name, machine }: RemovalTarget): string => (machine === undefined ? name : `${name}@${machine}`);

@@ -258,7 +258,7 @@ export class Session {
     if (auth.access(this.identity)?.pending === true) {
       throw new HubError(
         'forbidden',
-        `This client can publish but cannot read until an operator approves it. On the hub host, run: ctx hub client approve ${this.identity.id}`,
+        `This client can publish but cannot read until an operator approves it. On the hub's machine, run: ctx hub client approve ${this.identity.id}`,
       );
     }
     const own = this.identity.kind === 'client' ? this.identity.project : undefined;

@@ -221,7 +221,7 @@ export function validateRegistration(table: ClientTable, record: ClientRecord): 
     if (person === undefined) return undefined;
     const join =
       person.removed_at === undefined
-        ? `To connect as ${named}, run ctx hub invite ${named} and then ctx join <invitation>. Or choose`
+        ? `To connect as ${named}, run "ctx hub invite ${named}", then "ctx join <invitation>". Or choose`
         : 'Choose';
     return refused(
       `${named} is a user on this hub, so the admin token cannot register ${record.client}. ${join} another --client name.`,

@@ -65,7 +65,7 @@ export const invitationSchema = z.looseObject({
   token_digest: digest,
   created_at: z.string(),
   expires_at: z.string(),
-  /** The operator who issued it. Absent if it was issued with the admin token or on the hub host. */
+  /** The operator who issued it. Absent if it was issued with the admin token or on the hub's machine. */
   by: clientName.exactOptional(),
   used: z.object({ at: z.string(), from: z.string(), machine: tokenId }).exactOptional(),
 });
