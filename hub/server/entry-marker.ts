@@ -10,8 +10,8 @@ import { type Identity, getAuditName } from './authenticator';
 import type { HubContext } from './hub-context';
 
 /**
- * The number of entries that one user can redact per hour from outside the hub's machine. A stolen token must not be able to
- * wipe the log, even by issuing invitations under other names.
+ * The number of entries that one user can redact remotely per hour. A stolen token must not be able to wipe the log,
+ * even by issuing invitations under other names.
  */
 const REMOTE_REDACTIONS = 20;
 

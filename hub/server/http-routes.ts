@@ -1,4 +1,4 @@
-/** HTTP routes. Health is public; hello, status and metrics require a token; control is limited to the hub's machine. */
+/** HTTP routes. Health is public; hello, status and metrics require a token; control is local only. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Hello, StatusInfo } from '../../core/protocol/responses';
 import { MAX_CONTROL_BODY_BYTES } from '../config/limits';

@@ -1,6 +1,6 @@
 /**
- * `npm run bench`: runs the chosen groups, prints a table for each, and writes test-output/bench.json. It never fails
- * because of a time.
+ * The `npm run bench` entry point. It runs the selected groups, prints a table for each and writes
+ * test-output/bench.json. Missing a performance goal never fails the run.
  */
 import { findPeers, describePeers } from './peers/peers';
 import type { Bench, Group } from './bench';

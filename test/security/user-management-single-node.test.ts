@@ -148,7 +148,7 @@ describe('people on one node', function () {
     for (const thief of thieves) {
       const { code, stderr } = await thief.run('shop', 'connection', 'register');
       assert.equal(code, 77);
-      assert.match(stderr, /no longer lets in this machine, \S+@\S+\. Ask an operator of the hub for a new invitation/);
+      assert.match(stderr, /no longer accepts this machine \(\S+@\S+\).*new invitation/);
     }
   });
 
