@@ -29,7 +29,7 @@ describe('session', () => {
     assert.deepEqual(taken, [message.length]);
   });
 
-  it('closes an open web UI session when its read permission is revoked', () => {
+  it('closes an open web UI session when its sign-in expires', () => {
     let now = 0;
     const said: string[] = [];
     const context = {

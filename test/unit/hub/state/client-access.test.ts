@@ -37,7 +37,7 @@ describe('client access', () => {
     limits: { types: ['task', 'decision'], origins: ['beta'] },
   });
 
-  it("only a repository token is granted its project's current name wherever it is read", () => {
+  it("migrates a legacy repository token's name on load and on replication, and no other client's", () => {
     const named = (more: Partial<ClientRecord>): ClientRecord => ({
       ...record(ONE),
       client: 'repository@alpha',
