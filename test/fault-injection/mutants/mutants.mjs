@@ -304,7 +304,7 @@ export const mutants = [
   {
     name: 'what is shown again is told again, and everything else with it',
     tests: ['test/unit/core/client/cache/sync-client.test.ts'],
-    grep: 'tells no entry twice',
+    grep: 'reports no entry twice',
     edits: [['CacheWriter.apply', 'sequence > this.told', 'sequence > 0']],
   },
   {
@@ -320,7 +320,7 @@ export const mutants = [
   {
     name: 'a node that lags is taken for another history',
     tests: ['test/unit/core/client/cache/sync-client.test.ts'],
-    grep: 'that lags behind an own entry',
+    grep: 'that lags behind a local entry',
     edits: [
       ['SyncClient.checkAcknowledged', 'sequence > head.sequence && cluster.length === 0', 'sequence > head.sequence'],
     ],

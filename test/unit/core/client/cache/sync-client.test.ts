@@ -205,7 +205,7 @@ describe('sync client', () => {
     );
   });
 
-  it('tells no entry twice when hidden ones are shown again, not even in the next life', async () => {
+  it('reports no entry twice when entries are unhidden, even after a restart', async () => {
     for (let i = 0; i < 10; i++) hub.append('beta', entry());
     const { settled, seen, client } = start();
     await settled(hub);
@@ -374,7 +374,7 @@ describe('sync client', () => {
     );
   });
 
-  it('a node of a cluster that lags behind an own entry is no other history', async () => {
+  it('does not mistake a cluster node that lags behind a local entry for a different history', async () => {
     hub.append('beta', entry('learning'));
     await shareEntry(project.dir, entry('decision'), { env: project.env });
     hub.cluster = [hub.address];
