@@ -99,7 +99,7 @@ describe('people on one node', function () {
     assert.deepEqual([known?.hub_id, more], [other?.hub_id, []]);
     const asked = await machine.run('shop', 'connection', 'register');
     assert.equal(asked.code, 64);
-    assert.match(asked.stderr, /has joined several hubs\. Give the address of one/);
+    assert.match(asked.stderr, /has joined several hubs\. Specify one by address/);
     assert.equal((await machine.run('shop', 'connection', 'register', hub.address)).code, 0);
     await impostor.stop();
   });
