@@ -1,6 +1,6 @@
 /**
- * T24: the table of roles, limits and routes, filled by trying. Everybody reads and does exactly what docs/team.md and
- * docs/security.md say. A new request, tool or command needs a row here.
+ * T24: tries every combination of role, read limits and route. Each user must be able to read and do exactly what
+ * docs/team.md and docs/security.md describe. Add a row here for each new request, tool or command.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -31,7 +31,7 @@ import { scaled } from './scale';
 
 const PROJECTS = ['alpha', 'beta', 'home'] as const;
 
-/** What an operator can limit, each alone and together. */
+/** The read limits that an operator can set, separately and combined. */
 const LIMITS: Readonly<Record<string, ReadLimits>> = {
   none: {},
   types: { types: ['decision', 'task'] },
@@ -45,16 +45,16 @@ interface Person {
   readonly limits: ReadLimits;
   readonly hub: HubProcess;
   readonly env: NodeJS.ProcessEnv;
-  /** The token of the machine, with the trust. */
+  /** The machine token, including the trust information. */
   readonly machine: string;
 }
 
-/** A connected folder of a person. */
+/** A user's connected project folder. */
 interface Folder {
   readonly person: Person;
   readonly project: string;
   readonly dir: string;
-  /** Of the project's client, with the trust. */
+  /** The project client's token, including the trust information. */
   readonly token: string;
 }
 
@@ -68,10 +68,10 @@ const ENTRIES: readonly Shared[] = PROJECTS.flatMap((origin) =>
   ENTRY_TYPES.map((type) => ({ id: `${origin}.${type}`, type, origin })),
 );
 
-/** `home` was connected before there were limits, so it is the person's own project. The others belong to others. */
+/** The user's own project, which was connected before the limits were set. All other projects belong to other users. */
 const OWN = 'home';
 
-/** What the documents promise. */
+/** The documented read permissions. */
 const mayRead =
   ({ person: { limits }, project }: Folder) =>
   ({ type, origin }: Shared): boolean =>
@@ -114,7 +114,7 @@ function browser(folder: Folder): Promise<PageVisitor> {
   return known;
 }
 
-/** Ways to read. Each returns the ids of the entries that it shows. */
+/** The routes for reading entries. Each returns the IDs of the entries it shows. */
 const READING: Readonly<Record<string, (folder: Folder) => Promise<readonly string[]>>> = {
   'session: sync': async (folder) => {
     const opened = await session(folder);
@@ -177,7 +177,7 @@ const READING: Readonly<Record<string, (folder: Folder) => Promise<readonly stri
   },
 };
 
-/** The same for what ctx keeps in the project, where nobody has written any entry. */
+/** The routes for reading a project's local cache. The project has no local entries. */
 const READING_HERE: Readonly<Record<string, (folder: Folder) => Promise<readonly string[]>>> = {
   'command: list': async (folder) => idsIn((await run(folder, 'list', '--all', '--json')).stdout),
   'command: search': async (folder) => idsIn((await run(folder, 'search', 'marker', '--json')).stdout),
@@ -209,7 +209,7 @@ const FOR_OPERATORS = {
   ...({ client_list: 'operator', client_revoke: 'operator', person_invite: 'operator' } as const),
   ...({ person_list: 'operator', person_role: 'operator', person_remove: 'operator', audit: 'operator' } as const),
 };
-/** The least role that may send each request, by the token it is sent with. */
+/** The minimum role for each request, by token type. */
 const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
   project: {
     ...{ publish: 'writer', mark: 'writer', listen: 'reader', sync: 'reader', status: 'reader', page_code: 'reader' },
@@ -224,7 +224,7 @@ const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
 };
 
 const NOBODY = 'f'.repeat(16);
-/** Requests that do no harm if they are allowed. */
+/** Builds requests that are harmless if they are allowed. */
 const requestsOf = (name: string): Readonly<Record<RequestKind, object>> => ({
   publish: { entries: [{ id: `by.${name}`, type: 'task', content: 'Try', timestamp: '2026-01-31T09:30:00Z' }] },
   mark: { mark: 'outdated', reason: '', of: { origin: 'alpha', type: 'decision', id: 'alpha.decision' } },
@@ -243,7 +243,7 @@ const requestsOf = (name: string): Readonly<Record<RequestKind, object>> => ({
   audit: {},
 });
 
-/** Operators' commands, which work from any machine. */
+/** Operator commands that work from any machine. */
 const OPERATORS_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   audit: [],
   client: ['list'],
@@ -255,7 +255,7 @@ const OPERATORS_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   role: ['not-there', 'reader'],
   show: ['alpha/not-there'],
 };
-/** These work only on the files and the local control of the hub's own machine. */
+/** Commands that work only on the hub's machine, through its files or local control channel. */
 const ON_THE_HUBS_MACHINE =
   'backup import move open peer recover rejected repair restore start status stepdown stop token verify'.split(' ');
 
@@ -270,7 +270,7 @@ export function rightsTable(layout: () => Layout): void {
   const people: Person[] = [];
   const own = new Map<Person, Folder>();
   const guests = new Map<Person, Folder>();
-  /** People of one limit use different nodes. */
+  /** Picks a node, so that users with the same limits are spread across nodes. */
   const hubAt = (at: number): HubProcess => layout().hubs[at % layout().hubs.length] ?? layout().hubs[0];
 
   before(async () => {
@@ -310,7 +310,7 @@ export function rightsTable(layout: () => Layout): void {
     );
   });
 
-  /** Tries a route for everybody at once, and compares all answers with the documents. */
+  /** Tries a route for all users concurrently and compares the results with the documented permissions. */
   const table = async (
     folders: () => Iterable<Folder>,
     wanted: (folder: Folder) => readonly string[],
@@ -325,12 +325,12 @@ export function rightsTable(layout: () => Layout): void {
   const readable = (folder: Folder): readonly string[] => sorted(ENTRIES.filter(mayRead(folder)).map(({ id }) => id));
 
   for (const [route, find] of Object.entries(READING)) {
-    it(`reads by ${route}`, () => table(everywhere, readable, find));
+    it(`reads via ${route}`, () => table(everywhere, readable, find));
   }
 
   /**
-   * Each limit once, with another role each time: the project has what the hub sent, which the rows above compare. On
-   * one node, a small run tries only the person with both limits.
+   * Picks one user per limit, each with a different role. That is enough because a project caches only what the hub
+   * sent, which the tests above cover. On one node, a small run tries only the user with both limits.
    */
   const inTurn = (): readonly Folder[] =>
     Object.entries(LIMITS)
@@ -348,12 +348,12 @@ export function rightsTable(layout: () => Layout): void {
       }
     });
     for (const [route, find] of Object.entries(READING_HERE)) {
-      it(`reads by ${route}`, () => table(inTurn, readable, find));
+      it(`reads via ${route}`, () => table(inTurn, readable, find));
     }
   });
 
-  describe('and', () => {
-    /** Which requests the hub does not forbid. */
+  describe('actions', () => {
+    /** Returns the requests that the hub allows for this token. */
     const allowed = async (address: string, token: string, name: string): Promise<readonly string[]> => {
       const raw = await rawSession(address, token);
       const done: string[] = [];
@@ -364,7 +364,7 @@ export function rightsTable(layout: () => Layout): void {
       return done.sort();
     };
 
-    it('only reads by a session with the token of an agent', async () => {
+    it("an agent token's session is read-only", async () => {
       const token = { kind: 'mac', id: 'a'.repeat(16), secret: 'b'.repeat(64) } as const;
       const machine = { id: token.id, name: 'agent', token_digest: sha256Hex(token.secret) };
       const [hub] = layout().hubs;
@@ -373,7 +373,7 @@ export function rightsTable(layout: () => Layout): void {
     });
 
     for (const [token, deeds] of Object.entries(DOING) as [keyof typeof DOING, Deeds][]) {
-      it(`does by a session with the token of a ${token}`, async () => {
+      it(`via a session with a ${token} token`, async () => {
         const found = new Map<string, readonly string[]>();
         const wanted = new Map<string, readonly string[]>();
         await Promise.all(
@@ -394,7 +394,7 @@ export function rightsTable(layout: () => Layout): void {
       });
     }
 
-    it('does by the page', async () => {
+    it('via the web UI', async () => {
       const orders = [
         { kind: 'mark', mark: 'outdated', reason: '', of: { origin: 'alpha', type: 'decision', id: 'alpha.decision' } },
         { kind: 'person_invite', name: 'by-the-page' },
@@ -416,7 +416,7 @@ export function rightsTable(layout: () => Layout): void {
       assert.deepEqual(deeds, ['page_entries', 'page_hub', 'page_mark', 'page_invite', 'page_remove']);
     });
 
-    it('does by HTTP', async () => {
+    it('via HTTP', async () => {
       for (const [at, person] of people.entries()) {
         if (at >= ROLES.length) break;
         const trust = splitTrust(person.machine).trust;
@@ -439,7 +439,7 @@ export function rightsTable(layout: () => Layout): void {
       }
     });
 
-    it('does by a command', async () => {
+    it('via commands', async () => {
       const { stdout } = await ctx(['hub', '--help'], { cwd: '.', env: process.env });
       const known = [...Object.keys(OPERATORS_COMMANDS), ...ON_THE_HUBS_MACHINE];
       assert.deepEqual(sorted(namesOf(stdout)), sorted(known), 'a new command of the hub needs a row');
@@ -448,7 +448,7 @@ export function rightsTable(layout: () => Layout): void {
         const folder = own.get(person);
         assert.ok(folder);
         const isOperator = person.role === 'operator';
-        // One after another, because a token has only a few sessions.
+        // Run sequentially, because a token is limited to a few sessions.
         for (const [name, args] of Object.entries(OPERATORS_COMMANDS)) {
           const { code, stderr } = await run(folder, 'hub', name, ...args, '--addr', person.hub.address);
           assert.equal(code === 77 ? 'refused' : 'done', isOperator ? 'done' : 'refused', `${name}: ${stderr}`);
@@ -456,10 +456,10 @@ export function rightsTable(layout: () => Layout): void {
       }
     });
 
-    it('does by MCP', async () => {
+    it('via MCP', async () => {
       const writing = { add_team_entry: 'writer', flag_team_entry: 'writer' } as const;
       const reading = ['get_team_entries', 'recent_team_knowledge', 'search_team_knowledge'];
-      // These read and change only the project's own files; what they change is shared as any new version.
+      // These tools only read and change the project's own files. Their changes are shared like any new version.
       const local = ['review_team_knowledge', 'update_team_entry'];
       for (const role of ROLES) {
         const person = people.find(({ name }) => name === `${role}-none`);
@@ -487,7 +487,7 @@ export function rightsTable(layout: () => Layout): void {
     });
   });
 
-  describe('when some entries are flagged, hidden or taken back', () => {
+  describe('when some entries are flagged, hidden or retracted', () => {
     const [hidden, takenBack] = ['alpha.task', 'home.decision'];
     const flagged = ['alpha.learning', 'beta.task'];
     const syncs = READING['session: sync'];
@@ -516,16 +516,16 @@ export function rightsTable(layout: () => Layout): void {
     });
 
     for (const [route, find] of Object.entries(READING)) {
-      // Operators can open what is hidden by its number, to show it again.
+      // Operators can open a hidden entry by its sequence number in order to unhide it.
       const left = (folder: Folder): readonly string[] =>
         readable(folder).filter((id) => {
           const isOpen = route === 'page: each entry by its number' && folder.person.role === 'operator';
           return id !== takenBack && (id !== hidden || isOpen);
         });
-      it(`reads by ${route}`, () => table(inTurn, left, find));
+      it(`reads via ${route}`, () => table(inTurn, left, find));
     }
 
-    it('agents read what is said of an entry only if they may read that, with each tool of the hub', async () => {
+    it('every hub tool shows agents only the marks they are allowed to read', async () => {
       const tools = ['search_team_knowledge', 'get_team_entries'];
       for (const folder of inTurn()) {
         const said = flagged.filter((id) => readable(folder).includes(id));

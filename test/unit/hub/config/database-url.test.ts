@@ -12,8 +12,8 @@ const refusal = (text: string): string => {
   return assert.fail(`${text} was taken`);
 };
 
-describe('URL of a database', () => {
-  it('names hosts, database and schema for people, and never user or password', () => {
+describe('database URL', () => {
+  it('is displayed with its hosts, database and schema, but never the user or password', () => {
     const url = parseDatabaseUrl('postgres://ada:secret@localhost:5433,127.0.0.1/ctx?schema=team_a');
     assert.equal(url.schema, 'team_a');
     assert.equal(url.place, 'localhost:5433/ctx, 127.0.0.1:5432/ctx (schema team_a)');
@@ -27,7 +27,7 @@ describe('URL of a database', () => {
     );
   });
 
-  it('across a network it takes a verified certificate, or the word of the operator', () => {
+  it('requires a verified certificate for a remote host, unless the operator opts out', () => {
     const base = 'postgres://ada:secret@db.example.org/ctx';
     assert.match(refusal(base), /Refusing to connect to the database at db\.example\.org.*sslmode=verify-full/);
     for (const mode of ['require', 'prefer', 'no-verify']) refusal(`${base}?sslmode=${mode}`);
@@ -37,7 +37,7 @@ describe('URL of a database', () => {
     parseDatabaseUrl(`${base}?sslmode=disable`);
   });
 
-  it('what is not understood is refused without being repeated', () => {
+  it('is rejected without being echoed if it is invalid', () => {
     for (const text of [
       '',
       'secret',
@@ -52,7 +52,7 @@ describe('URL of a database', () => {
     assert.match(refusal('postgres://localhost/ctx?schema=a-b'), /schema name "a-b"/);
   });
 
-  it('comes from a file or from the environment', () => {
+  it('is read from a file or the environment', () => {
     const io = { cwd: '/', env: { CTX_HUB_ENGINE_URL: 'postgres://localhost/ctx\n' } };
     assert.equal(readDatabaseUrl(undefined, io)?.place, 'localhost:5432/ctx (schema ctx_hub)');
     assert.equal(readDatabaseUrl(undefined, { ...io, env: {} }), undefined);
