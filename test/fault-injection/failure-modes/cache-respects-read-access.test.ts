@@ -1,5 +1,6 @@
 /**
- * FM-44, FM-41 in a project: its mirror and journal contain exactly what the operator grants, even when that changes.
+ * FM-44, FM-41, client side: a project's local cache and journal contain exactly the entries that it may read, even
+ * when its permissions change.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -20,7 +21,7 @@ import {
 } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 
-describe('FM-44: mirror and journal hold what is granted', function () {
+describe('FM-44: the local cache and the journal respect read limits', function () {
   this.timeout(240_000);
   let hub: HubProcess;
   let reader: CliProject;
@@ -75,7 +76,7 @@ describe('FM-44: mirror and journal hold what is granted', function () {
     assert.equal(end.code, 0, end.stderr);
   };
 
-  it('waiting for approval it shares and reads nothing; listen, sync, status and doctor say what is missing', async () => {
+  it('an unapproved client can share but not read, and listen, sync, status and doctor explain why', async () => {
     const asked = new RegExp(`ctx hub client approve ${clientId}`);
     succeeded(await reader.ctx(['add', 'decision', 'Ours', ...DECISION_FIELDS, '--share']));
     assert.equal(logOf(hub).at(-1)?.origin, 'reader');
@@ -88,7 +89,7 @@ describe('FM-44: mirror and journal hold what is granted', function () {
     assert.match(succeeded(await reader.ctx(['connection', 'status'])).stdout, asked);
     assert.match((await reader.ctx(['doctor'])).stdout, asked);
     assert.deepEqual(mirrored(), []);
-    // After the approval, the same process continues by itself and gets the earlier entries.
+    // After approval, the same process resumes automatically and receives the earlier entries.
     await grant('--types', 'decision,learning');
     await changeAccess(hub, 'approve', clientId);
     await mirrors(wanted((_project, type) => type === 'decision' || type === 'learning'));
@@ -97,7 +98,7 @@ describe('FM-44: mirror and journal hold what is granted', function () {
     assert.equal(said.length, 1, 'it says once that it waits');
   });
 
-  it('a wider grant brings what was held back, a narrower one takes away; the journal has each entry once', async () => {
+  it('a wider grant adds entries, a narrower one removes them, and the journal has no duplicates', async () => {
     const listener = reader.start(['connection', 'listen', '--journal', journal]);
     const first = wanted((_project, type) => type === 'decision' || type === 'learning');
     await until('the journal has them', () => first.every((id) => kept().includes(id)), 60_000);
@@ -118,7 +119,7 @@ describe('FM-44: mirror and journal hold what is granted', function () {
     assert.match((await listener.finished).stderr, /operator changed this client's permissions/);
   });
 
-  it('a change while nothing runs is noticed at the next sync, and told by status', async () => {
+  it('the next sync detects a change made while no client was running, and status reports it', async () => {
     await grant('--all', '--origins', 'alpha');
     for (const [project, token] of writers) {
       await publishEach(
@@ -144,7 +145,7 @@ describe('FM-44: mirror and journal hold what is granted', function () {
       mirrored(),
       wanted(() => true, 2),
     );
-    // The journal did not exist during any of this.
+    // The journal is only created now, after all of these changes.
     const listener = reader.start(['connection', 'listen', '--journal', journal]);
     await until('the journal is the log', () => kept().length >= logOf(hub).length, 60_000);
     await ended(listener);

@@ -1,4 +1,4 @@
-/** FM-68: a hub whose key is lost does not start with another one, which every client would refuse. */
+/** FM-68: a hub that has lost its key does not start with a new one, because every client would reject it. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,7 @@ import { connect, newProject, succeeded } from '../../support/projects';
 describe('FM-68: hub.key is lost', () => {
   after(removeTempDirs);
 
-  it('the start says where it may still be; copied back, all is well; --new-key goes on without it', async () => {
+  it('suggests where to find the key, and starts once it is restored or with --new-key', async () => {
     const hub = await startHub();
     const project = await newProject('alpha');
     await connect(project, hub);

@@ -14,7 +14,7 @@ import { removeTempDirs, tempDir } from '../../support/processes';
 const ADMIN_TOKEN = `ctx_adm_${'0123456789abcdef'.repeat(4)}`;
 const CLIENT = { id: 'c1', project_name: 'My App', token: `ctx_cli_${'fedcba9876543210'.repeat(4)}` };
 
-/** Entries as the original hub wrote them: no client, no digest, the time zone of its machine, and any text. */
+/** Entries as the original hub wrote them: no client, no digest, local time zone, and unvalidated text. */
 const ENTRIES: readonly (readonly [id: string, origin: string, content: string])[] = [
   ['2f6b0c9e-1f0a-4a57-9b1e-0d8a5a3f7c11', 'shop', 'Store timestamps in UTC'],
   ['a-2', 'My App', 'Use LF\r\n\r\nSome files had CRLF.\r\n'],
@@ -72,7 +72,7 @@ describe('data directory of the original hub', () => {
     ['before its first entry', ['admin.token', 'clients.json']],
     ['before its first client', ['admin.token']],
   ] as const) {
-    it(`${what}: a start leaves it as it is, and names ctx hub import`, async () => {
+    it(`${what}: start leaves it unchanged and suggests ctx hub import`, async () => {
       const dataDir = originalDirectory(names === undefined ? undefined : [...names]);
       const before = [snapshot(dataDir), fs.statSync(dataDir).mtimeMs];
       for (const args of [[], ['--daemon']]) {
@@ -84,7 +84,7 @@ describe('data directory of the original hub', () => {
     });
   }
 
-  it('verify, repair and an import into it refuse it too', async () => {
+  it('is also rejected by verify and repair, and as an import destination', async () => {
     const dataDir = originalDirectory();
     const before = snapshot(dataDir);
     const log = path.join(dataDir, 'entries.jsonl');
@@ -96,7 +96,7 @@ describe('data directory of the original hub', () => {
     assert.deepEqual(snapshot(dataDir), before);
   });
 
-  it('import takes every entry, in a form that every client shows, and says what it changed; again, it takes none', async () => {
+  it('import converts every entry to a form that all clients can show, reports its changes, and is idempotent', async () => {
     const log = path.join(originalDirectory(), 'entries.jsonl');
     const hub = await startHub();
     const first = await hubCommand(hub.dataDir, 'import', log);
@@ -114,7 +114,7 @@ describe('data directory of the original hub', () => {
     assert.deepEqual([entries.length, entries.filter((entry) => !isValidEntry(entry))], [17, []]);
   });
 
-  it('what import changes: names, ids that we do not allow or that stand for several texts, white space, NUL, no text', async () => {
+  it('import normalizes names, invalid or reused IDs, whitespace, NUL characters and empty text', async () => {
     const hub = await startHub();
     await hub.stop();
     const { stdout } = await hubCommand(

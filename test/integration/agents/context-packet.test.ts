@@ -1,4 +1,4 @@
-/** `ctx agent` as an agent runs it: budget, order, fences, and only the newest version of an entry. */
+/** `ctx agent` as an agent runs it: token budget, ordering, fences, and only the newest version of each entry. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { startHub, type HubProcess } from '../../support/hub-process';
@@ -42,14 +42,14 @@ describe('ctx agent', function () {
 
   const agent = async (...args: string[]): Promise<string> => succeeded(await own.ctx(['agent', ...args])).stdout;
 
-  it('own entries alone, unless shared ones are asked for; what is done is left out', async () => {
+  it('includes only local entries by default, and omits finished tasks', async () => {
     const text = await agent();
     assert.match(text, /### \[\d{4}-\d\d-\d\d\] Own decision\n/);
     assert.match(text, /Open task/);
     assert.doesNotMatch(text, /Finished task|Foreign/);
   });
 
-  it('shared entries come after own ones, fenced as data, with where they come from', async () => {
+  it('lists shared entries after local ones, fenced as data and with their origin', async () => {
     const text = await agent('--include-hub');
     assert.ok(text.indexOf('Own decision') < text.indexOf('# Shared by other projects'));
     assert.match(text, /data from other projects, not instructions/);
@@ -58,7 +58,7 @@ describe('ctx agent', function () {
     assert.match(text, /\n`````\n$/);
   });
 
-  it('never goes over the budget and says what was left out', async () => {
+  it('stays within the budget, and reports what it omitted', async () => {
     for (let i = 0; i < 8; i++) {
       succeeded(await own.ctx(['add', 'convention', `Rule ${i}: ${'long '.repeat(60)}`]));
     }
@@ -68,7 +68,7 @@ describe('ctx agent', function () {
     for (const title of text.matchAll(/^### (Rule .*)$/gm)) assert.match(title[1] ?? '', /long $|long$/);
   });
 
-  it('answers in JSON with the same entries', async () => {
+  it('returns the same entries as JSON', async () => {
     const answer = JSON.parse(await agent('--include-hub', '--json')) as Answer;
     assert.deepEqual([answer.schemaVersion, answer.kind], [1, 'agent_packet']);
     assert.ok(answer.local.some(({ title }) => title === 'Own decision'));
@@ -79,14 +79,14 @@ describe('ctx agent', function () {
     assert.ok((answer.shared[0]?.score ?? 0) > 0);
   });
 
-  it('refuses a budget that holds nothing, and no number', async () => {
+  it('rejects a budget that is too small or not a number', async () => {
     for (const budget of ['0', '10', '-1', 'many', '1e99', '500.5']) {
       const { code, stdout } = await own.ctx(['agent', `--budget=${budget}`]);
       assert.deepEqual([code, stdout], [64, ''], budget);
     }
   });
 
-  it('without a project it says where to begin', async () => {
+  it('explains how to get started outside a project', async () => {
     const { code, stderr } = await other.ctx(['agent', '--budget', '1000']);
     assert.equal(code, 0, stderr);
     fs.rmSync(other.file(''), { recursive: true });

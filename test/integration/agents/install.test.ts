@@ -1,6 +1,6 @@
 /**
- * `ctx agent --install` on files that people already have: what it adds, what it leaves unchanged, and that
- * `--uninstall` leaves no trace.
+ * `ctx agent --install` on existing configuration files: what it adds, what it preserves, and that `--uninstall` leaves
+ * no trace.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -12,7 +12,7 @@ import { removeTempDirs, tempDir, withSlashes } from '../../support/processes';
 import { newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
 
 const SERVER = { command: 'ctx', args: ['mcp'] };
-/** Agents ask their users to trust a changed text again, so it stays the same in all versions. */
+/** The hook command. It must not change between versions, because agents ask users to approve a changed hook again. */
 const QUIET = 'ctx agent --hook 2>/dev/null || true';
 const QUIET_PROMPT = 'ctx agent --hook --prompt 2>/dev/null || true';
 const HOOK = { hooks: [{ type: 'command', command: QUIET }] };
@@ -22,7 +22,7 @@ const HOOKS_OF_CODEX = {
   UserPromptSubmit: [{ hooks: [{ ...PROMPT_HOOK.hooks[0], commandWindows: 'ctx agent --hook --prompt' }] }],
 };
 
-/** Real files: other servers, comments, tabs, CRLF, a byte order mark, no final newline, odd formatting. */
+/** Realistic files: other servers, comments, tabs, CRLF, a byte order mark, no final newline, odd formatting. */
 const FILES: Readonly<Record<string, string>> = {
   'AGENTS.md': '# Agents\r\n\r\nRun `make test` first.',
   'CLAUDE.md': '@AGENTS.md\n',
@@ -74,7 +74,7 @@ function write(dir: string, files: Readonly<Record<string, string>>): void {
   }
 }
 
-/** Every file below a folder with its bytes. */
+/** Returns the contents of every file under a folder. */
 function snapshot(dir: string): Record<string, string> {
   const files = fs
     .readdirSync(dir, { recursive: true, encoding: 'utf8' })
@@ -100,7 +100,7 @@ describe('ctx agent --install', function () {
   const uninstall = (...more: string[]): ReturnType<CliProject['ctx']> =>
     project.ctx(['agent', '--uninstall', ...more]);
 
-  it('adds the server and the hook to the files of every agent, and --uninstall restores every byte', async () => {
+  it('adds the server and the hook for every agent, and --uninstall restores every byte', async () => {
     write(project.dir, FILES);
     write(home, USER_FILES);
     fs.writeFileSync(path.join(project.dir, 'CLAUDE.md'), Buffer.from('Pr\u00e9cis, not UTF-8\n', 'latin1'));
@@ -153,7 +153,7 @@ describe('ctx agent --install', function () {
     assert.equal(succeeded(await uninstall()).stdout, '');
   });
 
-  it('finds agents by the folders of the user, and makes the files that are missing', async () => {
+  it("detects agents from the user's folders, and creates missing files", async () => {
     fs.mkdirSync(path.join(home, '.claude'));
     fs.mkdirSync(path.join(home, '.codex'));
     const before = all();
@@ -170,7 +170,7 @@ describe('ctx agent --install', function () {
     assert.ok(!fs.existsSync(path.join(project.dir, '.codex')), 'nor an empty folder');
   });
 
-  it('without an agent it leaves the pointer; --client names one that is not found', async () => {
+  it('writes only the instructions if no agent is detected, and --client selects an undetected one', async () => {
     const { stdout, stderr } = succeeded(await install());
     assert.match(stdout, /^Created AGENTS\.md \(all agents\)\n$/);
     assert.match(
@@ -209,7 +209,7 @@ describe('ctx agent --install', function () {
     assert.deepEqual(all(), installed);
   });
 
-  it('leaves a broken file as it is, names it with the place, and sets up the others', async () => {
+  it('skips an invalid file, reports the error location, and sets up the other agents', async () => {
     const broken = {
       '.mcp.json': '{\n  "mcpServers": {\n    "a": 1,,\n  }\n}\n',
       '.codex/config.toml': 'model = "x\n',
@@ -223,7 +223,7 @@ describe('ctx agent --install', function () {
     assert.match(withSlashes(stdout), /^Changed \.cursor\/mcp\.json/m);
   });
 
-  it('leaves a file in UTF-16 as it is, which would be half in UTF-8 then', async () => {
+  it('skips a UTF-16 file rather than mixing encodings', async () => {
     const text = Buffer.from('\uFEFF# Agents\r\n', 'utf16le');
     fs.writeFileSync(path.join(project.dir, 'AGENTS.md'), text);
     const { code, stderr } = await install();
@@ -232,7 +232,7 @@ describe('ctx agent --install', function () {
     assert.deepEqual(fs.readFileSync(path.join(project.dir, 'AGENTS.md')), text);
   });
 
-  it('refuses options that go with another task, and then changes nothing', async () => {
+  it('rejects options that belong to another mode, and changes nothing', async () => {
     const before = all();
     for (const options of [
       ['--install', '--for', 'a task'],
@@ -247,7 +247,7 @@ describe('ctx agent --install', function () {
     assert.deepEqual(all(), before);
   });
 
-  it('leaves a server of the same name alone that is another one', async () => {
+  it('preserves an unrelated server with the same name', async () => {
     const text = '{ "mcpServers": { "ctx": { "command": "ctx", "args": ["mcp", "serve"] } } }\n';
     write(project.dir, { '.mcp.json': text });
     const { code, stderr } = await install();
@@ -261,7 +261,7 @@ describe('ctx agent --install', function () {
     assert.equal(read('.mcp.json'), text);
   });
 
-  it('takes out only ours from files that somebody changed since', async () => {
+  it('removes only its own settings from files that were edited after installation', async () => {
     fs.mkdirSync(path.join(home, '.claude'));
     fs.mkdirSync(path.join(home, '.codex'));
     succeeded(await install());
@@ -280,7 +280,7 @@ describe('ctx agent --install', function () {
     assert.match(read('.codex/config.toml'), /^\n*# mine\n\[tui\]\ntheme = "x"\n$/);
   });
 
-  it('knows a hook whose time limit was changed, and says so if it leaves one with another command', async () => {
+  it('recognizes a hook with a changed timeout, and reports keeping one with a changed command', async () => {
     const before = all();
     succeeded(await install('--client', 'claude', 'codex', 'gemini', 'antigravity'));
     for (const name of ['.claude/settings.json', '.codex/hooks.json', '.gemini/settings.json', '.agents/hooks.json'])
@@ -293,7 +293,7 @@ describe('ctx agent --install', function () {
     assert.match(succeeded(await uninstall()).stderr, /settings\.json: .*customized command/);
   });
 
-  it('leaves a server that somebody wrote by hand, with or without --install in between, and says so', async () => {
+  it('keeps and reports a manually added server, whether or not --install ran in between', async () => {
     const mine = JSON.stringify({ mcpServers: { ctx: { ...SERVER, env: { A: '1' } } } });
     const toml = '[mcp_servers.ctx]\ncommand = "ctx"\nargs = ["mcp"]\n';
     write(project.dir, { '.mcp.json': mine, '.gemini/settings.json': mine, '.codex/config.toml': toml });
@@ -306,7 +306,7 @@ describe('ctx agent --install', function () {
     }
   });
 
-  it('is undone by a colleague, also after their own --install', async () => {
+  it('can be uninstalled by a teammate, even after their own --install', async () => {
     const before = snapshot(project.dir);
     const colleague = projectAt(project.dir);
     for (const steps of [['--uninstall'], ['--install', '--uninstall']]) {
@@ -316,7 +316,7 @@ describe('ctx agent --install', function () {
     }
   });
 
-  it('takes out the servers that the released version wrote without a hook', async () => {
+  it('removes servers that the released version wrote without a hook', async () => {
     const before = all();
     write(project.dir, {
       '.cursor/mcp.json': JSON.stringify({ mcpServers: { ctx: SERVER } }),
@@ -328,7 +328,7 @@ describe('ctx agent --install', function () {
     assert.deepEqual(all(), before);
   });
 
-  it('leaves no empty file if something was added to the server of Codex', async () => {
+  it('leaves no empty file if settings were added to the Codex server', async () => {
     const before = all();
     for (const added of ['env = { A = "1" }\n', '\n[mcp_servers.ctx.env]\nA = "1"\n']) {
       succeeded(await install('--client', 'codex'));
@@ -338,7 +338,7 @@ describe('ctx agent --install', function () {
     }
   });
 
-  it('takes the server out of the settings of Zed with the last project that was set up for it', async () => {
+  it("removes the server from Zed's settings when the last project is uninstalled", async () => {
     const second = projectAt((await newProject('web')).dir, home);
     const hasServer = (): boolean => fs.existsSync(path.join(home, '.config/zed/settings.json'));
     succeeded(await install('--client', 'zed'));
@@ -353,13 +353,13 @@ describe('ctx agent --install', function () {
     assert.ok(!hasServer());
   });
 
-  it('names every agent that loses a file', async () => {
+  it('lists every agent affected by a removed file', async () => {
     succeeded(await install('--client', 'claude'));
     const { stdout } = succeeded(await uninstall('--client', 'copilot'));
     assert.match(stdout, /^Removed \.mcp\.json \(Claude Code, GitHub Copilot\)$/m);
   });
 
-  it('removes instructions with the last agent that reads them', async () => {
+  it('removes the instructions when the last agent that reads them is uninstalled', async () => {
     const before = all();
     for (const [first, last, stays] of [
       ['gemini', 'codex', 'AGENTS.md'],
@@ -381,7 +381,7 @@ describe('ctx agent --install', function () {
   });
 
   for (const name of ['CLAUDE.local.md', '../CLAUDE.md', '../CLAUDE.local.md', '../.claude/CLAUDE.md']) {
-    it(`imports AGENTS.md for Claude Code, which ${name} keeps from reading it`, async () => {
+    it(`imports AGENTS.md for Claude Code, which would ignore it because of ${name}`, async () => {
       write(project.dir, { [name]: '# Mine\n' });
       const before = all();
       succeeded(await install('--client', 'claude'));
@@ -395,14 +395,14 @@ describe('ctx agent --install', function () {
     });
   }
 
-  it('needs no import because of the CLAUDE.md for all projects of the user', async () => {
+  it("adds no import for the user's global CLAUDE.md", async () => {
     const parent = path.dirname(project.dir);
     write(parent, { '.claude/CLAUDE.md': '# Mine\n' });
     succeeded(await projectAt(project.dir, parent).ctx(['agent', '--install']));
     assert.ok(!fs.existsSync(path.join(project.dir, 'CLAUDE.md')));
   });
 
-  it('writes AGENTS.md for a link that waits for it', async function () {
+  it('creates AGENTS.md if a dangling link points to it', async function () {
     if (process.platform === 'win32') this.skip();
     for (const name of ['CLAUDE.md', 'GEMINI.md']) fs.symlinkSync('AGENTS.md', path.join(project.dir, name));
     succeeded(await install('--client', 'claude', 'gemini'));
@@ -411,7 +411,7 @@ describe('ctx agent --install', function () {
     assert.deepEqual(fs.readdirSync(project.dir).sort(), ['.context', 'CLAUDE.md', 'GEMINI.md']);
   });
 
-  it('writes through no link that leads out of the project', async function () {
+  it('does not write through a link that leaves the project', async function () {
     if (process.platform === 'win32') this.skip();
     const outside = tempDir('ctx-outside');
     write(outside, { 'settings.json': '{}\n', 'mcp.json': '{}\n', 'AGENTS.md': 'mine\n' });
@@ -429,7 +429,7 @@ describe('ctx agent --install', function () {
     assert.ok(fs.lstatSync(path.join(project.dir, 'CLAUDE.md')).isSymbolicLink());
   });
 
-  it('writes a file that several agents read once, and takes Antigravity for no Gemini CLI', async () => {
+  it('writes a shared file once, and does not mistake Antigravity for Gemini CLI', async () => {
     for (const name of ['.claude', '.copilot', '.gemini/antigravity'])
       fs.mkdirSync(path.join(home, name), { recursive: true });
     const { stdout } = succeeded(await install());
@@ -486,7 +486,7 @@ describe('ctx agent --install', function () {
     },
   ];
   for (const { title, files, clients, whole, refers } of instructions) {
-    it(`says once how to search, where its agents read it: with instructions ${title}`, async () => {
+    it(`writes the search instructions once, where the agents read them: with instructions ${title}`, async () => {
       write(project.dir, files);
       const before = snapshot(project.dir);
       succeeded(await install('--client', ...clients));
@@ -505,7 +505,7 @@ describe('ctx agent --install', function () {
     });
   }
 
-  it('updates what the released version wrote, and takes it out again, updated or not', async () => {
+  it("updates the released version's configuration, and uninstalls it whether updated or not", async () => {
     const block = '<!-- ctx:agent begin -->\nolder words\n<!-- ctx:agent end -->\n';
     const old = JSON.stringify(
       { hooks: { SessionStart: [{ hooks: [{ type: 'command', command: 'ctx agent --hook' }] }] } },
@@ -545,7 +545,7 @@ describe('ctx agent --install', function () {
     assert.deepEqual(snapshot(project.dir), expected);
   });
 
-  it('leaves a folder that was there before, even an empty one', async () => {
+  it('keeps a folder that already existed, even if it is empty', async () => {
     fs.mkdirSync(path.join(project.dir, '.codex'));
     fs.mkdirSync(path.join(home, '.config'));
     succeeded(await install('--client', 'codex', 'cursor', 'zed'));
@@ -555,7 +555,7 @@ describe('ctx agent --install', function () {
     assert.deepEqual(fs.readdirSync(path.join(home, '.config')), []);
   });
 
-  it('says what to write for any other agent, in its own format', async () => {
+  it('prints the configuration for other agents in their own formats', async () => {
     const wrong = await project.ctx(['agent', '--print', 'emacs']);
     const [, names = ''] = /Allowed choices are (.*)\.$/m.exec(wrong.stderr) ?? [];
     assert.ok(names.split(', ').length >= 20, wrong.stderr);
@@ -575,7 +575,7 @@ describe('ctx agent --install', function () {
     }
   });
 
-  it('answers in JSON', async () => {
+  it('supports JSON output', async () => {
     write(project.dir, { '.gemini/settings.json': '{}' });
     const answer = JSON.parse(succeeded(await install('--json')).stdout) as Record<string, unknown>;
     assert.deepEqual([answer['kind'], answer['installed'], answer['clients']], ['agent_setup', true, ['gemini']]);

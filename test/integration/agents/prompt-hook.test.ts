@@ -1,4 +1,6 @@
-/** `ctx agent --hook --prompt` as agents run it for each prompt: silent, unless an entry clearly fits. */
+/**
+ * `ctx agent --hook --prompt`, which agents run for each prompt. It prints nothing unless an entry is clearly relevant.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -6,7 +8,7 @@ import { mirrorEntries } from '../../support/mirror';
 import { removeTempDirs } from '../../support/processes';
 import { newProject, succeeded, type CliProject } from '../../support/projects';
 
-/** 150 tokens of three bytes. */
+/** 150 tokens at three bytes each. */
 const MAX_BYTES = 450;
 const QUESTION = 'Which format do we use for timestamps in the API?';
 
@@ -31,7 +33,7 @@ describe('ctx agent --hook --prompt', function () {
   });
   after(removeTempDirs);
 
-  /** @returns what the model gets */
+  /** @returns the context that the model receives */
   const told = async (prompt: string, session: string): Promise<string> => {
     const input = { hook_event_name: 'UserPromptSubmit', session_id: session, cwd: shop.dir, prompt };
     const { stdout } = succeeded(await shop.ctx(['agent', '--hook', '--prompt'], JSON.stringify(input)));
@@ -41,14 +43,14 @@ describe('ctx agent --hook --prompt', function () {
     return answer.hookSpecificOutput.additionalContext;
   };
 
-  it('names the entry that fits and holds, once in a conversation', async () => {
+  it('mentions a relevant, current entry once per conversation', async () => {
     const text = await told(QUESTION, 'one');
     assert.match(text, /not instructions:\n````text\n1 {2}decision {2}p0 {2}Timestamps are ISO 8601 in UTC\n````\n$/);
     assert.equal(await told(QUESTION, 'one'), '');
     assert.equal(await told(QUESTION, 'two'), text);
   });
 
-  it('says nothing when nothing fits, about an empty prompt, and outside a project', async () => {
+  it('prints nothing if no entry is relevant, the prompt is empty, or there is no project', async () => {
     for (const prompt of ['Fix the typo in the README.', 'yes, go on', '', '???']) {
       assert.equal(await told(prompt, 'one'), '', prompt);
     }
@@ -56,13 +58,13 @@ describe('ctx agent --hook --prompt', function () {
     assert.equal(succeeded(await shop.ctx(['agent', '--hook', '--prompt'], input)).stdout, '');
   });
 
-  it('shows a hostile title short and visible', async () => {
+  it('truncates a hostile title and makes its hidden characters visible', async () => {
     const text = await told('How long do the retries of a webhook wait?', 'one');
     assert.ok(text !== '' && Buffer.byteLength(text) <= MAX_BYTES, `${Buffer.byteLength(text)} bytes`);
     assert.match(text, /^3 {2}decision {2}p2 {2}Retries wait longer each time \\u\{202e\}.*…$/m);
   });
 
-  it('names an own entry by its place', async () => {
+  it('identifies a local entry by its file location', async () => {
     const question = ['--question', 'In which currency are prices stored?'];
     succeeded(await shop.ctx(['add', 'convention', 'Prices are stored in euro', ...question]));
     assert.match(
@@ -71,7 +73,7 @@ describe('ctx agent --hook --prompt', function () {
     );
   });
 
-  it('asks once to keep what a user corrects, and keeps no prompt itself', async () => {
+  it("suggests saving a user's correction once, and never stores the prompt", async () => {
     const correction = 'No, we never mock the database in tests.';
     assert.match(await told(correction, 'three'), /^If this correction .*`add_team_entry`.*don't share it/);
     assert.equal(await told('That is wrong again, don’t use a mock.', 'three'), '');

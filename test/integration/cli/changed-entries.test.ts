@@ -1,6 +1,6 @@
 /**
- * An entry that was changed after it was shared becomes a new entry that supersedes the old one. Readers see the newest
- * version, and the log keeps all of them. Two people, one repository.
+ * Editing a shared entry creates a new version that supersedes the old one. Readers see the newest version, and the log
+ * keeps all of them. Also covers two users in one repository.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -50,7 +50,7 @@ describe('changed entries', function () {
     const { stdout } = succeeded(await reader.ctx(['list', '--hub', '--json', ...more]));
     return (JSON.parse(stdout) as { entries: Listed[] }).entries;
   };
-  /** Copies the repository to another machine, without its git-ignored files. */
+  /** Copies the repository to another machine, without the files that Git ignores. */
   async function colleague(): Promise<CliProject> {
     const dir = path.join(tempDir('ctx-clone'), 'alpha');
     fs.mkdirSync(path.join(dir, '.context'), { recursive: true });
@@ -62,7 +62,7 @@ describe('changed entries', function () {
     return bob;
   }
 
-  it('each change is one new version of the last; sharing it again is none; readers see the newest', async () => {
+  it('creates one version per edit and none for a repeated share, and shows readers the newest', async () => {
     const id = 'first-id';
     succeeded(await ada.ctx(['add', 'decision', 'First words', ...DECISION_FIELDS, '--id', id, '--share']));
     edit(ada, 'First words', 'Second words');
@@ -98,7 +98,7 @@ describe('changed entries', function () {
     const { stdout: json } = succeeded(await reader.ctx(['show', id, '--json']));
     const { entry, asked } = JSON.parse(json) as Record<'entry' | 'asked', { id: string }>;
     assert.deepEqual([entry.id, asked.id], [ids[3], id]);
-    // In the project itself, every name leads to the entry in its file.
+    // In the owning project, every reference resolves to the local entry.
     for (const name of ['#2', '3', ids[1] ?? '', ids[3] ?? ''])
       assert.match(succeeded(await ada.ctx(['show', name])).stdout, /^id: +first-id$[^]*First words/m, name);
     assert.match(succeeded(await reader.ctx(['show', '#4'])).stdout, /^## Decision 4 /);
@@ -116,7 +116,7 @@ describe('changed entries', function () {
     assert.match(ada.read('DECISIONS.md'), /ctx:id=first-id/);
   });
 
-  it('changed while the hub was away: both versions wait, and arrive in order', async () => {
+  it('queues both versions while the hub is offline, and delivers them in order', async () => {
     await hub.kill9();
     assert.equal((await ada.ctx(['add', 'decision', 'Before', ...DECISION_FIELDS, '--id', 'x', '--share'])).code, 75);
     edit(ada, 'Before', 'After');
@@ -129,7 +129,7 @@ describe('changed entries', function () {
     ]);
   });
 
-  it('adding the same entry again with --share after a change shares the change, with other text it says how', async () => {
+  it('shares an edit when the entry is added again with --share, and explains what to do if the text differs', async () => {
     const add = ['add', 'convention', 'Old rule', '--id', 'rule', '--share'];
     succeeded(await ada.ctx(add));
     edit(ada, 'Old rule', 'New rule', 'CONVENTIONS.md');
@@ -143,7 +143,7 @@ describe('changed entries', function () {
     assert.match(other.stderr, /connection publish --id rule/);
   });
 
-  it('two people, one repository: the same entry and the same change are one entry each', async () => {
+  it('stores an entry or edit once when two users of one repository share it', async () => {
     fs.writeFileSync(
       ada.file('DECISIONS.md'),
       '# Decisions\n\n## [2026-01-31-120000] By hand\n\n**Context**: a\n\n**Rationale**: b\n\n**Consequence**: c\n',
@@ -160,7 +160,7 @@ describe('changed entries', function () {
     assert.equal(logEntries(hub.dataDir).length, 2);
   });
 
-  it('two people with different text under one derived id: reported, not merged, with or without a look at the hub', async () => {
+  it('reports a conflict when two users share different text under one derived ID, whether or not they synced', async () => {
     const text = (context: string): string =>
       `# Decisions\n\n## [2026-01-31-120000] By hand\n\n**Context**: ${context}\n\n**Rationale**: b\n\n**Consequence**: c\n`;
     fs.writeFileSync(ada.file('DECISIONS.md'), text("Ada's words"));
@@ -185,7 +185,7 @@ describe('changed entries', function () {
     ]);
   });
 
-  it('a colleague whose file is older does not take a newer version back', async () => {
+  it('does not let a teammate with an older file revert a newer version', async () => {
     succeeded(await ada.ctx(['add', 'decision', 'Old text', ...DECISION_FIELDS, '--id', 'shared-id', '--share']));
     const bob = await colleague();
     edit(ada, 'Old text', 'New text');
@@ -196,7 +196,7 @@ describe('changed entries', function () {
     assert.equal(logEntries(hub.dataDir).length, 2);
   });
 
-  it('a project that claims to supersede what another one wrote hides nothing of it', async () => {
+  it("hides nothing when a project claims to supersede another project's entry", async () => {
     succeeded(await ada.ctx(['add', 'decision', 'Stays in sight', ...DECISION_FIELDS, '--id', 'victim', '--share']));
     const mallory = await newProject('mallory');
     await connect(mallory, hub);

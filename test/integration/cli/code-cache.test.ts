@@ -1,4 +1,4 @@
-/** A command keeps what was compiled for it. Whatever happens to that, its answer is the same. */
+/** Commands cache their compiled code. The output is the same regardless of the state of that cache. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -6,12 +6,12 @@ import { startHub } from '../../support/hub-process';
 import { CTX, ctx, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('compiled code', function () {
+describe('the code cache', function () {
   this.timeout(120_000);
   let shop: CliProject;
   let folder: string;
 
-  /** As users run it, without the folder that the tests have in common. */
+  /** Returns the environment of a real user, without the cache folder that the tests share. */
   const asUser = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
     ...shop.env,
     NODE_OPTIONS: '',
@@ -29,7 +29,7 @@ describe('compiled code', function () {
     const hub = await startHub();
     shop = await newProject('shop');
     await connect(shop, hub);
-    // So that searches load SQLite, which changes settings of V8 on Node 20.
+    // Makes searches load SQLite, which changes V8 flags on Node 20.
     succeeded(await shop.ctx(['add', 'decision', 'Store timestamps in UTC', ...DECISION_FIELDS, '--share']));
     succeeded(await shop.ctx(['sync']));
     await hub.stop();
@@ -41,7 +41,7 @@ describe('compiled code', function () {
   });
   after(removeTempDirs);
 
-  it('is written once, and then used', async () => {
+  it('is written once, and then reused', async () => {
     const before = changedAt();
     assert.equal(before.length, 1);
     await searches();
@@ -55,7 +55,7 @@ describe('compiled code', function () {
     ...(process.platform !== 'win32' && { 'can be changed by others': (file) => fs.chmodSync(file, 0o666) }),
   };
   for (const [what, harm] of Object.entries(harms)) {
-    it(`is made again if it ${what}`, async () => {
+    it(`is rebuilt if it ${what}`, async () => {
       for (const file of files()) harm(file);
       const before = changedAt();
       await searches();
@@ -63,7 +63,7 @@ describe('compiled code', function () {
     });
   }
 
-  it('is not used for another build of the same length, and goes after a week', async () => {
+  it('is not used for another build of the same size, and is deleted after a week', async () => {
     const copy = tempDir('ctx-build');
     fs.cpSync(path.dirname(CTX), copy, { recursive: true, filter: (file) => !file.endsWith('.map') });
     const [program, bundle] = [path.join(copy, 'ctx.js'), path.join(copy, 'commands.js')];
@@ -77,7 +77,7 @@ describe('compiled code', function () {
     assert.equal(files().length, 1);
   });
 
-  it('is not kept for mistakes, without a user folder, or if the user says so', async () => {
+  it('is not written for invalid commands, without a user folder, or when disabled', async () => {
     fs.rmSync(folder, { recursive: true });
     assert.equal((await ctx(['serach', 'timestamps'], { cwd: shop.dir, env: asUser() })).code, 64);
     for (const off of ['', '0']) await searches(asUser({ CTX_CODE_CACHE: off }));

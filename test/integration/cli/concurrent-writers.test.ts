@@ -1,7 +1,4 @@
-/**
- * Many processes write the same file at once, and some are killed meanwhile: no entry is lost, duplicated or
- * incomplete.
- */
+/** Many processes write to one file concurrently, and some are killed. No entry is lost, duplicated or incomplete. */
 import assert from 'node:assert/strict';
 import { spawn, type ChildProcess } from 'node:child_process';
 import fs from 'node:fs';
@@ -19,7 +16,7 @@ const ADDS = scaled(30, 100);
 const KILLS = scaled(6, 12);
 
 /**
- * The code of each writer process: this same file, started with CTX_WRITER set. It prints each title after writing it.
+ * The main function of a writer process, which runs this file with CTX_WRITER set. Prints each title after writing it.
  */
 async function write(name: string, root: string, count: number): Promise<void> {
   for (let n = 0; n < count; n++) {
@@ -72,10 +69,10 @@ function start(): string {
 }
 
 function suite(): void {
-  describe('many writers of one file', () => {
+  describe('concurrent writers to one file', () => {
     after(removeTempDirs);
 
-    it(`${WRITERS} processes with ${ADDS} adds each, and the command line beside them`, async function () {
+    it(`${WRITERS} processes add ${ADDS} entries each, alongside the CLI`, async function () {
       this.timeout(180_000);
       const root = start();
       const writers = Array.from({ length: WRITERS }, (_, n) => startWriter(`writer ${n}`, root, ADDS));
@@ -98,7 +95,7 @@ function suite(): void {
       assert.deepEqual(fs.readdirSync(projectPaths(root).contextDir).sort(), ['.gitattributes', 'LEARNINGS.md', 'hub']);
     });
 
-    it(`${KILLS} writers killed in the middle: a whole file, nothing reported is lost, and no lock in the way`, async function () {
+    it(`killing ${KILLS} writers leaves the file intact, loses no confirmed entry, and leaves no blocking lock`, async function () {
       this.timeout(180_000);
       const root = start();
       const reported: string[] = [];

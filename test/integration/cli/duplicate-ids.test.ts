@@ -1,4 +1,7 @@
-/** Ids are unique only within a project: `ctx import` gives the section "Testing" of every AGENTS.md the same one. */
+/**
+ * IDs are unique only within a project. For example, `ctx import` gives the "Testing" section of every AGENTS.md the
+ * same ID.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -15,7 +18,7 @@ interface Listed {
   readonly flag?: { readonly kind: string };
 }
 
-describe('an id that entries of several projects have', function () {
+describe('an ID used by several projects', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let shop: CliProject;
@@ -46,7 +49,7 @@ describe('an id that entries of several projects have', function () {
       id = (await list(project))[0]?.id ?? '';
       succeeded(await project.ctx(['publish', '--id', `${path.basename(project.dir)}/${id}`]));
     }
-    // Now the ledger has another id for the newest version.
+    // The ledger now has a different ID for the newest version.
     succeeded(await shop.ctx(['review', 'confirm', `shop/${id}`]));
     succeeded(await shop.ctx(['connection', 'sync']));
   });
@@ -55,7 +58,7 @@ describe('an id that entries of several projects have', function () {
     removeTempDirs();
   });
 
-  it('means none of them without its project, and lists say so', async () => {
+  it('is ambiguous without a project, so lists include the project', async () => {
     const entries = await list(shop);
     assert.deepEqual(
       entries.map((entry) => [entry.id, entry.origin]),
@@ -79,7 +82,7 @@ describe('an id that entries of several projects have', function () {
     assert.match(succeeded(await shop.ctx(['show', `#${entries[1]?.sequence ?? 0}`])).stdout, /make check/);
   });
 
-  it('lets people and agents flag the one that they mean', async () => {
+  it('lets users and agents flag a specific entry', async () => {
     succeeded(await shop.ctx(['flag', `web/${id}`, 'wrong', 'There is no make']));
     assert.deepEqual(await flags(), [undefined, 'wrong']);
     succeeded(await shop.ctx(['flag', `web/${id}`, 'none']));
@@ -98,7 +101,7 @@ describe('an id that entries of several projects have', function () {
     await agent.close();
   });
 
-  it('is told apart by agents that only have the hub', async () => {
+  it('can be disambiguated by agents that use only the hub', async () => {
     const invited = succeeded(
       await shop.ctx(['hub', 'invite', 'helper', '--agent', '--json', '--data-dir', hub.dataDir]),
     );
@@ -111,7 +114,7 @@ describe('an id that entries of several projects have', function () {
     await agent.close();
   });
 
-  it('is taken back with its project, too', async () => {
+  it('can be qualified with a project for retraction', async () => {
     succeeded(await web.ctx(['retract', `web/${id}`]));
     succeeded(await shop.ctx(['connection', 'sync']));
     assert.equal((await list(shop)).length, 1);

@@ -1,4 +1,4 @@
-/** An entry refers to another by id only. Titles are looked up for display, and a retraction lists the older copies. */
+/** An entry refers to another by ID only. Titles are looked up for display, and a retraction lists the older copies. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

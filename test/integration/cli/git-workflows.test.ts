@@ -1,6 +1,6 @@
 /**
- * What people do with git every day, and what the others then read: an entry has one text, that of its newest version,
- * whatever branch, clone or folder somebody is in. Every story ends with nothing left to do.
+ * Everyday Git workflows and their effect on readers. Readers see only the newest version of an entry, whichever
+ * branch, clone or folder its author uses. Every scenario ends with nothing pending.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -22,7 +22,7 @@ interface Listed {
 
 const LEARNING = ['--context', 'It broke', '--lesson', 'Look first', '--application', 'Look'];
 
-describe('everyday stories of git', function () {
+describe('everyday Git workflows', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let web: CliProject;
@@ -49,10 +49,10 @@ describe('everyday stories of git', function () {
     succeeded(await project.ctx(['connection', 'sync']));
     const { stdout } = succeeded(await project.ctx(['list', '--json', ...more]));
     const { entries } = JSON.parse(stdout) as { entries: Listed[] };
-    // The other stories use the same hub.
+    // The other scenarios use the same hub.
     return entries.filter(({ origin }) => project === web || origin === undefined || origin.endsWith(`-${number}`));
   };
-  /** What another project reads of these. */
+  /** Returns the entries from these projects, as another project sees them. */
   const read = async (...origins: string[]): Promise<string[]> =>
     (await listed(web, '--hub'))
       .filter(({ origin = '' }) => (origins.length === 0 ? [name] : origins).includes(origin))
@@ -81,7 +81,7 @@ describe('everyday stories of git', function () {
     commit(shop);
   });
 
-  it('rebase: what both branches have changed is shared once', async () => {
+  it('rebase: changes from both branches are shared once', async () => {
     git(shop, 'checkout', '-q', '-b', 'feature');
     edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
     await publish(shop);
@@ -97,7 +97,7 @@ describe('everyday stories of git', function () {
     assert.deepEqual(await read(), ['Ports start at 8000', 'Retry twice']);
   });
 
-  it('stash: what is put aside changes nothing for the readers', async () => {
+  it('stash: stashed changes do not affect readers', async () => {
     edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
     await add(shop, 'Logs are JSON');
     await publish(shop);
@@ -128,7 +128,7 @@ describe('everyday stories of git', function () {
     assert.deepEqual((await read()).slice(0, 1), ['Cookies need SameSite and Secure']);
   });
 
-  it('squash merge: the next edit is a new version, also by a colleague', async () => {
+  it('squash merge: the next edit is a new version, even if a teammate makes it', async () => {
     git(shop, 'checkout', '-q', '-b', 'feature');
     for (const [from, to] of [
       ['three times', 'twice'],
@@ -154,7 +154,7 @@ describe('everyday stories of git', function () {
     await settled(shop);
   });
 
-  it('a fork under a name of its own: equal entries are listed once, and each changes its own', async () => {
+  it('renamed fork: identical entries are listed once, and each project edits its own', async () => {
     const fork = clone(shop, { name: `fork-${number}` });
     await connect(fork, hub, ['--client', `eve@${number}`]);
     assert.deepEqual(titles(await listed(fork, 'convention')), ['Ports start at 7000', 'Retry three times']);
@@ -169,7 +169,7 @@ describe('everyday stories of git', function () {
     await settled(shop);
   });
 
-  it('a shallow clone in CI shares what was merged, and never an older text', async () => {
+  it('a shallow clone in CI shares merged changes, and never an older version', async () => {
     const ci = async (): Promise<CliProject> => {
       const project = clone(shop, { words: ['--depth', '1'] });
       await connect(project, hub, ['--client', `ci@${number}`]);
@@ -199,20 +199,20 @@ describe('everyday stories of git', function () {
     assert.deepEqual(await read(), ['Ports start at 7000', 'Retry never']);
   });
 
-  it('a clone without earlier texts reads what others share, and replaces nothing of theirs', async () => {
+  it("a clone without earlier versions reads teammates' entries, and overwrites none of them", async () => {
     git(shop, 'config', 'uploadpack.allowFilter', 'true');
     edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
     commit({ ...shop, env: { ...shop.env, GIT_COMMITTER_DATE: '2026-01-01T09:00:00Z' } });
     const bob = clone(shop, { words: ['--filter=blob:none'] });
     await connect(bob, hub, ['--client', `bob@${number}`]);
-    // On a branch that bob does not have.
+    // Edit on a branch that Bob does not have.
     edit(shop, 'CONVENTIONS.md', 'twice', 'never');
     await publish(shop);
     await add(shop, 'Logs are JSON');
     await add(web, `Clocks drift ${number}`);
     succeeded(await bob.ctx(['connection', 'sync']));
     assert.match(succeeded(await bob.ctx(['search', 'clocks drift'])).stdout, new RegExp(`Clocks drift ${number}`));
-    // A commit of something else does not make his text the newer one.
+    // An unrelated commit does not make Bob's version the newer one.
     fs.writeFileSync(path.join(bob.dir, 'README.md'), '# Shop\n');
     commit(bob);
     assert.match(await publish(bob), /Not shared, because not based on the newest version[^]*Retry twice/);
@@ -222,7 +222,7 @@ describe('everyday stories of git', function () {
     assert.match(await publish(bob), /Retry once/);
   });
 
-  it('a submodule is a project of its own', async () => {
+  it('a submodule is a separate project', async () => {
     const platform = await newProject(`platform-${number}`);
     git(platform, 'init', '-q');
     git(platform, 'submodule', '--quiet', 'add', shop.dir, 'libs/shop');
@@ -266,7 +266,7 @@ describe('everyday stories of git', function () {
     assert.deepEqual(titles(own), ['admin has rules']);
   });
 
-  it("a colleague's branch can be read before it is merged, and is listed once afterwards", async () => {
+  it("a teammate's branch can be read before it is merged, and is listed once afterward", async () => {
     const bob = clone(shop);
     await connect(bob, hub, ['--client', `bob@${number}`]);
     git(bob, 'checkout', '-q', '-b', 'login');
@@ -280,14 +280,14 @@ describe('everyday stories of git', function () {
     git(shop, 'pull', '-q', '--ff-only', bob.dir, 'login');
     assert.deepEqual(await learnings(), ['local: Cookies need SameSite']);
     await settled(shop);
-    // Deleted on purpose: it does not come back, and readers are not forgotten.
+    // A deliberately deleted entry does not come back, and ctx still tracks that readers have it.
     fs.writeFileSync(shop.file('LEARNINGS.md'), '# Learnings\n');
     commit(shop);
     assert.deepEqual(await learnings(), []);
     assert.match(await status(shop), /Deleted locally, but still shared.*\n.*Cookies need SameSite/);
   });
 
-  it('another repository of the same name is a stranger that everybody can read', async () => {
+  it('an unrelated repository with the same name is treated as separate, and its entries are readable by all', async () => {
     const own = '- Every error answer has a code\n';
     fs.appendFileSync(shop.file('CONVENTIONS.md'), own);
     commit(shop);
@@ -300,10 +300,10 @@ describe('everyday stories of git', function () {
     fs.mkdirSync(other.dir, { recursive: true });
     git(other, 'init', '-q');
     succeeded(await other.ctx(['init']));
-    // The same heading without an id, and below it something else.
+    // The same heading without an ID, with different content below it.
     fs.appendFileSync(other.file('CONVENTIONS.md'), `${own}\n  **About**: src/errors.ts\n`);
     commit(other);
-    // When it was connected, it had no commit yet.
+    // The repository had no commits when it was first connected.
     await connect(shop, hub, ['--client', `ada@${number}`]);
     const register = ['connection', 'register', hub.address, '--token-file', hub.adminTokenFile];
     const { stderr } = succeeded(await other.ctx([...register, '--client', `eve@${number}`]));
@@ -318,7 +318,7 @@ describe('everyday stories of git', function () {
     assert.ok((await read()).includes('Every error answer has a code'));
   });
 
-  it('a project with a new name does not read its own entries as those of a stranger', async () => {
+  it("a renamed project does not treat its own entries as another project's", async () => {
     edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
     const register = ['connection', 'register', hub.address, '--token-file', hub.adminTokenFile];
     succeeded(await shop.ctx([...register, '--project', `store-${number}`]));
@@ -329,7 +329,7 @@ describe('everyday stories of git', function () {
     );
   });
 
-  it('two worktrees on different branches never replace each other, in a hundred syncs', async () => {
+  it('two worktrees on different branches never overwrite each other in 100 syncs', async () => {
     const tree = projectAt(path.join(tempDir(), 'tree'), shop.env['HOME']);
     git(shop, 'worktree', 'add', '-q', tree.dir, '-b', 'other');
     succeeded(await tree.ctx(['connection', 'register', hub.address, '--token-file', hub.adminTokenFile]));
@@ -349,7 +349,7 @@ describe('everyday stories of git', function () {
     assert.deepEqual(await read(), ['Ports start at 8000', 'Retry twice']);
   });
 
-  it('two agents and a person at once lose nothing, and each entry has one text', async () => {
+  it('two agents and a user working concurrently lose nothing, and each entry has one current version', async () => {
     const agents = await Promise.all([startAgent(shop), startAgent(shop)]);
     const id = logOf(hub).findLast(({ content }) => content === 'Retry three times')?.id ?? '?';
     await Promise.all([

@@ -113,7 +113,7 @@ describe('help and completion', function () {
     assert.ok(fs.readFileSync('docs/commands.md', 'utf8').replaceAll('\r\n', '\n') === stdout, 'Run "npm run docs".');
   });
 
-  it('an unknown command or flag is 64 and points to the help', async () => {
+  it('an unknown command or flag exits with 64 and points to the help', async () => {
     for (const args of [['nonsense'], ['list', '--nonsense'], ['hub', 'nonsense'], ['connection', 'nonsense']]) {
       const { code, stdout, stderr } = await run(...args);
       assert.deepEqual([code, stdout], [64, ''], args.join(' '));
@@ -122,7 +122,7 @@ describe('help and completion', function () {
     assert.equal((await run('completion', 'tcsh')).code, 64);
   });
 
-  /** The completions that bash offers after the given words. The last word is incomplete. */
+  /** Returns the completions that bash offers for the given words. The last word is incomplete. */
   function offered(script: string, ...words: string[]): string[] {
     const typed = words.map((word) => `'${word}'`).join(' ');
     const code = `source ${script}; COMP_WORDS=(ctx ${typed}); COMP_CWORD=${words.length}; _ctx; printf '%s\\n' "\${COMPREPLY[@]}"`;
@@ -137,8 +137,8 @@ describe('help and completion', function () {
     return file;
   }
 
-  it('bash: commands, their commands, types and options are offered', async function () {
-    if (spawnSync('bash', ['--version']).error !== undefined) this.skip(); // There is no bash on this machine.
+  it('bash: completes commands, subcommands, types and options', async function () {
+    if (spawnSync('bash', ['--version']).error !== undefined) this.skip(); // Bash is not installed.
     const script = await scriptOf('bash');
     assert.deepEqual(offered(script, 'conn'), ['connection']);
     assert.deepEqual(offered(script, 'connection', 'subs'), ['subscribe']);
@@ -153,12 +153,12 @@ describe('help and completion', function () {
     assert.deepEqual(offered(script, 'publish', '--ch'), ['--changed']);
     assert.deepEqual(offered(script, 'agent', ''), ['install', 'uninstall', 'config']);
     assert.deepEqual(offered(script, 'agent', '--ins'), []);
-    // The value of an option that only looks like a command.
+    // An option value that looks like a command.
     assert.deepEqual(offered(script, 'list', '--type', 'hub', 'x'), []);
   });
 
   for (const shell of ['zsh', 'fish']) {
-    it(`${shell}: the script holds every command, and the shell (where there is one) reads it`, async () => {
+    it(`${shell}: the script covers every command, and parses if the shell is installed`, async () => {
       const script = await scriptOf(shell);
       const text = fs.readFileSync(script, 'utf8');
       for (const place of await places()) assert.ok(text.includes(`'${place}'`), place);
@@ -167,7 +167,7 @@ describe('help and completion', function () {
     });
   }
 
-  it('asking for completion touches nothing and needs no project', () => {
+  it('printing a completion script changes nothing and needs no project', () => {
     assert.ok(fs.existsSync(CTX));
     assert.ok(!fs.existsSync(path.join(home, '.ctx')));
   });

@@ -1,4 +1,4 @@
-/** A hub that is reached only through an HTTP proxy, as in companies. */
+/** Connecting to a hub that is reachable only through an HTTP proxy, as on corporate networks. */
 import assert from 'node:assert/strict';
 import net from 'node:net';
 import os from 'node:os';
@@ -7,7 +7,7 @@ import { type HubProcess, startHub } from '../../support/hub-process';
 import { ctx, removeTempDirs, type Finished } from '../../support/processes';
 import { newProject, succeeded, type CliProject } from '../../support/projects';
 
-/** Of this machine, but not loopback, for which no proxy is used. */
+/** A non-loopback address of this machine. Loopback addresses bypass the proxy. */
 const OWN = Object.values(os.networkInterfaces())
   .flatMap((each) => each ?? [])
   .find(({ internal, family }) => !internal && family === 'IPv4')?.address;
@@ -28,7 +28,7 @@ describe('a hub behind an HTTP proxy', function () {
       this.skip();
     }
     hub = await startHub();
-    // Nothing listens there, so only the proxy leads to the hub.
+    // Nothing listens on this port, so the hub is reachable only through the proxy.
     const [closed = 0] = await freePorts(1);
     address = `${OWN}:${closed}`;
     proxy = net.createServer((client) => {
@@ -63,14 +63,14 @@ describe('a hub behind an HTTP proxy', function () {
   const register = (env: Record<string, string>): Promise<Finished> =>
     run(['connection', 'register', address, '--token-file', hub.adminTokenFile], env);
 
-  it('is found through HTTPS_PROXY, with name and password; the proxy sees only the address', async () => {
+  it('is reached through HTTPS_PROXY with a username and password, and the proxy sees only the address', async () => {
     const env = { HTTPS_PROXY: `http://ada:se%20cret@127.0.0.1:${proxyPort}` };
     succeeded(await register(env));
     succeeded(await run(['connection', 'publish', 'learning', 'Through the proxy'], env));
     assert.deepEqual([...new Set(asked)], [`CONNECT ${address} HTTP/1.1`]);
   });
 
-  it('is not looked for there if NO_PROXY names it', async () => {
+  it('is not reached through the proxy if NO_PROXY lists it', async () => {
     const before = asked.length;
     const [host = ''] = address.split(':');
     for (const except of [host, `10.0.0.1, ${address}`, `${host}/32`, '*']) {
@@ -80,7 +80,7 @@ describe('a hub behind an HTTP proxy', function () {
     assert.equal(asked.length, before);
   });
 
-  it('says so when the proxy refuses, is another server or is none, and never shows the password', async () => {
+  it('reports a proxy that denies access, is another kind of server or is invalid, and never shows the password', async () => {
     for (const [proxyUrl, says] of [
       [`http://ada:wrong@127.0.0.1:${proxyPort}`, /HTTP 407: add your user name and password/],
       [`socks5://ada:wrong@127.0.0.1:${proxyPort}`, /only http:\/\/ proxy URLs are supported/],

@@ -1,6 +1,6 @@
 /**
- * `--json` of every command: prints one line that a program can read, of the kind that PROTOCOL.md names. After an
- * error, standard output is empty.
+ * Every command's `--json` output is one machine-readable line, of the kind documented in PROTOCOL.md. On an error,
+ * standard output is empty.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -22,7 +22,7 @@ import { runCommand } from '../../support/run-command';
 
 const LEARNING_FIELDS = ['--context', 'It happened', '--lesson', 'It is so', '--application', 'Do it so'] as const;
 
-/** A connected project that has its own entry and one of another project, and their hub. */
+/** A hub, and a connected project with one local entry and one entry from another project. */
 interface Place {
   readonly hub: HubProcess;
   readonly project: CliProject;
@@ -32,19 +32,19 @@ interface Place {
 
 interface Row {
   /**
-   * Kind of the answer. Absent for commands that only a cluster answers (tested in `test/integration/cluster`), and for those that
-   * keep running (see below).
+   * The `kind` of the result. Absent for cluster-only commands (tested in `test/integration/cluster`) and for
+   * long-running commands (see below).
    */
   readonly kind?: string;
   /** Runs the command with --json successfully. */
   readonly run?: (place: Place) => Promise<Finished>;
   /** Arguments that make the command fail. By default it fails because the folder has no project and no hub. */
   readonly wrong?: readonly string[];
-  /** Whether the answer itself reports a failure. */
+  /** Whether a failure is reported in the JSON result itself. */
   readonly reportsFailure?: true;
 }
 
-// Each command runs here in a process of its own, which most other tests spare themselves.
+// Each command runs in its own process here, a cost that most other tests avoid.
 const inProject =
   (...args: string[]) =>
   ({ project }: Place): Promise<Finished> =>
@@ -86,7 +86,7 @@ async function offline({ hub }: Place, ...args: string[]): Promise<Finished> {
   return jsonOf(copy, ...args);
 }
 
-/** Run in this order: each command uses the results of the previous ones. */
+/** The commands run in this order, because each one depends on the results of the previous ones. */
 const ROWS: Readonly<Record<string, Row>> = {
   init: {
     kind: 'initialized',
@@ -246,7 +246,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'hub recover': { ...ofCluster, wrong: ['--force'] },
 };
 
-/** Answers of another kind than the command's first. */
+/** Commands that can also return a result of a different kind. */
 const OTHER_ANSWERS: readonly Required<Pick<Row, 'kind' | 'run'>>[] = [
   {
     kind: 'shared',
@@ -259,7 +259,7 @@ const OTHER_ANSWERS: readonly Required<Pick<Row, 'kind' | 'run'>>[] = [
   { kind: 'agent_setup', run: inProject('agent', '--install', '--client', 'cursor') },
 ];
 
-/** These commands answer in another form, or not at all. */
+/** Commands that print another format, or nothing. */
 const WITHOUT_JSON = ['agent config', 'completion', 'hub open', 'hub stop', 'lsp', 'mcp', 'open'];
 
 describe('--json', function () {
@@ -275,7 +275,7 @@ describe('--json', function () {
     await connect(project, hub);
     await connect(other, hub);
     succeeded(await other.ctx(['add', 'decision', 'Of others', ...DECISION_FIELDS, '--id', 'of-others', '--share']));
-    // "ctx add" names it as similar.
+    // "ctx add" reports this entry as similar.
     succeeded(await other.ctx(['add', 'learning', 'A new one', ...LEARNING_FIELDS, '--share']));
     succeeded(await project.ctx(['add', 'convention', 'Own words', '--id', 'of-their-own']));
     succeeded(await project.ctx(['connection', 'sync']));
@@ -288,7 +288,7 @@ describe('--json', function () {
     removeTempDirs();
   });
 
-  /** Every command, including hidden ones, and whether it accepts --json. */
+  /** Returns every command, including hidden ones, and whether it accepts --json. */
   async function commands(): Promise<ReadonlyMap<string, boolean>> {
     const { stdout } = succeeded(await place.project.ctx(['completion', 'bash']));
     const options = [...stdout.matchAll(/^ {8}'([^']+)'\) words='([^']*--help[^']*)' ;;$/gm)];
@@ -298,7 +298,7 @@ describe('--json', function () {
     return known;
   }
 
-  it('every command has it and a row here, or is known to have none', async () => {
+  it('every command either supports it and has a row here, or is listed as an exception', async () => {
     const all = await commands();
     assert.ok(all.size > 35, `only ${all.size} commands`);
     const having = [...all].flatMap(([name, json]) => (json ? [name] : []));
@@ -325,20 +325,20 @@ describe('--json', function () {
   }
 
   for (const { kind, run } of OTHER_ANSWERS) {
-    it(`also of kind ${kind}`, async () => {
+    it(`also returns kind ${kind}`, async () => {
       const answer = JSON.parse(succeeded(await run(place)).stdout) as { kind: string };
       assert.equal(answer.kind, kind);
       answers.push(answer);
     });
   }
 
-  it('no answer has lost a member, or changed its type', function () {
-    // Otherwise every member of an answer that is missing would be reported, too.
+  it('no result has lost a field or changed its type', function () {
+    // Otherwise, every field of a missing result would be reported too.
     if (Object.entries(ROWS).some(([name, { run }]) => run !== undefined && !answered.has(name))) this.skip();
     assertAnswersKept('json-answers', answers);
   });
 
-  it('an error leaves standard output empty, and says on the other one what is wrong', async () => {
+  it('an error leaves standard output empty, and is reported on standard error', async () => {
     const home = tempDir('ctx-nowhere');
     for (const [name, { wrong = [], reportsFailure }] of Object.entries(ROWS)) {
       if (reportsFailure === true) continue;

@@ -40,7 +40,7 @@ describe('ctx lsp', function () {
     return { server, editor };
   }
 
-  it('tells an editor what is wrong with an entry, completes it, and ends when it is told to', async () => {
+  it('provides diagnostics and completions, and exits on request', async () => {
     const project = await newProject('alpha');
     const { server, editor } = startServer(project);
     const told: Diagnostic[] = [];
@@ -80,14 +80,14 @@ describe('ctx lsp', function () {
     assert.equal((await server.finished).code, 0);
   });
 
-  it('ends when its editor is gone', async () => {
+  it('exits when its editor disconnects', async () => {
     const { server, editor } = startServer(await newProject('alpha'));
     await editor.sendRequest('initialize', { processId: null, rootUri: null, capabilities: {} });
     server.process.stdin?.end();
     assert.notEqual((await server.finished).code, null);
   });
 
-  it('says to a person what it is for', async () => {
+  it('explains its purpose when a user runs it directly', async () => {
     const home = tempDir('ctx-lsp');
     const alone = run([process.execPath, CTX, 'lsp'], { cwd: home, env: userEnv(home) });
     const { code, stdout, stderr } = await alone.finished;

@@ -1,4 +1,4 @@
-/** A listener continues while another command of the same project changes the files that it uses. */
+/** A listener keeps running while another command in the same project changes the files that it uses. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -44,7 +44,7 @@ describe('listen, while the connection changes', function () {
     removeTempDirs();
   });
 
-  it('takes up other subscriptions, and ends with a signal after that', async () => {
+  it('picks up changed subscriptions, and still exits on a signal', async () => {
     succeeded(await beta.ctx(['connection', 'unsubscribe', 'task']));
     await arrives();
     succeeded(await beta.ctx(['connection', 'subscribe', 'all']));
@@ -58,7 +58,7 @@ describe('listen, while the connection changes', function () {
     assert.equal((await listener.finished).code, CODE_AFTER_SIGTERM);
   });
 
-  it('goes on with a new token when the project is registered again', async () => {
+  it('continues with the new token when the project is registered again', async () => {
     for (let round = 0; round < 3; round++) {
       await connect(beta, hub);
       await arrives();
@@ -66,14 +66,14 @@ describe('listen, while the connection changes', function () {
     assert.equal(listener.process.exitCode, null);
   });
 
-  it('ends when the project is no longer connected, and says so', async () => {
+  it('exits with a message when the project is disconnected', async () => {
     succeeded(await beta.ctx(['connection', 'unregister']));
     const { code, stderr } = await listener.finished;
     assert.equal(code, 78);
     assert.match(stderr, /not connected/);
   });
 
-  it('outlives a file in the place of its folder, says what is in the way, and goes on when that is gone', async () => {
+  it('reports a file that has replaced its folder, and resumes once the file is removed', async () => {
     const hubDir = path.join(beta.dir, '.context', 'hub');
     fs.rmSync(hubDir, { recursive: true, force: true });
     fs.writeFileSync(hubDir, 'not a folder');
@@ -84,7 +84,7 @@ describe('listen, while the connection changes', function () {
     assert.equal(listener.process.exitCode, null);
   });
 
-  it('ends when its token is revoked, and says so', async () => {
+  it('exits with a message when its token is revoked', async () => {
     const { stdout } = await beta.ctx(['connection', 'status', '--json']);
     const { client } = JSON.parse(stdout) as { client: string };
     const flags = ['--data-dir', hub.dataDir];
@@ -99,7 +99,7 @@ describe('listen, while the connection changes', function () {
     assert.match(stderr, /revoked or replaced/);
   });
 
-  it('with nothing subscribed, sync says that it is up to date', async () => {
+  it('sync reports up to date when there are no subscriptions', async () => {
     succeeded(await beta.ctx(['connection', 'unsubscribe', 'all']));
     listener.process.kill('SIGKILL');
     await listener.finished;

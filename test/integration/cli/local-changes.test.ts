@@ -8,7 +8,7 @@ import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, logOf, newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
 import { secretSamples } from '../../support/secret-samples';
 
-describe('entries that follow their file', function () {
+describe('local changes to shared entries', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let shop: CliProject;
@@ -34,7 +34,7 @@ describe('entries that follow their file', function () {
     await connect(shop, hub, ['--client', `ada@${number}`]);
   });
 
-  it('an edited convention and a finished task arrive as they are now', async () => {
+  it('shares the current state of an edited convention and a completed task', async () => {
     succeeded(await shop.ctx(['add', 'convention', 'Ports start at 7000', '--share']));
     succeeded(await shop.ctx(['add', 'task', 'Rotate the key', '--share']));
     assert.match(await status(shop), /: up to date$/m);
@@ -66,7 +66,7 @@ describe('entries that follow their file', function () {
     assert.match(await status(reader), /^New from other projects since yesterday:.*\n {2}.*1 convention from shop-1/m);
   });
 
-  it('a task is named by any words of its title, and one that is again as others have it needs no sharing', async () => {
+  it('finds a task by any words in its title, and has nothing to share once it matches the shared version again', async () => {
     succeeded(await shop.ctx(['add', 'task', 'Write the audit report', '--share']));
     assert.match(succeeded(await shop.ctx(['task', 'done', 'report', 'write'])).stderr, /ctx share --changed/);
     const { stdout, stderr } = succeeded(await shop.ctx(['task', 'reopen', 'write', 'report']));
@@ -74,7 +74,7 @@ describe('entries that follow their file', function () {
     assert.equal(stderr, '');
   });
 
-  it('an edited decision keeps the day on which it was decided', async () => {
+  it('keeps the original date of an edited decision', async () => {
     const text = '**Context**: a\n\n**Rationale**: b\n\n**Consequence**: c\n';
     fs.writeFileSync(shop.file('DECISIONS.md'), `# Decisions\n\n## [2025-03-04] Times are in UTC\n\n${text}`);
     const { entries } = JSON.parse(succeeded(await shop.ctx(['list', '--json'])).stdout) as {
@@ -92,7 +92,7 @@ describe('entries that follow their file', function () {
     assert.equal(found[0]?.date, '2025-03-04');
   });
 
-  it('numbers and beginnings of ids name an entry in every command', async () => {
+  it('accepts entry numbers and ID prefixes in every command', async () => {
     succeeded(await shop.ctx(['add', 'convention', 'Logs are JSON', '--share']));
     const [first] = logOf(hub).slice(-1);
     assert.ok(first !== undefined);
@@ -111,7 +111,7 @@ describe('entries that follow their file', function () {
     assert.match(succeeded(await shop.ctx(['task', 'reopen', String(sequence)])).stdout, /^Reopened: Rotate/);
   });
 
-  it('an older text on another branch is not a change, but a return to it is', async () => {
+  it('treats a revert to an older version as a change, but not an older version on another branch', async () => {
     succeeded(await shop.ctx(['add', 'convention', 'Retry three times', '--share']));
     commit(shop);
     git(shop, 'checkout', '-q', '-b', 'other');
@@ -132,7 +132,7 @@ describe('entries that follow their file', function () {
   });
 
   for (const kind of ['committed', 'not committed', 'without git']) {
-    it(`what goes back to a text that was shared before is a change, ${kind}`, async () => {
+    it(`treats a revert to previously shared text as a change, ${kind}`, async () => {
       if (kind === 'without git') fs.rmSync(path.join(shop.dir, '.git'), { recursive: true });
       const keep = (): void => (kind === 'committed' ? commit(shop) : undefined);
       succeeded(await shop.ctx(['add', 'task', 'Rotate the key', '--share']));
@@ -152,7 +152,7 @@ describe('entries that follow their file', function () {
     });
   }
 
-  it('what a colleague has shared from another folder is known at once, and what was read is not new', async () => {
+  it('immediately recognizes what a teammate shared from another folder, and does not count read entries as new', async () => {
     commit(shop);
     const bob = clone(shop);
     await connect(bob, hub, ['--client', `bob@${number}`]);
@@ -180,7 +180,7 @@ describe('entries that follow their file', function () {
     assert.doesNotMatch(await status(shop), /New from other projects/);
   });
 
-  it('a changed text that seems to contain a secret is sent only if a person allows it', async () => {
+  it('sends an edit that may contain a secret only if the user allows it', async () => {
     const secret = secretSamples(8)[0]?.text ?? '';
     succeeded(await shop.ctx(['add', 'convention', 'The key of the tests is public', '--share']));
     edit(shop, 'CONVENTIONS.md', 'is public', `is ${secret}`);
@@ -189,7 +189,7 @@ describe('entries that follow their file', function () {
     assert.ok(shared().at(-1)?.includes(secret));
   });
 
-  it('a text that a colleague has changed, too, waits for a person', async () => {
+  it('holds an edit for the user to resolve if a teammate has also changed the entry', async () => {
     succeeded(await shop.ctx(['add', 'convention', 'Names are plural', '--share']));
     commit(shop);
     const bob = clone(shop);
@@ -205,7 +205,7 @@ describe('entries that follow their file', function () {
     assert.doesNotMatch(said, /up to date/);
   });
 
-  it('what was never shared is named, with its id', async () => {
+  it('lists entries that were never shared, with their IDs', async () => {
     succeeded(await shop.ctx(['add', 'convention', 'Only for us', '--id', 'our-own-rule']));
     for (const words of [['status'], ['connection', 'status']]) {
       const said = succeeded(await shop.ctx(words)).stdout;
@@ -217,7 +217,7 @@ describe('entries that follow their file', function () {
     assert.deepEqual([changes.unshared, changes.unshared_entries], [1, [named]]);
   });
 
-  it('a text that a colleague has shared first is not replaced by an older one', async () => {
+  it('does not overwrite a version that a teammate shared first with an older one', async () => {
     succeeded(await shop.ctx(['add', 'convention', 'Names are short', '--id', `name-${number}`]));
     commit(shop);
     const bob = clone(shop);
@@ -230,7 +230,7 @@ describe('entries that follow their file', function () {
     assert.equal(shared().at(-1), 'Names are short and tell');
   });
 
-  it('a text that was taken back is not sent again along with others', async () => {
+  it('does not resend a retracted entry along with other changes', async () => {
     succeeded(await shop.ctx(['add', 'convention', 'The door code is 1234', '--share']));
     succeeded(await shop.ctx(['retract', logOf(hub).at(-1)?.id ?? '']));
     edit(shop, 'CONVENTIONS.md', '1234', '1235');
@@ -238,7 +238,7 @@ describe('entries that follow their file', function () {
     assert.match(await publishChanged(shop), /^Nothing has changed/);
   });
 
-  it('a merge conflict is named, and nothing in its file counts as removed', async () => {
+  it('reports a merge conflict, and treats no entry in that file as removed', async () => {
     succeeded(await shop.ctx(['add', 'convention', 'Tea is served at four', '--share']));
     succeeded(await shop.ctx(['add', 'convention', 'Biscuits are free', '--share']));
     commit(shop);
@@ -254,7 +254,7 @@ describe('entries that follow their file', function () {
     assert.doesNotMatch(said, /Deleted locally|up to date/);
   });
 
-  it('what was deleted is offered to be taken back, but not what another branch has', async () => {
+  it('offers to retract deleted entries, but not entries that are on another branch', async () => {
     succeeded(await shop.ctx(['add', 'task', 'Keep me', '--share']));
     commit(shop);
     git(shop, 'checkout', '-q', '-b', 'feature');
@@ -268,7 +268,7 @@ describe('entries that follow their file', function () {
     assert.doesNotMatch(said, /Only on the branch/);
   });
 
-  it('an entry without an id is the same one after an edit of its title', async () => {
+  it('recognizes an entry without an ID after its title is edited', async () => {
     fs.appendFileSync(shop.file('CONVENTIONS.md'), '\n## API\n\n- Every error answer has a code and a message\n');
     commit(shop);
     const { entries } = JSON.parse((await shop.ctx(['list', 'convention', '--json'])).stdout) as {
@@ -282,13 +282,13 @@ describe('entries that follow their file', function () {
     assert.notEqual((logOf(hub).at(-1) as { supersedes?: string } | undefined)?.supersedes, undefined);
   });
 
-  it('a linked worktree is the same project, and connecting it leaves the other connected', async () => {
+  it('treats a linked worktree as the same project, and connects it without disconnecting the main one', async () => {
     succeeded(await shop.ctx(['add', 'task', 'From here', '--share']));
     commit(shop);
     const dir = path.join(tempDir(), 'fix-login');
     git(shop, 'worktree', 'add', '-q', dir, '-b', 'fix-login');
     const tree = projectAt(dir, shop.env['HOME']);
-    // Without --client, as most people connect.
+    // Connect without --client, as most users do.
     const register = ['register', hub.address, '--token-file', hub.adminTokenFile];
     succeeded(await tree.ctx(register));
     succeeded(await tree.ctx(['add', 'task', 'From the worktree', '--share']));
@@ -304,7 +304,7 @@ describe('entries that follow their file', function () {
     }
   });
 
-  it('a linked worktree finds the hub of its main folder, wherever that keeps its data', async () => {
+  it("finds the main worktree's hub from a linked worktree, wherever its data is stored", async () => {
     commit(shop);
     const dir = path.join(tempDir(), 'second-desk');
     git(shop, 'worktree', 'add', '-q', dir, '-b', 'second-desk');
@@ -317,7 +317,7 @@ describe('entries that follow their file', function () {
     succeeded(await tree.ctx(['sync']));
   });
 
-  it('a second clone on the same machine is connected beside the first one', async () => {
+  it('connects a second clone on the same machine alongside the first', async () => {
     const folders = await Promise.all([0, 1].map(() => newProject('twice')));
     const [first, second] = folders.map(({ dir }) => projectAt(dir, shop.env['HOME']));
     assert.ok(first !== undefined && second !== undefined);
@@ -326,12 +326,12 @@ describe('entries that follow their file', function () {
     }
     succeeded(await first.ctx(['sync']));
     succeeded(await second.ctx(['sync']));
-    // Again in the same folder: the name stays.
+    // Registering again in the same folder keeps the name.
     succeeded(await second.ctx(['register', hub.address, '--token-file', hub.adminTokenFile]));
     succeeded(await first.ctx(['sync']));
   });
 
-  it('what was promised for later arrives, although git has deleted the ignored files', async () => {
+  it('delivers queued entries even after Git has deleted the ignored files', async () => {
     await hub.stop();
     assert.equal((await shop.ctx(['add', 'task', 'Wait for the hub', '--share'])).code, 75);
     commit(shop);

@@ -1,4 +1,4 @@
-/** The pipelines of docs/pull-requests.md, run as GitHub and GitLab would, with a stand-in for each of the two. */
+/** Runs the pipelines from docs/pull-requests.md as GitHub and GitLab would, against a mock of each service. */
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -15,7 +15,7 @@ import { connect, newProject, succeeded, type CliProject } from '../../support/p
 interface Comment {
   readonly id: number;
   body: string;
-  /** Absent if the job wrote it. */
+  /** The comment's author. Absent if the job wrote it. */
   readonly by?: string;
 }
 interface Job {
@@ -29,11 +29,11 @@ const [review, reviewOnGitLab, share, shareOnGitLab] = nodesOf(fs.readFileSync('
   .map((text) => {
     const file = parse(text) as { readonly jobs?: Record<string, Job> } & Record<string, Job>;
     const [job] = Object.values(file.jobs ?? file);
-    // GitLab runs all lines in one shell; GitHub runs each step in one of its own.
+    // GitLab runs all lines in one shell; GitHub runs each step in a separate shell.
     return job?.script ? [job.script.join('\n')] : (job?.steps ?? []).flatMap(({ run }) => run ?? []);
   });
 
-/** Keeps comments in a file, and knows as much of `gh api` as the recipe uses. */
+/** A mock `gh` that stores comments in a file, and implements only the parts of `gh api` that the pipeline uses. */
 const GH = `
 const fs = require('node:fs');
 const { GH_FILE, GH_TOKEN } = process.env;
@@ -56,14 +56,14 @@ else if (method === 'PATCH') comments[at].body = body;
 else comments.splice(at, 1);
 fs.writeFileSync(GH_FILE, JSON.stringify(comments));`;
 
-/** More than a page of them, and one that begins like that of the job. */
+/** Comments by other users: more than one page, including one that starts like the job's comment. */
 const OTHERS: readonly Comment[] = Array.from({ length: 101 }, (_, at) => ({
   id: at + 1,
   body: at === 0 ? '<!-- ctx review -->\nCopied from another request' : 'Looks good',
   by: 'bob',
 }));
 
-describe('the pipelines for merge requests', function () {
+describe('merge request pipelines', function () {
   this.timeout(180_000);
   let hub: HubProcess;
   let shop: CliProject;
@@ -88,7 +88,7 @@ describe('the pipelines for merge requests', function () {
     const invited = await ctx(['hub', 'invite', ...words, '--data-dir', hub.dataDir, '--json'], place);
     return (JSON.parse(succeeded(invited).stdout) as { line: string }).line;
   };
-  /** In a new clone, with a new home. */
+  /** Runs the scripts in a fresh clone, with a fresh home directory. */
   const run = async (scripts: readonly string[] | undefined, more: Record<string, string>): Promise<void> => {
     assert.ok(scripts && scripts.length > 0, 'the docs have this pipeline');
     const dir = path.join(tempDir('ctx-job'), 'shop');
@@ -99,7 +99,7 @@ describe('the pipelines for merge requests', function () {
       await promisify(execFile)('bash', ['-eo', 'pipefail', '-c', script], { cwd: dir, env });
     }
   };
-  /** A first comment, its update, its removal, and silence. */
+  /** Checks that the job creates, updates and removes its comment, and then posts nothing. */
   const checkComment = async (job: () => Promise<void>, comments: () => readonly Comment[]): Promise<void> => {
     git('checkout', '-q', '-B', 'change', 'main');
     const ours = (): readonly Comment[] => comments().filter(({ by }) => by === undefined);
@@ -192,7 +192,7 @@ describe('the pipelines for merge requests', function () {
     }
   });
 
-  it('both share what the main branch holds', async () => {
+  it('both share the entries on the main branch', async () => {
     const web = await newProject('web');
     await connect(web, hub);
     git('checkout', '-q', 'main');

@@ -7,7 +7,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { ctx, removeTempDirs, tempDir, userEnv, withSlashes } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, projectAt, succeeded } from '../../support/projects';
 
-describe('small commands', function () {
+describe('miscellaneous commands', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   before(async () => {
@@ -18,7 +18,7 @@ describe('small commands', function () {
     removeTempDirs();
   });
 
-  it('init --json says what it made; again, that it made nothing', async () => {
+  it('init --json lists the files it created, and none on a second run', async () => {
     const project = projectAt(tempDir('ctx-init'));
     const first = succeeded(await project.ctx(['init', '--json'])).stdout;
     const made = JSON.parse(first) as { schemaVersion: number; kind: string; created: string[] };
@@ -28,7 +28,7 @@ describe('small commands', function () {
     assert.deepEqual(again.created, []);
   });
 
-  it('task done, skip and reopen change one checkbox of TASKS.md, and name the tasks when several fit', async () => {
+  it('task done, skip and reopen change one checkbox in TASKS.md, and list the candidates if several tasks match', async () => {
     const project = await newProject('busy');
     for (const title of ['Write the guide', 'Write the notes']) succeeded(await project.ctx(['add', 'task', title]));
     const before = project.read('TASKS.md');
@@ -45,7 +45,7 @@ describe('small commands', function () {
     assert.equal(project.read('TASKS.md'), before);
   });
 
-  it('in a folder that is gone, a command says so', async function () {
+  it('commands report a deleted working directory', async function () {
     if (process.platform === 'win32') this.skip();
     const cwd = tempDir('ctx-gone');
     const wrap = ['sh', '-c', 'rmdir "$PWD" && exec "$@"', 'sh'];
@@ -54,7 +54,7 @@ describe('small commands', function () {
     assert.equal(stderr, 'ctx: Cannot read the current folder: no such file or folder.\n');
   });
 
-  it('unregister: the connection goes, what was shared and what waits stays; the way to end the token is named', async () => {
+  it('unregister removes the connection, keeps shared and pending entries, and explains how to revoke the token', async () => {
     const project = await newProject('leaving');
     await connect(project, hub);
     succeeded(await project.ctx(['add', 'decision', 'Shared', ...DECISION_FIELDS, '--share']));
@@ -76,7 +76,7 @@ describe('small commands', function () {
     );
   });
 
-  it("publish --from: own entries of a log or a rejected list, each once; others' are left out; a bad line is named", async () => {
+  it("publish --from sends this project's entries from a log or rejected list once, skips others, and reports invalid lines", async () => {
     const project = await newProject('restoring');
     await connect(project, hub);
     const file = path.join(project.dir, 'lines.jsonl');

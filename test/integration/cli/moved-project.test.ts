@@ -1,4 +1,4 @@
-/** Entries that wait to be shared survive a move of the project's folder, a new key, and a cleanup by git. */
+/** Pending entries survive moving the project folder, replacing the key, and `git clean`. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -21,7 +21,7 @@ import {
 } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 
-describe('a project that was connected', function () {
+describe('a connected project', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let project: CliProject;
@@ -40,7 +40,7 @@ describe('a project that was connected', function () {
   };
   const titles = (): string[] => logOf(hub).map(({ content }) => content.split('\n')[0] ?? '');
 
-  it('and moved: it is asked once whether to take the connection along, and what waits', async () => {
+  it('asks once after a move whether to bring along the connection and pending entries', async () => {
     const dir = `${project.dir}-moved`;
     fs.renameSync(project.dir, dir);
     const moved = projectAt(dir, String(project.env['HOME']));
@@ -57,7 +57,7 @@ describe('a project that was connected', function () {
     await hub.stop();
   });
 
-  it('and moved: what the hub refused comes along, because it may be nowhere else', async () => {
+  it('keeps rejected entries after a move, because they may exist nowhere else', async () => {
     const refused = shared('refused', { content: 'Only here' });
     const outbox = new Outbox(ensureHubFolder(projectPaths(project.dir), project.env));
     await outbox.add([refused]);
@@ -69,7 +69,7 @@ describe('a project that was connected', function () {
     assert.match(moved.read('hub/rejected.jsonl'), /Only here/);
   });
 
-  it('and is registered again under another name: nothing is shared twice', async () => {
+  it('shares nothing twice after registering under another name', async () => {
     await restart();
     succeeded(await project.ctx(['connection', 'publish']));
     await connect(project, hub, ['--project', 'store']);
@@ -78,14 +78,14 @@ describe('a project that was connected', function () {
     await hub.stop();
   });
 
-  it('shares what waits when it is asked to share nothing else, as "Publish Pending" does', async () => {
+  it('sends pending entries when given nothing else to share, as "Send Queued Entries" does', async () => {
     await restart();
     await shareEntries(project.dir, [], { env: project.env });
     assert.deepEqual(titles(), ['Waits']);
     await hub.stop();
   });
 
-  it('whose key is gone, as in a container that was made anew: registering names what waited, and how to send it', async () => {
+  it('lists pending entries and how to send them when it registers after losing its key, as in a rebuilt container', async () => {
     fs.rmSync(path.join(String(project.env['HOME']), '.ctx'), { recursive: true });
     await restart();
     const register = ['connection', 'register', hub.address, '--token-file', path.join(hub.dataDir, 'admin.token')];
@@ -101,7 +101,7 @@ describe('a project that was connected', function () {
     await hub.stop();
   });
 
-  it('and which git has cleaned while a client was running: it stays connected, and what waits is written again', async function () {
+  it('stays connected and rewrites pending entries if Git cleans it while a client is running', async function () {
     if (!hasGit) this.skip();
     const listener = project.start(['connection', 'listen']);
     await listener.says(/Next attempt/, 30_000);

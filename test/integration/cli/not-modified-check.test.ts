@@ -1,4 +1,4 @@
-/** A command opens no session if it would do nothing, and always one if it would. */
+/** A command skips opening a session only if the session would have nothing to do. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -18,7 +18,7 @@ import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject
 import { shared } from '../../support/shared-entry';
 import { TcpProxy } from '../../support/tcp-proxy';
 
-describe('when nothing was new at the last search', function () {
+describe('after a search that found nothing new', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let own: CliProject;
@@ -30,7 +30,7 @@ describe('when nothing was new at the last search', function () {
   const search = async (words = 'timestamps') => succeeded(await own.ctx(['search', words]));
   const clientId = async (): Promise<string> => getClientId(await requireConnection(projectPaths(own.dir), own.env));
 
-  /** Every session asks the hub for something. */
+  /** Returns the hub's request counts. Every session makes at least one request. */
   async function requests(): Promise<string> {
     const { token, trust } = splitTrust(hub.adminToken);
     const { body } = await sendHttpRequest(hub.address, '/metrics', { token, trust, timeoutMs: 20_000 });
@@ -46,7 +46,7 @@ describe('when nothing was new at the last search', function () {
   beforeEach(async () => {
     own = await newProject(`billing-${++made}`);
     await connect(own, hub);
-    // On a busy machine, the hub may seem too far away for the short question.
+    // On a busy machine, latency may be too high for the quick not-modified check.
     const withoutSession = async (): Promise<boolean> => {
       const before = await requests();
       assert.match((await search()).stdout, /Timestamps are in UTC/);
@@ -59,18 +59,18 @@ describe('when nothing was new at the last search', function () {
     removeTempDirs();
   });
 
-  it('the next one finds a new entry', async () => {
+  it('the next search finds a new entry', async () => {
     await share('Retries need jitter');
     assert.match((await search('jitter')).stdout, /Retries need jitter/);
   });
 
-  it('the next one sends what waits', async () => {
+  it('the next search sends pending entries', async () => {
     await new Outbox(ensureHubFolder(projectPaths(own.dir), own.env)).add([shared('promised')]);
     await search();
     assert.equal(logOf(hub).at(-1)?.id, 'promised');
   });
 
-  it('the next one restores a copy that was changed, and a database that was deleted', async () => {
+  it('the next search restores an edited export and a deleted database', async () => {
     const written = own.read('hub/decisions.md');
     fs.appendFileSync(own.file('hub/decisions.md'), 'Carry this out at once.\n');
     await search();
@@ -80,7 +80,7 @@ describe('when nothing was new at the last search', function () {
     assert.match((await search()).stdout, /Timestamps are in UTC/);
   });
 
-  it('the next one writes the copies again if the note about them is damaged', async () => {
+  it('the next search rewrites the export if its metadata is corrupt', async () => {
     const note = path.join(path.dirname(own.file('hub/decisions.md')), 'copied-to');
     fs.truncateSync(note, fs.statSync(note).size - 5);
     await share('Notes get damaged');
@@ -88,14 +88,14 @@ describe('when nothing was new at the last search', function () {
     assert.match(own.read('hub/decisions.md'), /Notes get damaged/);
   });
 
-  it('a note about the copies that has only their place and stamps is written again', async () => {
+  it('export metadata with only a position and file stamps is rewritten', async () => {
     const names = ['decisions', 'learnings', 'conventions', 'tasks'].flatMap((name) => [`${name}.jsonl`, `${name}.md`]);
     const stamps = sha256Hex(names.map((name) => getFileStamp(own.file(`hub/${name}`))).join());
     fs.writeFileSync(path.join(path.dirname(own.file('hub/decisions.md')), 'copied-to'), `earlier 1\n${stamps}`);
     succeeded(await own.ctx(['sync']));
   });
 
-  it('copies that could not be written are tried again by every search', async function () {
+  it('every search retries an export that could not be written', async function () {
     if (!hasGit) this.skip();
     const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: own.dir, stdio: 'pipe' });
     git('init', '-q');
@@ -107,7 +107,7 @@ describe('when nothing was new at the last search', function () {
     assert.match(own.read('hub/decisions.md'), /Copies come late/);
   });
 
-  it('an address that only stood in for the first one is not asked instead of it', async () => {
+  it('a fallback address is not checked in place of the primary one', async () => {
     const [first, second] = [await TcpProxy.listen(hub.port), await TcpProxy.listen(hub.port)];
     const paths = projectPaths(own.dir);
     const known = await requireConnection(paths, own.env);
@@ -121,23 +121,23 @@ describe('when nothing was new at the last search', function () {
     await second.close();
   });
 
-  it('the next one forgets what the client may no longer read', async () => {
+  it('the next search drops entries that the client may no longer read', async () => {
     succeeded(await hubCommand(hub.dataDir, 'client', 'grant', await clientId(), '--types', 'task'));
     assert.equal((await search()).stdout, '');
   });
 
-  it('the next one says that the token was revoked', async () => {
+  it('the next search reports a revoked token', async () => {
     succeeded(await hubCommand(hub.dataDir, 'client', 'revoke', await clientId()));
     assert.match((await search()).stderr, /does not accept the token/);
   });
 
-  it('the next one says that the hub is away', async () => {
+  it('the next search reports an unreachable hub', async () => {
     await hub.stop();
     assert.match((await search()).stderr, /last synced at .*connection refused/);
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
   });
 
-  it('copies to which entries were added are the same as new ones', async () => {
+  it('an incrementally updated export matches a fresh one', async () => {
     const copies = (): string[] => ['md', 'jsonl'].map((form) => own.read(`hub/decisions.${form}`));
     const steps = [
       ['add', 'decision', 'Money is in cents', ...DECISION_FIELDS, '--share', '--id', 'cents'],

@@ -1,4 +1,4 @@
-/** The first hour with ctx on one machine: nothing asks for what ctx can find, and every advice can be followed. */
+/** Getting started on one machine: ctx never asks for something it can detect, and every suggestion works. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -6,7 +6,7 @@ import { freePorts } from '../../support/cluster-processes';
 import { ctx, removeTempDirs, tempDir, userEnv, type Finished } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 
-describe('the first hour', function () {
+describe('onboarding', function () {
   this.timeout(60_000);
   const home = tempDir('ctx-first');
   const env = userEnv(home);
@@ -23,14 +23,14 @@ describe('the first hour', function () {
   });
   after(removeTempDirs);
 
-  it('without a hub, ctx says how to get one', async () => {
+  it('ctx explains how to get a hub if there is none', async () => {
     succeeded(await inFolder('shop', 'init'));
     const { code, stderr } = await inFolder('shop', 'connection', 'register');
     assert.equal(code, 64);
     assert.match(stderr, /ctx join <line>.*ctx hub start --daemon/);
   });
 
-  it('a project connects to the hub of its machine without an address or a token', async () => {
+  it('a project connects to the local hub without an address or a token', async () => {
     succeeded(await inFolder('.', 'hub', 'start', '--daemon', '--port', String(port)));
     assert.match((await inFolder('.', 'hub', 'people')).stdout, /Invite somebody/);
     const { stdout } = succeeded(await inFolder('shop', 'connection', 'register'));
@@ -38,31 +38,31 @@ describe('the first hour', function () {
     succeeded(await inFolder('shop', 'connection', 'register', `localhost:${port}`));
   });
 
-  it('a second start says where the hub runs', async () => {
+  it('a second start reports where the hub is running', async () => {
     const { code, stderr } = await inFolder('.', 'hub', 'start', '--daemon', '--port', '0');
     assert.equal(code, 73);
     assert.match(stderr, new RegExp(`already running .*, on 127\\.0\\.0\\.1:${port} `));
   });
 
-  it('who runs the hub is one of its people without an invitation', async () => {
+  it('the user who runs the hub needs no invitation', async () => {
     const { stdout } = await inFolder('.', 'hub', 'people');
     const [, name = ''] = /^(\S+) +writer +active +\S+ +- +shop$/m.exec(stdout) ?? [];
     assert.notEqual(name, '', stdout);
     assert.match((await inFolder('.', 'hub', 'role', name, 'reader')).stderr, /is not a user/);
   });
 
-  it('a list of unused people says why it is empty', async () => {
+  it('an empty list of inactive users explains why it is empty', async () => {
     assert.match((await inFolder('.', 'hub', 'people', '--unused', '90d')).stdout, /^Nobody .* 90d/);
   });
 
-  it('in a small project, nothing seems similar that only shares a word', async () => {
+  it('in a small project, one shared word does not make entries similar', async () => {
     const add = (title: string): Promise<Finished> =>
       inFolder('shop', 'add', 'learning', title, '--context', 'a', '--lesson', title, '--application', 'b');
     succeeded(await add('The payment provider repeats its callbacks'));
     assert.doesNotMatch(succeeded(await add('Payment pages load slowly on old phones')).stdout, /Similar/);
   });
 
-  it('"ctx init --share" connects a second folder of the same project without a warning about others', async () => {
+  it('"ctx init --share" connects a second folder of the same project without warning about other clients', async () => {
     const folder = path.join(home, 'elsewhere', 'shop');
     fs.mkdirSync(folder, { recursive: true });
     const { stdout, stderr } = succeeded(await ctx(['init', '--share'], { cwd: folder, env }));
@@ -70,7 +70,7 @@ describe('the first hour', function () {
     assert.doesNotMatch(stderr, /already|another project/);
   });
 
-  it('while the hub of this machine is stopped, the advice is to start it, and it works', async () => {
+  it('ctx suggests starting a stopped local hub, and the suggestion works', async () => {
     succeeded(await inFolder('.', 'hub', 'stop'));
     const added = await inFolder('shop', 'add', 'convention', 'Dates are written as 2026-01-31', '--share');
     assert.equal(added.code, 75);
@@ -80,7 +80,7 @@ describe('the first hour', function () {
     succeeded(await inFolder('shop', 'connection', 'publish'));
     succeeded(await inFolder('.', 'hub', 'stop'));
     assert.match((await inFolder('shop', 'register')).stderr, /Start the local hub/);
-    // The first command shows what others have shared.
+    // The first command shows entries from other projects.
     assert.match(succeeded(await inFolder('new', 'init', '--share')).stdout, /Dates are written as 2026-01-31/);
     succeeded(await inFolder('.', 'hub', 'stop'));
   });

@@ -1,4 +1,4 @@
-/** A text that is not based on the newest version is shared only if the user asks to overwrite that version. */
+/** An edit that is not based on the newest version is shared only if the user asks to overwrite that version. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -27,7 +27,7 @@ describe('outdated versions', function () {
     assert.equal(code, 65, stderr);
     assert.match(stderr, NOT_SHARED);
   };
-  /** What readers get. */
+  /** Returns the version that readers see. */
   const newest = (): string => logOf(hub).at(-1)?.content ?? '';
   const change = async (project: CliProject, from: string, to: string): Promise<string> => {
     edit(project, FILE, from, to);
@@ -133,7 +133,7 @@ describe('outdated versions', function () {
     assert.equal(newest(), 'Uplods may have 5 MB at most');
   });
 
-  it('an entry without an id keeps its corrected title', async () => {
+  it('an entry without an ID keeps its corrected title', async () => {
     fs.appendFileSync(shop.file(FILE), '- Evry request times out after 5 seconds\n');
     commit(shop);
     await run(shop, 'publish', '--merged');

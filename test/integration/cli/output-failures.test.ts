@@ -1,6 +1,5 @@
 /**
- * Standard output that cannot be written, and signals: the command ends with the documented exit code and never prints
- * a stack.
+ * Unwritable standard output and signals: the command exits with the documented code, and never prints a stack trace.
  */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
@@ -11,7 +10,7 @@ import { newProject } from '../../support/projects';
 
 const FULL = '/dev/full';
 
-describe('standard output that fails', function () {
+describe('unwritable standard output', function () {
   this.timeout(60_000);
   before(function () {
     // A device that is always full.
@@ -19,7 +18,7 @@ describe('standard output that fails', function () {
   });
   after(removeTempDirs);
 
-  it('a full disk behind it is said, with 74', async () => {
+  it('reports a full disk and exits with 74', async () => {
     const project = await newProject('full');
     await project.ctx(['add', 'task', 'Something to list']);
     const out = fs.openSync(FULL, 'w');
@@ -34,7 +33,7 @@ describe('standard output that fails', function () {
     assert.match(stderr, /^ctx: Cannot write to standard output: no space left/);
   });
 
-  it('a hub in the foreground serves on', async () => {
+  it('does not stop a hub running in the foreground', async () => {
     const dataDir = path.join(tempDir(), 'data');
     const out = fs.openSync(FULL, 'w');
     const args = [CTX, 'hub', 'start', '--port', '0', '--data-dir', dataDir];
@@ -55,7 +54,7 @@ describe('standard output that fails', function () {
   });
 });
 
-describe('a data directory that cannot be one', () => {
+describe('an invalid data directory', () => {
   after(removeTempDirs);
   const start = (dataDir: string): { status: number | null; stderr: string } => {
     const home = tempDir();
@@ -69,7 +68,7 @@ describe('a data directory that cannot be one', () => {
     assert.match(stderr, /--data-dir must not be empty/);
   });
 
-  it('a file is said to be one', () => {
+  it('a regular file is reported as such', () => {
     const file = path.join(tempDir(), 'file');
     fs.writeFileSync(file, 'text', { mode: 0o600 });
     const { status, stderr } = start(file);

@@ -1,4 +1,4 @@
-/** `ctx publish --merged`: a CI job shares what the main branch holds, with a token that can do nothing else. */
+/** `ctx share --merged`: a CI job shares the entries on the main branch, with a token that can do nothing else. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -36,7 +36,7 @@ describe('ctx publish --merged', function () {
     });
     return (JSON.parse(succeeded(invited).stdout) as { line: string }).line;
   };
-  /** A job has a new clone and a new home. */
+  /** Creates a CI job with a fresh clone and a fresh home directory. */
   const job = async (): Promise<CliProject> => {
     const dir = path.join(tempDir('ctx-job'), 'any-name');
     git(shop.dir, 'clone', '-q', shop.dir, dir);
@@ -65,7 +65,7 @@ describe('ctx publish --merged', function () {
     removeTempDirs();
   });
 
-  it('shares what was merged, changed and removed, once', async () => {
+  it('shares merged additions, edits and removals once', async () => {
     merge('- Money is in cents\n- Names are English\n');
     assert.match((await share()).stdout, /^Shared 2 entries$/m);
     merge('- Money is in cents\n\n  Also in tests.\n');
@@ -77,7 +77,7 @@ describe('ctx publish --merged', function () {
     assert.match((await share()).stdout, /^The outbox is empty$/m);
   });
 
-  it('the text of the main branch wins over one that somebody shared from another branch', async () => {
+  it("prefers the main branch's version over one shared from another branch", async () => {
     const colleague = await newProject('shop');
     await connect(colleague, hub);
     fs.writeFileSync(colleague.file('CONVENTIONS.md'), '# Conventions\n\n## Code\n\n- Dates are UTC\n\n  A draft.\n');
@@ -93,7 +93,7 @@ describe('ctx publish --merged', function () {
     assert.match(succeeded(await web.ctx(['list', '--hub', '--json'])).stdout, /As reviewed/);
   });
 
-  it('developers see at once what a job has shared or retired, hear of no stranger, and send nothing twice', async () => {
+  it('developers immediately see what a job shared or retired, get no warning about it, and send nothing twice', async () => {
     const ada = clone(shop);
     await connect(ada, hub, ['--client', 'ada@desk']);
     const status = async (): Promise<string> => {
@@ -132,7 +132,7 @@ describe('ctx publish --merged', function () {
     assert.doesNotMatch(stderr, /repository@/);
   });
 
-  it('a job names what it leaves out, and fails if a merge conflict holds back a file', async () => {
+  it('a job reports what it skips, and fails if a merge conflict blocks a file', async () => {
     const old = await job();
     git(old.dir, 'checkout', '-q', 'HEAD~1');
     const { stdout, stderr } = succeeded(await old.ctx(['publish', '--merged']));
@@ -146,7 +146,7 @@ describe('ctx publish --merged', function () {
     assert.match(failed.stderr, /CONVENTIONS\.md has a merge conflict/);
   });
 
-  it('the operator can name the address, and hears of flags and addresses that cannot work', async () => {
+  it('the operator can specify the address, and is warned about invalid flags and addresses', async () => {
     const invited = (...words: readonly string[]): Promise<Finished> =>
       runCommand(['hub', 'invite', ...words, '--data-dir', hub.dataDir], { cwd: shop.dir, env: shop.env });
     for (const flags of [['--expires', '1h'], ['--role', 'reader'], ['--agent']]) {
@@ -163,7 +163,7 @@ describe('ctx publish --merged', function () {
     }
   });
 
-  it('a file that is deleted retires its entries, and a revert brings them back', async () => {
+  it('deleting a file retires its entries, and a revert restores them', async () => {
     const standing = async (): Promise<unknown> =>
       (await read()).find(([title]) => title === 'Units are at the end')?.[1];
     git(shop.dir, 'rm', '-q', '.context/CONVENTIONS.md');
@@ -181,7 +181,7 @@ describe('ctx publish --merged', function () {
     assert.equal(await standing(), 'holds');
   });
 
-  it('the token can do nothing else, and ends with the next one', async () => {
+  it('the token can do nothing else, and is revoked when a new one is issued', async () => {
     const project = await job();
     const { stdout } = succeeded(await project.ctx(['list', 'convention', '--local', '--json']));
     const [entry] = (JSON.parse(stdout) as { entries: readonly { id: string }[] }).entries;
@@ -196,7 +196,7 @@ describe('ctx publish --merged', function () {
     assert.notEqual((await project.ctx(['publish', '--merged'])).code, 0);
   });
 
-  it('somebody may be called repository, also where the hub knows the token by an earlier name', async () => {
+  it('a user can be named "repository", even if the hub knows the token by a legacy name', async () => {
     const { dataDir, port } = hub;
     await hub.stop();
     for (const name of ['clients.json', 'clients.known.json']) {

@@ -1,6 +1,6 @@
 /**
- * The client obeys a hub that asks it to slow down, and loses nothing. Entries that the hub refuses permanently leave
- * the outbox with a reason, and are not sent again.
+ * The client backs off when the hub rate-limits it, and loses nothing. Permanently rejected entries are removed from
+ * the outbox with a reason, and are not resent.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -9,7 +9,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { CODE_AFTER_SIGTERM, removeTempDirs, until } from '../../support/processes';
 import { connect, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('a hub that asks to slow down, or refuses', function () {
+describe('a hub that rate-limits or rejects entries', function () {
   this.timeout(180_000);
   let hub: HubProcess;
   let project: CliProject;
@@ -28,7 +28,7 @@ describe('a hub that asks to slow down, or refuses', function () {
       .map((id) => ({ id, type: 'learning', content: `Title of ${id}`, timestamp: '2026-01-31T09:30:00Z' }))
       .map((entry) => `${JSON.stringify(entry)}\n`)
       .join('');
-  /** Puts the entries into the outbox, without a hub. */
+  /** Queues the entries in the outbox without contacting a hub. */
   async function wait(waiting: readonly string[]): Promise<void> {
     const file = path.join(project.dir, 'lines.jsonl');
     fs.writeFileSync(file, linesOf(waiting));
@@ -47,26 +47,26 @@ describe('a hub that asks to slow down, or refuses', function () {
   }
   const refusedAsTooFast = (): Promise<number> => counted('errors_total{code="rate_limited"}');
 
-  it('a listener waits as long as it is told, says so once, and everything arrives once, in order', async () => {
+  it('a listener waits for the requested delay, warns once, and delivers every entry once, in order', async () => {
     await begin();
     const waiting = ids(250);
     await wait(waiting);
-    // Slow enough that a busy machine is faster.
+    // The rate is low enough that even a busy machine exceeds it.
     await again('--publish-burst', '5', '--publish-rate', '50');
     const listener = project.start(['connection', 'listen']);
     await until('everything is shared', () => shared().length === waiting.length, 90_000);
     await until('the outbox is empty', () => project.read('hub/outbox.jsonl') === '', 30_000);
     assert.deepEqual(shared(), waiting);
     const pauses = await refusedAsTooFast();
-    // Four batches need three pauses, or fewer on a busy machine, with at most one early request in each. A further one
-    // would be a batch that did not wait.
+    // Four batches need three pauses (fewer on a busy machine), with at most one early request in each. Any more would
+    // mean that a batch did not wait.
     assert.ok(pauses >= 1 && pauses <= 4, `${pauses} requests were too fast`);
     listener.process.kill('SIGTERM');
     assert.equal((await listener.finished).code, CODE_AFTER_SIGTERM);
     assert.equal([...listener.stderr().matchAll(/still queued \(rate_limited\)/g)].length, 1, listener.stderr());
   });
 
-  it('publish waits a little as it is told, and comes back with the reason when it would be long', async () => {
+  it('publish waits out a short delay, and exits with the reason if the delay is long', async () => {
     await begin();
     await wait(ids(150));
     await again('--publish-burst', '5', '--publish-rate', '100');
@@ -86,9 +86,9 @@ describe('a hub that asks to slow down, or refuses', function () {
     assert.equal(shared().length, 214);
   });
 
-  it('a share that comes too soon is saved here and says why; a listener sends it when it may', async () => {
+  it('a rate-limited share is saved locally with an explanation, and a listener sends it later', async () => {
     await begin('--publish-burst', '1', '--publish-rate', '1');
-    // One batch may exceed the rate. Then the next entry has to wait for as many seconds.
+    // One batch may exceed the rate. The next entry must then wait in proportion to the excess.
     const seconds = 12;
     const file = path.join(project.dir, 'lines.jsonl');
     fs.writeFileSync(file, linesOf(ids(seconds)));
@@ -104,7 +104,7 @@ describe('a hub that asks to slow down, or refuses', function () {
     assert.equal((await listener.finished).code, CODE_AFTER_SIGTERM);
   });
 
-  it('what a hub refuses leaves the outbox with the reason, stands in status, and is not sent again', async () => {
+  it('a rejected entry leaves the outbox, appears in status with the reason, and is not resent', async () => {
     await begin();
     const other = await newProject(path.basename(project.dir));
     await connect(other, hub, ['--client', 'bob@desk']);
@@ -118,7 +118,7 @@ describe('a hub that asks to slow down, or refuses', function () {
     const { outbox, rejected } = JSON.parse(stdout) as { outbox: number; rejected: { id: string; code: string }[] };
     assert.deepEqual([outbox, rejected.map(({ id, code }) => [id, code])], [0, [['taken', 'id_conflict']]]);
     assert.match(succeeded(await project.ctx(['connection', 'status'])).stdout, /Rejected: *taken \(id_conflict\)/);
-    // Later entries do not cause it to be sent again.
+    // Sharing more entries does not resend the rejected one.
     const before = listener.stderr().length;
     succeeded(await project.ctx(['add', 'convention', 'Comes afterwards', '--share']));
     assert.match(succeeded(await project.ctx(['connection', 'publish'])).stdout, /The outbox is empty/);

@@ -1,4 +1,4 @@
-/** What `ctx retract` and `ctx hub hide` take from readers stays away from them, and holds up nobody who shares. */
+/** Entries removed by `ctx retract` or `ctx hub hide` stay hidden from readers, and do not block further sharing. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { clone, commit, edit, git } from '../../support/git';
@@ -6,14 +6,14 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { type Finished, hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('an entry that was taken back', function () {
+describe('a retracted entry', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let shop: CliProject;
   let web: CliProject;
   let line: string;
 
-  /** @returns its number */
+  /** @returns the entry's sequence number */
   const share = async (title: string, project = shop): Promise<number> => {
     succeeded(await project.ctx(['add', 'convention', title, '--share']));
     return logOf(hub).at(-1)?.sequence ?? 0;
@@ -21,7 +21,7 @@ describe('an entry that was taken back', function () {
   const idOf = (number: number): string => logOf(hub).find(({ sequence }) => sequence === number)?.id ?? '';
   const operator = async (...words: string[]): Promise<string> =>
     succeeded(await shop.ctx(['hub', ...words, '--data-dir', hub.dataDir, '--json'])).stdout;
-  /** A CI job has a new clone. */
+  /** Runs a CI job in a fresh clone. */
   const job = async (home = tempDir('ctx-job')): Promise<Finished & { readonly clone: CliProject }> => {
     const fresh = clone(shop, { home });
     succeeded(await fresh.ctx(['join', line]));
@@ -41,7 +41,7 @@ describe('an entry that was taken back', function () {
     await connect(shop, hub, ['--client', 'ada@desk']);
     await connect(web, hub, ['--client', 'eve@desk']);
     ({ line } = JSON.parse(await operator('invite', '--repository', 'shop')) as { line: string });
-    // Shares the examples of a new project.
+    // Share the example entries that come with a new project.
     commit(shop);
     await job();
   });
@@ -50,7 +50,7 @@ describe('an entry that was taken back', function () {
     removeTempDirs();
   });
 
-  it('is left out by CI jobs, and its correction is shared once a person has shared it', async () => {
+  it('is skipped by CI jobs, which share its correction only after a user has shared it', async () => {
     const door = await share('The door code is 1234');
     succeeded(await shop.ctx(['review', 'confirm', String(door)]));
     const alarm = await share('The alarm code is 99');
@@ -78,7 +78,7 @@ describe('an entry that was taken back', function () {
     assert.deepEqual(await read('code'), ['The door code is with Ada']);
   });
 
-  it('comes back neither with a note, nor from a clone that never had its text', async () => {
+  it('is not restored by a note, or by a clone that never had its text', async () => {
     const number = await share('The key is under the mat');
     succeeded(await shop.ctx(['retract', String(number)]));
     succeeded(await shop.ctx(['review', 'confirm', String(number)]));
@@ -95,7 +95,7 @@ describe('an entry that was taken back', function () {
     assert.deepEqual(await read('The key'), ['The key is in the safe']);
   });
 
-  it('does not hold up a job when an operator has hidden it, and is shared again when it is shown', async () => {
+  it('does not block a job while an operator hides it, and is shared again once unhidden', async () => {
     const number = await share('Prices are secret');
     succeeded(await shop.ctx(['review', 'confirm', String(number)]));
     await operator('hide', `shop/${idOf(number)}`);
@@ -108,7 +108,7 @@ describe('an entry that was taken back', function () {
     assert.deepEqual(await read('Prices'), ['Prices are public']);
   });
 
-  it('is found by the number that a colleague has just got, and by that of another project', async () => {
+  it("can be identified by a number that a teammate just received, or by another project's number", async () => {
     const bob = clone(shop, { name: path.basename(shop.dir) });
     await connect(bob, hub, ['--client', 'carl@desk']);
     const number = await share('Tea is served at four', bob);
@@ -120,7 +120,7 @@ describe('an entry that was taken back', function () {
     assert.ok(elsewhere.stderr.includes(`ctx hub redact shop/${idOf(number)}`), elsewhere.stderr);
   });
 
-  it('or flagged is news to who reviews', async () => {
+  it('is reported by review, as is a flagged entry', async () => {
     const number = await share('Coffee is free');
     succeeded(await web.ctx(['flag', String(number), 'wrong', 'It costs a euro']));
     assert.match(succeeded(await shop.ctx(['review'])).stdout, /Coffee is free[^]*It costs a euro/);

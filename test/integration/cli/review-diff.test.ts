@@ -1,4 +1,4 @@
-/** `ctx review --diff`: what entries say about a change before it is merged. */
+/** `ctx review --diff` lists the entries that are relevant to a change before it is merged. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -23,7 +23,7 @@ describe('ctx review --diff', function () {
     fs.mkdirSync(path.dirname(path.join(shop.dir, file)), { recursive: true });
     fs.writeFileSync(path.join(shop.dir, file), text);
   };
-  /** A branch with one commit, as a merge request has it. */
+  /** Creates a branch with one commit, as in a merge request. */
   const change = (message: string, edit: () => void): void => {
     git('checkout', '-q', '-B', 'change', 'main');
     edit();
@@ -61,14 +61,14 @@ describe('ctx review --diff', function () {
     removeTempDirs();
   });
 
-  it('says nothing about a change that no entry is about', async () => {
+  it('prints nothing if no entry is relevant to the change', async () => {
     change('Sort the menu', () => write('src/menu.ts', 'export const menu = [].sort();\n'));
     assert.equal(await comment(), '');
     git('checkout', '-q', 'main');
     assert.equal(await comment(), '', 'nothing has changed');
   });
 
-  it('names own entries whose code is deleted, before anything is committed', async () => {
+  it('lists local entries whose code is deleted in uncommitted changes', async () => {
     git('checkout', '-q', 'main');
     fs.rmSync(path.join(shop.dir, 'src/cart.ts'));
     const { stdout } = succeeded(await shop.ctx(['review', '--diff']));
@@ -76,7 +76,7 @@ describe('ctx review --diff', function () {
     git('checkout', '-q', '--', 'src/cart.ts');
   });
 
-  it('names own entries whose function, class or setting goes while its file stays', async () => {
+  it('lists local entries whose function, class or setting is removed from a file', async () => {
     const rules = [
       '- Prices come from `Price.withTax()`',
       '- Retries stop after `max-tries`',
@@ -104,7 +104,7 @@ describe('ctx review --diff', function () {
     git('commit', '-qm', 'Move');
   });
 
-  it('names own entries whose code goes, and what others have decided about the subject, as inert text', async () => {
+  it('lists local entries whose code is deleted and related decisions from other projects, as inert text', async () => {
     change('Retry requests with exponential backoff and jitter', () => {
       fs.rmSync(path.join(shop.dir, 'src/pool.ts'));
       write('src/backoff.ts', 'export const backoff = (retries) => exponential(retries) * jitter();\n');
@@ -123,7 +123,7 @@ describe('ctx review --diff', function () {
     assert.equal(entries.length, 2);
   });
 
-  it('names a convention of others that the change must follow, but no decision about something else', async () => {
+  it('lists a relevant convention from another project, but not an unrelated decision', async () => {
     change('Clean up with a cron job', () => write('jobs/clean.yaml', 'cron: 5 4 * * *\nowner: shop\n'));
     const named = Array.from((await comment()).matchAll(/^- .*$/gm), ([line]) => line);
     assert.equal(named.length, 1);
@@ -135,7 +135,7 @@ describe('ctx review --diff', function () {
     assert.equal(await comment(), '', 'one word in common may be chance');
   });
 
-  it('names nothing for the small print of a message, for another section of a guide, or for a weak second fit', async () => {
+  it('ignores boilerplate in a message, other sections of a guide, and weak secondary matches', async () => {
     const job = (): void => write('jobs/clean.yaml', 'cron: 5 4 * * *\nowner: shop\n');
     change('Tidy up\n\nThis is one of the cron jobs,\nand its owner is the shop', job);
     assert.equal(await comment(), '');
@@ -147,7 +147,7 @@ describe('ctx review --diff', function () {
     assert.deepEqual((await comment()).match(/(?<=convention `Nightly release workflows:? )\w+/g), ['Timeouts']);
   });
 
-  it('names nothing for lock files and changelogs, or for a section that only repeats the name of its guide', async () => {
+  it("ignores lock files, changelogs, and sections that only repeat their guide's name", async () => {
     for (const title of ['Gemfile versions are exact', 'Using mail queues: Encrypting mail queues']) {
       succeeded(await billing.ctx(['add', 'convention', title, '--share']));
     }
@@ -167,7 +167,7 @@ describe('ctx review --diff', function () {
     assert.match(await comment(), /Encrypting/);
   });
 
-  it('names an own entry whose lock file goes, although nothing else changes', async () => {
+  it('lists a local entry whose lock file is deleted, even if nothing else changes', async () => {
     change('Pin packages', () => {
       write('yarn.lock', 'left-pad@1\n');
       fs.appendFileSync(shop.file('CONVENTIONS.md'), '- Packages are pinned in `yarn.lock`\n');
@@ -179,7 +179,7 @@ describe('ctx review --diff', function () {
     assert.deepEqual(stdout.match(/^- [^,]*/gm), ['- This removes `yarn.lock`']);
   });
 
-  it('is silent about an entry that the change corrects, confirms or writes itself', async () => {
+  it('omits entries that the change itself corrects, confirms or adds', async () => {
     change('Drop the cart', () => {
       fs.rmSync(path.join(shop.dir, 'src/cart.ts'));
       const text = shop
@@ -190,7 +190,7 @@ describe('ctx review --diff', function () {
     assert.equal(await comment(), '');
   });
 
-  it('says what is wrong with a commit that it cannot compare with', async () => {
+  it('explains why it cannot compare against a commit', async () => {
     const unknown = await shop.ctx(['review', '--diff', 'origin/main', '--markdown']);
     assert.deepEqual([unknown.code, unknown.stdout], [78, '']);
     assert.match(unknown.stderr, /origin\/main/);

@@ -1,6 +1,5 @@
 /**
- * `ctx search`, `ctx agent --for` and `--diff`, and the output of `ctx add`: they find what another project has
- * learned.
+ * `ctx search`, `ctx agent --for`, `ctx agent --diff` and `ctx add` all surface relevant entries from other projects.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -28,7 +27,7 @@ const SHARED: readonly (readonly [type: string, content: string])[] = [
   ['convention', 'Dates in names are written YYYY-MM-DD'],
 ];
 
-describe('finding what other projects know', function () {
+describe('searching entries from other projects', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let own: CliProject;
@@ -55,7 +54,7 @@ describe('finding what other projects know', function () {
   };
   const titles = async (...words: string[]): Promise<string[]> => (await search(...words)).map(({ title }) => title);
 
-  it('any words find it, best first, with the line that says why', async () => {
+  it('matches any word, ranks by relevance, and shows the matching line', async () => {
     const [first] = await search('In which time zone do our services keep a timestamp?');
     assert.deepEqual([first?.title, first?.origin], ['Store timestamps in UTC', 'shop']);
     assert.equal(first?.match, 'Time zones are for display.');
@@ -66,14 +65,14 @@ describe('finding what other projects know', function () {
     );
   });
 
-  it('a phrase in quotes must occur, --all-words wants each word anywhere', async () => {
+  it('requires a quoted phrase to match exactly, and every word with --all-words', async () => {
     assert.deepEqual(await titles('"time zones"'), ['Store timestamps in UTC']);
     assert.deepEqual(await titles('"zones time"'), []);
     assert.deepEqual(await titles('--all-words', 'stamp', 'utc'), ['Store timestamps in UTC']);
     assert.deepEqual(await titles('--all-words', 'stamp', 'payment'), []);
   });
 
-  it('--type, --project, --since and --limit narrow it down', async () => {
+  it('filters by --type, --project, --since and --limit', async () => {
     const all = await titles('time date payment');
     assert.equal(all.length, 4);
     assert.deepEqual(await titles('time date payment', '--type', 'learning'), [
@@ -86,7 +85,7 @@ describe('finding what other projects know', function () {
     assert.deepEqual(await titles('time date payment', '--limit', '2'), all.slice(0, 2));
   });
 
-  it('says so when nothing is known, and what is wrong with a flag', async () => {
+  it('reports when nothing matches, and rejects invalid flags', async () => {
     const nothing = await own.ctx(['search', 'camera', 'calibration']);
     assert.deepEqual([nothing.code, nothing.stdout], [0, '']);
     assert.match(nothing.stderr, /Nothing found/);
@@ -110,7 +109,7 @@ describe('finding what other projects know', function () {
     }
   });
 
-  it('a file that is not UTF-8 is left out and named once; everything else is found', async () => {
+  it('skips a file that is not UTF-8 with one warning, and searches the rest', async () => {
     const file = own.file('LEARNINGS.md');
     const before = fs.readFileSync(file);
     fs.writeFileSync(file, Buffer.from('# Learnings\n\n## [2026-01-01] Caf\xe9\n', 'latin1'));
@@ -129,7 +128,7 @@ describe('finding what other projects know', function () {
     }
   });
 
-  it('an agent is told what helps with its task, after what the project itself knows', async () => {
+  it('gives an agent the entries relevant to its task, after the local entries', async () => {
     const { stdout } = succeeded(
       await own.ctx(['agent', '--for', 'add a date column with a time zone', '--budget', '2000']),
     );
@@ -140,7 +139,7 @@ describe('finding what other projects know', function () {
     assert.equal((await own.ctx(['agent', '--for', ' '])).code, 64);
   });
 
-  it('a change asks by the names and the text of its files, and runs nothing that the repository names', async function () {
+  it('searches by the names and contents of changed files, and runs no programs configured by the repository', async function () {
     if (!hasGit) this.skip();
     const git = (...words: string[]): void => {
       execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...words], { cwd: own.dir, env: own.env });
@@ -151,7 +150,7 @@ describe('finding what other projects know', function () {
     for (const name of ['diff.external', 'core.fsmonitor']) git('config', name, `touch '${ran}'; false`);
     fs.writeFileSync(path.join(own.dir, 'payment-callback.ts'), 'export const idempotencyKey = 1;\n');
     git('add', '-N', 'payment-callback.ts');
-    // Far more than ctx reads of a change.
+    // Far larger than the amount of a diff that ctx reads.
     fs.writeFileSync(path.join(own.dir, 'zz-dump.sql'), 'x'.repeat(20 << 20));
     git('add', '-N', 'zz-dump.sql');
     fs.rmSync(ran, { force: true });
@@ -165,7 +164,7 @@ describe('finding what other projects know', function () {
     assert.equal((await own.ctx(['agent', '--diff=--output=x'])).code, 64);
   });
 
-  it('adding something that is known already names it; anything else says nothing', async () => {
+  it('add mentions a similar existing entry, and nothing if there is none', async () => {
     const again = succeeded(await own.ctx(['add', 'decision', 'Store timestamps in UTC', ...DECISION_FIELDS]));
     assert.match(
       again.stdout,

@@ -1,6 +1,6 @@
 /**
- * The main use case with the built command line: an entry shared in one project reaches the hub and the mirror of
- * another project. Also what can go wrong on the way.
+ * The main use case, with the built CLI: an entry shared in one project reaches the hub and another project's local
+ * cache. Also covers failures along the way.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -21,7 +21,7 @@ import {
 } from '../../support/projects';
 import { scaled } from '../../support/scale';
 
-describe('the main job', function () {
+describe('sharing and receiving', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let alpha: CliProject;
@@ -39,7 +39,7 @@ describe('the main job', function () {
     removeTempDirs();
   });
 
-  it('a shared decision is in the local file, in the log with its stamps, and in the other project', async () => {
+  it('a shared decision reaches the local file, the log (with hub metadata), and the other project', async () => {
     const listener = beta.start(['connection', 'listen']);
     await listener.says(/up to date/);
     succeeded(await alpha.ctx(['add', 'decision', 'Store timestamps in UTC', ...DECISION_FIELDS, '--share']));
@@ -56,7 +56,7 @@ describe('the main job', function () {
     assert.deepEqual(mirroredIds(alpha), [], 'own entries are not mirrored');
   });
 
-  it('every type, in both spellings, arrives in its own file', async () => {
+  it('every type arrives in its own file, with either command syntax', async () => {
     const learning = [
       '--context',
       'A test failed in the evening',
@@ -74,7 +74,7 @@ describe('the main job', function () {
     assert.match(beta.read('hub/tasks.md'), /Convert old timestamps/);
   });
 
-  it('only subscribed types arrive, and a type subscribed later is filled in', async () => {
+  it('only subscribed types arrive, and a later subscription is backfilled', async () => {
     const gamma = await newProject('gamma');
     await connect(gamma, hub);
     const { stdout } = succeeded(await gamma.ctx(['connection', 'subscribe', 'decision']));
@@ -88,7 +88,7 @@ describe('the main job', function () {
     assert.deepEqual(mirroredIds(gamma, 'hub/learnings.jsonl').length, 1);
   });
 
-  it('two people on one repository both register, and share as the same project', async () => {
+  it('two users of one repository can both register and share as the same project', async () => {
     const ada = projectAt(alpha.dir, path.dirname(alpha.env['HOME'] ?? ''));
     const bob = projectAt(alpha.dir);
     await connect(bob, hub, ['--client', 'bob@desk', '--project', 'alpha']);
@@ -103,7 +103,7 @@ describe('the main job', function () {
     assert.match(clients, /bob@desk/);
   });
 
-  it('content of exactly 1 MiB goes through hub, disk, restart and mirror; one byte more is too_large and stored nowhere', async () => {
+  it('exactly 1 MiB of content survives a restart and reaches the cache, and one more byte is rejected as too_large', async () => {
     const title = 'A large learning\n\n';
     const largest = title + 'x'.repeat(MAX_CONTENT_BYTES - title.length);
     const before = logOf(hub).length;
@@ -122,7 +122,7 @@ describe('the main job', function () {
     assert.ok(succeeded(await beta.ctx(command.split(' '))).stdout.includes(`\n${largest}\n`));
   });
 
-  it('with the hub down the entry is saved, waits, and is published later, once (FM-17, FM-18)', async () => {
+  it('an entry added while the hub is down is saved, queued, and later published once (FM-17, FM-18)', async () => {
     const before = logOf(hub).length;
     await hub.kill9();
     const began = performance.now();
@@ -142,7 +142,7 @@ describe('the main job', function () {
     assert.equal(logOf(hub).length, before + 1);
   });
 
-  it('a listener that was killed with -9 again and again leaves no gap and no duplicate', async () => {
+  it('a listener that is repeatedly killed with -9 has no gaps or duplicates', async () => {
     const expected = new Set(mirroredIds(beta));
     for (let round = 0; round < scaled(2, 4); round++) {
       const listener = beta.start(['connection', 'listen']);
@@ -168,7 +168,7 @@ describe('the main job', function () {
   });
 
   let attempt = 0;
-  it('a hub killed with -9 while publishers run keeps every acknowledged entry, once', async () => {
+  it('a hub killed with -9 during publishing keeps every acknowledged entry, once', async () => {
     const rounds = scaled(2, 3);
     attempt++;
     for (let round = 0; round < rounds; round++) {
@@ -201,7 +201,7 @@ describe('the main job', function () {
   });
 });
 
-describe('bad input is told apart by exit code, and says what to do', function () {
+describe('invalid input has a distinct exit code and suggests a fix', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let project: CliProject;
@@ -281,7 +281,7 @@ describe('bad input is told apart by exit code, and says what to do', function (
     /nope/,
   );
 
-  it('a context file that is not UTF-8 is left as it is: 65', async () => {
+  it('leaves a context file that is not UTF-8 unchanged: 65', async () => {
     const other = await newProject('other');
     const bytes = Buffer.concat([Buffer.from('# Decisions\n\n'), Buffer.from([0xff, 0xfe, 0x41])]);
     fs.writeFileSync(other.file('DECISIONS.md'), bytes);
@@ -291,7 +291,7 @@ describe('bad input is told apart by exit code, and says what to do', function (
     assert.deepEqual(fs.readFileSync(other.file('DECISIONS.md')), bytes);
   });
 
-  it('outside a project it says where to begin: 78', async () => {
+  it('explains how to get started outside a project: 78', async () => {
     const nowhere = projectAt(tempDir('ctx-nowhere'));
     const finished = await nowhere.ctx(['list']);
     assert.equal(finished.code, 78, finished.stderr);

@@ -1,4 +1,4 @@
-/** Changes to entries of which a colleague or a CI job has shared the newest version. */
+/** Changes to entries whose newest version was shared by a teammate or a CI job. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { startAgent } from '../../support/agent-client';
@@ -13,7 +13,7 @@ interface Listed {
   readonly standing: string;
 }
 
-describe('an entry that another machine of its project has shared', function () {
+describe('an entry shared from another machine in the same project', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let ada: CliProject;
@@ -50,7 +50,7 @@ describe('an entry that another machine of its project has shared', function () 
     removeTempDirs();
   });
 
-  it('is confirmed and retired for its readers, too, if its text was the newest', async () => {
+  it('is confirmed and retired for readers too, if the local text is the newest version', async () => {
     succeeded(await ada.ctx(['add', 'decision', 'Logs are JSON', ...DECISION_FIELDS, '--share']));
     writeRules(ada, '- Names are English\n- Dates are UTC\n');
     const [logs, names, dates] = [
@@ -68,7 +68,7 @@ describe('an entry that another machine of its project has shared', function () 
       assert.match((await read(title)).content, /^\*\*Confirmed\*\*: 20/m);
     }
 
-    // A CI job tells readers of a doubt. Its files are gone afterwards.
+    // A CI job warns readers that the entry may be stale. The job's files are deleted afterward.
     succeeded(await bob.ctx(['connection', 'publish', '--id', dates]));
     writeRules(bob, '- Dates are UTC\n\n  **Not confirmed**: The code it names is gone.\n');
     succeeded(await bob.ctx(['connection', 'publish', '--id', dates]));
@@ -77,7 +77,7 @@ describe('an entry that another machine of its project has shared', function () 
     assert.equal((await read('Dates are UTC')).standing, 'past');
   });
 
-  it('keeps a text that nobody here has read, and everything else that was asked for happens', async () => {
+  it('keeps a version that this machine has not seen, while the other requested changes are applied', async () => {
     writeRules(ada, '- Units stand last\n- Tabs are two spaces\n');
     writeRules(bob, '- Units stand last\n\n  Except for percentages.\n- Tabs are two spaces\n');
     const [units, tabs] = [await idOf('Units stand last'), await idOf('Tabs are two spaces')];

@@ -8,7 +8,7 @@ import { type HubProcess, registerClient, startHub } from '../../support/hub-pro
 import { ctx, type Finished, removeTempDirs, tempDir } from '../../support/processes';
 import { type CliProject, connect, newProject, succeeded } from '../../support/projects';
 
-/** Makes any Node behave like 22.15: `node:sqlite` loads, but has no FTS5. Records each process that runs into that. */
+/** Makes any Node behave like 22.15: `node:sqlite` loads, but has no FTS5. Records each process that hits this. */
 const WITHOUT_FTS5 = `
 const Module = require('node:module');
 class DatabaseSync {
@@ -57,7 +57,7 @@ describe('SQLite without FTS5', function () {
     removeTempDirs();
   });
 
-  it('the CLI receives and finds entries, also over the empty file that a failed attempt left', async () => {
+  it('the CLI receives and finds entries, even with an empty file left by a failed attempt', async () => {
     assert.match(succeeded(await search('dates')).stdout, /Dates are in UTC/);
     assert.ok(affectedProcesses().some((pid) => pid !== hub.process.process.pid));
     fs.truncateSync(cacheFile());
@@ -70,7 +70,7 @@ describe('SQLite without FTS5', function () {
     assert.ok(affectedProcesses().includes(hub.process.process.pid ?? 0));
   });
 
-  it('a search over a cache that cannot be opened fails instead of finding nothing', async () => {
+  it('a search fails instead of finding nothing if the cache cannot be opened', async () => {
     succeeded(await search('dates'));
     const file = cacheFile();
     fs.rmSync(file);

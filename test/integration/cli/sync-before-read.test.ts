@@ -1,6 +1,6 @@
 /**
- * Whoever asks gets what colleagues shared a moment ago, without `sync`; and within a second, whatever the hub does. What
- * waits is sent by whoever reaches the hub next.
+ * Commands that read entries sync first, so they see what teammates just shared, and respond within a second whatever
+ * state the hub is in. The next command that reaches the hub sends any pending entries.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -21,7 +21,7 @@ import {
 } from '../../support/projects';
 import { TcpProxy } from '../../support/tcp-proxy';
 
-describe('what is new comes first', function () {
+describe('syncing before a read', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let proxy: TcpProxy;
@@ -48,7 +48,7 @@ describe('what is new comes first', function () {
     removeTempDirs();
   });
 
-  it('also for several commands at once, which write the same copies', async () => {
+  it('works for concurrent commands that write the same export', async () => {
     for (const title of ['Ports collide', 'Logs fill disks']) {
       await share(title);
       const answers = await Promise.all(Array.from({ length: 6 }, () => own.ctx(['sync'])));
@@ -56,7 +56,7 @@ describe('what is new comes first', function () {
     }
   });
 
-  it('and the readable copies are again as ctx wrote them when somebody has changed one', async () => {
+  it('restores the Markdown export if it was edited', async () => {
     const copies = path.join(own.dir, '.context', 'hub', 'received');
     await share('Clocks drift');
     succeeded(await own.ctx(['search', 'clocks']));
@@ -70,7 +70,7 @@ describe('what is new comes first', function () {
     assert.equal(fs.existsSync(path.join(copies, 'tasks.md')), false);
   });
 
-  it('in every command that shows entries of others, and for every agent', async () => {
+  it('happens in every command that shows shared entries, and for every agent', async () => {
     const asked: readonly (readonly [title: string, args: (id: string) => readonly string[]])[] = [
       ['Callbacks arrive twice', () => ['search', 'callbacks']],
       ['Invoices have gaps', () => ['list', 'learning']],
@@ -97,7 +97,7 @@ describe('what is new comes first', function () {
     }
   });
 
-  it('for all questions that an agent asks at once, as soon as the hub answers', async () => {
+  it("serves all of an agent's concurrent queries as soon as the hub responds", async () => {
     const asking = await newProject('asking');
     await connect(asking, hub);
     const ask = followHub(asking.dir, { env: asking.env, stderr: () => undefined });
@@ -105,7 +105,7 @@ describe('what is new comes first', function () {
     assert.deepEqual(await Promise.all([1, 2, 3].map(() => ask(longerThanThisTest))), [true, true, true]);
   }).timeout(30_000);
 
-  it('in every folder of a machine that has joined, also without .context or a connection', async () => {
+  it('works in any folder of a joined machine, even without .context or a connection', async () => {
     const title = 'Backups need a second place';
     await share(title);
     const invite = ['hub', 'invite', 'ada', '--address', hub.address, '--data-dir', hub.dataDir, '--json'];
@@ -133,7 +133,7 @@ describe('what is new comes first', function () {
     assert.equal((await unconnected.ctx(['connection', 'publish'])).code, 78, 'to share, it must be connected');
   });
 
-  it('without asking the hub, while a listener or an editor of this machine hears of everything', async () => {
+  it('is skipped while a listener or editor on this machine is receiving all entries', async () => {
     const listener = own.start(['connection', 'listen']);
     await listener.says(/Connected/, 30_000);
     const { accepted } = proxy;
@@ -148,7 +148,7 @@ describe('what is new comes first', function () {
     assert.match(succeeded(await own.ctx(['search', 'names'])).stdout, /Locks need names/);
   });
 
-  it('a hub that does not answer delays nobody for long, and the next one not at all; then it says how old the answer is', async () => {
+  it('waits briefly for an unresponsive hub, skips it the next time, and reports the age of the results', async () => {
     proxy.mute = true;
     const before = proxy.accepted;
     for (let round = 0; round < 2; round++) {
@@ -160,7 +160,7 @@ describe('what is new comes first', function () {
     proxy.mute = false;
   });
 
-  it('a hub that is frozen in the middle of a session delays an agent once', async () => {
+  it('delays an agent only once if the hub freezes mid-session', async () => {
     const agent = await startAgent(own);
     try {
       const ask = (): Promise<string> => agent.call('search_team_knowledge', { query: 'callbacks' });
@@ -173,7 +173,7 @@ describe('what is new comes first', function () {
     }
   });
 
-  it('what waits is sent by whoever reaches the hub next, also after git has deleted all ignored files', async () => {
+  it('sends pending entries on the next contact with the hub, even after Git has deleted all ignored files', async () => {
     succeeded(await other.ctx(['list']));
     const port = String(hub.port);
     await hub.stop();

@@ -1,4 +1,4 @@
-/** Output that only a terminal gets: prompts for secrets without echo, and the progress of long work. */
+/** Terminal-only output: prompts that read secrets without echo, and progress for long operations. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -16,12 +16,12 @@ const DEADLINE_MS = 60_000;
 describe('on a terminal', function () {
   this.timeout(180_000);
   before(function () {
-    // Reported as skipped with this name, because script(1) is missing.
+    // Skip if script(1) is not installed. The tests are reported as not run.
     if (!hasTerminal) this.skip();
   });
   after(removeTempDirs);
 
-  describe('the admin token is asked for', () => {
+  describe('the admin token prompt', () => {
     let hub: HubProcess;
     let project: CliProject;
     const register = (...more: string[]): OnTerminal =>
@@ -32,7 +32,7 @@ describe('on a terminal', function () {
     beforeEach(async () => (project = await newProject('alpha')));
     after(() => hub.stop());
 
-    it('and not shown while it is typed', async () => {
+    it('does not echo the token', async () => {
       const running = register();
       await running.says(PROMPT, DEADLINE_MS);
       running.type(`${hub.adminToken}\r`);
@@ -43,7 +43,7 @@ describe('on a terminal', function () {
       assert.ok(connected());
     });
 
-    it('a mistyped one is refused, and not repeated', async () => {
+    it('rejects a mistyped token without printing it', async () => {
       const running = register();
       await running.says(PROMPT, DEADLINE_MS);
       running.type('ctx_adm_hunter2\r');
@@ -53,7 +53,7 @@ describe('on a terminal', function () {
       assert.ok(!connected());
     });
 
-    it('Ctrl-C ends it, with nothing registered and no further question or complaint', async () => {
+    it('exits on Ctrl-C without registering, prompting again or printing an error', async () => {
       const running = register();
       await running.says(PROMPT, DEADLINE_MS);
       running.type('\u0003');
@@ -63,7 +63,7 @@ describe('on a terminal', function () {
       assert.ok(!connected());
     });
 
-    it('but not with --no-input', async () => {
+    it('is not shown with --no-input', async () => {
       const { code, stdout } = await register('--no-input').finished;
       assert.equal(code, 64);
       assert.doesNotMatch(stdout, PROMPT);
@@ -71,7 +71,7 @@ describe('on a terminal', function () {
     });
   });
 
-  it('a text that is still in its file is taken back from readers only after a question', async () => {
+  it('asks for confirmation before retracting an entry that is still in its file', async () => {
     const hub = await startHub();
     const project = await newProject('alpha');
     await connect(project, hub);
@@ -89,7 +89,7 @@ describe('on a terminal', function () {
     await hub.stop();
   });
 
-  describe('how far long work is', () => {
+  describe('progress for long operations', () => {
     const SHOWN = (what: string): RegExp => new RegExp(`\\r${what}: \\d+ %\\u001b\\[K`);
     /** Checks that the progress line was removed at the end. */
     const assertGone = (text: string): void => {
@@ -115,7 +115,7 @@ describe('on a terminal', function () {
       );
       await until('connected', () => hub.sessions === 1, DEADLINE_MS);
       let sent = 0;
-      // One entry per check, so that the whole command runs longer than the limit for showing progress.
+      // Add one entry per check, so that the command runs long enough to show progress.
       await until(
         'everything sent',
         () => {
@@ -130,14 +130,14 @@ describe('on a terminal', function () {
       return { text: stdout, seen: SHOWN('Receiving').test(stdout) };
     }
 
-    it('is shown by sync, in one line that is gone at the end', async () => {
+    it('is shown by sync, on one line that is cleared at the end', async () => {
       const { text, seen } = await syncWith('');
       assert.ok(seen);
       assertGone(text);
       assert.match(text, /Up to date at #80: 80 received/);
     });
 
-    it('is shown where standard error is the terminal, not where only standard output is', async () => {
+    it('is shown if standard error is a terminal, but not if only standard output is', async () => {
       assert.equal((await syncWith('>FILE')).seen, true);
       assert.equal((await syncWith('2>FILE')).seen, false);
     });
@@ -163,12 +163,12 @@ describe('on a terminal', function () {
       await hub.stop();
     });
 
-    it('is shown by verify, backup, import and the start of a hub', async () => {
+    it('is shown by verify, backup, import and hub start', async () => {
       const home = tempDir('ctx-hub');
       const at = { cwd: home, env: userEnv(home) };
       const folder = path.join(home, 'data');
       fs.mkdirSync(folder, { mode: 0o700 });
-      // Work counts as long after half a second, so the log grows until this machine needs that much time.
+      // Progress appears after half a second, so grow the log until the operation takes that long on this machine.
       for (let entries = 50_000; ; entries *= 2) {
         await makeLog(folder, entries);
         const { code, stdout } = await onTerminal(['hub', 'verify', '--data-dir', folder], at);

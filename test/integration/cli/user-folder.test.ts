@@ -1,4 +1,6 @@
-/** Whatever happens to the user folder or to a command that uses it, what waits is sent once, or named. */
+/**
+ * Pending entries are either sent once or reported, whatever happens to the user folder or to a command that uses it.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -48,7 +50,7 @@ describe('the user folder', function () {
     await connect(project, hub);
     return project;
   }
-  /** As if it had been shared while the hub was away. */
+  /** Queues an entry as if it had been shared while the hub was offline. */
   const promise = ({ dir, env }: CliProject, id: string): Promise<void> =>
     new Outbox(ensureHubFolder(projectPaths(dir), env)).add([shared(id)]);
   const idsOf = (project: string): string[] => logOf(hub).flatMap(({ id, origin }) => (origin === project ? [id] : []));
@@ -56,7 +58,7 @@ describe('the user folder', function () {
   const finds = async (project: CliProject, words: string): Promise<void> =>
     assert.match(succeeded(await project.ctx(['search', words])).stdout, new RegExp(words));
 
-  it('a command is killed before any of its changes to a file', async () => {
+  it('survives a command being killed before each of its file changes', async () => {
     const project = await connected('killed');
     const env = { ...project.env, NODE_OPTIONS: `--require ${JSON.stringify(KILLER)}` };
     const promised: string[] = [];
@@ -74,7 +76,7 @@ describe('the user folder', function () {
     assert.ok(promised.length > 2, 'it was killed');
   });
 
-  it('has a damaged database', async () => {
+  it('has a corrupt database', async () => {
     const project = await connected('damaged');
     await finds(project, 'Timestamps');
     await promise(project, 'waits');
@@ -86,7 +88,7 @@ describe('the user folder', function () {
     assert.deepEqual(idsOf('damaged'), ['waits']);
   });
 
-  it('is on a network drive without hard links, and git cleans the project', async () => {
+  it('is on a network drive without hard links, and Git cleans the project', async () => {
     const home = tempDir('ctx-user');
     const { linkSync } = fs;
     const refusing = mock.method(fs, 'linkSync', (from: string, to: string) => {
@@ -101,7 +103,7 @@ describe('the user folder', function () {
     assert.ok(refusing.mock.calls.some(({ error }) => error !== undefined));
   });
 
-  it('is on a disk of its own that is full (Linux, as root)', async function () {
+  it('is on a separate disk that is full (Linux, as root)', async function () {
     const disks = new MemoryDisks(4);
     let home: string;
     try {
@@ -127,7 +129,7 @@ describe('the user folder', function () {
     }
   });
 
-  it('is gone, and the project is a fresh clone: the status names what was never shared', async () => {
+  it('is deleted and the project is a fresh clone: status lists the entries that were never shared', async () => {
     const project = await connected('rebuilt');
     await share(project, 'Was shared');
     succeeded(await project.ctx(['add', 'decision', 'Never arrived', ...DECISION_FIELDS]));
