@@ -1,6 +1,6 @@
 /**
- * Some of the scenarios of real clusters, without root: TCP proxies between the nodes cause the faults (FM-13, FM-14,
- * FM-19, FM-31).
+ * Runs some of the real-cluster scenarios without root, using TCP proxies between the nodes to inject faults (FM-13,
+ * FM-14, FM-19, FM-31).
  */
 import { proxyNetwork } from '../../support/cluster-lab/proxies';
 import { removeTempDirs } from '../../support/processes';
@@ -23,7 +23,7 @@ describe('a cluster of three behind proxies', function () {
     it(scenario.title, () => tally.play(scenario, proxyNetwork));
   }
 
-  it('that was all of them', () => {
+  it('ran all selected scenarios', () => {
     if (tally.scenarios !== CHOSEN.length) throw new Error(`${tally.scenarios} scenarios of ${CHOSEN.length}`);
   });
 });

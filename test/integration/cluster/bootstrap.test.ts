@@ -1,4 +1,7 @@
-/** Three nodes found a cluster, and one is killed at any single disk operation. Its next start makes it a member. */
+/**
+ * Three nodes bootstrap a cluster, and one is killed at each disk operation in turn. It must become a member on its
+ * next start.
+ */
 import assert from 'node:assert/strict';
 import { type Disk, type DiskFile, nodeDisk } from '../../../hub/data-dir/disk';
 import { freePorts } from '../../support/cluster-processes';
@@ -8,14 +11,14 @@ import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { Dead } from '../../support/simulated-disk';
 
-/** Number of disk operations for writing raft/node.json if its folder exists. */
+/** The number of disk operations needed to write raft/node.json when its folder exists. */
 const NODE_FILE_CHANGES = 6;
 
 interface MortalDisk extends Disk {
   readonly isDead: () => boolean;
 }
 
-/** A disk whose process is killed right after the given change. */
+/** Returns a disk that kills its process right after the given number of changes. */
 function diesAfter(changes: number): MortalDisk {
   let done = 0;
   const change = <A extends unknown[], R>(work: (...args: A) => Promise<R>): ((...args: A) => Promise<R>) => {
@@ -43,15 +46,15 @@ function diesAfter(changes: number): MortalDisk {
   };
 }
 
-describe('three nodes that found a cluster', function () {
+describe('bootstrapping a three-node cluster', function () {
   this.timeout(300_000);
   after(removeTempDirs);
 
-  /** How often the others formed the cluster without the node. */
+  /** How often the other nodes formed the cluster without the killed node. */
   let lateStarts = 0;
 
   /**
-   * @param isLate whether the others have formed a cluster without the node before it returns
+   * @param isLate whether the other nodes form the cluster before the killed node returns
    * @returns whether the node was killed before it became a member
    */
   async function foundedAlthoughKilled(changes: number, isLate: boolean): Promise<boolean> {
@@ -70,7 +73,7 @@ describe('three nodes that found a cluster', function () {
           return false;
         },
       );
-      // It may be killed so late that it already serves.
+      // The kill may come so late that the node is already serving.
       if (isFounded) await mortal.close();
       else if (isLate && (await becomeOneWithout(mortal, others, peers))) lateStarts += 1;
       await mortal.open(peers);
@@ -86,8 +89,8 @@ describe('three nodes that found a cluster', function () {
   }
 
   /**
-   * Starts the node among the others, and kills it each time after it has only written its own identity.
-   * @returns false if it became a member before it was killed for the first time
+   * Starts the node along with the other nodes, and kills it each time after it has written only its own identity.
+   * @returns false if the node became a member before the first kill
    */
   async function becomeOneWithout(
     mortal: LabNode,
@@ -117,7 +120,7 @@ describe('three nodes that found a cluster', function () {
     [false, ''],
     [true, ', and the others begin without it'],
   ] as const) {
-    it(`do so although one is killed, wherever it is${when}`, async () => {
+    it(`succeeds if one node is killed at any step${when}`, async () => {
       let changes = 0;
       while (await foundedAlthoughKilled(changes, isLate)) changes += scaled(5, 1);
       assert.ok(changes > 20, `${changes} changes`);

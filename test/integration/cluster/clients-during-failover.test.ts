@@ -13,11 +13,11 @@ import { until } from '../../support/processes';
 const KILLS = 2;
 const EACH_ROUND = 10;
 
-describe('clients of a cluster whose leaders are killed', function () {
+describe('client changes during failover', function () {
   this.timeout(180_000);
   const cluster = sharedCluster(3);
 
-  /** Uses the admin token of the node. @returns undefined if the node is gone, or the result is unknown */
+  /** Runs `work` with the node's admin token. @returns undefined if the node is down or the outcome is unknown */
   async function asked<T>(node: ClusterNode, work: (session: HubSession) => Promise<T>): Promise<T | undefined> {
     let session: HubSession | undefined;
     try {
@@ -34,7 +34,7 @@ describe('clients of a cluster whose leaders are killed', function () {
   const clientsAt = (node: ClusterNode): Promise<readonly ClientInfo[]> =>
     until('the node answers', () => asked(node, (session) => session.clientList()), 30_000);
 
-  it('a registration or revocation that was acknowledged is never lost, and no node knows others than the rest', async () => {
+  it('never loses an acknowledged registration or revocation, and all nodes agree on the clients', async () => {
     const tokens = new Map<string, string>();
     const revoked = new Set<string>();
     const perhapsRevoked = new Set<string>();
@@ -42,7 +42,7 @@ describe('clients of a cluster whose leaders are killed', function () {
     let number = 0;
     let isOver = false;
 
-    /** Registers clients, and revokes every second one at another node. */
+    /** Registers clients, and revokes every second one through another node. */
     const lane = async (first: number): Promise<void> => {
       for (let at = first; !isOver; at++) {
         const here = cluster.nodes[at % 3];

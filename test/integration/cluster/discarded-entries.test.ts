@@ -20,7 +20,7 @@ import { published } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 
-describe('discarded entries and a disk that fails', function () {
+describe('discarded entries on a failing disk', function () {
   this.timeout(180_000);
   let cluster: TestCluster | undefined;
   let token = '';
@@ -44,7 +44,7 @@ describe('discarded entries and a disk that fails', function () {
     removeTempDirs();
   });
 
-  it('a disk that is full at the verdict: the node goes on, says so, and notes them when there is room', async () => {
+  it('if the disk is full when entries are rejected, the node keeps running, warns, and records them once there is space', async () => {
     assert.ok(cluster !== undefined);
     const node = await takenInVain(cluster.nodes, token, 'lost-1');
     const disk = faults.get(path.dirname(node.dataDir));
@@ -68,7 +68,7 @@ describe('discarded entries and a disk that fails', function () {
     assert.doesNotMatch((await sameLogs(cluster.nodes)).toString(), /"id":"lost-1"/);
   });
 
-  it('a failed fsync of what is to be discarded ends the node before it discards: the next start finds and keeps it', async () => {
+  it('if saving the entries fails at fsync, the node exits before discarding them, and the next start saves them', async () => {
     assert.ok(cluster !== undefined);
     const node = await takenInVain(cluster.nodes, token, 'lost-2');
     const disk = faults.get(path.dirname(node.dataDir));
@@ -76,7 +76,7 @@ describe('discarded entries and a disk that fails', function () {
     const before = rejectedIds(node);
     disk.command('sync-eio discarded.jsonl');
     const starting = node.restart();
-    starting.catch(() => undefined); // The process may end before it listens.
+    starting.catch(() => undefined); // The process may exit before it listens.
     await until('the fsync has failed', () => disk.happened(), 60_000);
     const ended = await starting.then(
       (hub) => hub.process.finished,

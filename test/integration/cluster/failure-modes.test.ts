@@ -1,6 +1,6 @@
 /**
- * The failure modes of a cluster that a user can see, on three real processes: FM-12, FM-13, FM-15, FM-19, FM-20,
- * FM-30, FM-47, FM-52, FM-61. Tests that need to cut a network are in test/fault-injection/real-clusters.
+ * User-visible cluster failure modes, on three real processes: FM-12, FM-13, FM-15, FM-19, FM-20, FM-30, FM-47, FM-52,
+ * FM-61. Tests that need a network partition are in test/fault-injection/real-clusters.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -19,7 +19,7 @@ import { removeTempDirs, start, until, type Finished } from '../../support/proce
 import { connect, DECISION_FIELDS, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 
 const MAX_AUTH_AGE_S = 8;
-/** Matches a closed connection, not only a late answer. */
+/** Matches a closed connection, as opposed to a slow response. */
 const GIVEN_UP = /stopped responding|not responding|connection was lost/;
 const HOUR_MS = 3_600_000;
 const CLOCK = path.resolve('test/support/faults/clock-jump.cjs');
@@ -34,7 +34,7 @@ interface Row {
   readonly why?: string;
 }
 
-describe('failure modes of a cluster', function () {
+describe('cluster failure modes', function () {
   this.timeout(180_000);
   let cluster: TestCluster;
   let token = '';
@@ -66,11 +66,11 @@ describe('failure modes of a cluster', function () {
     return (JSON.parse(stdout) as { peers: readonly Row[] }).peers;
   };
 
-  /** The term that the node itself reports. */
+  /** Returns the Raft term that the node reports. */
   const termAt = async (node: ClusterNode): Promise<number | undefined> =>
     (await rows(node)).find(({ address }) => address === node.address)?.term;
 
-  describe('FM-12, FM-19, FM-30: a project that was given one address', () => {
+  describe('FM-12, FM-19, FM-30: a project configured with one address', () => {
     let writer: CliProject;
     let reader: CliProject;
     let given: ClusterNode;
@@ -98,7 +98,7 @@ describe('failure modes of a cluster', function () {
       await connect(reader, given.hub);
     });
 
-    it('publishes and listens through `ctx hub stop` of that node: no publish fails, nothing is missed or doubled', async () => {
+    it('keeps publishing and listening during `ctx hub stop` of that node, without failures, gaps or duplicates', async () => {
       const leader = await whoLeads(cluster.nodes);
       const others = othersThan(leader);
       const { peers = [] } = await connectionOf(writer);
@@ -115,7 +115,7 @@ describe('failure modes of a cluster', function () {
       const stopping = hubCommand(leader.dataDir, 'stop').then((finished) => (stopped = finished));
       for (let after = 0; after < 2; after += stopped === undefined ? 0 : 1) succeeded(await publishNote());
       succeeded(await stopping);
-      // Its last message names the two other nodes, the leader first.
+      // The node's last message lists the other two nodes, leader first.
       const { error, addresses } = await session.closed;
       const next = await whoLeads(others);
       assert.equal(error.code, 'going_away');
@@ -132,7 +132,7 @@ describe('failure modes of a cluster', function () {
       assert.equal((await listener.finished).code, 0);
     });
 
-    it('ends every publish acknowledged once or in the outbox through kill -9 of the leader, and gets through elsewhere', async () => {
+    it('acknowledges or queues every publish once during a kill -9 of the leader, and fails over', async () => {
       const leader = await whoLeads(cluster.nodes);
       const listener = reader.start(['connection', 'listen']);
       const killed = leader.hub.kill9();
@@ -152,7 +152,7 @@ describe('failure modes of a cluster', function () {
     });
   });
 
-  it('FM-12: a node hangs to which a project listens: a publish takes no longer than without the listener', async () => {
+  it('FM-12: a listener attached to a hung node does not slow down publishing', async () => {
     const [hung, other] = othersThan(await whoLeads(cluster.nodes));
     const project = await newProject('listens');
     await connect(project, hung.hub, ['--peers', other.address]);
@@ -174,7 +174,7 @@ describe('failure modes of a cluster', function () {
     assert.equal((await listener.finished).code, 0);
   });
 
-  it('FM-15: a follower that stood still catches up by itself, byte for byte', async () => {
+  it('FM-15: a frozen follower catches up automatically, byte for byte', async () => {
     const leader = await whoLeads(cluster.nodes);
     const [still, other] = othersThan(leader);
     const before = await sameLogs(cluster.nodes);
@@ -196,7 +196,7 @@ describe('failure modes of a cluster', function () {
     assert.ok((await sameLogs(cluster.nodes)).length > before.length);
   });
 
-  it('FM-14: with a majority that hangs, every command says “no leader” in time, whichever address it tries first', async () => {
+  it('FM-14: if a majority hangs, every command reports “no leader” in time, whichever address it tries first', async () => {
     const leader = await whoLeads(cluster.nodes);
     const silent = othersThan(leader);
     const project = await newProject('hung');
@@ -217,7 +217,7 @@ describe('failure modes of a cluster', function () {
     succeeded(await project.ctx(['connection', 'publish']));
   });
 
-  it('FM-30: `ctx hub stop` of the leader hands over while it still votes: with the third node frozen nobody could be elected later', async () => {
+  it('FM-30: `ctx hub stop` transfers leadership while the leader can still vote, which is required if the third node is frozen', async () => {
     const leader = await whoLeads(cluster.nodes);
     const [next, frozen] = othersThan(leader);
     const before = await termAt(next);
@@ -237,7 +237,7 @@ describe('failure modes of a cluster', function () {
     await sameLogs(cluster.nodes);
   });
 
-  it('FM-52: the leader’s clock jumps an hour ahead and an hour back: same leader, same term, writes go on', async () => {
+  it('FM-52: moving the leader’s clock an hour forward and back does not affect the leader, the term or writes', async () => {
     for (const jump of [HOUR_MS, -HOUR_MS]) {
       // On a busy machine the leader may change without a jump. If the cluster depended on the clock, it would change
       // with every jump.
@@ -260,7 +260,7 @@ describe('failure modes of a cluster', function () {
         },
         30_000,
       );
-      // Longer than the silence after which connections are closed.
+      // Wait longer than the idle timeout for peer connections.
       const end = performance.now() + 2 * PEER_SILENCE_MS;
       while (performance.now() < end) await publishOne([leader]);
       return (await statusOf(leader)).role === 'leader' && (await termAt(leader)) === term;
@@ -275,7 +275,7 @@ describe('failure modes of a cluster', function () {
     return session.hello;
   }
 
-  it('FM-20: a leader whose disk is full hands over, and follows again when there is space', async function () {
+  it('FM-20: a leader with a full disk transfers leadership, and resumes as a follower once there is space', async function () {
     if (process.platform !== 'linux' || spawnSync('prlimit', ['--version']).error !== undefined) {
       console.log('      NOT RUN: needs Linux and prlimit');
       this.skip();
@@ -301,7 +301,7 @@ describe('failure modes of a cluster', function () {
     await until('it has no fault any more', async () => (await statusOf(leader)).problems.length === 0, 30_000);
   });
 
-  it('FM-47: clients.json edited by hand is refused at the start, naming what to use; a revoked client never comes back', async () => {
+  it('FM-47: a node refuses to start with an edited clients.json and suggests a command, and revoked clients stay revoked', async () => {
     const leader = await whoLeads(cluster.nodes);
     const [node] = othersThan(leader);
     const revoked = await registerClient(leader.hub, 'revoked');
@@ -324,7 +324,7 @@ describe('failure modes of a cluster', function () {
     await assert.rejects(openSession({ address: node.address, token: revoked.token }), { code: 'unauthenticated' });
   });
 
-  it('FM-13, FM-61: a node without a majority serves what it has, says so, and after --max-auth-age answers no client', async () => {
+  it('FM-13, FM-61: a node without a majority serves reads with a warning, and rejects all clients after --max-auth-age', async () => {
     const kept = await whoLeads(cluster.nodes);
     const lost = othersThan(kept);
     const session = await openSession({ address: kept.address, token });

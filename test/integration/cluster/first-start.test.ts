@@ -37,7 +37,7 @@ describe('the first start of a cluster', function () {
     removeTempDirs();
   });
 
-  it('is called off by an interrupt, and leaves no process behind', async () => {
+  it('is canceled by an interrupt, and leaves no process behind', async () => {
     const alone = startFirst(0);
     await alone.says(/Waiting for the other nodes/, 60_000);
     alone.process.kill('SIGINT');
@@ -48,7 +48,7 @@ describe('the first start of a cluster', function () {
     await until('its process has ended', () => !fs.existsSync(lock), 60_000);
   });
 
-  it('waiting as a daemon: `ctx hub status` says for whom, `ctx hub stop` ends it, and nothing is left', async () => {
+  it('as a waiting daemon: `ctx hub status` lists the missing nodes, and `ctx hub stop` leaves nothing behind', async () => {
     const waiting = startFirst(0);
     await waiting.says(/Waiting for the other nodes/, 60_000);
     const dir = ['--data-dir', dirs[0] ?? ''];
@@ -76,7 +76,7 @@ describe('the first start of a cluster', function () {
     assert.match((await ctx(['hub', 'status', '--exit-code', ...dir], options)).stdout, /not running/);
   });
 
-  it('waiting in the foreground: a stop, or a signal, ends it with 0 as it ends a hub that serves', async () => {
+  it('while waiting in the foreground: a stop or a signal exits with 0, as for a serving hub', async () => {
     for (const end of ['stop', 'SIGTERM'] as const) {
       const waiting = startFirst(0, []);
       await until(
@@ -87,7 +87,7 @@ describe('the first start of a cluster', function () {
         },
         60_000,
       );
-      // From another machine too, the node is running but serves no clients.
+      // A remote status check also shows that the node is running but not serving clients.
       const remote = ['hub', 'status', '--addr', `127.0.0.1:${ports[0]}`, '--exit-code'];
       const seen = await ctx(remote, options);
       assert.equal(seen.code, 1, seen.stderr);
@@ -97,16 +97,16 @@ describe('the first start of a cluster', function () {
     }
   });
 
-  it('of more than seven nodes is refused, this one counted whether it is named or not', async () => {
+  it('rejects more than seven nodes, counting this node whether or not it is listed', async () => {
     const others = [1, 2, 3, 4, 5, 6, 7].map((host) => `10.0.0.${host}:9900`).join(',');
     const refused = await ctx(startArgs(0, '--advertise', '10.0.0.8:9900', '--peers', others), options);
     assert.equal(refused.code, 64);
     assert.match(refused.stderr, /maximum of 7 nodes/);
   });
 
-  it('on loopback, for a cluster of several machines, warns and names --host', async () => {
+  it('warns and suggests --host if it binds to loopback in a multi-machine cluster', async () => {
     const others = '192.0.2.2:9900,192.0.2.3:9900';
-    // An impossible folder, so that the command ends before it contacts other machines.
+    // Use an invalid folder, so that the command exits before it contacts other machines.
     const noFolder = path.join(folder, 'a-file');
     fs.writeFileSync(noFolder, '');
     const told = async (own: string): Promise<string> => {
@@ -122,7 +122,7 @@ describe('the first start of a cluster', function () {
     assert.match(await told('127.0.0.1:9900'), /warning: 192\.0\.2\.2:9900 cannot reach .*--advertise and --host/);
   });
 
-  it('as a daemon says whom it waits for, and serves once they are there', async () => {
+  it('as a daemon: lists the nodes it is waiting for, and serves once they are up', async () => {
     const first = startFirst(0);
     await first.says(new RegExp(`Waiting for the other nodes: 127.0.0.1:${ports[1]}`), 60_000);
     assert.equal(first.stdout(), '');
@@ -133,7 +133,7 @@ describe('the first start of a cluster', function () {
     }
   });
 
-  it('a later start with a damaged raft/node.json is refused, and names the file and the way out', async () => {
+  it('a later start with a corrupt raft/node.json fails, and reports the file and how to recover', async () => {
     await stop();
     const file = path.join(dirs[0] ?? '', 'raft', 'node.json');
     const whole = fs.readFileSync(file, 'utf8');

@@ -1,7 +1,4 @@
-/**
- * Every later version can use the data that a killed node of version 0.1.0 left on its disk: log, clients and
- * membership.
- */
+/** Every later version can use the log, clients and membership that a killed version 0.1.0 node left on disk. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -13,7 +10,7 @@ import { removeTempDirs, tempDir } from '../../support/processes';
 
 const GOLDEN = path.resolve('test/support/fixtures/golden/cluster-node');
 
-/** Restores the file modes that a hub requires, because git does not keep them. */
+/** Copies the fixture and restores the file modes that a hub requires, because Git does not preserve them. */
 function copyOfGolden(dataDir: string): void {
   fs.cpSync(GOLDEN, dataDir, { recursive: true });
   for (const name of fs.readdirSync(dataDir, { recursive: true, encoding: 'utf8' })) {
@@ -27,7 +24,7 @@ describe('the golden node', function () {
   this.timeout(60_000);
   after(removeTempDirs);
 
-  it('starts, keeps every byte, client and member, and goes on', async () => {
+  it('starts, preserves every byte, client and member, and keeps working', async () => {
     const folder = tempDir('ctx-golden');
     const dataDir = path.join(folder, 'data');
     copyOfGolden(dataDir);

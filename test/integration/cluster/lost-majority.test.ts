@@ -42,7 +42,7 @@ describe('a cluster that loses nodes', function () {
     removeTempDirs();
   });
 
-  it('what an isolated leader took in and had to discard is listed, and published again with its origin (FM-32, FM-33)', async () => {
+  it('lists the entries that an isolated leader accepted and then discarded, and republishes them with their origin (FM-32, FM-33)', async () => {
     await publishAnywhere(cluster.nodes, token, published('kept-1'));
     const leader = await takenInVain(cluster.nodes, token, 'lost-1');
     await leader.restart();
@@ -64,7 +64,7 @@ describe('a cluster that loses nodes', function () {
     for (const node of cluster.nodes) assert.equal(fs.existsSync(rejectedFile(node)), node === leader);
   });
 
-  it('after the loss of a majority a survivor goes on alone, keeps every entry and the old state, and takes in new nodes', async () => {
+  it('recovers a single survivor after losing the majority, keeps every entry and the old state, and accepts new nodes', async () => {
     const [behind, ...others] = cluster.nodes;
     assert.ok(behind !== undefined);
     await behind.hub.kill9();
@@ -81,7 +81,7 @@ describe('a cluster that loses nodes', function () {
     await goesOnAlone(kept.node, behind, before);
   });
 
-  /** Checks what `ctx hub recover` shows of a stopped node, and that it changes nothing. */
+  /** Checks what `ctx hub recover` reports for a stopped node, and that it changes nothing. */
   async function reach(
     node: ClusterNode,
   ): Promise<{ node: ClusterNode; term: number; index: number; sequence: number }> {
@@ -111,7 +111,7 @@ describe('a cluster that loses nodes', function () {
     await kept.restart();
     assert.ok(logOf(kept).equals(before));
     await publishAnywhere([kept], token, published('after'));
-    // A node of the old cluster is now refused as a stranger.
+    // A node from the old cluster is now rejected as belonging to another cluster.
     await old.restart();
     const oldLog = logOf(old).toString();
     const fresh = await newcomer(kept);

@@ -11,7 +11,7 @@ import { endedStart, published, readJson } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
 import { until, type Finished } from '../../support/processes';
 
-describe('a voter whose data directory is put back as it was', function () {
+describe('a voter whose data directory is rolled back', function () {
   this.timeout(180_000);
   const cluster = sharedCluster(3);
 
@@ -20,7 +20,7 @@ describe('a voter whose data directory is put back as it was', function () {
     return endedStart(node.dataDir, ['--port', port, '--cluster-secret-file', cluster.secretFile], until);
   };
 
-  it('is ended by the leader, and refused at every later start, also when that leader is gone', async () => {
+  it('is stopped by the leader, and refuses every later start, even after that leader is gone', async () => {
     const leader = await whoLeads(cluster.nodes);
     const { token } = await registerClient(leader.hub, 'alpha', 'ada@laptop');
     const [voter, other] = cluster.nodes.filter((node) => node !== leader);

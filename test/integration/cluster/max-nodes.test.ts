@@ -1,4 +1,4 @@
-/** A cluster accepts at most seven nodes, even with simultaneous requests, and gives each its own number. */
+/** A cluster accepts at most seven nodes, even with concurrent requests, and gives each a unique ID. */
 import assert from 'node:assert/strict';
 import { freePorts } from '../../support/cluster-processes';
 import { LabNode, type OpenedRaftEngine } from '../../support/lab-node';
@@ -7,7 +7,7 @@ import { removeTempDirs, tempDir, until } from '../../support/processes';
 const FOUNDERS = 5;
 const MOST = 7;
 
-describe('the most nodes of a cluster', function () {
+describe('the maximum cluster size', function () {
   this.timeout(120_000);
   const callOff = new AbortController();
   const nodes: LabNode[] = [];
@@ -40,9 +40,9 @@ describe('the most nodes of a cluster', function () {
   const members = async (): Promise<readonly { node: number; address: string }[]> =>
     (await founders[0]?.cluster.members()) ?? [];
 
-  it('three that are added at once by three operators: two are taken in, one is refused', async () => {
+  it('accepts two nodes and rejects one when three operators add nodes concurrently', async () => {
     const newcomers = nodes.slice(FOUNDERS);
-    // Until the nodes answer, adding them fails for another reason.
+    // Until the nodes respond, adding them fails for a different reason.
     const answers = await until(
       'all three were answered',
       async () => {
@@ -65,7 +65,7 @@ describe('the most nodes of a cluster', function () {
     assert.equal(new Set(now.map(({ address }) => address)).size, MOST);
   });
 
-  it('an eighth is refused, whether it answers or not; one of the seven is not', async () => {
+  it('rejects an eighth node whether or not it responds, but not an existing member', async () => {
     const known = await members();
     const eighth = nodes.find(({ address }) => !known.some((each) => each.address === address));
     for (const address of [eighth?.address ?? '', '127.0.0.1:1']) {

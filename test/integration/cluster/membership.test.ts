@@ -33,7 +33,7 @@ describe('a hub that grows into a cluster', function () {
   let ports: readonly number[] = [];
   let token = '';
   let count = 0;
-  /** It only publishes, and has known nothing but the address of the single hub. */
+  /** A project that only publishes, and knows only the original single hub's address. */
   let publisher: CliProject;
 
   const node = (at: number): Node => {
@@ -56,7 +56,7 @@ describe('a hub that grows into a cluster', function () {
       async () => (await rows(asked)).some((row) => row.address === address && row.voter && row.reachable),
       30_000,
     );
-  /** The new node waits to be added, so it serves only later. */
+  /** Starts a new node, which does not serve clients until it has been added. */
   const startNewcomer = (
     at: number,
     name = `n${at}`,
@@ -112,7 +112,7 @@ describe('a hub that grows into a cluster', function () {
     assert.equal(status.engine, 'raft');
   });
 
-  it('refuses to start it as a single hub again, and with a secret that is too short', async () => {
+  it('refuses to start as a single hub again, or with a secret that is too short', async () => {
     await node(0).hub.stop();
     const alone = await hubCommand(node(0).dataDir, 'start', '--port', '0');
     assert.equal(alone.code, 78);
@@ -127,7 +127,7 @@ describe('a hub that grows into a cluster', function () {
     node(0).hub = await startNode({ dataDir: node(0).dataDir, port: port ?? 0, secretFile });
   });
 
-  it('takes in two nodes, one after the other; each gets everything and then votes (FM-34)', async () => {
+  it('adds two nodes in sequence, each of which catches up before it votes (FM-34)', async () => {
     nodes.push(await addNewcomer(1));
     await publishOne();
     nodes.push(await addNewcomer(2));
@@ -143,7 +143,7 @@ describe('a hub that grows into a cluster', function () {
     );
   });
 
-  it('a project that only publishes learns of the new nodes, and goes on without the first', async () => {
+  it('a publish-only project discovers the new nodes, and keeps working without the first', async () => {
     succeeded(await publisher.ctx(['connection', 'publish', 'learning', 'With three']));
     const [first, ...others] = nodes;
     assert.ok(first !== undefined);
@@ -153,7 +153,7 @@ describe('a hub that grows into a cluster', function () {
     await sameLogs([first, ...others]);
   });
 
-  it('shows a table of all nodes in status, which is an exit code too', async () => {
+  it('status shows a table of all nodes, and reports health as an exit code', async () => {
     const shown = await hubCommand(node(1).dataDir, 'status', '--exit-code');
     assert.equal(shown.code, 0, shown.stdout);
     assert.match(shown.stdout, /engine raft, (leader|follower)$/m);
@@ -161,7 +161,7 @@ describe('a hub that grows into a cluster', function () {
     assert.equal(shown.stdout.match(/^\d+ +127.* ok *$/gm)?.length, 3, shown.stdout);
   });
 
-  it('peer add says where no node answers, at the leader and through a follower', async () => {
+  it('peer add reports an unreachable address, on the leader and through a follower', async () => {
     const [, , , free = 0] = ports;
     for (const { dataDir } of nodes) {
       const added = await hubCommand(dataDir, 'peer', 'add', `127.0.0.1:${free}`);
@@ -170,7 +170,7 @@ describe('a hub that grows into a cluster', function () {
     }
   });
 
-  it('stepdown names the new leader', async () => {
+  it('stepdown reports the new leader', async () => {
     const before = (await rows(0)).find(({ role }) => role === 'leader');
     const { code, stdout } = await hubCommand(node(0).dataDir, 'stepdown');
     assert.equal(code, 0);
@@ -179,7 +179,7 @@ describe('a hub that grows into a cluster', function () {
     assert.equal(stdout, `Node ${after.node} (${after.address}) is now the leader.\n`);
   });
 
-  it('a publisher at another node sees no failed write while the leader is stopped (FM-30)', async () => {
+  it('a publisher on another node sees no failed writes while the leader is stopped (FM-30)', async () => {
     const leaderAddress = (await rows(0)).find(({ role }) => role === 'leader')?.address;
     const leader = nodes.find(({ address }) => address === leaderAddress);
     const other = nodes.find(({ address }) => address !== leaderAddress);
@@ -203,7 +203,7 @@ describe('a hub that grows into a cluster', function () {
     await sameLogs(nodes);
   });
 
-  it('a wiped node is not let vote under its old number; removed and added again, it gets everything (FM-35)', async () => {
+  it('a wiped node cannot vote under its old ID, and catches up once removed and added again (FM-35)', async () => {
     const wiped = node(2);
     await wiped.hub.kill9();
     fs.rmSync(wiped.dataDir, { recursive: true });
@@ -230,7 +230,7 @@ describe('a hub that grows into a cluster', function () {
     await sameLogs(nodes);
   });
 
-  it('removes the leader itself after handing over, and the rest goes on', async () => {
+  it('removes the leader after transferring leadership, and the other nodes keep working', async () => {
     const leaderRow = (await rows(0)).find(({ role }) => role === 'leader');
     assert.ok(leaderRow !== undefined);
     const at = nodes.findIndex(({ address }) => address === leaderRow.address);
@@ -250,7 +250,7 @@ describe('a hub that grows into a cluster', function () {
     assert.equal(unknown.code, 65);
   });
 
-  it('without a majority writes end with no_leader, reads go on, and a change names the way out (FM-14, FM-16)', async () => {
+  it('without a majority, writes fail with no_leader, reads work, and membership changes suggest recovery (FM-14, FM-16)', async () => {
     const [kept, lost] = nodes;
     assert.ok(kept !== undefined && lost !== undefined);
     await lost.hub.kill9();

@@ -1,7 +1,4 @@
-/**
- * What `ctx hub status` shows on a node that has only just joined: every member that it knows, and why one of them does
- * not answer.
- */
+/** What `ctx hub status` shows on a newly joined node: every known member, and why any of them is not responding. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -29,7 +26,7 @@ describe('a node that has just joined', function () {
   const addressOf = (at: number): string => `127.0.0.1:${ports[at]}`;
   const table = async (): Promise<string> => (await hubCommand(dataDir, 'status')).stdout;
 
-  /** Creates the state after the first start of a new node that was added while no node could send it any data. */
+  /** Recreates the state after the first start of a node that was added while no peer could send it data. */
   before(async () => {
     ports = await freePorts(2);
     await prepareDataDirectory(nodeDisk, dataDir);
@@ -48,7 +45,7 @@ describe('a node that has just joined', function () {
     removeTempDirs();
   });
 
-  it('is shown with all members, why the others cannot be asked, and what it waits for', async () => {
+  it('lists all members, why they cannot be queried, and what it is waiting for', async () => {
     const shown = await until(
       'the other was tried',
       async () => (await table()).includes('ECONNREFUSED') && table(),
@@ -60,7 +57,7 @@ describe('a node that has just joined', function () {
     assert.equal((await hubCommand(dataDir, 'status', '--exit-code')).code, 1);
   });
 
-  it('does not say of one that is about to join that it lost its data', async () => {
+  it('does not report data loss for a node that is about to join', async () => {
     const options = {
       host: '127.0.0.1',
       port: ports[0] ?? 0,

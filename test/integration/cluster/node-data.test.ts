@@ -1,7 +1,4 @@
-/**
- * What a node may find in its data directory at a start: the log of another cluster, and files that do not belong
- * together.
- */
+/** Starting a node on a data directory that contains another cluster's log, or mismatched files. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -30,7 +27,7 @@ async function knows(hub: HubProcess, token: string): Promise<boolean> {
   return session !== undefined;
 }
 
-/** All bytes that a refused start must not change. */
+/** Returns the file contents that a failed start must leave unchanged. */
 function dataIn(dataDir: string): Record<string, string> {
   const isData = (name: string): boolean => /^(raft|meta|clients|entries\.jsonl|hub\.id)/.test(name);
   const names = fs.readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).filter(isData).sort();
@@ -42,7 +39,7 @@ function dataIn(dataDir: string): Record<string, string> {
   );
 }
 
-describe('a backup of a cluster that becomes another cluster', function () {
+describe('a cluster backup used to start another cluster', function () {
   this.timeout(180_000);
   let cluster: TestCluster;
   let node: ClusterNode;
@@ -56,7 +53,7 @@ describe('a backup of a cluster that becomes another cluster', function () {
     node = first;
     ({ token } = await registerClient(node.hub, 'alpha', 'ada@laptop'));
     for (let i = 1; i <= 5; i++) await publishAnywhere(cluster.nodes, token, published(`e-${i}`));
-    // The clients get a higher index than a new cluster starts with.
+    // Give the clients a higher Raft index than a new cluster starts with.
     ({ clientId } = await registerClient(node.hub, 'beta', 'bob@desk'));
     await node.hub.stop();
   });
@@ -68,7 +65,7 @@ describe('a backup of a cluster that becomes another cluster', function () {
     return target;
   }
 
-  /** Creates a backup as older versions made them, which still included the position in the Raft log. */
+  /** Creates a backup in the legacy form, which included the Raft log position. */
   async function oldBackup(): Promise<string> {
     const target = await backup();
     const { checksum, ...meta } = json(target, 'meta.json');
@@ -107,7 +104,7 @@ describe('a backup of a cluster that becomes another cluster', function () {
     await again.stop();
   }
 
-  it('says nothing of a Raft log that it does not hold', async () => {
+  it('has no references to the Raft log, which it does not include', async () => {
     const target = await backup();
     assert.ok(Number(json(node.dataDir, 'clients.json')['applied_index']) > 5);
     assert.ok(json(node.dataDir, 'meta.json')['raft'] !== undefined);
@@ -116,17 +113,18 @@ describe('a backup of a cluster that becomes another cluster', function () {
     assert.deepEqual(json(target, 'clients.json')['clients'], json(node.dataDir, 'clients.json')['clients']);
   });
 
-  it('grows at once', async () => grows(await backup()));
+  it('becomes a cluster directly', async () => grows(await backup()));
 
-  it('grows after it was a single hub', async () => {
+  it('becomes a cluster after running as a single hub', async () => {
     const target = await backup();
     await single(target);
     await grows(target);
   });
 
-  it('grows when it was made by a version that left nothing out', async () => grows(await oldBackup()));
+  it('becomes a cluster if it is a legacy backup that includes the Raft position', async () =>
+    grows(await oldBackup()));
 
-  it('and that one as a single hub keeps nothing of the Raft log, and then grows', async () => {
+  it("drops a legacy backup's Raft position when run as a single hub, and then becomes a cluster", async () => {
     const target = await oldBackup();
     await single(target);
     assert.equal(json(target, 'clients.json')['applied_index'], undefined);
@@ -135,8 +133,8 @@ describe('a backup of a cluster that becomes another cluster', function () {
   });
 });
 
-/** A node that lost acknowledged data is refused at each start, and its directory is not changed. */
-describe('a node that finds less in its data directory than it had', function () {
+/** A node that has lost acknowledged data refuses to start, and leaves its directory unchanged. */
+describe('a node with missing data', function () {
   this.timeout(180_000);
   const WAY_OUT = /ctx hub peer remove.*empty its data directory.*ctx hub peer add/;
   let cluster: TestCluster;
@@ -190,7 +188,7 @@ describe('a node that finds less in its data directory than it had', function ()
     }
   }
 
-  it('without raft/: whatever it is started as', async () => {
+  it('without raft/: refuses to start in any mode', async () => {
     fs.rmSync(at('raft'), { recursive: true });
     await refusedAlways(/raft is missing, but this node had applied Raft entry \d+/, [
       clusterStart,
@@ -199,7 +197,7 @@ describe('a node that finds less in its data directory than it had', function ()
     ]);
   });
 
-  it('without raft/, and nobody else has its entries: they go on in a single hub, by a backup', async () => {
+  it('without raft/: entries that no other node has can be moved to a single hub through a backup', async () => {
     fs.rmSync(at('raft'), { recursive: true });
     const target = backupTarget();
     refused(await clusterStart(), /create a single hub from its entries: ctx hub backup <dir>/);
@@ -209,7 +207,7 @@ describe('a node that finds less in its data directory than it had', function ()
     await hub.stop();
   });
 
-  it('without raft/node.json: which node it was is not guessed', async () => {
+  it('without raft/node.json: does not guess its node ID', async () => {
     fs.rmSync(at('raft', 'node.json'));
     await refusedAlways(/node\.json is missing, but .*raft.log exists\. Cannot determine this node's identity/, [
       clusterStart,
@@ -218,7 +216,7 @@ describe('a node that finds less in its data directory than it had', function ()
     ]);
   });
 
-  it('without raft/log, or with nothing in it: also when a snapshot has just been taken in', async () => {
+  it('with a missing or empty raft/log: refuses to start, even right after installing a snapshot', async () => {
     const { checksum, ...meta } = json(whole, 'meta.json');
     assert.ok(checksum !== undefined);
     for (const snapshot of [undefined, 'begun', 'installed']) {
@@ -232,7 +230,7 @@ describe('a node that finds less in its data directory than it had', function ()
     }
   });
 
-  it('without clients.json, or with an older one: nobody comes back in who was revoked', async () => {
+  it('with a missing or older clients.json: revoked clients stay revoked', async () => {
     const names = ['clients.json', 'clients.known.json'] as const;
     fs.rmSync(at('clients.json'));
     refused(await clusterStart(), /clients\.json is missing\. It had 2 registered clients\. .*clients\.known/);
@@ -254,7 +252,7 @@ describe('a node that finds less in its data directory than it had', function ()
     await (await node.restart()).stop();
   });
 
-  it('without meta.json, or without its word on the Raft log', async () => {
+  it('without meta.json, or without its Raft log position: refuses to start', async () => {
     const { raft, checksum, ...meta } = json(whole, 'meta.json');
     assert.ok(raft !== undefined && checksum !== undefined);
     writeJson(meta, at('meta.json'));
@@ -263,7 +261,7 @@ describe('a node that finds less in its data directory than it had', function ()
     await refusedAlways(/meta\.json is missing\. /, [clusterStart]);
   });
 
-  it('is not repaired: its log must stay that of the others; looking at it is allowed', async () => {
+  it('can be inspected but not repaired, because its log must match the other nodes', async () => {
     fs.writeFileSync(logFile(node.dataDir), fs.readFileSync(logFile(node.dataDir), 'utf8').replace('"e-3"', '"x-3"'));
     const before = data();
     for (const way of ['--quarantine', '--accept-gap', '--rebuild-meta']) {
@@ -279,7 +277,7 @@ describe('a node that finds less in its data directory than it had', function ()
     refused(await hubCommand(node.dataDir, 'repair', '--quarantine'), /raft is missing/);
   });
 
-  it('is not imported into while it is stopped: all nodes must agree on what comes into the log', async () => {
+  it('rejects an offline import, because all nodes must agree on the log', async () => {
     const journal = path.join(cluster.folder, 'journal.jsonl');
     const line = fs.readFileSync(logFile(whole), 'utf8').split('\n')[0] ?? '';
     fs.writeFileSync(journal, `${line.replace('"e-1"', '"new-1"')}\n`);
@@ -295,7 +293,7 @@ describe('a node that finds less in its data directory than it had', function ()
     await hub.stop();
   });
 
-  it('is not restored, which would make it a second hub beside the others, unless --force says that they are gone', async () => {
+  it('rejects a restore, which would create a second hub, unless --force confirms that the other nodes are gone', async () => {
     const backup = backupTarget();
     succeeded(await hubCommand(node.dataDir, 'backup', backup));
     const before = data();
@@ -311,11 +309,11 @@ describe('a node that finds less in its data directory than it had', function ()
   });
 });
 
-describe('a directory that is to become a node', function () {
+describe('converting a data directory to a node', function () {
   this.timeout(180_000);
   after(removeTempDirs);
 
-  it('and holds the log of a single hub, with others: refused before anything is written, and that hub goes on', async () => {
+  it("rejects bootstrapping a single hub's log with peers before writing anything, and the hub keeps working", async () => {
     const hub = await startHub();
     const { dataDir } = hub;
     const { token } = await registerClient(hub, 'alpha', 'ada@laptop');
@@ -333,7 +331,7 @@ describe('a directory that is to become a node', function () {
     assert.equal(refused.code, 78, refused.stderr);
     assert.match(refused.stderr, /already contains a hub's log.*only --peers 127\S+, then.*ctx hub peer add/);
     assert.deepEqual(dataIn(dataDir), before);
-    // A damaged log does not make it half a node either.
+    // A corrupt log does not leave the directory half converted either.
     const log = fs.readFileSync(logFile(dataDir));
     fs.writeFileSync(logFile(dataDir), log.toString().replace('"e-1"', '"x-1"'));
     const damaged = dataIn(dataDir);
@@ -346,7 +344,7 @@ describe('a directory that is to become a node', function () {
     await single.stop();
   });
 
-  it('and waited for others in vain: it is nobody’s node, and may be a single hub', async () => {
+  it('leaves the directory usable as a single hub if the peers never appear', async () => {
     const dataDir = path.join(tempDir('ctx-alone'), 'data');
     const [port = 0, other = 0] = await freePorts(2);
     const secretFile = secretFileIn(path.dirname(dataDir));

@@ -1,4 +1,4 @@
-/** T24 for a cluster: people of each limit use different nodes. */
+/** T24 on a cluster: users with each kind of read limit connect to different nodes. */
 import { onLayout } from '../../support/deployments';
 import { rightsTable } from '../../support/permissions-table';
 

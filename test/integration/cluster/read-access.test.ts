@@ -1,6 +1,6 @@
 /**
- * Rights granted at one node apply to the whole cluster: to open sessions, and to a node that was down at that time
- * (FM-36, FM-41, FM-44).
+ * Permissions granted on one node apply to the whole cluster, including open sessions and nodes that were down at the
+ * time (FM-36, FM-41, FM-44).
  */
 import assert from 'node:assert/strict';
 import { changeAccess, closeCode, errorOf, idsIn, listedClients, listening } from '../../support/access';
@@ -29,11 +29,11 @@ describe('access in a cluster of three', function () {
     removeTempDirs();
   });
 
-  /** The leader may change at that moment. Repeating the command does no harm. */
+  /** Retries the command, because the leader may change while it runs. Repeating it is safe. */
   const change = (node: ClusterNode, ...args: readonly string[]): Promise<string> =>
     until(args.join(' '), () => changeAccess(node, ...args).catch(() => undefined), 60_000);
 
-  /** The answer of a node to a `sync`; undefined while the node does not know the token yet. */
+  /** Returns a node's response to `sync`, or undefined if the node does not know the token yet. */
   async function answered(node: ClusterNode, token: string): Promise<Message | undefined> {
     const session = await rawSession(node.address, token).catch(() => undefined);
     const answer = await session?.ask({ kind: 'sync', request: 1 }).catch(() => undefined);
@@ -54,7 +54,7 @@ describe('access in a cluster of three', function () {
       ),
     );
 
-  it('pending, approved and limited, each at another node, hold on all; listeners everywhere come back', async () => {
+  it('applies pending, approved and limited states from any node to all nodes, and listeners reconnect', async () => {
     const [first, second] = followers;
     const { token, clientId } = await registerClient(first.hub, 'alpha', 'ada@laptop');
     await publishAnywhere(cluster.nodes, token, shared('a-decision'));
@@ -77,7 +77,7 @@ describe('access in a cluster of three', function () {
     }
   });
 
-  it('a node that was away gives no more than was granted meanwhile', async () => {
+  it('a node that was offline enforces the limits set in the meantime', async () => {
     const [away, other] = followers;
     const { token, clientId } = await registerClient(other.hub, 'beta', 'bob@desk');
     await change(other, 'approve', clientId);
@@ -90,7 +90,7 @@ describe('access in a cluster of three', function () {
       token,
       (answer) => answer['kind'] === 'page' && idsIn(answer).join() === 'a-task',
     );
-    // The rights must survive both a replay of the Raft log and a start from clients.json.
+    // The permissions must survive both a Raft log replay and a start from clients.json.
     await away.hub.stop();
     await away.restart();
     await everywhere(

@@ -49,7 +49,7 @@ describe('a cluster of three', function () {
     removeTempDirs();
   });
 
-  it('takes what is published at any node, and streams it from every node', async () => {
+  it('accepts entries on any node, and streams them from every node', async () => {
     const heard = cluster.nodes.map((): string[] => []);
     for (const [at, each] of cluster.nodes.entries()) {
       await (
@@ -66,10 +66,10 @@ describe('a cluster of three', function () {
     for (const ids of heard) assert.deepEqual(ids, ['any-0', 'any-1', 'any-2']);
   });
 
-  it('stores one of several contents that come under one id at all nodes at once; the others are told, and the logs are the same', async () => {
+  it('stores one of several concurrent entries with the same ID, rejects the rest, and keeps the logs identical', async () => {
     const open = await Promise.all(cluster.nodes.map(session));
     for (let round = 0; round < 20; round++) {
-      // Change which one is first.
+      // Rotate which node goes first.
       const order = open.map((_, at) => (at + round) % open.length);
       const contested = (at: number): PublishedEntry => ({ ...published(`both-${round}`), content: `Of node ${at}` });
       const results = await Promise.all(
@@ -88,7 +88,7 @@ describe('a cluster of three', function () {
     }
   });
 
-  it('refuses what breaks a rule at the node that is asked: it gets into no Raft log', async () => {
+  it('rejects an invalid entry on the receiving node, before it reaches any Raft log', async () => {
     const open = await Promise.all(cluster.nodes.map(session));
     for (const [at, each] of open.entries()) {
       const bad = { ...published(`bad-${at}`), content: `Refused at node ${at}\n` };
@@ -105,14 +105,14 @@ describe('a cluster of three', function () {
     }
   });
 
-  it('says in hello and status who leads and where the others are', async () => {
+  it('reports the leader and peer addresses in hello and status', async () => {
     const { hello } = await session(node(1));
     assert.deepEqual([...hello.cluster].sort(), cluster.nodes.map(({ address }) => address).sort());
     const roles = await Promise.all(cluster.nodes.map(async (each) => (await statusOf(each)).role));
     assert.equal(roles.filter((role) => role === 'leader').length, 1);
   });
 
-  it('survives kill -9 of its leader under load: acknowledged entries are there, once, the same on all nodes (FM-31)', async () => {
+  it('survives kill -9 of the leader under load, with each acknowledged entry stored once on every node (FM-31)', async () => {
     const acknowledged = new Map<string, number>();
     let stop = false;
     const publishers = [0, 1, 2, 3].map(async (publisher) => {
@@ -142,7 +142,7 @@ describe('a cluster of three', function () {
     assert.ok(logOf(leader).length > 0);
   });
 
-  it('a client registered at one node is known to all, and revoked at one is revoked at all, on open sessions too (FM-36)', async () => {
+  it('applies a registration or revocation on one node to all nodes, including open sessions (FM-36)', async () => {
     const other = await registerClient(node(1).hub, 'gamma');
     for (const { address } of cluster.nodes) {
       await until('the token works everywhere', async () => {
@@ -167,7 +167,7 @@ describe('a cluster of three', function () {
     }
   });
 
-  it('says which node answers where another is expected', async () => {
+  it('reports when an address belongs to a different node than expected', async () => {
     const [one, two, three] = [node(0), node(1), node(2)];
     const swapped = [
       [one, two],

@@ -1,4 +1,4 @@
-/** Flags of `ctx hub` from environment variables, as containers and service managers set them. */
+/** Setting `ctx hub` flags through environment variables, as containers and service managers do. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { ctx, removeTempDirs, start, tempDir, userEnv } from '../../support/processes';
@@ -6,7 +6,7 @@ import { ctx, removeTempDirs, start, tempDir, userEnv } from '../../support/proc
 describe('ctx hub with $CTX_HUB_…', () => {
   after(removeTempDirs);
 
-  it('starts, shows and stops the hub that the environment names, without any flag', async () => {
+  it('starts, shows and stops a hub configured only by the environment', async () => {
     const home = tempDir();
     const dataDir = path.join(home, 'somewhere');
     const env = userEnv(home, {
@@ -27,7 +27,7 @@ describe('ctx hub with $CTX_HUB_…', () => {
     assert.equal((await hub.finished).code, 0);
   });
 
-  it('starts one daemon, and not one more for each', async () => {
+  it('starts exactly one daemon, without respawning recursively', async () => {
     const home = tempDir();
     const env = userEnv(home, { CTX_HUB_DAEMON: '1', CTX_HUB_PORT: '0' });
     const started = await ctx(['hub', 'start'], { cwd: home, env });
@@ -35,7 +35,7 @@ describe('ctx hub with $CTX_HUB_…', () => {
     assert.match((await ctx(['hub', 'stop'], { cwd: home, env })).stdout, /has stopped/);
   });
 
-  it('restores a backup where the hub writes its audit log to standard output', async () => {
+  it('restores a backup when the hub writes its audit log to standard output', async () => {
     const home = tempDir();
     const env = userEnv(home, { CTX_HUB_AUDIT: 'stdout', CTX_HUB_PORT: '0' });
     const hub = start(['hub', 'start'], { cwd: home, env });
@@ -46,7 +46,7 @@ describe('ctx hub with $CTX_HUB_…', () => {
     }
   });
 
-  it('refuses what is not a value, by the name of the variable or flag', async () => {
+  it('rejects an invalid value, and identifies the variable or flag', async () => {
     const home = tempDir();
     const refused = async (more: Record<string, string>): Promise<string> => {
       const { code, stderr } = await ctx(['hub', 'start'], { cwd: home, env: userEnv(home, more) });

@@ -6,7 +6,7 @@ import { ctx, removeTempDirs, tempDir, userEnv } from '../../support/processes';
 describe('a hub that cannot start', () => {
   after(removeTempDirs);
 
-  it('ends its process, so that a service manager sees it', async () => {
+  it('exits, so that a service manager notices', async () => {
     const home = tempDir('ctx-failed-start');
     const taken = net.createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => taken.once('listening', resolve));

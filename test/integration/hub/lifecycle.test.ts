@@ -15,7 +15,7 @@ interface HubFile {
   readonly nonce: string;
 }
 
-describe('hub: life', () => {
+describe('hub: lifecycle', () => {
   let home: string;
   let dataDir: string;
   const hub = (...args: string[]): Promise<Finished> => ctx(['hub', ...args], { cwd: home, env: userEnv(home) });
@@ -30,7 +30,7 @@ describe('hub: life', () => {
   });
   after(removeTempDirs);
 
-  it('--daemon returns when the hub serves, says what start says, and stop waits until it is gone', async () => {
+  it('--daemon returns once the hub is serving and prints the usual output, and stop waits for it to exit', async () => {
     const started = await hub('start', '--daemon', '--port', '0', '--data-dir', dataDir);
     assert.equal(started.code, 0, started.stderr);
     const lines = started.stdout.split('\n');
@@ -50,14 +50,14 @@ describe('hub: life', () => {
     assert.ok(!fs.existsSync(path.join(dataDir, 'hub.lock')));
   });
 
-  it('--daemon that cannot start says why and has its exit code', async () => {
+  it('--daemon reports why the hub cannot start, and passes on its exit code', async () => {
     const taken = net.createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => taken.once('listening', resolve));
     const { port } = taken.address() as net.AddressInfo;
     const started = await hub('start', '--daemon', '--port', String(port), '--data-dir', dataDir);
     assert.deepEqual([started.code, started.stdout], [73, '']);
     assert.match(started.stderr, new RegExp(`Port 127\\.0\\.0\\.1:${port} is in use`));
-    // In the foreground, the process itself has to end. In both cases it releases the directory.
+    // In the foreground, the process itself must exit. Both modes release the directory.
     const foreground = await hub('start', '--port', String(port), '--data-dir', dataDir);
     taken.close();
     assert.equal(foreground.code, 73);
@@ -66,7 +66,7 @@ describe('hub: life', () => {
     assert.ok(!fs.existsSync(path.join(dataDir, 'hub.lock')));
   });
 
-  it('shows the admin token on the first start only, and makes a new one when its file is deleted (FM-40)', async () => {
+  it('shows the admin token only on the first start, and creates a new one if its file is deleted (FM-40)', async () => {
     const start = (): Promise<Finished> => hub('start', '--daemon', '--port', '0', '--data-dir', dataDir);
     const file = path.join(dataDir, 'admin.token');
     const token = (text: string): string | undefined => /: (ctx_adm_\S+)$/m.exec(text)?.[1];
@@ -89,7 +89,7 @@ describe('hub: life', () => {
     await (await openSession({ address: hubFile().address, token: client.token })).close();
   });
 
-  it('keeps its key and admin token when it gets an empty folder for them (--secrets)', async () => {
+  it('keeps its key and admin token when given an empty --secrets folder', async () => {
     const before = await startHub({ dataDir });
     const client = await registerClient(before, 'alpha');
     await before.stop();
@@ -98,14 +98,14 @@ describe('hub: life', () => {
     await (await openSession({ address: after.address, token: client.token })).close();
     assert.equal(after.adminToken, before.adminToken);
     await after.stop();
-    // Only the first start copies them. A token that was deleted does not come back.
+    // Only the first start copies the secrets, so a deleted token does not come back.
     fs.rmSync(path.join(secrets, 'admin.token'));
     const later = await startHub({ dataDir, args: ['--secrets', secrets] });
     assert.notEqual(later.adminToken, before.adminToken);
     await later.stop();
   });
 
-  it('token rotate replaces the admin token at once, also on open sessions; client tokens keep working', async () => {
+  it('token rotate replaces the admin token immediately, even in open sessions, and client tokens keep working', async () => {
     const running = await startHub({ dataDir });
     const client = await registerClient(running, 'alpha');
     const admin = await openSession({ address: running.address, token: running.adminToken });
@@ -120,13 +120,13 @@ describe('hub: life', () => {
     assert.equal(fs.readFileSync(path.join(dataDir, 'admin.token'), 'utf8').trim(), token);
   });
 
-  it('SIGTERM answers what is under way, says goodbye with 1001, and exits 0 (FM-30)', async () => {
+  it('SIGTERM finishes in-flight requests, closes sessions with 1001, and exits with 0 (FM-30)', async () => {
     const running = await startHub({ dataDir });
     const { token } = await registerClient(running, 'alpha');
     const session = await openSession({ address: running.address, token });
     const listener = await rawSession(running.address, token);
     await listener.ask({ kind: 'listen', request: 1 });
-    // Large enough that the signal arrives while they are being written.
+    // The entries are large enough that the signal arrives while they are being written.
     const body = 'x'.repeat(400_000);
     const answers = Array.from({ length: 40 }, (_, i) =>
       session
@@ -141,14 +141,14 @@ describe('hub: life', () => {
     assert.equal((await stopped).code, 0);
     const stored = fs.readFileSync(path.join(dataDir, 'entries.jsonl'), 'utf8').trim().split('\n').length;
     const acknowledged = settled.filter((each) => each.status === 'fulfilled').length;
-    // Only the acknowledged entries are stored, not the refused ones.
+    // Only the acknowledged entries are stored, not the rejected ones.
     assert.equal(stored, acknowledged);
     for (const each of settled) {
       if (each.status === 'rejected') assert.equal((each.reason as { code: string }).code, 'going_away');
     }
   });
 
-  it('a start with bad flags says which, and leaves nothing behind', async () => {
+  it('start identifies invalid flags, and leaves nothing behind', async () => {
     for (const [flags, code, says] of [
       [['--port', '70000'], 64, /--port must be an integer from 0 to 65535/],
       [['--port', '9900x'], 64, /--port/],
@@ -180,7 +180,7 @@ describe('hub: client list and revoke', () => {
     removeTempDirs();
   });
 
-  it('lists ids, projects and times, never a token', async () => {
+  it('lists IDs, projects and times, but never a token', async () => {
     const client = await registerClient(running, 'alpha', 'ada@laptop');
     const local = await hub(['client', 'list', '--data-dir', running.dataDir]);
     assert.equal(local.code, 0);
@@ -196,7 +196,7 @@ describe('hub: client list and revoke', () => {
     );
   });
 
-  it('revoke closes open streams at once with 4401; the token is dead, others go on (FM-42)', async () => {
+  it('revoke closes open streams immediately with 4401 and invalidates the token, without affecting other clients (FM-42)', async () => {
     const doomed = await registerClient(running, 'doomed');
     const other = await registerClient(running, 'other');
     const listener = await rawSession(running.address, doomed.token);
@@ -214,7 +214,7 @@ describe('hub: client list and revoke', () => {
     assert.match((await hub(['client', 'list', '--data-dir', running.dataDir])).stdout, /doomed .*revoked 2/);
   });
 
-  it('registering again keeps the client id, and ends the old token on open sessions', async () => {
+  it('registering again keeps the client ID, and revokes the old token in open sessions', async () => {
     const first = await registerClient(running, 'again', 'ada@laptop');
     const session = await openSession({ address: running.address, token: first.token });
     const second = await registerClient(running, 'again', 'ada@laptop');
@@ -231,7 +231,7 @@ describe('hub: client list and revoke', () => {
     });
   });
 
-  it('says what is wrong: unknown client, no token, no hub', async () => {
+  it('reports an unknown client, a missing token and a missing hub', async () => {
     const unknown = await hub(['client', 'revoke', 'feedfacefeedface', '--data-dir', running.dataDir]);
     assert.equal(unknown.code, 65);
     assert.match(unknown.stderr, /feedfacefeedface.*ctx hub client list/);
@@ -241,7 +241,7 @@ describe('hub: client list and revoke', () => {
     const noHub = await hub(['client', 'list', '--data-dir', path.join(home, 'elsewhere')]);
     assert.equal(noHub.code, 69);
     assert.match(noHub.stderr, /No hub is running.*--addr/);
-    // Other machines do not have these commands, and so no --addr.
+    // These commands cannot be run remotely, so they have no --addr option.
     const noGrant = await hub(['client', 'grant', 'ada', '--all', '--data-dir', path.join(home, 'elsewhere')]);
     assert.equal(noGrant.code, 69);
     assert.match(noGrant.stderr, /only on the hub's machine/);

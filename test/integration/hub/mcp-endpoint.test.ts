@@ -1,4 +1,4 @@
-/** Agents without ctx: with one address and one header, they search and read what a hub has. */
+/** Agents without ctx can search and read a hub's entries with just a URL and one header. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -47,7 +47,7 @@ describe('/mcp on a hub', function () {
     removeTempDirs();
   });
 
-  it('searches and shows, in both revisions of the protocol', async () => {
+  it('searches and shows entries in both protocol revisions', async () => {
     assert.match(invited.url, /^https:\/\/.*:\d+\/mcp$/);
     for (const revision of ['2025-11-25', '2026-07-28'] as const) {
       assert.match(await search('dates', revision), /^1 entry, best first[^]*decision · shop[^]*Dates are in UTC/);
@@ -64,7 +64,7 @@ describe('/mcp on a hub', function () {
     await agent.close();
   });
 
-  it('shows the marks of others, and nothing that is hidden', async () => {
+  it("shows other users' marks, and omits hidden entries", async () => {
     const [dates, money] = logOf(hub);
     succeeded(await shop.ctx(['flag', dates?.id ?? '', 'outdated', 'Now local time']));
     assert.match(await search('dates UTC'), /outdated, says .*Now local time/);
@@ -73,7 +73,7 @@ describe('/mcp on a hub', function () {
     await operator('show', `shop/${money?.id ?? ''}`);
   });
 
-  it('says that an entry has a newer version, when somebody asks for the old one', async () => {
+  it('mentions the newer version when an old one is requested', async () => {
     const file = path.join(shop.dir, '.context', 'DECISIONS.md');
     const text = fs.readFileSync(file, 'utf8');
     fs.writeFileSync(file, text.replace(/(Money is in cents[^]*?\*\*Rationale\*\*: )/, '$1Also in reports. '));
@@ -86,7 +86,7 @@ describe('/mcp on a hub', function () {
     await agent.close();
   });
 
-  it('lets any number of machines read with the same line, and none write', async () => {
+  it('lets any number of machines read with the same token, and none write', async () => {
     for (const name of ['one', 'two']) {
       const job = { cwd: tempDir(name), env: { ...userEnv(tempDir('ctx-job')), CTX_JOIN: invited.line } };
       assert.match(succeeded(await ctx(['join'], job)).stdout, /as helper@agent$/m);
@@ -99,7 +99,7 @@ describe('/mcp on a hub', function () {
     }
   });
 
-  it('gives a CI job what entries of others say about a change', async function () {
+  it('gives a CI job the entries from other projects that are relevant to a change', async function () {
     if (!hasGit) this.skip();
     const job = await newProject('clone');
     git(job, 'init', '-q');
@@ -112,7 +112,7 @@ describe('/mcp on a hub', function () {
     assert.match(succeeded(await job.ctx(['review', '--diff', 'HEAD~1', '--markdown'])).stdout, new RegExp(rule));
   });
 
-  it('follows limits at once, and ends with the agent', async () => {
+  it('applies read limits immediately, and denies access once the agent is removed', async () => {
     await operator('client', 'grant', 'helper', '--types', 'learning');
     assert.match(await search('dates UTC'), /^Nothing found/);
     await operator('remove', 'helper');

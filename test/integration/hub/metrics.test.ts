@@ -19,7 +19,7 @@ async function metricsOf({ port, adminToken }: HubProcess): Promise<Map<string, 
 describe('/metrics', () => {
   after(removeTempDirs);
 
-  it('shows publish times, free disk, and when the certificate expires', async () => {
+  it('reports publish latency, free disk space and certificate expiry', async () => {
     const folder = tempDir();
     const pair = await makePair(folder, 'hub', { authority: await makeAuthority(folder, 'ours') });
     const hub = await startHub({ args: ['--tls-cert', pair.certFile, '--tls-key', pair.keyFile] });
@@ -31,7 +31,7 @@ describe('/metrics', () => {
     await hub.stop();
   });
 
-  it('shows term, lag and time of a durable write of a node', async () => {
+  it("reports a node's term, lag and durable write latency", async () => {
     const [port = 0] = await freePorts(1);
     const address = `127.0.0.1:${port}`;
     const secret = secretFileIn(tempDir());

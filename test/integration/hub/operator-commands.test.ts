@@ -1,4 +1,4 @@
-/** What operators do every day, and scripts for them: backups, many invitations, monitoring. */
+/** Routine operator tasks, run by hand or from scripts: backups, bulk invitations and monitoring. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -12,7 +12,7 @@ import { connect, newProject, succeeded } from '../../support/projects';
 
 const TOKEN = 'read-the-figures-and-nothing-else-0123456789';
 
-describe("an operator's day", function () {
+describe('routine operator commands', function () {
   this.timeout(60_000);
   let hub: HubProcess;
 
@@ -29,7 +29,7 @@ describe("an operator's day", function () {
   const get = (route: string, token: string): Promise<Response> =>
     fetch(`http://127.0.0.1:${hub.port}${route}`, { headers: { authorization: `Bearer ${token}` } });
 
-  it('a token reads the metrics and nothing else; they count refused entries by reason', async () => {
+  it('a metrics token can read only the metrics, which count rejected entries by reason', async () => {
     const { token } = await registerClient(hub, 'alpha');
     const session = await openSession({ address: hub.address, token });
     await session.publish([published('one')]);
@@ -47,7 +47,7 @@ describe("an operator's day", function () {
     assert.equal((await get('/metrics', `${TOKEN}x`)).status, 401);
   });
 
-  it('keeps the newest backups, each with the audit log, and touches nothing else there', async () => {
+  it('retains the newest backups, each with the audit log, and leaves other files alone', async () => {
     const place = tempDir('ctx-backups');
     fs.mkdirSync(path.join(place, 'ctx-hub-mine'));
     for (const keep of ['2', '2', '2']) succeeded(await hubCommand(hub.dataDir, 'backup', place, '--keep', keep));
@@ -58,7 +58,7 @@ describe("an operator's day", function () {
     assert.equal((await hubCommand(hub.dataDir, 'backup', place, '--keep', '0')).code, 64);
   });
 
-  it('invites everybody whom a file names, and goes on after one that is refused', async () => {
+  it('invites every user listed in a file, and continues after a rejected one', async () => {
     const file = path.join(tempDir('ctx-team'), 'team.csv');
     fs.writeFileSync(file, '\uFEFFName;Role\r\n"ada";reader\r\n\r\n# later: eve\r\nno good!;writer\r\nbob\r\n');
     const { code, stdout, stderr } = await hubCommand(hub.dataDir, 'invite', '--from', file, '--address', hub.address);
@@ -73,12 +73,12 @@ describe("an operator's day", function () {
     };
     assert.deepEqual(
       people.map(({ name, role }) => `${name} ${role}`),
-      // The last one runs the hub.
+      // The last user is the one who runs the hub.
       ['ada reader', 'bob writer', 'tester writer'],
     );
   });
 
-  it('on a machine without a hub, the status is that of the project’s hub, or of the one that it has joined', async () => {
+  it('without a local hub, status shows the project’s hub or the hub that the machine has joined', async () => {
     const project = await newProject('far');
     const none = await project.ctx(['hub', 'status', '--exit-code']);
     assert.equal(none.code, 3);
@@ -89,7 +89,7 @@ describe("an operator's day", function () {
     assert.ok(succeeded(await machine.run('.', 'hub', 'status', '--exit-code')).stdout.includes(hub.address));
   });
 
-  it('an admin token that was replaced: says where the valid one is', async () => {
+  it('explains where to find the current admin token when given a replaced one', async () => {
     const old = path.join(tempDir('ctx-old'), 'admin.token');
     fs.copyFileSync(hub.adminTokenFile, old);
     succeeded(await hubCommand(hub.dataDir, 'token', 'rotate'));

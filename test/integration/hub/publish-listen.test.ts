@@ -65,7 +65,7 @@ describe('hub: publish and listen', () => {
     assert.match(entry.received_at, /^\d{4}-.*Z$/);
   });
 
-  it('numbers the entries of one request without a gap, and stores nothing else under an id that is taken', async () => {
+  it('assigns consecutive sequence numbers within a request, and rejects different content under an existing ID', async () => {
     const { token } = await registerClient(hub, 'batches');
     const publisher = await session(token);
     const results = await publisher.publish(['b-1', 'b-2', 'b-3'].map((id) => published(id)));
@@ -85,7 +85,7 @@ describe('hub: publish and listen', () => {
     assert.deepEqual(logOf(hub).slice(0, -1), before);
   });
 
-  it('sends a listener only the types it asked for, and tells it how far the log is', async () => {
+  it('sends a listener only the requested types, and reports the log position', async () => {
     const { token } = await registerClient(hub, 'filters');
     const publisher = await session(token);
     const listener = await session(token);
@@ -104,7 +104,7 @@ describe('hub: publish and listen', () => {
     );
   });
 
-  it('a newcomer that asks for some projects and recent entries reads nothing else, and hears where it is', async () => {
+  it('sends a new listener only the requested projects and recent entries, and reports its position', async () => {
     const writers = await Promise.all(
       ['near', 'far'].map(async (name) => session((await registerClient(hub, name)).token)),
     );
@@ -139,7 +139,7 @@ describe('hub: publish and listen', () => {
     await assert.rejects(newcomer.syncPage({ since: 'yesterday' }), { code: 'invalid', message: /since/ });
   });
 
-  it('hidden entries go to nobody who reads from the start or is behind, until they are shown again (T16)', async () => {
+  it('withholds hidden entries from new and lagging readers until they are unhidden (T16)', async () => {
     const publisher = await session((await registerClient(hub, 'masked')).token);
     const { head } = await publisher.status();
     await publisher.publish([published('m-1'), { ...published('m-2'), type: 'task' }]);
@@ -182,7 +182,7 @@ describe('hub: publish and listen', () => {
     );
   });
 
-  it('keeps what it acknowledged through kill -9, once', async () => {
+  it('keeps each acknowledged entry once across a kill -9', async () => {
     const { token } = await registerClient(hub, 'killed');
     const publisher = await session(token);
     const [before] = await publisher.publish([published('k-1')]);

@@ -1,4 +1,4 @@
-/** Whatever a reader of the page or an agent sends, and whenever it leaves, the hub goes on for all others. */
+/** The hub keeps serving other clients, whatever a web UI reader or an agent sends and whenever it disconnects. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -13,7 +13,7 @@ import { type PageVisitor, visitPage } from '../../support/web-ui-client';
 import { removeTempDirs } from '../../support/processes';
 import { shared } from '../../support/shared-entry';
 
-describe('a reader who leaves, or sends nonsense,', function () {
+describe('a reader that disconnects or sends invalid requests', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let token: string;
@@ -49,7 +49,7 @@ describe('a reader who leaves, or sends nonsense,', function () {
 
   before(async () => {
     hub = await startHub({ args: ['--no-rate-limit'] });
-    // As a thread of the page leaves it when it ends amid its work.
+    // Recreate the state that a web UI worker thread leaves behind when it exits mid-request.
     const { pid = 0 } = hub.process.process;
     const lock = { nonce: 'a'.repeat(16), pid, started: processStartTime(pid), machine: machineId() };
     fs.writeFileSync(path.join(hub.dataDir, 'entries.db-lock'), JSON.stringify(lock));
@@ -76,7 +76,7 @@ describe('a reader who leaves, or sends nonsense,', function () {
     removeTempDirs();
   });
 
-  it('harms nobody at any moment of a request or of its answer', async () => {
+  it('does not affect other clients, at any point in a request or response', async () => {
     for (const request of requests) {
       for (const part of [0.5, 0.99, 1]) {
         const socket = await connect();
@@ -90,7 +90,7 @@ describe('a reader who leaves, or sends nonsense,', function () {
     ]);
   });
 
-  it('gets an answer to what no agent sends, and the log has no word of it', async () => {
+  it('gets a response to a malformed request, which is not logged', async () => {
     const bodies: readonly (readonly [string, number])[] = [
       ['[]', 400],
       ['{"jsonrpc":"2.0","id":{},"method":5}', 400],
@@ -107,7 +107,7 @@ describe('a reader who leaves, or sends nonsense,', function () {
     assert.doesNotMatch(hub.process.stderr(), /^[^{]/m);
   });
 
-  it('does not keep a hub from stopping', async () => {
+  it('does not prevent the hub from stopping', async () => {
     const sockets = await Promise.all(Array.from({ length: 5 * requests.length }, connect));
     for (const [at, socket] of sockets.entries()) socket.write(requests[at % requests.length] ?? '');
     await delay(5);

@@ -1,4 +1,4 @@
-/** What the hub's page reads of the entries: all that are shared, and nothing that was taken back. */
+/** The entries that the web UI can read: every shared entry, and no retracted text. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -19,7 +19,7 @@ const COUNT = 1_500;
 const DAY_MS = 24 * 60 * 60 * 1_000;
 const dayOf = (daysAgo: number): string => new Date(Date.now() - daysAgo * DAY_MS).toISOString();
 
-describe('the entries on the page of a hub', function () {
+describe('entries in the web UI', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let visitor: PageVisitor;
@@ -50,7 +50,7 @@ describe('the entries on the page of a hub', function () {
 
   before(async () => {
     await start();
-    // The later an entry is shared, the longer ago it was written, as after an import.
+    // Share the entries in reverse order of their creation dates, as can happen in an import.
     const entries = Array.from({ length: COUNT }, (_, at) =>
       shared(`e-${at}`, { content: `Number ${at}\n\nAbout subject${at}`, timestamp: dayOf(1 + at / 10) }),
     );
@@ -61,7 +61,7 @@ describe('the entries on the page of a hub', function () {
     removeTempDirs();
   });
 
-  it('are found however many there are, in the order in which they were written, also by the next hub', async () => {
+  it('are all found in creation order, however many there are, even after a restart', async () => {
     await visit();
     const { total, all, types, projects } = await complete();
     assert.deepEqual([total, all, types, projects], [COUNT, COUNT, [['decision', COUNT]], [['shop', COUNT]]]);
@@ -89,7 +89,7 @@ describe('the entries on the page of a hub', function () {
     assert.equal((await list('?q=subject700')).incomplete, false);
   });
 
-  it('show the newest version that a reader may read, also while others are hidden', async () => {
+  it('show the newest version that the reader may see, even while other versions are hidden', async () => {
     const version = (id: string, more: Partial<PublishedEntry>): PublishedEntry =>
       shared(id, { content: `Bolts, ${id}`, timestamp: dayOf(0), ...more });
     await publish('bolts', [version('one', {}), version('two', { supersedes: 'one' })]);
@@ -119,14 +119,14 @@ describe('the entries on the page of a hub', function () {
     assert.equal((await whole()).replaced_by?.title, 'Bolts, three');
   });
 
-  it('are read from the log again when the index is damaged or deleted while the hub runs', async () => {
+  it('are reloaded from the log if the index is corrupted or deleted while the hub is running', async () => {
     for (const harm of [(file: string) => fs.truncateSync(file, 5_000), fs.rmSync]) {
       harm(path.join(hub.dataDir, 'entries.db'));
       assert.deepEqual((await complete()).projects[0], ['shop', COUNT]);
     }
   });
 
-  it('leave no text in the index that was taken back, also if the hub was killed before it could do so', async () => {
+  it('leave no retracted text in the index, even if the hub was killed before removing it', async () => {
     const text = 'thegardenermansleepsatnoon';
     await publish('bolts', [shared('leak', { content: `A secret\n\n${text}`, timestamp: dayOf(0) })]);
     await until('it is found', async () => (await titles(`?q=${text}`)).join() === 'A secret');

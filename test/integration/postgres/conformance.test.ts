@@ -1,4 +1,4 @@
-/** The PostgreSQL engine in the conformance suite, with a real server that is killed during the tests. */
+/** Runs the conformance suite on the PostgreSQL engine, with a real server that is killed during the tests. */
 import type { EngineLab } from '../conformance/engine/engine-lab';
 import { engineConformance } from '../conformance/engine/engine-conformance';
 import { type LabHub, linesIn, openLabHub } from '../../support/postgres-lab';
@@ -30,7 +30,7 @@ describe('the PostgreSQL engine (not run where there is no PostgreSQL: install t
         return hub.engine;
       },
       crash: async () => {
-        // Crashes only the process, and every third time the whole machine with the database.
+        // Usually only the process crashes. Every third crash takes down the whole machine, including the database.
         const isMachine = ++crashes % 3 === 0;
         if (isMachine) await server.kill9();
         await hubs.at(-1)?.proxy.close();
@@ -38,7 +38,7 @@ describe('the PostgreSQL engine (not run where there is no PostgreSQL: install t
       },
       logs: async () => [{ node: 'database', lines: await linesIn(server, schema) }],
       faults: {
-        // The server's error when it cannot extend the table.
+        // Simulates the error that the server raises when it cannot extend the table.
         fillDisk: async () => {
           await server.ask(`create function ${schema}.full() returns trigger language plpgsql as
             $$ begin raise exception 'could not extend file: No space left on device' using errcode = '53100'; end $$;

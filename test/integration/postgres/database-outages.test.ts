@@ -59,7 +59,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     removeTempDirs();
   });
 
-  it('unreachable: publishes wait, the status says why, and all goes on by itself when the server is back', async () => {
+  it('unreachable: publishes are queued, status explains why, and writes resume when the server is back', async () => {
     const { engine } = await open();
     await store(engine, 'before');
     await server.kill9();
@@ -81,7 +81,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     assert.equal(await store(engine, 'first'), 'stored');
   });
 
-  it('a start gives up after 60 s without a database, with exit code 69', async () => {
+  it('startup times out with exit code 69 after 60 s without a database', async () => {
     let seconds = 0;
     const clock = mock.method(performance, 'now', () => 1_000 * (seconds += 20));
     await assert.rejects(open(server.url(schema, 1)), ({ codeInfo }: HubError) => codeInfo.exit === 69);
@@ -89,7 +89,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     clock.mock.restore();
   });
 
-  it('a silent connection is noticed after 3 s, and what was under way is there once', async () => {
+  it('an unresponsive connection is detected after 3 s, and in-flight entries are stored once', async () => {
     const { engine, proxy } = await open();
     await store(engine, 'before');
     const began = performance.now();
@@ -99,7 +99,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     assert.deepEqual(await ids(), ['before', 'during']);
   });
 
-  it('read-only after a failover: nothing is lost, and writes go on when a server takes them', async () => {
+  it('read-only after a failover: nothing is lost, and writes resume once a server accepts them', async () => {
     const { engine } = await open();
     await store(engine, 'before');
     await setting('default_transaction_read_only', `'on'`);
@@ -109,20 +109,20 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     assert.equal(await waiting, 'stored');
   });
 
-  it('of several servers in the URL the first that takes writes is used', async () => {
+  it('the hub uses the first writable server in the URL', async () => {
     const url = server.url(schema).replace('127.0.0.1:', `127.0.0.1:1,127.0.0.1:`);
     const { engine } = await open(url);
     assert.equal(await store(engine, 'first'), 'stored');
     assert.match(engine.status().database ?? '', new RegExp(`at 127\\.0\\.0\\.1:${server.port}/`));
   });
 
-  it('a write that is cancelled while it waits for a standby is not acknowledged before a standby has it', async () => {
+  it('a write canceled while waiting for a standby is not acknowledged until a standby has it', async () => {
     const [{ engine }, other] = [await open(), await open()];
     await store(engine, 'before');
     await setting('synchronous_standby_names', `'nobody'`);
     const answers: string[] = [];
     const waiting = store(engine, 'during').finally(() => answers.push('the hub'));
-    // Excludes the hub's own row. It is updated every few seconds, and then waits too.
+    // Exclude the update of the hub's own row, which runs every few seconds and also blocks.
     const cancelled = `select pg_cancel_backend(pid) as done from pg_stat_activity
       where wait_event = 'SyncRep' and query like '%insert into ${schema}.entries%'`;
     await until('the write was cancelled', async () => (await server.ask<{ done: boolean }>(cancelled))[0]?.done);
@@ -136,7 +136,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     const again = store(other.engine, 'during').finally(() => answers.push('the other'));
     await until('the other tries in vain', () => other.proxy.accepted > tries + 1);
     assert.deepEqual(answers, []);
-    // No connection remains after waiting in vain.
+    // The timed-out waits leave no connections open.
     const connections = `select count(*)::int as open from pg_stat_activity where application_name like 'ctx-hub %'`;
     assert.ok(((await server.ask<{ open: number }>(connections))[0]?.open ?? 99) <= 4 * 2 * 2, 'connections pile up');
     await setting('synchronous_standby_names', `''`);
@@ -144,7 +144,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     assert.deepEqual(await ids(), ['before', 'during']);
   });
 
-  it('a change of clients that takes long delays no reader', async () => {
+  it('a slow client update does not delay readers', async () => {
     const { engine } = await open();
     await store(engine, 'read');
     const other = new Client({ connectionString: server.url('public') });
@@ -169,7 +169,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     }
   });
 
-  it('while an older hub runs, nobody writes what it would not understand; one that comes later is refused', async () => {
+  it('no hub writes data that a running older hub cannot read, and an older hub that starts later is rejected', async () => {
     await open();
     await server.ask(
       `insert into ${schema}.nodes values ('old', '0.0.1', 0, 'ws://old:9900', now() + interval '1 hour')`,
@@ -187,13 +187,13 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     await server.ask(`delete from ${schema}.nodes where id = 'old'`);
     const updated = await open();
     assert.equal((await updated.engine.propose(register)).kind, 'registered');
-    // Does what a newer hub would do.
+    // Simulate a newer hub.
     await server.ask(`update ${schema}.hub set command_version = 99`);
     await until('the older hub ends', () => updated.crashes[0]);
     await assert.rejects(open(), { code: 'unsupported_version', message: /written by a newer hub/ });
   });
 
-  it('restored to an older state: the hub ends, and says why', async () => {
+  it('restored to an older state: the hub exits and reports why', async () => {
     const { engine, crashes } = await open();
     await store(engine, 'kept');
     const [kept] = await server.ask<{ digest: string }>(`select digest from ${schema}.hub`);
@@ -205,18 +205,18 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     assert.match(error.message, /restored to an older state/);
   });
 
-  it('a hub that never wrote hears of entries at once, not when it looks next', async () => {
+  it('a hub that has never written is notified of entries immediately, not at its next poll', async () => {
     const [writer, reader] = [await open(), await open()];
     const began = performance.now();
     for (let sequence = 1; sequence <= 10; sequence++) {
       await store(writer.engine, `e-${sequence}`);
       await until('it is heard', () => reader.engine.head().sequence === sequence);
     }
-    // The hub checks once a second.
+    // The hub polls once a second.
     assert.ok(performance.now() - began < 5_000, 'it was not told');
   });
 
-  it('without notifications, as behind PgBouncer, others are heard a second later, and the status says so', async () => {
+  it('without notifications, as behind PgBouncer, entries from other hubs arrive within a second, and status reports this', async () => {
     const proxy = await TcpProxy.listen(server.port);
     proxy.rewrite = (bytes) => {
       const at = bytes.indexOf('listen ');
@@ -235,7 +235,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     await proxy.close();
   });
 
-  it('a server that may forget what it confirmed is refused at once, by name', async () => {
+  it('a server that could lose committed writes is rejected immediately, and the error names the setting', async () => {
     await server.stop();
     await server.restart('fsync=off');
     try {

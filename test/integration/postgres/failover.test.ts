@@ -1,6 +1,6 @@
 /**
- * Three PostgreSQL servers and three hubs, with writers and listeners. Each server is killed in turn, a standby takes
- * over from the primary, and the old primary returns and still believes that it is the primary.
+ * Three PostgreSQL servers and three hubs, with writers and listeners. Each server is killed in turn, a standby is
+ * promoted, and the old primary returns still acting as a primary.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -36,7 +36,7 @@ describe('failover of PostgreSQL (not run where there is none: install the packa
     removeTempDirs();
   });
 
-  it('nothing that was acknowledged is lost or doubled, and nobody follows the old primary', async () => {
+  it('loses or duplicates no acknowledged entry, and no hub follows the old primary', async () => {
     const urlFile = path.join(tempDir('ctx-url'), 'database.url');
     const hosts = servers.map(({ port }) => `127.0.0.1:${port}`).join(',');
     fs.writeFileSync(urlFile, `postgres://ctx@${hosts}/postgres?schema=${SCHEMA}`);
@@ -78,7 +78,7 @@ describe('failover of PostgreSQL (not run where there is none: install the packa
 
     await old.kill9();
     const killed = performance.now();
-    // Chooses the standby with the most data to take over, like failover tools.
+    // Promote the standby with the most data, as failover tools do.
     const received = async (server: PostgresServer): Promise<bigint> => {
       const [row] = await server.ask<{ bytes: string }>(`select pg_last_wal_receive_lsn() - '0/0'::pg_lsn as bytes`);
       return BigInt(row?.bytes ?? 0);

@@ -1,5 +1,5 @@
 /**
- * Failure modes that need only the wire protocol, with hubs over PostgreSQL. Each hub in these tests has its own
+ * Runs the failure mode tests that need only the wire protocol against PostgreSQL-backed hubs. Each hub has its own
  * schema.
  */
 import assert from 'node:assert/strict';
@@ -25,7 +25,7 @@ describe('failure modes over PostgreSQL (not run where there is none: install th
     removeTempDirs();
   });
 
-  it('hold as they do over files', async () => {
+  it('are handled the same way as with file storage', async () => {
     const files = TESTS.map((name) => `dist-test/${name}.test.js`);
     const command = [
       process.execPath,

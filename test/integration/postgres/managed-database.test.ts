@@ -1,4 +1,6 @@
-/** PostgreSQL as companies run it: TLS with an authority of their own, a lock timeout, settings that are not shown. */
+/**
+ * PostgreSQL as companies run it: TLS with a private certificate authority (CA), a lock timeout, and hidden settings.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,7 +12,7 @@ import { registerClient, startHub, type HubProcess } from '../../support/hub-pro
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs, tempDir } from '../../support/processes';
 
-describe('PostgreSQL in a company (not run where there is none: install the package postgresql)', function () {
+describe('managed PostgreSQL (not run where there is none: install the package postgresql)', function () {
   this.timeout(120_000);
   let server: PostgresServer;
   let ours: Authority;
@@ -44,7 +46,7 @@ describe('PostgreSQL in a company (not run where there is none: install the pack
       deadlineMs: 30_000,
     });
 
-  it('verify-ca asks for the authority, not for the name; verify-full for both', async () => {
+  it('verify-ca checks only the CA, and verify-full also checks the host name', async () => {
     const hub = await start('a', `sslmode=verify-ca&sslrootcert=${ours.file}`);
     await hub.stop();
     await assert.rejects(start('b', `sslmode=verify-ca&sslrootcert=${other.file}`));
@@ -52,14 +54,14 @@ describe('PostgreSQL in a company (not run where there is none: install the pack
     await assert.rejects(start('b', 'sslmode=verify-ca'), /needs sslrootcert=<file> with sslmode=verify-ca/);
   });
 
-  it('sslrootcert=system means the authorities of the machine, with sslmode=verify-full', async () => {
+  it('sslrootcert=system uses the system CAs with sslmode=verify-full', async () => {
     const env = { SSL_CERT_FILE: ours.file };
-    // The authority is right, and the name is not.
+    // The CA is trusted, but the host name does not match.
     await assert.rejects(start('c', 'sslmode=verify-full&sslrootcert=system', env), /IP|altnames|does not match/i);
     await assert.rejects(start('c', 'sslmode=require&sslrootcert=system', env), /needs sslmode=verify-full/);
   });
 
-  it('a lock that is not free within lock_timeout (55P03) is waited for', async () => {
+  it('keeps waiting for a lock after lock_timeout expires (55P03)', async () => {
     const hub = await start('d', 'sslmode=disable');
     const { token } = await registerClient(hub, 'alpha');
     const session = await openSession({ address: hub.address, token, timeoutMs: 15_000 });

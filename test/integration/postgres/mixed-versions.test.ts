@@ -1,4 +1,4 @@
-/** Hubs of release 21d5981 never share a database with tokens whose restrictions that release ignores. */
+/** Hubs from release 21d5981 can never use a database that contains tokens whose restrictions they would ignore. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * A hub moves from its data directory into a database and back. Its ids, sequences, digests, clients and cursors stay
- * the same.
+ * Moving a hub from its data directory to a database and back preserves its IDs, sequence numbers, digests, clients and
+ * cursors.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -28,7 +28,7 @@ describe('file → PostgreSQL → file (not run where there is none: install the
     removeTempDirs();
   });
 
-  it('keeps every byte, lets every client in, and a listener goes on from its cursor', async () => {
+  it('preserves every byte and client, and a listener resumes from its cursor', async () => {
     const { hub, token, session } = await openHub('alpha');
     const { dataDir } = hub;
     await session.publish([published('e-1'), published('e-2', 'Quotes " \\ \u{1F600}\n\n\ttab'), published('e-3')]);
@@ -78,7 +78,7 @@ describe('file → PostgreSQL → file (not run where there is none: install the
     await back.hub.stop();
   });
 
-  it('a backup is restored by way of a folder, as the refused restore says, and brings nobody back who was removed', async () => {
+  it('restores a backup through a folder, as the error message suggests, without readmitting removed users', async () => {
     const file = path.join(tempDir('ctx-url'), 'database.url');
     const over = (schema: string): readonly string[] => {
       fs.writeFileSync(file, server.url(schema), { mode: 0o600 });
@@ -114,7 +114,7 @@ describe('file → PostgreSQL → file (not run where there is none: install the
     await again.stop();
   });
 
-  it('a schema that holds another hub is refused, and the data directory stays as it was', async () => {
+  it('rejects a schema that contains another hub, and leaves the data directory unchanged', async () => {
     const { hub, session } = await openHub('gamma');
     session.terminate();
     await hub.stop();

@@ -1,4 +1,4 @@
-/** Every later version opens the database of a released version as it is. */
+/** Every later version can open a released version's database as is. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
@@ -19,7 +19,7 @@ describe('the database of release 21d5981 (not run where there is none: install 
     removeTempDirs();
   });
 
-  it('is opened, and its lines keep their bytes', async () => {
+  it('opens with every log line unchanged', async () => {
     const released = unpackReleased();
     await server.load(released.path('postgres.sql'));
     const lines = (): Promise<readonly { line: string }[]> =>

@@ -36,7 +36,7 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     server = await PostgresServer.start();
     urlFile = path.join(tempDir('ctx-url'), 'database.url');
     fs.writeFileSync(urlFile, `${server.url('two_hubs')}\n`, { mode: 0o600 });
-    // Start both at once, so that both try to create the shared key and admin token.
+    // Start both concurrently, so that both try to create the shared hub key and admin token.
     const begin = (): Promise<HubProcess> => start(path.join(tempDir('ctx-hub'), 'data'));
     [first, second] = await Promise.all([begin(), begin()]);
     assert.equal(first.adminToken, second.adminToken);
@@ -47,7 +47,7 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     removeTempDirs();
   });
 
-  it('one is killed again and again under writers and listeners: nothing is lost, doubled or out of order', async () => {
+  it('loses, duplicates and reorders nothing when one hub is repeatedly killed under load', async () => {
     let addresses = [first.address, second.address];
     const tokens = await Promise.all(
       ['a', 'b', 'c'].map(async (client) => (await registerClient(first, 'alpha', `${client}@here`)).token),
@@ -74,8 +74,8 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     );
   });
 
-  it('status and doctor name the database and how many hubs share it, and never its password', async () => {
-    // A hub counts the others every few seconds.
+  it('status and doctor show the database and the number of hubs, but never the password', async () => {
+    // Each hub counts the other hubs every few seconds.
     const shown = await until('it knows of the other one', async () => {
       const status = await hubCommand(first, 'status');
       return !status.stdout.includes('; 1 hub process') && status;
@@ -98,7 +98,7 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     session.terminate();
   });
 
-  it('after a restore to an older state every hub ends with exit code 65; started again, it tells listeners', async () => {
+  it('every hub exits with 65 after a restore to an older state, and notifies listeners once restarted', async () => {
     const { token } = await registerClient(first, 'gamma');
     const session = await openSession({ address: first.address, token });
     await session.publish([published('kept')]);
@@ -125,13 +125,13 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     again.terminate();
   });
 
-  it('T16: a text that was taken back is in no row at once, and in no table after "vacuum full"', async () => {
+  it('T16: retracted text is removed from all rows immediately, and from all table files after "vacuum full"', async () => {
     const text = 'the vault is behind the clock';
     const { token } = await registerClient(first, 'vault');
     const [writer, reader] = await Promise.all([first, second].map(({ address }) => openSession({ address, token })));
     assert.ok(writer !== undefined && reader !== undefined);
     await writer.publish([published('leaked', text)]);
-    // Gives the server statistics about the rows.
+    // Make the server collect statistics about the rows.
     await server.ask('analyze');
     const held = async (): Promise<readonly string[]> => {
       await server.ask('checkpoint');
@@ -147,7 +147,7 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     assert.deepEqual(await held(), []);
   });
 
-  it('a client that registered at one hub is let in by the other, and one that was revoked is cut there', async () => {
+  it('a client registered on one hub is accepted by the other, and disconnected there when revoked', async () => {
     const { token, clientId } = await registerClient(first, 'beta');
     const session = await openSession({ address: second.address, token });
     const revoked = await hubCommand(first, 'client', 'revoke', clientId);
@@ -156,7 +156,7 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     await assert.rejects(openSession({ address: second.address, token }), { code: 'unauthenticated' });
   });
 
-  it('a new admin token holds at all of them', async () => {
+  it('a new admin token applies to all hubs', async () => {
     const { adminToken: old, address } = second;
     const rotated = await hubCommand(first, 'token', 'rotate', '--json');
     const { token } = JSON.parse(rotated.stdout) as { token: string };
