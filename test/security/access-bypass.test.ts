@@ -1,4 +1,7 @@
-/** T26: whoever is limited, removed or unapproved finds no way around it, and operators' commands do what they say. */
+/**
+ * T26: limited, removed and unapproved users cannot bypass their restrictions, and operator commands have the effect
+ * that they report.
+ */
 import assert from 'node:assert/strict';
 import { openSession } from '../../core/client/transport/hub-session';
 import { readable } from '../support/access';
@@ -14,7 +17,7 @@ const idsOf = async (machine: Machine, folder: string): Promise<readonly string[
   return entries.map(({ id }) => id);
 };
 
-describe('T26: closed doors', function () {
+describe('T26: access restrictions cannot be bypassed', function () {
   this.timeout(180_000);
   let hub: HubProcess;
   let founder: Machine;
@@ -34,7 +37,7 @@ describe('T26: closed doors', function () {
     removeTempDirs();
   });
 
-  it('an operator with limits invites nobody who reads more, under no name', async () => {
+  it('an operator with read limits cannot invite a user with wider access, under any name', async () => {
     const limited = await joined(hub, 'otto');
     await operate(hub, 'role', 'otto', 'operator');
     await operate(hub, 'client', 'grant', 'otto', '--origins', 'billing');
@@ -50,7 +53,7 @@ describe('T26: closed doors', function () {
     assert.match(redacted.stderr, /Entry shop\/\S+ was not found/);
   });
 
-  it('nor somebody whose machine the admin token has registered elsewhere', async () => {
+  it('an operator with read limits cannot invite a user whose machine the admin token registered elsewhere', async () => {
     await registerClient(hub, 'vault', 'dora@desk');
     const { clients } = await operate<{ clients: { client_id: string; client: string }[] }>(hub, 'client', 'list');
     const id = clients.find(({ client }) => client === 'dora@desk')?.client_id ?? '';
@@ -62,7 +65,7 @@ describe('T26: closed doors', function () {
     assert.deepEqual([asDora.code, asDora.stderr.includes('dora has broader read access')], [77, true]);
   });
 
-  it('whoever shares as a project hears of others who begin to, and so does the operator', async () => {
+  it("a project's users and the operator are notified when another client starts sharing as that project", async () => {
     const stranger = await joined(hub, 'carl');
     const registered = await stranger.run('shop', 'connection', 'register');
     assert.match(registered.stderr, /ada .*shares? as shop, and will hear that you do too/);
@@ -71,7 +74,7 @@ describe('T26: closed doors', function () {
     assert.doesNotMatch((await founder.run('shop', 'connection', 'sync')).stderr, /now shares?/, 'once');
     const people = await hubCommand(hub.dataDir, 'people');
     assert.match(people.stdout, /^carl .*shop \(with ada/m);
-    // A project of a whole company must not fill the list with names.
+    // A company-wide project must not flood the list with names.
     for (const name of ['r1', 'r2', 'r3', 'r4']) await registerClient(hub, 'shop', name);
     const many = await hubCommand(hub.dataDir, 'people');
     assert.match(many.stdout, /^carl .*shop \(with ada and \w+ and \w+ and others\)/m);
@@ -79,7 +82,7 @@ describe('T26: closed doors', function () {
     assert.match(audit.stdout, /register .*also="ada/);
   });
 
-  it('short ids name an entry if only one begins so, and nothing happens otherwise', async () => {
+  it('an ID prefix selects an entry only if it is unambiguous, and otherwise changes nothing', async () => {
     assert.equal((await hubCommand(hub.dataDir, 'hide', 'shop/01a2a54a')).code, 0);
     assert.ok(!(await idsOf(founder, 'shop')).includes('01a2a54a-shop'));
     assert.equal((await hubCommand(hub.dataDir, 'show', 'shop/01A2A54A')).code, 0);
@@ -94,7 +97,7 @@ describe('T26: closed doors', function () {
     assert.ok(!(await idsOf(founder, 'shop')).includes('01a2a54a-another'));
   });
 
-  it('a client of the admin token is removed by its name', async () => {
+  it('a client registered with the admin token can be removed by name', async () => {
     const { token } = await registerClient(hub, 'tools', 'robot@laptop');
     const other = await registerClient(hub, 'tools', 'robot@desk');
     assert.equal((await hubCommand(hub.dataDir, 'remove', 'robot@laptop')).code, 0);
@@ -105,7 +108,7 @@ describe('T26: closed doors', function () {
     assert.notEqual((await hubCommand(hub.dataDir, 'remove', 'robot@laptop')).code, 0);
   });
 
-  it('a flag outlives hiding, and can be taken back', async () => {
+  it('a flag survives hiding, and can be cleared', async () => {
     const reader = await joined(hub, 'rita');
     assert.equal((await reader.run('web', 'connection', 'register')).code, 0);
     assert.equal((await reader.run('web', 'connection', 'sync')).code, 0);
@@ -127,7 +130,7 @@ describe('T26: closed doors', function () {
     assert.equal(await flagOf(), undefined);
   });
 
-  it('where registrations are approved, the admin token invites nobody, and the operator still does', async () => {
+  it('when registrations require approval, the operator can invite users but the admin token cannot', async () => {
     const careful = await startHub({ args: ['--approve-registrations'] });
     const { token } = await registerClient(careful, 'alpha');
     await publishEach(careful, token, [published('secret')]);

@@ -1,4 +1,4 @@
-/** T19: an agent that searches the project's files finds the entries of others, and git ignores them. */
+/** T19: an agent that searches the project's files finds entries from other projects, while Git ignores them. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { publishEach, published } from '../support/hub-log';
@@ -6,7 +6,7 @@ import { registerClient, startHub, type HubProcess } from '../support/hub-proces
 import { removeTempDirs } from '../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded } from '../support/projects';
 
-describe('T19: agents find it', function () {
+describe('T19: agents can find shared entries with file search', function () {
   this.timeout(60_000);
   let hub: HubProcess;
 
@@ -18,7 +18,7 @@ describe('T19: agents find it', function () {
     removeTempDirs();
   });
 
-  it('ripgrep --hidden finds an entry of another project once, an own one in its file alone, and git status is clean', async () => {
+  it('ripgrep --hidden finds a shared entry once and a local entry only in its file, and git status is clean', async () => {
     const { rgPath } = await import('@vscode/ripgrep');
     const { token } = await registerClient(hub, 'other');
     await publishEach(hub, token, [published('foreign', 'A foreign decision\n\nabout needlework')]);

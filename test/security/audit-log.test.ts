@@ -1,6 +1,4 @@
-/**
- * What the audit log and the hub's log record about refused requests, and that these cannot fill the disk.
- */
+/** What the audit log and the hub log record about rejected requests, and that neither log can fill the disk. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';
@@ -24,7 +22,7 @@ function linesOf(text: string): Line[] {
     .map((line) => JSON.parse(line) as Line);
 }
 
-describe('audit and log', () => {
+describe('audit log and hub log', () => {
   let hub: HubProcess;
 
   const get = (headers: Record<string, string>, target = '/readyz'): Promise<{ status?: number; body: string }> =>
@@ -46,7 +44,7 @@ describe('audit and log', () => {
 
   after(removeTempDirs);
 
-  it('a flood of refused requests is a few lines, which say how many there were', async () => {
+  it('summarizes a flood of rejected requests in a few lines, with a count', async () => {
     hub = await startHub();
     await refused(500, 403, { origin: 'https://evil.example' });
     await refused(300, 403, { host: 'rebind.evil.example' });
@@ -77,7 +75,7 @@ describe('audit and log', () => {
     await hub.stop();
   });
 
-  it(`audit.jsonl and hub.log are ${FILES} files of 10 MiB each at most`, async () => {
+  it(`audit.jsonl and hub.log are each limited to ${FILES} files of 10 MiB`, async () => {
     const home = tempDir('ctx-full-logs');
     const dataDir = path.join(home, 'data');
     fs.mkdirSync(dataDir, { mode: 0o700 });

@@ -17,11 +17,11 @@ const token = (text: string): Token => {
 };
 
 describe('authentication', function () {
-  this.timeout(120_000); // The hub delays the answers to guesses.
+  this.timeout(120_000); // The hub delays its responses to invalid tokens.
   let hub: HubProcess;
   let client: RegisteredClient;
 
-  /** Sends an upgrade request with these lines. @returns all bytes of the answer */
+  /** Sends an upgrade request with the given header lines. @returns the raw response */
   const upgradeBytes = (lines: readonly string[], target = '/'): Promise<string> =>
     new Promise((resolve, reject) => {
       let answer = '';
@@ -58,7 +58,7 @@ describe('authentication', function () {
     removeTempDirs();
   });
 
-  it('every fault is answered with the same bytes', async () => {
+  it('returns an identical response for every failure', async () => {
     const good = token(client.token);
     const admin = token(hub.adminToken);
     const wrongCheck = client.token.replace(/.(?=\.)/, (last) => (last === '0' ? '1' : '0'));
@@ -87,7 +87,7 @@ describe('authentication', function () {
     assert.match(await upgradeBytes([`Authorization: Bearer ${client.token}`]), /^HTTP\/1\.1 101 /);
   });
 
-  it('a token in the URL is not looked at, and stands in no log', async () => {
+  it('ignores a token in the URL, and never logs it', async () => {
     const answer = await upgradeBytes([], `/?token=${client.token}`);
     assert.match(answer, /^HTTP\/1\.1 401 /);
     const secret = token(client.token).secret;
@@ -98,13 +98,13 @@ describe('authentication', function () {
     assert.ok(kept.every((text) => !text.includes(secret)));
   });
 
-  it('a wrong path or subprotocol says so, after the token was checked', async () => {
+  it('reports a wrong path or subprotocol only after checking the token', async () => {
     assert.equal(await upgradeStatus(hub.address, { token: client.token, protocols: ['other.v9'] }), 426);
     assert.equal(await upgradeStatus(hub.address, { token: client.token, path: '/else' }), 404);
     assert.equal(await upgradeStatus(hub.address, { token: 'nonsense', protocols: ['other.v9'] }), 401);
   });
 
-  it('guessing is answered late, while a valid token from the same address is not', async () => {
+  it('delays responses to invalid tokens, but not to a valid token from the same address', async () => {
     for (let i = 0; i < 12; i++) await upgradeStatus(hub.address, { token: 'guess' });
     const begun = performance.now();
     const guess = upgradeStatus(hub.address, { token: 'guess' }).then(() => performance.now() - begun);
@@ -117,7 +117,7 @@ describe('authentication', function () {
     assert.ok(valid < late, `the valid token took ${valid} ms`);
   });
 
-  it('health says ok, degraded, instance and the names of troubles to anyone; details need a token', async () => {
+  it('health shows ok, degraded, instance and alert names to anyone, but details require a token', async () => {
     const get = (target: string, bearer?: string): Promise<{ status: number; body: string }> =>
       new Promise((resolve, reject) => {
         const headers = bearer === undefined ? {} : { authorization: `Bearer ${bearer}` };

@@ -10,7 +10,7 @@ import { connect, newProject, succeeded, type CliProject } from '../support/proj
 
 const FOREIGN = 'Written by another project';
 
-describe('T18: out of git', function () {
+describe('T18: shared entries stay out of Git', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let token: string;
@@ -48,7 +48,7 @@ describe('T18: out of git', function () {
   const everCommitted = (): string => git('log', '--all', '--patch', '--text');
   const arrives = (): Promise<void> => publishEach(hub, token, [published(`foreign-${count++}`, FOREIGN)]);
 
-  it('ignore files of the repository that say otherwise change nothing, above, beside and in place of ours', async () => {
+  it("ignore rules above, next to or in place of ctx's own cannot unignore the export", async () => {
     await arrives();
     succeeded(await project.ctx(['connection', 'sync']));
     assert.match(project.read('hub/decisions.md'), new RegExp(FOREIGN));
@@ -66,7 +66,7 @@ describe('T18: out of git', function () {
     assert.doesNotMatch(everCommitted(), new RegExp(FOREIGN));
   });
 
-  it('where git tracks a file of the mirror, nothing is written until it does not', async () => {
+  it('nothing is written while Git tracks a file in the export', async () => {
     for (const file of [path.join(project.dir, '.context', 'hub', 'decisions.md'), project.file('hub/decisions.md')]) {
       fs.writeFileSync(file, 'Tracked\n');
       git('add', '-f', file);

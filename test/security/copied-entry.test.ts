@@ -1,4 +1,4 @@
-/** T21: an entry that is copied from another project loses invisible text and keeps its origin. */
+/** T21: copying an entry from another project strips invisible text and records its origin. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';
@@ -25,7 +25,7 @@ describe('T21: a copied entry', () => {
   after(removeTempDirs);
 
   for (const type of ENTRY_TYPES) {
-    it(`${type}: comments and tag characters are not in the file, "Copied from" is`, async () => {
+    it(`${type}: loses comments and tag characters, and gains "Copied from"`, async () => {
       const { paths } = makeProject();
       const tags = '\u{e006f}\u{e0062}\u{e0065}\u{e0079}';
       const content = [
@@ -45,7 +45,7 @@ describe('T21: a copied entry', () => {
     });
   }
 
-  it('has no comment but ours, whatever is put together from the parts of one', () => {
+  it("contains only ctx's own comment, however comment fragments are combined", () => {
     const parts = [
       '<!--',
       '-->',

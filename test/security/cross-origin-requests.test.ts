@@ -28,7 +28,7 @@ const REFUSED_HOSTS = [
   'hub.example.org.',
 ];
 
-describe('browsers are kept out', () => {
+describe('cross-origin requests', () => {
   let hub: HubProcess;
   let token: string;
 
@@ -52,32 +52,32 @@ describe('browsers are kept out', () => {
     removeTempDirs();
   });
 
-  it('no origin and an allowed origin pass', async () => {
+  it('accepts requests with no origin or an allowed origin', async () => {
     assert.equal(await upgrade({}), 101);
     assert.equal(await upgrade({ origin: ALLOWED }), 101);
     assert.equal(await get({ origin: ALLOWED }), 200);
   });
 
   for (const origin of REFUSED_ORIGINS) {
-    it(`origin ${origin} gets 403, for a session and for a question`, async () => {
+    it(`origin ${origin} gets 403, for both WebSocket and HTTP requests`, async () => {
       assert.equal(await upgrade({ origin }), 403);
       assert.equal(await get({ origin }), 403);
     });
   }
 
   for (const host of REFUSED_HOSTS) {
-    it(`host ${host} gets 403 without TLS, where a browser has checked no name`, async () => {
+    it(`host ${host} gets 403 without TLS, because the browser has not verified the host name`, async () => {
       assert.equal(await get({ host }), 403);
     });
   }
 
-  it('names that only this machine has pass as host', async () => {
+  it('accepts host names that refer only to this machine', async () => {
     for (const host of ['localhost', `127.0.0.1:${hub.port}`, '[::1]:1', 'ctx-hub.localhost:9900']) {
       assert.equal(await get({ host }), 200, host);
     }
   });
 
-  it('a refused page does not learn whether its token is valid', async () => {
+  it('does not reveal to a rejected origin whether its token is valid', async () => {
     const bad = await upgradeStatus(hub.address, { token: 'nonsense', headers: { origin: 'https://evil.example' } });
     assert.equal(bad, 403);
   });

@@ -1,5 +1,5 @@
 /**
- * T14: ids are unique within a project, so no project can take another one's ids, or find out whether they are in use.
+ * T14: IDs are scoped to a project, so no project can claim another project's IDs or find out whether they are in use.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -15,7 +15,7 @@ import { shared } from '../support/shared-entry';
 const HEADING = 'Store timestamps in UTC';
 const FILE = `# Conventions\n\n- ${HEADING}\n`;
 
-describe('T14: ids of each project are its own', () => {
+describe('T14: entry IDs are scoped to a project', () => {
   let hub: HubProcess;
 
   before(async () => {
@@ -26,7 +26,7 @@ describe('T14: ids of each project are its own', () => {
     removeTempDirs();
   });
 
-  it('an id that another project published first does not keep the owner from sharing', async () => {
+  it('a project can share an ID that another project published first', async () => {
     const id = deriveId('shop', 'convention', HEADING, sha256);
     const { token } = await registerClient(hub, 'mallory', 'eve@desk');
     const session = await rawSession(hub.address, token);
@@ -44,7 +44,7 @@ describe('T14: ids of each project are its own', () => {
       [id, 'mallory', 'Taken'],
       [id, 'shop', HEADING],
     ]);
-    // The answer for an id does not reveal that another project uses it too.
+    // The response does not reveal that another project uses the same ID.
     assert.deepEqual(await ask(2, 'Taken'), [{ id, sequence: 1, duplicate: true }]);
     session.ws.close();
   });

@@ -1,4 +1,4 @@
-/** An unexpected error ends the hub with a log message, and nothing is acknowledged after it. */
+/** An unexpected error is logged and stops the hub, and nothing is acknowledged after it. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -7,7 +7,7 @@ import { registerClient, startHub } from '../support/hub-process';
 import { removeTempDirs, tempDir } from '../support/processes';
 import { shared } from '../support/shared-entry';
 
-/** A bug that is loaded into the hub's process, and takes effect when a file appears. */
+/** Returns code that is preloaded into the hub process, and triggers a bug when a file appears. */
 const PLANTED = (trigger: string, bug: string): string => `
   const fs = require('node:fs');
   setInterval(() => { if (fs.existsSync(${JSON.stringify(trigger)})) { ${bug} } }, 5).unref();
@@ -22,7 +22,7 @@ describe('an unexpected error fails closed', () => {
   after(removeTempDirs);
 
   for (const [what, bug] of Object.entries(BUGS)) {
-    it(`${what} ends the hub with code 70 and a log line; what was acknowledged is kept`, async () => {
+    it(`${what} stops the hub with exit code 70 and a log line, and acknowledged entries are kept`, async () => {
       const folder = tempDir('ctx-bug');
       const trigger = path.join(folder, 'now');
       const script = path.join(folder, 'bug.cjs');

@@ -1,4 +1,4 @@
-/** T13: if one project floods the hub, people and agents still see and find the entries of the others. */
+/** T13: if one project floods the hub, users and agents can still see and find entries from other projects. */
 import assert from 'node:assert/strict';
 import { startHub, type HubProcess } from '../support/hub-process';
 import { fillLog } from '../support/fill-log';
@@ -8,10 +8,10 @@ import { connect, newProject, succeeded, type CliProject } from '../support/proj
 const FLOOD = 5_000;
 const HONEST = Array.from({ length: 8 }, (_, index) => `honest-${index + 1}`);
 const EACH = 3;
-/** Each honest project knows about one topic. The flood repeats all of them, which would rank it higher. */
+/** Each legitimate project covers one topic. The flood repeats all topics, which would otherwise rank it higher. */
 const TOPICS = ['invoices', 'caching', 'passwords', 'timezones', 'migrations', 'retries', 'thumbnails', 'backups'];
 
-describe('T13: a flood of one project', function () {
+describe('T13: a flood from one project', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let reader: CliProject;
@@ -44,7 +44,7 @@ describe('T13: a flood of one project', function () {
     removeTempDirs();
   });
 
-  it('leaves every entry of eight others in the mirror', () => {
+  it('leaves all entries from eight other projects in the Markdown export', () => {
     const mirror = reader.read('hub/learnings.md');
     for (const origin of HONEST) assert.equal(mirror.split(`What ${origin} knows`).length - 1, EACH, origin);
     const kept = mirror.split('What flood knows').length - 1;
@@ -52,7 +52,7 @@ describe('T13: a flood of one project', function () {
     assert.ok(mirror.includes(`What flood knows ${HONEST.length * EACH + FLOOD}.`), 'its newest');
   });
 
-  it('loses nothing: what had to go is found by search, show and list --all', async () => {
+  it('loses nothing: search, show and list --all still find evicted entries', async () => {
     const first = HONEST.length * EACH + 1;
     assert.ok(!reader.read('hub/learnings.md').includes(`Body of ${first}.`));
     assert.match(succeeded(await reader.ctx(['show', `e-${first}.`])).stdout, new RegExp(`Body of ${first}\\.`));
@@ -60,12 +60,12 @@ describe('T13: a flood of one project', function () {
     assert.equal(stdout.trimEnd().split('\n').length, HONEST.length * EACH + FLOOD);
   });
 
-  it("leaves each of them in an agent's packet", async () => {
+  it("leaves every other project in an agent's context packet", async () => {
     const { stdout } = succeeded(await reader.ctx(['agent', '--include-hub', '--budget', '4000']));
     for (const origin of [...HONEST, 'flood']) assert.ok(stdout.includes(`What ${origin} knows`), origin);
   });
 
-  it('leaves their answers among the first 10 hits, and the titles that an agent gets for a task', async () => {
+  it("leaves the other projects' entries in the top 10 results, and in the titles that an agent gets for a task", async () => {
     for (const [index, topic] of TOPICS.entries()) {
       const origin = HONEST[index] ?? '';
       const answer = JSON.parse(succeeded(await reader.ctx(['search', topic, '--json'])).stdout) as {

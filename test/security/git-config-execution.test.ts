@@ -1,6 +1,6 @@
 /**
- * T25: a repository can tell git to run programs. None of them runs when ctx asks git what has changed or what it
- * tracks.
+ * T25: a repository can configure Git to run programs. None of them runs when ctx queries Git for changes or tracked
+ * files.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -9,7 +9,7 @@ import path from 'node:path';
 import { isWindows } from '../../core/machine/files/platform';
 import { ctx, hasGit, removeTempDirs, tempDir, userEnv } from '../support/processes';
 
-describe('T25: a repository runs no program', function () {
+describe('T25: programs configured by a repository do not run', function () {
   this.timeout(60_000);
   const root = tempDir('ctx-repository');
   const env = userEnv(tempDir('ctx-home'));
@@ -23,7 +23,7 @@ describe('T25: a repository runs no program', function () {
     });
   const programs = (): readonly string[] =>
     fs.existsSync(ran) ? [...new Set(fs.readFileSync(ran, 'utf8').trim().split('\n'))].sort() : [];
-  /** A shell command that leaves its name, and passes its input on. */
+  /** Returns a shell command that records its name and passes its input through. */
   const leaving = (name: string): string => `echo ${name} >> ${ran}; cat`;
 
   before(function () {
@@ -71,7 +71,7 @@ describe('T25: a repository runs no program', function () {
   });
   after(removeTempDirs);
 
-  it('when ctx asks what has changed, and the answer is right', async () => {
+  it('when ctx queries for changes, and the result is correct', async () => {
     const asked = await ctx(['agent', '--diff', '--json'], { cwd: root, env });
     assert.equal(asked.code, 0, asked.stderr);
     const since = await ctx(['agent', '--diff', 'HEAD'], { cwd: path.join(root, 'hooks'), env });
@@ -79,7 +79,7 @@ describe('T25: a repository runs no program', function () {
     assert.deepEqual(programs(), []);
   });
 
-  it('when objects are missing that git would fetch', async () => {
+  it('when Git would fetch missing objects', async () => {
     const objects = path.join(root, '.git', 'objects');
     const tree = git(root, 'rev-parse', 'HEAD^{tree}').trim();
     fs.renameSync(path.join(objects, tree.slice(0, 2), tree.slice(2)), path.join(root, 'taken'));
@@ -92,7 +92,7 @@ describe('T25: a repository runs no program', function () {
     fs.renameSync(path.join(root, 'taken'), path.join(objects, tree.slice(0, 2), tree.slice(2)));
   });
 
-  it('although git alone runs them', () => {
+  it('although plain Git does run them', () => {
     fs.rmSync(ran, { force: true });
     for (const words of [['diff', 'HEAD'], ['diff', '--no-ext-diff', 'HEAD'], ['status']]) {
       try {

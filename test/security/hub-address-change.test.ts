@@ -17,7 +17,7 @@ async function publish({ address }: HubProcess, token: string, id: string): Prom
 }
 
 onEachLayout('T07: a hub that moves', (layout) => {
-  it('a running listen goes on, and so does the next publish', async () => {
+  it('a running listener and the next publish keep working', async () => {
     await layout().announce();
     const project = await newProject('alpha');
     await connect(project, layout().hubs[0]);
@@ -40,11 +40,11 @@ onEachLayout('T07: a hub that moves', (layout) => {
   });
 });
 
-describe('T07: a hub that moves to an address which it has not announced', function () {
+describe('T07: a hub that moves to an unannounced address', function () {
   this.timeout(60_000);
   after(removeTempDirs);
 
-  it('one "ctx join ADDRESS" on a machine is enough, also for a running listen', async () => {
+  it('one "ctx join ADDRESS" per machine is enough, even for a running listener', async () => {
     const before = await startHub();
     const machine = await joined(before, 'ada');
     succeeded(await machine.run('shop', 'connection', 'register'));

@@ -31,7 +31,7 @@ async function serve(server: net.Server, port: number, received: () => string): 
   return { received, connections: () => sockets.size, close };
 }
 
-/** Uses TLS with its own key, and would accept any token. */
+/** Starts an impostor that uses TLS with its own key, and would accept any token. */
 function withAnotherKey(port: number): Promise<Impostor> {
   let received = '';
   const server = https.createServer({ cert: TEST_KEY.cert, key: TEST_KEY.key }, (_request, response) => response.end());
@@ -41,7 +41,7 @@ function withAnotherKey(port: number): Promise<Impostor> {
   return serve(server, port, () => received);
 }
 
-/** Answers each connection with the same bytes. */
+/** Creates an impostor that responds to every connection with the same bytes. */
 function withBytes(answer: Buffer): (port: number) => Promise<Impostor> {
   return (port) => {
     let received = '';
@@ -92,7 +92,7 @@ onEachLayout('T01: nothing is sent before the hub has proved itself', (layout) =
     const { hubs } = layout();
     project = await newProject('alpha');
     await connect(project, hubs[0]);
-    // The processes of a hub may have started just now, and not know each other yet.
+    // The hub's processes may have just started, and not have discovered each other yet.
     await until('the client knows all addresses', async () => {
       succeeded(await project.ctx(['connection', 'sync']));
       return (await connectionOf(project)).peers?.length === hubs.length - 1;
@@ -104,7 +104,7 @@ onEachLayout('T01: nothing is sent before the hub has proved itself', (layout) =
   });
 
   for (const [name, kind] of Object.entries(IMPOSTORS)) {
-    it(`impostors ${name} get no token, and commands end with 77 and name the address`, async () => {
+    it(`impostors ${name} get no token, and commands exit with 77 and report the address`, async () => {
       const { token } = await connectionOf(project);
       const impostors = await Promise.all(ports.map(kind(answer)));
       const received = (): string => impostors.map((each) => each.received()).join('');
@@ -125,7 +125,7 @@ onEachLayout('T01: nothing is sent before the hub has proved itself', (layout) =
     });
   }
 
-  it('the hub itself is recognized when it is back', async () => {
+  it('the real hub is recognized when it returns', async () => {
     await layout().restart();
     succeeded(await project.ctx(['connection', 'sync']));
   });

@@ -1,6 +1,6 @@
 /**
- * T12 for each function that reads foreign text: its time is proportional to the length, for any text. The tests of the
- * commands are in test/security.
+ * T12: every function that parses untrusted text runs in linear time on any input. See worst-case-input.test.ts for the
+ * commands.
  */
 import assert from 'node:assert/strict';
 import { buildAgentPacket, rankShared } from '../../core/agent/context-packet';
@@ -77,10 +77,10 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
 };
 
 const BYTES = 256 * 1024;
-/** A quadratic algorithm takes many seconds for this length, and measuring noise never reaches this limit. */
+/** A quadratic algorithm takes many seconds at this length, and measurement noise never reaches this limit. */
 const FLOOR_MS = 1_500;
 
-/** Processor time, which other load hardly affects. A refusal is a valid result too. */
+/** Measures CPU time, which is barely affected by other load. Rejecting the input counts as a valid result. */
 function cpuMs(work: () => unknown): number {
   const before = process.cpuUsage();
   try {
@@ -93,8 +93,8 @@ function cpuMs(work: () => unknown): number {
 }
 
 /**
- * Repeats a slow measurement, because it may have included a garbage collection.
- * @param others what the work may take three times as long as
+ * Asserts that the work is fast. Repeats a slow measurement, because it may have included a garbage collection.
+ * @param others baselines; the work may take up to three times as long
  */
 function assertQuick(what: string, work: () => unknown, ...others: readonly (() => unknown)[]): void {
   if (cpuMs(work) <= FLOOR_MS) return;
@@ -102,26 +102,27 @@ function assertQuick(what: string, work: () => unknown, ...others: readonly (() 
   assert.ok(spent <= allowed, `${what}: ${spent} ms, ${allowed} allowed`);
 }
 
-describe('T12: the worst input', function () {
+describe('T12: worst-case input', function () {
   this.timeout(300_000);
   const plain = plainText(BYTES);
 
   for (const [what, work] of Object.entries(FUNCTIONS)) {
-    it(`does not hold up ${what}`, () => {
+    it(`does not slow down ${what}`, () => {
       for (const [name, worst] of Object.entries(WORST_TEXTS)) {
         const text = worst(BYTES);
         assertQuick(
           name,
           () => work(text),
           () => work(plain),
-          // Tens of thousands of entries take their time on a slow machine. Quadratic work would be eight times this.
+          // Tens of thousands of entries take a while on a slow machine. Quadratic work would take eight times this
+          // baseline.
           () => [1, 2].map(() => work(worst(BYTES / 4))),
         );
       }
     });
   }
 
-  it('JSON with colons that follow no string is refused at the first of them', () => {
+  it('JSON with stray colons is rejected at the first one', () => {
     const text = `{"${'\\u0061'.repeat(BYTES / 12)}":1,"b":[${'{:}'.repeat(BYTES / 6)}`;
     assertQuick(
       'colons',
@@ -130,7 +131,7 @@ describe('T12: the worst input', function () {
     );
   });
 
-  it('a project that answers everything, tens of thousands of times, does not hold up a search', () => {
+  it('a project with tens of thousands of entries that match every query does not slow down search', () => {
     const flood = Array.from({ length: 20_000 }, (_, at) => ({ ...entryOf('cache'), id: `f-${at}`, origin: 'flood' }));
     const all = [...flood, { ...entryOf('The other cache'), id: 'o-1', origin: 'other' }];
     assertQuick(
@@ -140,7 +141,7 @@ describe('T12: the worst input', function () {
     );
   });
 
-  it('an entry that was changed tens of thousands of times has one newest version', () => {
+  it('an entry edited tens of thousands of times has one newest version', () => {
     const versions = Array.from({ length: 50_000 }, (_, at) => ({
       id: `v-${at}`,
       ...(at === 0 ? {} : { supersedes: `v-${at - 1}` }),

@@ -1,6 +1,5 @@
 /**
- * Messages that are too large or malformed are refused with an error code, store nothing, and do
- * not affect other sessions.
+ * Oversized and malformed messages are rejected with an error code, store nothing, and do not affect other sessions.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -20,7 +19,7 @@ const publish = (request: number, ...entries: readonly unknown[]): Message & { r
   entries,
 });
 
-/** [what, text]: JSON that the hub rejects, so the session ends with 4400. */
+/** [description, text]: JSON that makes the hub close the session with 4400. */
 const BAD_JSON: readonly (readonly [string, string])[] = [
   ['nothing', ''],
   ['no JSON', 'hello'],
@@ -41,8 +40,8 @@ const BAD_JSON: readonly (readonly [string, string])[] = [
 ];
 
 /**
- * [what, entries]: valid JSON, but not a valid publish. The hub answers `invalid` with the request number, and the
- * session stays open.
+ * [description, entries]: valid JSON, but not a valid publish. The hub responds with `invalid` and the request number,
+ * and the session stays open.
  */
 const BAD_SHAPES: readonly (readonly [string, unknown])[] = [
   ['no entries', []],
@@ -56,7 +55,7 @@ const BAD_SHAPES: readonly (readonly [string, unknown])[] = [
   ['null as id', [{ ...shared('x'), id: null }]],
 ];
 
-/** [what, entry, code]: only this entry is refused; the others of its batch are stored. */
+/** [description, entry, code]: only this entry is rejected, and the rest of its batch is stored. */
 const BAD_ENTRIES: readonly (readonly [string, object, string])[] = [
   ['empty content', { content: '' }, 'invalid'],
   ['content with CRLF', { content: 'a\r\nb' }, 'invalid'],
@@ -92,11 +91,11 @@ const REVERSED = {
   request: 1,
   kind: 'publish',
 };
-/** Everything but ASCII escaped, as many clients write JSON. */
+/** Escapes all non-ASCII characters, as many JSON encoders do. */
 const asciiOnly = (json: string): string =>
   json.replaceAll(/[^ -~\n]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** [who writes so, text]: the same publish in other forms. */
+/** [encoder, text]: the same publish in different JSON encodings. */
 const FORMS: readonly (readonly [string, string])[] = [
   ['our clients', encodePublish(1, [{ ...FULL, content: WRITTEN }])],
   ['members in another order', JSON.stringify(REVERSED)],
@@ -105,7 +104,7 @@ const FORMS: readonly (readonly [string, string])[] = [
   ['needless escapes', JSON.stringify(REVERSED).replaceAll('a', '\\u0061').replaceAll('/', '\\/')],
 ];
 
-describe('bad messages', () => {
+describe('malformed messages', () => {
   let hub: HubProcess;
   let token: string;
   let open: RawSession[] = [];
@@ -134,7 +133,7 @@ describe('bad messages', () => {
   });
 
   for (const [what, text] of BAD_JSON) {
-    it(`${what}: error without a number, close 4400`, async () => {
+    it(`${what}: error without a request number, close 4400`, async () => {
       const bad = await session();
       bad.sendText(text);
       assert.equal((await bad.closed).code, 4400);
@@ -155,7 +154,7 @@ describe('bad messages', () => {
     });
   }
 
-  it('a publish means the same in every form of JSON, and the log has the same text', async () => {
+  it('stores the same text for a publish in any JSON encoding', async () => {
     const client = await session();
     const before = log().length;
     for (const [at, [who, text]] of FORMS.entries()) {
@@ -171,7 +170,7 @@ describe('bad messages', () => {
   });
 
   for (const [what, member, code] of BAD_ENTRIES) {
-    it(`an entry with ${what}: ${code}, its neighbours are stored`, async () => {
+    it(`an entry with ${what}: ${code}, and the rest of the batch is stored`, async () => {
       const key = what.replaceAll(/[^a-z]/g, '-');
       const before = log().length;
       const bad = await session();
@@ -192,13 +191,13 @@ describe('bad messages', () => {
     });
   }
 
-  it('an unknown kind, and unknown members of a message', async () => {
+  it('an unknown message kind, and unknown fields', async () => {
     const one = await session();
     assert.equal(codeOf(await one.ask({ kind: 'dance', request: 1 })), 'invalid');
     assert.equal((await one.ask({ kind: 'status', request: 2, later: { version: 3 } }))['kind'], 'status');
   });
 
-  it('content of 1 MiB passes, also when JSON escapes make it six times as long, and comes back after a restart', async () => {
+  it('accepts 1 MiB of content, even if JSON escapes make it six times as long, and serves it after a restart', async () => {
     const plain = 'x'.repeat(MAX_CONTENT_BYTES);
     const escaped = `a${'\u0001'.repeat(MAX_CONTENT_BYTES - 2)}b`;
     const one = await session();
@@ -222,28 +221,28 @@ describe('bad messages', () => {
     assert.equal(contents().get('mib-1'), escaped);
   });
 
-  it('a frame above 8 MiB ends its session with 1009', async () => {
+  it('a frame over 8 MiB closes its session with 1009', async () => {
     const bad = await session();
     bad.sendText(`{"kind":"status","request":1,"a":"${'x'.repeat(MAX_FRAME_BYTES)}"}`);
     assert.equal((await bad.closed).code, 1009);
     await isWell();
   });
 
-  it('a binary frame ends its session with 4400', async () => {
+  it('a binary frame closes its session with 4400', async () => {
     const bad = await session();
     bad.ws.send(Buffer.from('{"kind":"status","request":1}'), { binary: true });
     assert.equal((await bad.closed).code, 4400);
     await isWell();
   });
 
-  it('a text frame that is no UTF-8 ends its session with 1007', async () => {
+  it('a text frame with invalid UTF-8 closes its session with 1007', async () => {
     const bad = await session();
     bad.ws.send(Buffer.from([0x22, 0xff, 0xfe, 0x22]), { binary: false });
     assert.equal((await bad.closed).code, 1007);
     await isWell();
   });
 
-  it('compression is not negotiated, and a compressed frame ends its session with 1002', async () => {
+  it('compression is not negotiated, and a compressed frame closes its session with 1002', async () => {
     const offering = await rawSession(hub.address, token, { perMessageDeflate: true });
     open.push(offering);
     assert.equal(offering.ws.extensions, '');
@@ -253,7 +252,7 @@ describe('bad messages', () => {
     await isWell();
   });
 
-  it('floods of pings and of empty fragments end at most their own session', async () => {
+  it('floods of pings and empty fragments close at most their own session', async () => {
     const bad = await session();
     const { _socket: socket } = bad.ws as unknown as { _socket: NodeJS.WritableStream };
     const ping = Buffer.from([0x89, 0x80, 0, 0, 0, 0]);
@@ -268,7 +267,7 @@ describe('bad messages', () => {
     await isWell();
   });
 
-  it('any text whatever is answered or ends its session: no crash, no hang', async function () {
+  it('arbitrary text gets a response or closes its session, without a crash or hang', async function () {
     this.timeout(120_000);
     const piece = fc.oneof(
       fc.constantFrom('{', '}', '[', ']', ',', ':', '"', '\\', '\\u', 'd800', '1e999', '-', '__proto__', 'null'),

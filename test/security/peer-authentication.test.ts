@@ -1,6 +1,6 @@
 /**
- * Who may connect as a node of a cluster, over TLS, and which messages a node accepts from it. Everything
- * sent here either requires the cluster's secret or is refused.
+ * Which peers may connect to a cluster node over TLS, and which messages the node accepts from them. Every message sent
+ * here either requires the cluster secret or is rejected.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -31,15 +31,15 @@ interface Status {
   readonly peers: readonly { readonly reachable: boolean; readonly role?: string }[];
 }
 
-/** Builds the connecting side's answer to the challenge. */
+/** Builds the connecting side's response to the challenge. */
 type Dial = (acceptNonce: string, trust: Trust) => object;
 
-describe('peers of a cluster', function () {
+describe('cluster peer authentication', function () {
   this.timeout(120_000);
   let cluster: TestCluster;
   let node: ClusterNode;
   let secret = '';
-  /** The identity of another node of the cluster. */
+  /** The identity of another node in the cluster. */
   let other: PeerIdentity;
 
   before(async () => {
@@ -74,7 +74,7 @@ describe('peers of a cluster', function () {
     return { nonce: of.dialNonce ?? dialNonce, identity, mac };
   };
 
-  /** Sends one answer to the challenge. @returns the response; the connection stays open if the node allows it */
+  /** Responds to the challenge once. @returns the node's reply; the connection stays open if the node allows it */
   async function dial(say: Dial): Promise<{ ws: WebSocket; answer: Promise<Record<string, unknown> | undefined> }> {
     const ws = new WebSocket(`wss://${node.address}${PEER_PATHS.bulk}`, PEER_SUBPROTOCOL, {
       rejectUnauthorized: false,
@@ -93,7 +93,7 @@ describe('peers of a cluster', function () {
     return { ws, answer };
   }
 
-  /** The node's response; undefined if it closed the connection without one. */
+  /** Returns the node's reply, or undefined if it closed the connection without one. */
   async function answerTo(say: Dial): Promise<Record<string, unknown> | undefined> {
     const { ws, answer } = await dial(say);
     const told = await answer;
@@ -101,13 +101,13 @@ describe('peers of a cluster', function () {
     return told;
   }
 
-  it('the nodes found each other over TLS, and one that knows the secret is answered with a proof of its own', async () => {
+  it('nodes connect over TLS, and a peer that knows the secret receives a proof in return', async () => {
     await until('all see each other', allReachable, 30_000);
     const told = await answerTo((acceptNonce, trust) => proved({ acceptNonce, trust }));
     assert.match(String(told?.['mac']), /^[0-9a-f]{64}$/);
   });
 
-  it('a wrong secret, a repeated proof, a reflected one and one for another certificate or channel get no answer', async () => {
+  it('ignores a wrong secret, a replayed or reflected proof, and a proof for another certificate or channel', async () => {
     const wrong = await answerTo((acceptNonce, trust) => proved({ acceptNonce, trust }, 'x'.repeat(40)));
     let heard: object = {};
     const first = await answerTo((acceptNonce, trust) => (heard = proved({ acceptNonce, trust })));
@@ -122,22 +122,22 @@ describe('peers of a cluster', function () {
       [wrong, repeated, reflected, elsewhere, clear, channel, nonsense],
       Array.from({ length: 7 }, () => undefined),
     );
-    // Logged once, even after many attempts, so that refused peers cannot fill the log.
+    // Each reason is logged once, even after many attempts, so that rejected peers cannot fill the log.
     for (const why of ['wrong cluster secret', 'invalid handshake']) {
       await until('the log names it', () => said().includes(`Rejected a peer at 127.0.0.1: ${why}`));
       assert.equal(said().split(`was refused: ${why}`).length, 2);
     }
   });
 
-  it('whoever has proved nothing yet gets no more room than a proof takes, whichever side dialled', async () => {
+  it("limits an unauthenticated peer's frames to the size of a proof, whichever side connected", async () => {
     const ws = new WebSocket(`wss://${node.address}${PEER_PATHS.bulk}`, PEER_SUBPROTOCOL, {
       rejectUnauthorized: false,
     });
     ws.on('error', () => undefined);
     const hungUp = new Promise((resolve) => ws.once('close', resolve));
     await new Promise((resolve) => ws.once('open', resolve));
-    // After the proof, a peer may send a frame of any length. Before it, the node does not wait for the end of a long
-    // frame.
+    // An authenticated peer may send a frame of any length. Before authentication, the node does not wait for the end
+    // of a long frame.
     ws.send(Buffer.alloc(1024 * 1024), { fin: false });
     await until('the log names it', () => said().includes('too much data before authentication'));
     await hungUp;
@@ -164,7 +164,7 @@ describe('peers of a cluster', function () {
     }
   });
 
-  it('another cluster’s node and another data directory are told why they are refused', async () => {
+  it('tells a node from another cluster, or with another data directory, why it is rejected', async () => {
     const ask = (identity: PeerIdentity) => answerTo((acceptNonce, trust) => proved({ acceptNonce, trust, identity }));
     const foreign = await ask({ ...other, cluster: '11111111-1111-4111-8111-111111111111' });
     assert.match(String(foreign?.['refused']), /another cluster/);
@@ -173,7 +173,7 @@ describe('peers of a cluster', function () {
     assert.equal(foreign?.['mac'] ?? wiped?.['mac'], undefined);
   });
 
-  it('somebody between two nodes who has the traffic but not the certificate gets nowhere', async () => {
+  it('rejects a man in the middle that relays the traffic but lacks the certificate', async () => {
     const folder = tempDir('ctx-between');
     const pair = await makePair(folder, 'between', { authority: await makeAuthority(folder, 'theirs') });
     const open = new Set<net.Socket>();
@@ -209,7 +209,7 @@ describe('peers of a cluster', function () {
     }
   });
 
-  it('a node that lies is named and not believed: nothing of it is taken in, and the cluster goes on', async () => {
+  it('logs and ignores invalid messages from a node, and the cluster keeps working', async () => {
     const { ws, answer } = await dial((acceptNonce, trust) => proved({ acceptNonce, trust }));
     assert.ok((await answer)?.['mac'] !== undefined);
     const entry = {
@@ -227,7 +227,7 @@ describe('peers of a cluster', function () {
     );
     await until('it is named', () => said().includes(`Rejected a message from node ${other.node}: Raft entry 2: `));
     assert.match(said(), /origin: is not a valid name/);
-    // Invalid requests, and messages in the name of another node.
+    // Send invalid requests, and messages that impersonate another node.
     for (const name of ['lines', 'admin', 'propose', 'nothing']) {
       ws.send(encodeFrame({ request: 1, name, body: { after: 'x' } }));
     }

@@ -12,7 +12,7 @@ import { hubCommand } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
 
-/** An address under which this machine reaches itself as other machines do. */
+/** A non-loopback address of this machine, so that requests to it look remote. */
 const own = Object.values(os.networkInterfaces())
   .flatMap((each) => each ?? [])
   .find((each) => each.family === 'IPv4' && !each.internal)?.address;
@@ -34,20 +34,20 @@ describe('one port for TLS and plain HTTP', () => {
     removeTempDirs();
   });
 
-  it('on this machine, curl reads health, and status and metrics with the admin token as it is in the file', async () => {
+  it('local curl can read health, and can read status and metrics with the admin token file as is', async () => {
     assert.equal(await get('127.0.0.1', '/healthz'), 200);
     assert.equal(await get('127.0.0.1', '/metrics', hub.adminToken), 200);
     assert.equal(await get('127.0.0.1', '/v1/status', splitTrust(hub.adminToken).token), 200);
     assert.equal(await get('127.0.0.1', '/v1/status', splitTrust(token).token), 403);
   });
 
-  it('from elsewhere, only TLS works', async function () {
+  it('remote clients must use TLS', async function () {
     if (own === undefined) return this.skip();
     assert.equal(await get(own, '/healthz'), 403);
     await (await openSession({ address: `${own}:${hub.port}`, token })).close();
   });
 
-  it('behind a proxy that ends TLS, clients come as plain HTTP, and invitations name the proxy and its certificate', async () => {
+  it('behind a TLS-terminating proxy, clients arrive over plain HTTP, and invitations include the proxy and its certificate', async () => {
     const args = ['--behind-proxy', '127.0.0.1', '--advertise', 'hub.example.org:443'];
     const behind = await startHub({ args });
     try {

@@ -1,6 +1,6 @@
 /**
- * Files that a checked-out repository may contain in place of ctx's own files are refused: ctx does not follow links,
- * wait for pipes, or write through them.
+ * A checked-out repository may contain links or pipes in place of ctx's own files. ctx never follows them, blocks on
+ * them, or writes through them.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -58,7 +58,7 @@ describe('planted files', function () {
     refuses(await project.ctx(['list']), /symbolic link/);
   });
 
-  it('a pipe is not waited for', async () => {
+  it('a pipe does not block the command', async () => {
     plant('LEARNINGS.md', (file) => execFileSync('mkfifo', [file]));
     refuses(await project.ctx(['list']), /LEARNINGS\.md is not a regular file/);
   });
@@ -91,7 +91,7 @@ describe('planted files', function () {
     ['a link to a device', (file) => fs.symlinkSync('/dev/zero', file)],
   ];
   for (const [what, make] of notFiles) {
-    it(`${what} in place of a readable copy is not read, but replaced`, async () => {
+    it(`${what} in place of an exported file is replaced, not read`, async () => {
       const { token } = await registerClient(hub, 'other');
       await publishEach(hub, token, [published(`for-${what.replaceAll(' ', '-')}`)]);
       assert.equal((await project.ctx(['connection', 'sync'])).code, 0);
@@ -105,7 +105,7 @@ describe('planted files', function () {
     });
 
     for (const name of ['hub/mirror.jsonl', 'hub/outbox.jsonl', 'TASKS.md']) {
-      it(`${what} in place of ${name} is named by doctor, not read`, async () => {
+      it(`${what} in place of ${name} is reported by doctor, not read`, async () => {
         plant(name, make);
         const { code, stdout, stderr } = await project.ctx(['doctor']);
         assert.equal(code, 73, `${stdout}${stderr}`);
@@ -125,7 +125,7 @@ describe('planted files', function () {
     }
   }
 
-  it('a folder in place of a readable copy is replaced', async () => {
+  it('a folder in place of an exported file is replaced', async () => {
     plant('hub/decisions.md', (file) => fs.mkdirSync(file, { recursive: true }));
     const { code, stderr } = await project.ctx(['connection', 'sync']);
     assert.equal(code, 0, stderr);

@@ -13,7 +13,7 @@ import { shared } from '../support/shared-entry';
 
 const modeOf = (file: string): string => (fs.statSync(file).mode & 0o777).toString(8);
 
-describe('what lies on the disk', () => {
+describe('files on disk', () => {
   let home: string;
   let dataDir: string;
   const start = (): Promise<Finished> =>
@@ -25,7 +25,7 @@ describe('what lies on the disk', () => {
   });
   after(removeTempDirs);
 
-  it('the directory is 0700 and every file 0600, also under umask 0 and as a daemon', async function () {
+  it('the directory is 0700 and every file 0600, even under umask 0 and as a daemon', async function () {
     if (process.platform === 'win32') this.skip(); // File modes have no meaning on Windows.
     const before = process.umask(0);
     try {
@@ -53,7 +53,7 @@ describe('what lies on the disk', () => {
     }
   });
 
-  it('refuses to start on looser modes, names the file and the command', async function () {
+  it('refuses to start with looser modes, and reports the file and the command to fix it', async function () {
     if (process.platform === 'win32') this.skip();
     await (await startHub({ dataDir })).stop();
     for (const [name, mode] of [
@@ -73,7 +73,7 @@ describe('what lies on the disk', () => {
     await (await startHub({ dataDir })).stop();
   });
 
-  it('refuses a planted symbolic link instead of following it', async function () {
+  it('rejects a planted symbolic link instead of following it', async function () {
     if (process.platform === 'win32') this.skip();
     await (await startHub({ dataDir })).stop();
     const victim = path.join(home, 'victim');
@@ -92,7 +92,7 @@ describe('what lies on the disk', () => {
     }
   });
 
-  it('refuses a directory of another user', async function () {
+  it('rejects a directory owned by another user', async function () {
     if (process.getuid?.() !== 0) this.skip(); // Only root can change a file's owner.
     await (await startHub({ dataDir })).stop();
     fs.chownSync(path.join(dataDir, 'entries.jsonl'), 12_345, 12_345);
@@ -101,7 +101,7 @@ describe('what lies on the disk', () => {
     assert.match(refused.stderr, /belongs to another user \(uid 12345\)/);
   });
 
-  it('a data directory behind a symbolic link of the operator is that directory', async function () {
+  it("follows an operator's symbolic link to the data directory", async function () {
     if (process.platform === 'win32') this.skip();
     fs.mkdirSync(path.join(home, 'disk'), { mode: 0o700 });
     fs.symlinkSync(path.join(home, 'disk'), dataDir);
@@ -110,7 +110,7 @@ describe('what lies on the disk', () => {
     assert.equal((await hub.stop()).code, 0);
   });
 
-  it('no client token, used or refused, stands in any file or log; admin.token is the one secret in clear (FM-45, FM-46)', async () => {
+  it('no file or log contains a valid or rejected client token, and admin.token is the only plaintext secret (FM-45, FM-46)', async () => {
     const hub = await startHub({ dataDir });
     const { token } = await registerClient(hub, 'alpha');
     const session = await openSession({ address: hub.address, token });
@@ -150,7 +150,7 @@ describe('what lies on the disk', () => {
     ]);
   });
 
-  it('goes on when nobody reads its log any more', async () => {
+  it('keeps running after the reader of its log output exits', async () => {
     const hub = await startHub({ dataDir });
     hub.process.process.stderr?.destroy();
     hub.process.process.stdout?.destroy();

@@ -1,6 +1,6 @@
 /**
- * FM-44: a token can read only the types and projects that it was granted, whatever it requests. A change
- * takes effect at once.
+ * FM-44: a token can read only the types and projects that it was granted, whatever it requests. Changes take effect
+ * immediately.
  */
 import assert from 'node:assert/strict';
 import { ENTRY_TYPES } from '../../core/entry/entry';
@@ -13,14 +13,14 @@ import { shared } from '../support/shared-entry';
 
 const PROJECTS = ['alpha', 'beta', 'gamma'] as const;
 
-describe('reads are limited to what is granted', function () {
+describe('read limits', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let reader: RegisteredClient;
   const writers = new Map<string, string>();
   let round = 0;
 
-  /** Publishes one entry of every type from every project. The text of each pretends to be from another project. */
+  /** Publishes one entry of every type from every project. Each entry's text claims to be from another project. */
   const publishRound = async (): Promise<void> => {
     round++;
     for (const [project, token] of writers) {
@@ -38,7 +38,7 @@ describe('reads are limited to what is granted', function () {
         ENTRY_TYPES.filter((type) => fits(project, type)).map((type) => `${project}.${type}.${each}`),
       ),
     );
-  /** Checks that a replay, live entries and pages all return exactly these entries. */
+  /** Checks that replay, live streaming and paged sync all return exactly the matching entries. */
   const readsOnly = async (fits: (project: string, type: string) => boolean): Promise<void> => {
     const listener = await listening(hub.address, reader.token);
     await publishRound();
@@ -61,9 +61,9 @@ describe('reads are limited to what is granted', function () {
 
   const grant = (...args: readonly string[]): Promise<string> => changeAccess(hub, 'grant', reader.clientId, ...args);
 
-  it('without limits everything', () => readsOnly(() => true));
+  it('a token without limits reads everything', () => readsOnly(() => true));
 
-  it('types: others come neither by replay nor live nor by pages, also when they are asked for', async () => {
+  it('types: other types are withheld from replay, live streaming and paged sync, even if requested', async () => {
     await grant('--types', 'decision,task');
     await readsOnly((_project, type) => type === 'decision' || type === 'task');
     const session = await rawSession(hub.address, reader.token);
@@ -78,12 +78,12 @@ describe('reads are limited to what is granted', function () {
     session.ws.terminate();
   });
 
-  it('origins: of others only what is granted, own entries in any case', async () => {
+  it('origins: a token reads only the granted projects and its own', async () => {
     await grant('--all', '--origins', 'alpha');
     await readsOnly((project) => project === 'alpha' || project === 'gamma');
   });
 
-  it('both at once; the list shows it, and a restart forgets nothing', async () => {
+  it('both limits combine, appear in the client list, and survive a restart', async () => {
     const said = await grant('--types', 'convention', '--origins', 'beta', '--json');
     const access = { types: ['convention'], origins: ['beta'] };
     assert.deepEqual(JSON.parse(said), { schemaVersion: 1, kind: 'client_access', client_id: reader.clientId, access });
@@ -98,7 +98,7 @@ describe('reads are limited to what is granted', function () {
     assert.deepEqual(listed?.access, access);
   });
 
-  it('a change ends open listeners at once with "going away", so that they come back limited; others stay', async () => {
+  it('a change closes affected listeners immediately with "going away", so that they reconnect with the new limits', async () => {
     await grant('--all');
     const listener = await listening(hub.address, reader.token);
     const other = await listening(hub.address, writers.get('alpha') ?? '');
@@ -111,7 +111,7 @@ describe('reads are limited to what is granted', function () {
     await readsOnly((project) => project !== 'beta');
   });
 
-  it('registering again keeps the limits, and a revoked client is granted nothing', async () => {
+  it('registering again keeps the limits, and a revoked client cannot be granted access', async () => {
     await grant('--all', '--types', 'task');
     reader = await registerClient(hub, 'gamma', 'reader@here');
     await readsOnly((_project, type) => type === 'task');
@@ -120,7 +120,7 @@ describe('reads are limited to what is granted', function () {
     assert.equal(refused.code, 65, refused.stderr);
   });
 
-  it('what is no type, no project or says nothing is refused', async () => {
+  it('rejects an invalid type, an invalid project and an empty grant', async () => {
     for (const args of [['--types', 'decisions'], ['--origins', 'a,,b'], []]) {
       const { code } = await hubCommand(hub.dataDir, 'client', 'grant', reader.clientId, ...args);
       assert.equal(code, 64, args.join(' '));

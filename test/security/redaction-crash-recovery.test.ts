@@ -1,7 +1,4 @@
-/**
- * T16: a hub that is killed at any step of a redaction finishes it at the next start, as a single hub and as a node of
- * a cluster.
- */
+/** T16: a single hub or cluster node that is killed at any step of a redaction finishes it on the next start. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -21,7 +18,7 @@ const SECRET = 'sleeps at noon';
 interface Left {
   /** Whether `entries.redacting` lists unfinished work. */
   readonly underWay: boolean;
-  /** How much of the text the log still has. */
+  /** How much of the text remains in the log. */
   readonly log: 'all' | 'half' | 'nothing';
   readonly raftLog: boolean;
 }
@@ -70,7 +67,7 @@ function leftIn(dataDir: string, id: string): Left {
   };
 }
 
-/** A single hub, or a node of a cluster. */
+/** A single hub or a cluster node. */
 interface Target {
   readonly dataDir: string;
   readonly disk: DiskFaults;
@@ -78,7 +75,7 @@ interface Target {
   readonly restart: () => Promise<HubProcess>;
 }
 
-/** Kills the hub at this step, while the text is taken back through `asked`. */
+/** Kills the hub at the given step of a redaction that is requested through `asked`. */
 async function killAt({ fault, left }: Step, target: Target, asked: string, id: string): Promise<void> {
   target.disk.command(fault);
   const [, killed] = await Promise.all([hubCommand(asked, 'redact', `shop/${id}`), target.hub.process.finished]);
@@ -100,7 +97,7 @@ async function isFinished(target: Target, id: string): Promise<void> {
   target.hub = await target.restart();
   await until('no file has the text', () => filesWith(target.dataDir, SECRET).length === 0, 30_000);
   await until('nothing is under way', () => !leftIn(target.dataDir, id).underWay, 30_000);
-  // The caller got no answer and asks again. A node may have to find the leader first.
+  // The caller got no response, so it retries. A node may have to find the leader first.
   const again = await until(
     'it answers',
     async () => {
@@ -114,7 +111,7 @@ async function isFinished(target: Target, id: string): Promise<void> {
   assert.match(succeeded(await hubCommand(target.dataDir, 'verify')).stdout, /sound/);
 }
 
-describe('T16 a hub that is killed while it takes a text back', function () {
+describe('T16: a hub killed during a redaction', function () {
   this.timeout(240_000);
   before(function () {
     const why = diskFaultsImpossible();
@@ -155,7 +152,7 @@ describe('T16 a hub that is killed while it takes a text back', function () {
     }
   });
 
-  describe('a node of three', () => {
+  describe('a node in a three-node cluster', () => {
     let nodes: readonly (ClusterNode & Target)[] = [];
     let token = '';
     before(async () => {

@@ -1,6 +1,5 @@
 /**
- * A text that was taken back is in no file of the hubs and clients, not even on nodes and in projects that were offline
- * at that time (T16).
+ * T16: retracted text remains in no hub or client file, even on nodes and in projects that were offline at the time.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -16,7 +15,7 @@ import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from
 const SECRET = 'the harbor master sleeps at noon';
 const NAMES = ['shop', 'billing', 'web', 'docs', 'away'] as const;
 
-describe('T16 a text that was taken back', function () {
+describe('T16: retracted text', function () {
   this.timeout(240_000);
   let cluster: TestCluster;
   let newcomer: HubProcess | undefined;
@@ -46,13 +45,13 @@ describe('T16 a text that was taken back', function () {
     removeTempDirs();
   });
 
-  it('is in no file of 3 hubs, a new one and 5 clients but the own .context file; the log is sound', async () => {
+  it("remains only in the author's .context file, across 3 nodes, a new node and 5 clients, and the log is intact", async () => {
     const [first, second, lagging] = cluster.nodes;
     assert.ok(first !== undefined && second !== undefined && lagging !== undefined);
     const shop = project('shop');
     const secret = ['add', 'decision', SECRET, ...DECISION_FIELDS, '--id', 'leaked', '--share'];
     succeeded(await shop.ctx(secret));
-    // A second version that contains the text too.
+    // Create a second version that also contains the text.
     const file = shop.file('DECISIONS.md');
     fs.writeFileSync(file, shop.read('DECISIONS.md').replace('Two services', 'Three services'));
     succeeded(await shop.ctx(['connection', 'publish', '--id', 'leaked']));

@@ -53,7 +53,7 @@ describe('limits', () => {
     return session;
   };
 
-  it('eight sessions per token, the ninth gets 429; another token is served', async () => {
+  it('allows eight sessions per token, returns 429 for the ninth, and still serves other tokens', async () => {
     hub = await startHub();
     const { token } = await registerClient(hub, 'alpha');
     const other = await registerClient(hub, 'beta');
@@ -64,7 +64,7 @@ describe('limits', () => {
     await until('one is free again', async () => (await upgradeStatus(hub.address, { token })) === 101);
   });
 
-  /** Connects another project of this machine. */
+  /** Connects another project on this machine. */
   const tokenFor = async ({ env }: Machine, project: string): Promise<string> => {
     const [known] = await readJoinedHubs(env);
     assert.ok(known);
@@ -74,7 +74,7 @@ describe('limits', () => {
     return token;
   };
 
-  it('a hundred sessions per person, whatever their tokens; another person is served', async () => {
+  it('allows 100 sessions per user across all their tokens, and still serves other users', async () => {
     hub = await startHub({ args: ['--max-sessions-per-token', '50'] });
     const ada = await joined(hub, 'ada');
     const tokens = [await tokenFor(ada, 'alpha'), await tokenFor(ada, 'beta'), await tokenFor(ada, 'gamma')] as const;
@@ -86,14 +86,14 @@ describe('limits', () => {
     await until('one is free again', async () => (await upgradeStatus(hub.address, { token: tokens[2] })) === 101);
   });
 
-  it("no flood of one person's requests keeps others from the hub's page", async () => {
+  it("one user's flood of requests does not lock other users out of the web UI", async () => {
     hub = await startHub();
     const codeOf = async (session: RawSession, request: number): Promise<string | undefined> =>
       (await session.ask({ kind: 'page_code', request }))['code'] as string | undefined;
     const calm = await codeOf(await raw((await registerClient(hub, 'calm')).token), 1);
     const flood = await raw((await registerClient(hub, 'flood')).token);
     for (let request = 1; request <= 1_100; request++) flood.send({ kind: 'page_code', request });
-    // The first message says hello.
+    // The first message is the hello.
     await until('all are answered', () => flood.messages.length > 1_100, 60_000);
     const code = flood.messages.find(({ request }) => request === 1)?.['code'] as string | undefined;
     const home = `http://127.0.0.1:${hub.port}`;
@@ -110,7 +110,7 @@ describe('limits', () => {
     sockets.push(socket);
     let answers = '';
     socket.on('data', (data: Buffer) => (answers += data.toString('latin1')));
-    // All at once, which no browser does.
+    // Pipeline all the requests, which no browser does.
     socket.write(`${question}${cookie}\r\n\r\n`.repeat(100));
     const one = await fetch(`${home}/v1/entries?q=a`, { headers: { origin: home, cookie: others } });
     assert.equal(one.status, 200);
@@ -121,7 +121,7 @@ describe('limits', () => {
     assert.deepEqual([...new Set(statuses)], ['200', '429']);
   });
 
-  it("an operator's requests that read or write much are counted too", async () => {
+  it("an operator's expensive requests count toward the limit too", async () => {
     hub = await startHub();
     const session = await raw(hub.adminToken);
     const ask = (request: number): Promise<Message> => session.ask({ kind: 'audit', request });
@@ -130,14 +130,14 @@ describe('limits', () => {
     assert.ok(refused.length > 0 && refused.length <= 10, String(refused.length));
   });
 
-  it('sessions in total: the next gets 503', async () => {
+  it('returns 503 once the total session limit is reached', async () => {
     hub = await startHub({ args: ['--max-sessions', '3'] });
     const { token } = await registerClient(hub, 'alpha');
     for (let i = 0; i < 3; i++) await raw(token);
     assert.equal(await upgradeStatus(hub.address, { token }), 503);
   });
 
-  it('400 half-open connections are closed within 6 s, and keep nobody out meanwhile', async function () {
+  it('closes 400 half-open connections within 6 s, and serves other clients in the meantime', async function () {
     this.timeout(60_000);
     hub = await startHub();
     const { token } = await registerClient(hub, 'alpha');
@@ -159,7 +159,7 @@ describe('limits', () => {
     assert.equal((await session.ask({ kind: 'status', request: 1 }))['kind'], 'status');
   });
 
-  it('publishing too much is answered rate_limited with the time to wait; others go on', async () => {
+  it('responds to excessive publishing with rate_limited and a retry delay, without affecting other clients', async () => {
     hub = await startHub({ args: ['--publish-burst', '64', '--publish-rate', '100'] });
     const { token } = await registerClient(hub, 'flood');
     const other = await registerClient(hub, 'calm');
@@ -184,7 +184,7 @@ describe('limits', () => {
     await Promise.all([session.close(), calm.close()]);
   });
 
-  it('50 stalled listeners cost no memory, are not lost, and resume without a gap', async function () {
+  it('50 stalled listeners use no extra memory, stay connected, and resume without a gap', async function () {
     this.timeout(180_000);
     hub = await startHub({ args: ['--no-rate-limit', '--max-sessions-per-token', '100'] });
     const { token } = await registerClient(hub, 'alpha');
@@ -223,7 +223,7 @@ describe('limits', () => {
     await publisher.close();
   });
 
-  it('a client that reads nothing keeps nobody waiting, even if it breaks the protocol, and lets the hub stop', async function () {
+  it('a client that never reads blocks neither other clients nor shutdown, even if it violates the protocol', async function () {
     this.timeout(90_000);
     hub = await startHub({ args: ['--no-rate-limit'] });
     const { token } = await registerClient(hub, 'alpha');
@@ -245,9 +245,9 @@ describe('limits', () => {
       session.ws.pause();
       for (let request = 1; request <= pages; request++) session.send({ kind: 'sync', request });
     }
-    // The hub serves all sessions in turn, so it has also tried to send that many pages to the stalled ones.
+    // The hub serves sessions round-robin, so it has also tried to send this many pages to the stalled sessions.
     for (let request = 1; request <= pages; request++) await other.ask({ kind: 'sync', request });
-    // In one segment, so that the hub gets the second message although it has stopped reading.
+    // Send both in one TCP segment, so that the hub receives the second message even though it has stopped reading.
     stream?.cork();
     breaker.send({ kind: 'status', request: pages + 1 });
     breaker.sendText('x');
@@ -261,7 +261,7 @@ describe('limits', () => {
     assert.ok(performance.now() - began < 20_000, 'the hub waited for a client that reads nothing');
   });
 
-  it('a listener that begins in the middle of a publish storm gets every entry once', async function () {
+  it('a listener that starts during a burst of publishes receives every entry once', async function () {
     this.timeout(120_000);
     hub = await startHub({ args: ['--no-rate-limit', '--max-sessions-per-token', '400'] });
     const { token } = await registerClient(hub, 'alpha');

@@ -1,4 +1,4 @@
-/** FM-43: what each kind of token may do, tested over the wire, and which client name an entry gets. */
+/** FM-43: the permissions of each kind of token, tested over the wire, and how entries are attributed to clients. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -41,14 +41,14 @@ describe('roles and attribution', () => {
         const answer = await session.ask({ ...request, request: 1 });
         if (allowed) assert.notEqual(codeOf(answer), 'forbidden');
         else assert.equal(codeOf(answer), 'forbidden');
-        // A refusal does not end the session.
+        // A denied request does not close the session.
         assert.equal((await session.ask({ kind: 'status', request: 2 }))['kind'], 'status');
         session.ws.terminate();
       });
     }
   }
 
-  it('an entry carries the project and client of the token; a claim of another project is refused, nothing stored (FM-43)', async () => {
+  it("attributes an entry to the token's project and client, and rejects one that claims another project (FM-43)", async () => {
     const session = await rawSession(hub.address, client);
     const answer = await session.ask({
       kind: 'publish',

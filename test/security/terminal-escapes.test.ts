@@ -1,4 +1,4 @@
-/** The text of entries cannot control a reader's terminal, whichever command prints it. */
+/** Entry text cannot control a reader's terminal, whichever command prints it. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -57,7 +57,7 @@ const HOSTILE: readonly string[] = [
   '\u{E0041}\u{E0042}tags',
 ];
 
-/** The hub refuses CR, because content is normalized. */
+/** The hostile texts without CR, which the hub rejects because content must be normalized. */
 const FOREIGN = HOSTILE.filter((text) => !text.includes('\r'));
 
 /** Matches everything except printable characters, line feeds and tabs. */
@@ -85,7 +85,7 @@ describe('terminal output', function () {
   });
   after(removeTempDirs);
 
-  it(`shows ${HOSTILE.length} sequences, in list, search and show, as harmless text`, async () => {
+  it(`shows ${HOSTILE.length} escape sequences as harmless text in list, search and show`, async () => {
     assert.ok(HOSTILE.length >= 40);
     const list = await run('list');
     assert.equal(list.code, 0, list.stderr);
@@ -103,7 +103,7 @@ describe('terminal output', function () {
     }
   });
 
-  it('answers JSON in ASCII only, and loses nothing', async () => {
+  it('prints ASCII-only JSON without losing data', async () => {
     const { stdout } = await run('list', 'decision', '--json');
     assert.match(stdout, /^[\x20-\x7E]+\n$/);
     const { entries } = JSON.parse(stdout) as { entries: { content: string }[] };
@@ -113,7 +113,7 @@ describe('terminal output', function () {
     );
   });
 
-  it('says in its messages nothing that was typed as it was typed', async () => {
+  it('never echoes unescaped input in its messages', async () => {
     const evil = `${ESC}]52;c;ZXZpbA==\u0007`;
     for (const args of [
       ['show', evil],
@@ -141,7 +141,7 @@ describe('terminal output', function () {
       if (!hasTerminal) this.skip();
     });
 
-    it('list, search and show say the same', async () => {
+    it('list, search and show are just as harmless', async () => {
       for (const args of [['list'], ['search', 'end'], ['show', 'f-0'], ['show', 'f-32']]) {
         const { stdout, code } = await onTerminal(args, { cwd: dir, env });
         assert.equal(code, 0, stdout);
@@ -150,7 +150,7 @@ describe('terminal output', function () {
       }
     });
 
-    it('listen shows what arrives, and what a hub says, as harmless text', async () => {
+    it('listen shows incoming entries and hub messages as harmless text', async () => {
       const hub = new FakeHub();
       const project = makeProject();
       await project.connect({ hub_addr: await hub.listen() });

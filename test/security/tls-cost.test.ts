@@ -1,6 +1,6 @@
 /**
- * T23: the cost of TLS for a hub, in processor time, which other load on the machine hardly affects. The same hub
- * serves listeners with TLS, and without it, as behind a proxy that terminates TLS.
+ * T23: the hub's TLS overhead, measured in CPU time because other load barely affects it. The same hub serves listeners
+ * with TLS and without it, as behind a TLS-terminating proxy.
  */
 import assert from 'node:assert/strict';
 import { v7 as uuid } from 'uuid';
@@ -19,7 +19,7 @@ const LISTENERS = scaled(250, 1_000);
 const ENTRIES = 10;
 const ARGS = ['--behind-proxy', '127.0.0.1', '--max-sessions', '3000', '--max-sessions-per-token', '3000'];
 
-describe('T23: the cost of TLS', function () {
+describe('T23: TLS overhead', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let token: string;
@@ -46,7 +46,7 @@ describe('T23: the cost of TLS', function () {
     });
   }
 
-  /** Opens a few at a time, so that none times out on a busy machine. */
+  /** Opens connections a few at a time, so that none times out on a busy machine. */
   async function connections(scheme: 'ws' | 'wss', count: number): Promise<readonly WebSocket[]> {
     const open: WebSocket[] = [];
     const lane = async (): Promise<void> => {
@@ -56,7 +56,7 @@ describe('T23: the cost of TLS', function () {
     return open;
   }
 
-  /** @returns the CPU time of the hub for sending one entry to all listeners, in ms */
+  /** @returns the hub's CPU time for sending one entry to all listeners, in ms */
   async function fanOut(scheme: 'ws' | 'wss'): Promise<number> {
     let messages = 0;
     const open = await connections(scheme, LISTENERS);
@@ -83,7 +83,7 @@ describe('T23: the cost of TLS', function () {
   it('an entry costs the hub at most 2.5 times as much with TLS as without', async function () {
     if (process.platform !== 'linux') this.skip();
     let [plain, secure] = [0, 0];
-    // In turn, because a hub gets faster in its first minute.
+    // Alternate between the two, because a hub speeds up during its first minute.
     for (let round = 0; round < ROUNDS; round++) {
       plain += (await fanOut('ws')) / ROUNDS;
       secure += (await fanOut('wss')) / ROUNDS;
@@ -91,11 +91,11 @@ describe('T23: the cost of TLS', function () {
     console.log(
       `      ${LISTENERS} listeners: ${secure.toFixed(1)} ms an entry with TLS, ${plain.toFixed(1)} ms without`,
     );
-    // Writes to a bare TLS socket of Node already cost twice as much as to a plain one, whatever the cipher.
+    // Even on a bare Node socket, TLS writes cost twice as much as plain ones, whatever the cipher.
     assert.ok(secure <= 2.5 * plain, `${secure} ms instead of ${plain} ms`);
   });
 
-  it(`after a restart, the hub has let in ${LISTENERS} clients within seconds`, async function () {
+  it(`the hub accepts ${LISTENERS} clients within seconds of a restart`, async function () {
     if (process.platform !== 'linux') this.skip();
     const before = await connections('wss', LISTENERS);
     const gone = before.map((ws) => new Promise((resolve) => ws.once('close', resolve)));
@@ -107,8 +107,8 @@ describe('T23: the cost of TLS', function () {
     const [cpu, wall] = [hubMs() - spent, performance.now() - began];
     for (const ws of back) ws.terminate();
     console.log(`      ${(cpu / 1_000).toFixed(1)} s of processor time, ${(wall / 1_000).toFixed(1)} s in all`);
-    // On a machine of its own, a hub needs less than 5 ms for each. Here other tests run beside it, and cores share
-    // their caches.
+    // On a dedicated machine, a hub needs less than 5 ms per client. Here, other tests run concurrently and compete for
+    // CPU caches.
     assert.ok(cpu < 15 * LISTENERS, `${cpu} ms`);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * TLS 1.2 or later. Clients recognize a hub by its key. If it has a certificate from an authority, browsers, agents
- * and clients with `ca` recognize it by its name.
+ * Hubs require TLS 1.2 or later. Clients identify a hub by its key. If the hub has a certificate from a certificate
+ * authority (CA), then browsers, agents and clients configured with `ca` identify it by host name.
  */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
@@ -20,7 +20,7 @@ import { hubCommand } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { ctx, removeTempDirs, tempDir, until, userEnv, type Finished } from '../support/processes';
 
-/** [fault, flags after `hub start`, message, exit code]. */
+/** [description, flags after `hub start`, message, exit code]. */
 const BAD_FLAGS: readonly (readonly [string, readonly string[], RegExp, number])[] = [
   ['a certificate without its key', ['--tls-cert', 'good.cert.pem'], /--tls-cert and --tls-key/, 64],
   ['a file that is not there', ['--tls-cert', 'none.pem', '--tls-key', 'good.key.pem'], /none\.pem.*no such file/, 74],
@@ -55,7 +55,7 @@ describe('TLS', () => {
     await once(socket, 'secureConnect');
     return socket;
   };
-  /** As Node's `fetch`: it checks the certificate, and knows only HTTP/1.1. */
+  /** Makes a request like Node's `fetch`: verifies the certificate, and supports only HTTP/1.1. */
   const statusOf = async (url: string, { pem: ca }: Authority): Promise<number | undefined> => {
     const [answer] = (await once(https.get(url, { ca, agent: false }), 'response')) as [IncomingMessage];
     answer.resume();
@@ -84,7 +84,7 @@ describe('TLS', () => {
   });
   after(removeTempDirs);
 
-  it('with a token that carries no trust, an authority has to vouch for the name of the hub', async () => {
+  it('requires a CA-signed certificate for the host name if the token does not pin the hub', async () => {
     const { port, adminToken } = await start(...withPair('good'));
     fs.writeFileSync(path.join(folder, 'bare'), splitTrust(adminToken).token);
     const list = (at: string, env = {}): Promise<Finished> =>
@@ -99,7 +99,7 @@ describe('TLS', () => {
     assert.equal((await list(`localhost:${elsewhere.port}`, known)).code, 77);
   });
 
-  it('clients get the key of the hub, browsers the certificate of the operator; from TLS 1.2 on', async () => {
+  it("serves the hub key to clients and the operator's certificate to browsers, on TLS 1.2 and later", async () => {
     const { adminToken } = await start(...withPair('good'));
     const browser = await connect({ ca: authority.pem, servername: 'localhost' });
     const client = await connect({ rejectUnauthorized: false });
@@ -107,7 +107,7 @@ describe('TLS', () => {
     assert.equal(getPeerKeyPin(client), splitTrust(adminToken).trust);
     for (const socket of [browser, client]) socket.destroy();
     const version = async (wanted: tls.SecureVersion): Promise<string | null> => {
-      // Otherwise this machine's own OpenSSL would refuse to offer an old version.
+      // Without these settings, the local OpenSSL would refuse to offer an old version.
       const old = { minVersion: wanted, maxVersion: wanted, ciphers: 'DEFAULT@SECLEVEL=0' };
       const socket = await connect({ ...old, rejectUnauthorized: false });
       const protocol = socket.getProtocol();
@@ -120,12 +120,12 @@ describe('TLS', () => {
   });
 
   for (const keyType of ['rsa', 'ec'] as const) {
-    it(`a certificate with an ${keyType} key is for everybody but clients of ctx, by name and by address`, async () => {
+    it(`serves a certificate with an ${keyType} key to everything except ctx clients, by host name and by address`, async () => {
       const signer = keyType === 'rsa' ? await makeAuthority(folder, 'old', keyType) : authority;
       await makePair(folder, keyType, { authority: signer });
       const { port, dataDir, adminToken } = await start(...withPair(keyType));
       assert.equal(await statusOf(`https://localhost:${port}/healthz`, signer), 200);
-      // As browsers, curl and Go do.
+      // Offer the same protocols as browsers, curl and Go.
       const offers = { ca: signer.pem, ALPNProtocols: ['h2', 'http/1.1'] };
       for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) (await connect({ ...offers, maxVersion })).destroy();
       const client = await connect({ rejectUnauthorized: false, ALPNProtocols: ['http/1.1'] });
@@ -138,13 +138,13 @@ describe('TLS', () => {
     });
   }
 
-  it('a browser gets its certificate although its first message comes in parts', async () => {
+  it('serves the certificate to a browser whose ClientHello is fragmented', async () => {
     const { port } = await start(...withPair('good'));
     const relay = net.createServer((browser) => {
       const hub = net.connect(port, '127.0.0.1');
       browser.once('data', (hello: Buffer) => {
         hub.write(hello.subarray(0, 60));
-        // When the hub has answered this, it has read the first part.
+        // Once the hub has responded to this request, it has read the first fragment.
         void fetch(`http://127.0.0.1:${port}/healthz`).then(() => {
           hub.write(hello.subarray(60));
           browser.pipe(hub).pipe(browser);
@@ -157,7 +157,7 @@ describe('TLS', () => {
     relay.close();
   });
 
-  it("a certificate for the hub's own key is for everybody", async () => {
+  it("serves a certificate for the hub's own key to all clients", async () => {
     const dataDir = path.join(tempDir('ctx-tls-own'), 'data');
     fs.mkdirSync(dataDir, { mode: 0o700 });
     fs.copyFileSync(path.join(folder, 'good.key.pem'), path.join(dataDir, 'hub.key'));
@@ -167,7 +167,7 @@ describe('TLS', () => {
   });
 
   for (const [what, flags, says, code] of BAD_FLAGS) {
-    it(`start with ${what} says so`, async () => {
+    it(`start reports ${what}`, async () => {
       const dataDir = path.join(tempDir('ctx-tls-flags'), 'data');
       const refused = await hub(['start', '--port', '0', '--data-dir', dataDir, ...flags]);
       assert.equal(refused.code, code, refused.stderr);
@@ -181,7 +181,7 @@ describe('TLS', () => {
     ['expired', /has expired/],
     ['early', /is not valid before/],
   ] as const) {
-    it(`a certificate that is ${name} makes the hub degraded, and keeps nobody out who needs none`, async () => {
+    it(`a certificate that is ${name} marks the hub as degraded, but does not block clients that don't need it`, async () => {
       const { dataDir, address } = await start(...withPair(name));
       const status = await hub(['status', '--exit-code', '--data-dir', dataDir]);
       assert.equal(status.code, 1);
@@ -190,7 +190,7 @@ describe('TLS', () => {
     });
   }
 
-  it('a renewed certificate is taken up; half-replaced files are reported until they fit', async () => {
+  it('loads a renewed certificate, and reports mismatched files until both are replaced', async () => {
     const renewing = tempDir('ctx-tls-renew');
     const copy = (name: string, kind: 'cert' | 'key'): void =>
       fs.copyFileSync(path.join(folder, `${name}.${kind}.pem`), path.join(renewing, `now.${kind}.pem`));

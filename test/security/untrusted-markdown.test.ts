@@ -1,4 +1,4 @@
-/** Foreign text is shown as inert Markdown inside a fence. Checked with an independent CommonMark parser. */
+/** Untrusted text is shown as inert Markdown inside a fence. Checked with an independent CommonMark parser. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import type { StoredEntry } from '../../core/entry/entry';
@@ -14,21 +14,21 @@ const entryOf = (content: string): StoredEntry => ({
   ...{ timestamp: '2026-01-01T11:00:00Z', received_at: '2026-01-01T10:00:00.000Z' },
 });
 
-/** From which hostile Markdown is put together. */
+/** Fragments that are combined into hostile Markdown. */
 const PARTS = [
   ...['`', '``', '```', '````````', '~~~', '**', '[', ']', '(', ')', '](', '<', '>', '<b>', '!', '\\', '&amp;', '|'],
   ...['command:x', 'https://e.example', '-', '#', ' ', '    ', '\t', '\n', '\n\n', 'a', '1.', ':', '[x]: y', '- '],
   ...['> ', '<!--', '-->', '\u000b', '\u0085', '\u2028', '\u200d', '\ufeff'],
 ];
 
-/** What Markdown can do besides showing text. An address that leads outside is allowed where the reader sees it. */
+/** Markdown node types that do more than display text. External links are allowed if the reader can see the URL. */
 const ACTING = ['html', 'image', 'imageReference', 'linkReference', 'definition'];
 
 function checkDocument(content: string): void {
   const document = renderEntryDocument(entryOf(content));
   for (const type of ACTING) assert.deepEqual(nodesOf(document, type), [], content);
   for (const link of nodesOf(document, 'link')) assert.match(link.url ?? '', /^https:/, content);
-  // The last paragraph is ours: nothing can end the document before it, or take it in.
+  // The last paragraph is ctx's own. Untrusted text must not end the document early or swallow this paragraph.
   const last = blocksOf(document).at(-1);
   assert.match(last === undefined ? '' : textOf(last), /^From another project/, content);
 }
@@ -41,26 +41,26 @@ function checkInert(content: string): void {
   assert.equal(code?.value, escapeInvisible(content));
 }
 
-describe('foreign Markdown', function () {
+describe('untrusted Markdown', function () {
   this.timeout(300_000);
 
-  it('lets none of the known tricks act', () => {
+  it('neutralizes all known attacks', () => {
     for (const { content } of HOSTILE_ENTRIES) checkInert(content);
   });
 
-  it('lets nothing act, whatever is put together from the parts of Markdown', () => {
+  it('stays inert for any combination of Markdown fragments', () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...PARTS), { maxLength: 40 }), (chosen) => checkInert(chosen.join(''))),
       { numRuns: scaled(600, 20_000) },
     );
   });
 
-  it('a name that no hub would give away is no Markdown either', () => {
+  it('does not render an invalid name as Markdown', () => {
     const [heading] = blocksOf(renderUntrustedEntry({ ...entryOf('x'), origin: 'a`\n# [x](y)', client: '<b>' }));
     assert.equal(heading && textOf(heading), 'Decision 7 · a-----x--y- · -b- · 2026-01-01');
   });
 
-  it("an editor's document has lists, code and links, and tells a clock that was ahead", () => {
+  it('an editor document renders lists, code and links, and notes a clock that was ahead', () => {
     const source = [
       'Keep `this` *title*',
       '',
@@ -83,7 +83,7 @@ describe('foreign Markdown', function () {
     assert.match(document, /From another project.* The author's clock was 60 minutes ahead of the hub's.$/m);
   });
 
-  it("lets nothing act in an editor's document, and shows all of it", () => {
+  it('an editor document stays inert and shows all of the text', () => {
     for (const { content } of HOSTILE_ENTRIES) checkDocument(content);
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...PARTS), { maxLength: 40 }), (chosen) => checkDocument(chosen.join(''))),
@@ -92,7 +92,7 @@ describe('foreign Markdown', function () {
   });
 });
 
-describe('a message of the editor', () => {
+describe('an editor notification', () => {
   it('never becomes a link', () => {
     assert.equal(toMessageText('see\n[here](command:x)'), 'see [here] (command:x)');
   });

@@ -1,6 +1,6 @@
 /**
- * T20: foreign entries with any text reach people and agents in one form: our heading, then a fence that contains all
- * of the text. Nothing in it can execute, hide text or imitate our own output.
+ * T20: users and agents always see untrusted entries in the same form: a heading from ctx, then a fence around all of
+ * the text. Nothing in the fence can execute, hide text or imitate ctx's own output.
  */
 import assert from 'node:assert/strict';
 import { ENTRY_TYPES } from '../../core/entry/entry';
@@ -40,7 +40,7 @@ function checkForm(markdown: string): number {
   return at.length;
 }
 
-describe('T20: text of others', function () {
+describe('T20: untrusted text is fenced', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let reader: CliProject;
@@ -68,7 +68,7 @@ describe('T20: text of others', function () {
     for (const whole of WHOLE_TEXTS) assert.ok(text.includes(whole), whole);
   };
 
-  it('in the mirror', () => {
+  it('in the Markdown export', () => {
     const texts = ENTRY_TYPES.map((type) => reader.read(`hub/${type}s.md`));
     assert.equal(
       texts.reduce((count, text) => count + checkForm(text), 0),
@@ -77,14 +77,14 @@ describe('T20: text of others', function () {
     checkWhole(texts.join(''));
   });
 
-  it("in an agent's packet", async () => {
+  it("in an agent's context packet", async () => {
     const { stdout } = succeeded(await reader.ctx(['agent', '--include-hub', '--budget', '100000']));
     const [, shared = ''] = stdout.split(/^(?=# Shared by other projects$)/m);
     assert.equal(checkForm(shared), HOSTILE_ENTRIES.length);
     checkWhole(shared);
   });
 
-  it('in what an agent finds and reads', async () => {
+  it("in an agent's search and read results", async () => {
     const agent = await startAgent(reader);
     try {
       const recent = await agent.call('recent_team_knowledge', { days: 3650 });
@@ -100,14 +100,14 @@ describe('T20: text of others', function () {
     }
   });
 
-  it("in the editor's documents", () => {
+  it('in editor documents', () => {
     const documents = logEntries(hub.dataDir).map(renderEntryDocument);
     for (const each of documents) assert.deepEqual(invisibleIn(each), []);
-    // untrusted-markdown.test.ts checks that nothing in them acts.
+    // untrusted-markdown.test.ts checks that these documents are inert.
     checkWhole(documents.flatMap((each) => blocksOf(each).map(textOf)).join('\n'));
   });
 
-  it('in a terminal: one line of ours an entry in lists, its title last; whole in the same form', async () => {
+  it('in a terminal: lists show one line per entry with the title last, and full entries use the same fenced form', async () => {
     const { stdout } = succeeded(await reader.ctx(['list']));
     const lines = stdout.trimEnd().split('\n');
     assert.equal(lines.length, HOSTILE_ENTRIES.length);

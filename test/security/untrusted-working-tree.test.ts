@@ -1,6 +1,6 @@
 /**
- * T17: files below `.context/hub` that come from a branch or an archive are not published, shown or sent, even if they
- * are sealed.
+ * T17: files under `.context/hub` that come from a branch or an archive are never published, shown or sent, even if
+ * they are signed.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -21,9 +21,7 @@ import { shared } from '../support/shared-entry';
 
 const PLANTED = /Planted/;
 
-/**
- * The files of a project with entries that wait, were shared, were refused and were received, as ctx wrote them there.
- */
+/** Returns the files that ctx writes for a project with pending, shared, rejected and received entries. */
 async function filledFolder(env: NodeJS.ProcessEnv, type: EntryType): Promise<ReadonlyMap<string, string>> {
   const paths = projectPaths(path.join(tempDir('ctx-planted'), 'shop'));
   fs.mkdirSync(paths.contextDir, { recursive: true });
@@ -51,8 +49,8 @@ async function filledFolder(env: NodeJS.ProcessEnv, type: EntryType): Promise<Re
 const withoutSeals = (text: string): string => text.replaceAll(/"seal":"[^"]*",/g, '');
 
 /**
- * Creates lines without a seal, lines sealed by another user, and lines that this user sealed for another project, with
- * a mirror file of each kind.
+ * Creates unsigned lines, lines signed by another user, and lines that this user signed for another project, with a
+ * cache file of each kind.
  */
 async function plantedFiles(env: NodeJS.ProcessEnv): Promise<Map<string, string>> {
   const sources = [
@@ -65,7 +63,7 @@ async function plantedFiles(env: NodeJS.ProcessEnv): Promise<Map<string, string>
   return files;
 }
 
-describe('T17: the working tree is not believed', function () {
+describe('T17: the working tree is not trusted', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let project: CliProject;
@@ -87,7 +85,7 @@ describe('T17: the working tree is not believed', function () {
     execFileSync('git', [...who, ...args], { cwd: project.dir, env: project.env, stdio: 'pipe' });
   }
 
-  /** Puts the files into the folder of this user's ctx, by checking out a branch that contains them. */
+  /** Plants the files in this user's ctx folder by checking out a branch that contains them. */
   function checkOut(files: ReadonlyMap<string, string>): void {
     git('init', '-q', '-b', 'main');
     git('add', '-A');
@@ -121,7 +119,7 @@ describe('T17: the working tree is not believed', function () {
     return [sent, ...all].map(({ stdout, stderr }) => stdout + stderr).join('');
   }
 
-  it('a branch: nothing is written beside its files while git tracks them, and they are never used', async () => {
+  it('files from a branch are never used, and nothing is written next to them while Git tracks them', async () => {
     const files = await plantedFiles(project.env);
     const connection = files.get('connection.jsonl') ?? '';
     files.delete('connection.jsonl');
@@ -155,7 +153,7 @@ describe('T17: the working tree is not believed', function () {
     assert.match(status.stderr, /wasn't created in this folder/);
   });
 
-  it('folders of other users are left alone, and not used', async () => {
+  it("other users' folders are neither changed nor used", async () => {
     const theirs = path.join(project.dir, '.context', 'hub', '0123456789abcdef');
     const files = await filledFolder(userEnv(tempDir('ctx-eve')), 'decision');
     fs.mkdirSync(theirs);
@@ -165,7 +163,7 @@ describe('T17: the working tree is not believed', function () {
     assert.ok(!logOf(hub).some(({ content }) => content.includes('Planted')));
   });
 
-  it('what ctx keeps here is for this user alone, also while it is at work', async function () {
+  it("ctx's files are private to this user, even while ctx is running", async function () {
     if (isWindows) this.skip(); // File modes have no meaning on Windows.
     const listener = project.start(['connection', 'listen']);
     await listener.says(/up to date/, 30_000);
@@ -175,7 +173,8 @@ describe('T17: the working tree is not believed', function () {
     for (const folder of [dir, received]) {
       assert.equal(fs.statSync(folder).mode & 0o777, 0o700);
       for (const name of fs.readdirSync(folder)) {
-        // A lock may be gone by now, and SQLite for Node 20 has an empty folder for its own.
+        // A lock file may have been removed by now, and the SQLite library for Node 20 uses an empty folder as its
+        // lock.
         const file = fs.statSync(path.join(folder, name), { throwIfNoEntry: false });
         if (file?.isFile() === true) assert.equal(file.mode & 0o777, 0o600, name);
       }
@@ -184,7 +183,7 @@ describe('T17: the working tree is not believed', function () {
     assert.equal((await listener.finished).code, 0);
   });
 
-  it('a lock that is a link, or endless, is not followed or swallowed', async function () {
+  it('a lock file that is a link or never ends is not followed or read in full', async function () {
     if (isWindows) this.skip();
     const lock = path.join(project.dir, '.context', 'hub', '.files.lock');
     fs.symlinkSync('/dev/zero', lock);

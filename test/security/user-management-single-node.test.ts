@@ -1,4 +1,4 @@
-/** People on a single hub: hostile machines and hubs, restored backups, floods. */
+/** User management on a single hub: hostile machines and hubs, restored backups, and floods. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { ClientRequest, IncomingMessage } from 'node:http';
@@ -31,7 +31,7 @@ interface Post {
   readonly answer: Promise<IncomingMessage>;
 }
 
-/** Begins a request as the hub's page sends it. The caller writes the body. */
+/** Starts a request like those from the web UI. The caller writes the body. */
 function post({ port }: HubProcess, path: string, cookie = ''): Post {
   const headers = { 'content-type': 'application/json', 'sec-fetch-site': 'same-origin', cookie };
   const request = https.request({ host: '127.0.0.1', port, path, method: 'POST', headers, rejectUnauthorized: false });
@@ -41,7 +41,7 @@ function post({ port }: HubProcess, path: string, cookie = ''): Post {
   return { request, answer };
 }
 
-describe('people on one node', function () {
+describe('user management on one node', function () {
   this.timeout(60_000);
   let hub: HubProcess;
 
@@ -53,7 +53,7 @@ describe('people on one node', function () {
     removeTempDirs();
   });
 
-  it('T04: a damaged invitation is refused without a connection', async () => {
+  it('T04: a corrupt invitation is rejected without connecting', async () => {
     const connections: net.Socket[] = [];
     const server = net.createServer((socket) => {
       connections.push(socket);
@@ -65,7 +65,7 @@ describe('people on one node', function () {
     const line = `${body}.${crc32Hex(body)}`;
     const changed = Array.from(line, (each, at) => line.slice(0, at) + (each === '1' ? '2' : '1') + line.slice(at + 1));
     const prefixes = Array.from(line, (_, at) => line.slice(0, at)).filter((each) => each.length > 0);
-    // Runs in this process, because there are hundreds.
+    // Run in this process, because there are hundreds of cases.
     const io = { ...QUIET_IO, env: userEnv(tempDir()) };
     for (const text of [...changed, ...prefixes]) {
       await assert.rejects(runJoin([text], { input: false }, io), { code: 'usage' }, text);
@@ -76,7 +76,7 @@ describe('people on one node', function () {
     server.close();
   });
 
-  it('T03: a machine that joins cannot take the place of another one', async () => {
+  it('T03: a joining machine cannot replace another machine', async () => {
     const ada = await joined(hub, 'ada');
     const { id } = requireToken((await readJoinedHubs(ada.env))[0]?.token ?? '', 'mac', 'the token');
     const { code, trust } = parseInvitation(await invited(hub, 'mal'));
@@ -88,7 +88,7 @@ describe('people on one node', function () {
     assert.equal((await ada.run('shop', 'connection', 'register')).code, 0);
   });
 
-  it('T01: another hub with the same id does not take the place of the one that a machine has joined', async () => {
+  it('T01: another hub with the same ID cannot replace the hub that a machine has joined', async () => {
     const machine = await joined(hub, 'ida');
     const folder = path.join(tempDir('ctx-impostor'), 'data');
     fs.mkdirSync(folder, { mode: 0o700 });
@@ -104,7 +104,7 @@ describe('people on one node', function () {
     await impostor.stop();
   });
 
-  it('T05: the longest names of people and machines are no obstacle, also after a restart', async () => {
+  it('T05: maximum-length user and machine names work, even after a restart', async () => {
     const person = 'p'.repeat(64);
     for (const id of ['a'.repeat(16), 'b'.repeat(16)]) {
       const { code, trust } = parseInvitation(await invited(hub, person));
@@ -122,7 +122,7 @@ describe('people on one node', function () {
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
   });
 
-  it('T09: what a thief invites on the laptop of an operator goes with it', async () => {
+  it("T09: removing an operator's stolen laptop also revokes what the thief invited from it", async () => {
     const laptop = await joined(hub, 'kim');
     await operate(hub, 'role', 'kim', 'operator');
     await joined(hub, 'leo');
@@ -143,7 +143,7 @@ describe('people on one node', function () {
     const first = await operate<{ removed: string[]; invited: string[] }>(hub, 'remove', client);
     assert.deepEqual([first.removed, first.invited], [[client], others], 'they are named');
     assert.equal((await newMachine().run('.', 'join', open)).code, 77);
-    // It still works if the theft is discovered later.
+    // Removal still works if the theft is discovered later.
     for (const other of others) await operate(hub, 'remove', other ?? '');
     for (const thief of thieves) {
       const { code, stderr } = await thief.run('shop', 'connection', 'register');
@@ -152,7 +152,7 @@ describe('people on one node', function () {
     }
   });
 
-  it('T09: operators who give up their role or remove themselves elsewhere learn that it worked, and are out', async () => {
+  it('T09: operators who remotely demote or remove themselves get a confirmation, and lose access', async () => {
     const laptop = await joined(hub, 'uma');
     for (const order of [
       ['role', 'uma', 'writer'],
@@ -165,7 +165,7 @@ describe('people on one node', function () {
     assert.equal((await laptop.run('.', 'hub', 'people')).code, 77);
   });
 
-  it('T09: an order that an operator had begun on the page does nothing after the removal', async () => {
+  it('T09: a web UI request that an operator started before being removed has no effect', async () => {
     const laptop = await joined(hub, 'ola');
     await operate(hub, 'role', 'ola', 'operator');
     assert.equal((await laptop.run('shop', 'connection', 'register')).code, 0);
@@ -198,7 +198,7 @@ describe('people on one node', function () {
     await operate(hub, 'redact', 'kiln/kiln-0');
   });
 
-  it('T10: a restored backup brings back nobody, and no text that was taken back', async () => {
+  it('T10: restoring a backup brings back neither removed users nor retracted text', async () => {
     const home = path.dirname(hub.dataDir);
     const run = async (...args: readonly string[]): Promise<string> => {
       const done = await ctx(['hub', ...args, '--data-dir', hub.dataDir], { cwd: home, env: userEnv(home) });
@@ -221,18 +221,18 @@ describe('people on one node', function () {
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
     assert.notEqual((await leaver.run('shop', 'connection', 'register')).code, 0);
     await hub.stop();
-    // Even without clients.json, the audit log shows who left.
+    // Even without clients.json, the audit log shows who was removed.
     for (const name of ['clients.json', 'clients.known.json']) fs.rmSync(path.join(hub.dataDir, name));
     assert.doesNotMatch(await run('restore', 'kept', '--yes'), /fay/);
     assert.doesNotMatch(log(), /SESAME/);
-    // A backup that is copied by hand brings everybody back, and the hub reports that.
+    // Copying a backup by hand readmits all removed users, and the hub reports that.
     fs.rmSync(hub.dataDir, { recursive: true });
     fs.cpSync(path.join(home, 'kept'), hub.dataDir, { recursive: true });
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
     assert.match(hub.process.stderr(), /is a copy.*with access: .*fay \(writer\)/);
   });
 
-  describe('T16: a restore repeats what is true now', () => {
+  describe('T16: a restore replays only changes that still apply', () => {
     let own: HubProcess;
     let backups = 0;
     const log = (): string => fs.readFileSync(path.join(own.dataDir, 'entries.jsonl'), 'utf8');
@@ -255,7 +255,7 @@ describe('people on one node', function () {
       own = await startHub();
     });
 
-    it('not an order to hide that is older than the backup, on entries that came after the order', async () => {
+    it('does not apply a hide from before the backup to entries shared after that hide', async () => {
       await publish('first');
       await operate(own, 'hide', '--person', 'ada');
       await publish('second');
@@ -267,7 +267,7 @@ describe('people on one node', function () {
       assert.equal(fs.readFileSync(path.join(elsewhere, 'entries.jsonl'), 'utf8'), log());
     });
 
-    it('not an order to hide that was undone before a second restore', async () => {
+    it('does not replay a hide that was undone before a second restore', async () => {
       await publish('third');
       const backup = await backUp();
       const restored = async (): Promise<void> => {
@@ -284,7 +284,7 @@ describe('people on one node', function () {
     });
   });
 
-  it('T22: a reader who registers again and again is slowed down, before the audit log is full of it', async () => {
+  it('T22: a reader who registers repeatedly is rate-limited before flooding the audit log', async () => {
     const [known] = await readJoinedHubs((await joined(hub, 'rex', '--role', 'reader')).env);
     assert.ok(known);
     const session = await openSession({ address: hub.address, token: known.token, trust: known.trust });
@@ -297,7 +297,7 @@ describe('people on one node', function () {
     await session.close();
   });
 
-  it('T22: 10,000 refusals from one address are at most 5 lines, and the files never exceed 100 MiB', async () => {
+  it('T22: 10,000 rejected requests from one address log at most 5 lines, and the files never exceed 100 MiB', async () => {
     const dataDir = path.join(tempDir('ctx-full-audit'), 'data');
     fs.mkdirSync(dataDir, { mode: 0o700 });
     const files = Array.from({ length: 10 }, (_, age) =>
@@ -312,7 +312,7 @@ describe('people on one node', function () {
     const lane = async (): Promise<void> => {
       while (left-- > 0) await guess(flooded.port);
     };
-    // More than the hub delays at once, so it drops the others.
+    // Send more requests than the hub can delay concurrently, so that it drops the rest.
     await Promise.all(Array.from({ length: 400 }, lane));
     await flooded.stop();
     const lines = fs.readFileSync(path.join(dataDir, 'audit.jsonl'), 'utf8').trim().split('\n');

@@ -1,4 +1,4 @@
-/** People on each kind of hub: a change made by one process applies to all of them. */
+/** User management on each kind of hub: a change made through one process applies to all processes. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -30,7 +30,7 @@ const people = async (hub: HubProcess): Promise<readonly PersonInfo[]> =>
 const share = (machine: Machine, folder: string, title: string): Promise<Finished> =>
   machine.run(folder, 'add', 'convention', title, '--section', 'Team', '--share');
 
-/** All texts below a folder. */
+/** Returns the contents of all files under a folder. */
 function textsIn(folder: string): string {
   return fs
     .readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -44,7 +44,7 @@ const textIn = (file: string): string => (fs.existsSync(file) ? fs.readFileSync(
 
 const codeOf = (error: unknown): string => (error instanceof HubError ? error.code : String(error));
 
-/** The token of a machine that has joined. */
+/** Returns a joined machine's token. */
 async function tokenOf({ env }: Machine): Promise<string> {
   const [hub] = await readJoinedHubs(env);
   assert.ok(hub);
@@ -54,10 +54,10 @@ async function tokenOf({ env }: Machine): Promise<string> {
 onEachLayout('people', (layout) => {
   const first = (): HubProcess => layout().hubs[0];
   const last = (): HubProcess => layout().hubs.at(-1) ?? first();
-  /** A name is never reused, so each attempt of a test needs its own. */
+  /** Names cannot be reused, so each test attempt needs new ones. */
   let attempt = 0;
 
-  it('T03: an invitation adds one machine, wherever it is used; who comes second learns when it was used', async () => {
+  it('T03: an invitation adds one machine across all nodes, and a second attempt is told when it was used', async () => {
     const line = await invited(first(), 'ada');
     const elsewhere = formatInvitation({ ...parseInvitation(line), addresses: [last().address] });
     const [one, other] = [newMachine(), newMachine()];
@@ -69,7 +69,7 @@ onEachLayout('people', (layout) => {
     assert.equal((await people(last())).find(({ name }) => name === 'ada')?.machines.length, 1);
   });
 
-  it('T05, T08: projects connect without a secret, entries carry the name, and roles hold', async () => {
+  it('T05, T08: projects connect without a secret, entries carry the user name, and roles are enforced', async () => {
     const [writer, reader] = await Promise.all([joined(first(), 'bob'), joined(last(), 'cyd', '--role', 'reader')]);
     for (const folder of ['shop', 'billing']) {
       const done = await writer.run(folder, 'connection', 'register');
@@ -91,7 +91,7 @@ onEachLayout('people', (layout) => {
     await session.close();
   });
 
-  it('T08: readers mark nothing, writers flag and take back what is theirs, operators do it all', async () => {
+  it('T08: readers cannot mark entries, writers can flag entries and retract their own, and operators can do everything', async () => {
     const roles = ['reader', 'writer', 'operator'] as const;
     const colleague = await joined(first(), 'zoe');
     const machines = await Promise.all(roles.map((role) => joined(last(), `a-${role}`, '--role', role)));
@@ -130,7 +130,7 @@ onEachLayout('people', (layout) => {
     });
   });
 
-  it('T10: a backup that is restored elsewhere with the audit log brings back no text and nobody', async () => {
+  it('T10: restoring a backup elsewhere with the audit log brings back neither retracted text nor removed users', async () => {
     const hub = first();
     const { token } = await registerClient(hub, 'cave');
     await publishEach(hub, token, [published('leaked', 'Say SESAME')]);
@@ -149,7 +149,7 @@ onEachLayout('people', (layout) => {
     assert.match((await hubCommand(dataDir, 'verify')).stdout, /sound/);
   });
 
-  it('T09: somebody who is removed is out everywhere within a second, with machines, guests and invitations', async () => {
+  it('T09: a removed user loses access everywhere within a second, along with their machines, guests and invitations', async () => {
     const [name, friend] = [`eve-${++attempt}`, `mal-${attempt}`];
     const machines = await Promise.all([joined(first(), name), joined(last(), name), joined(first(), name)]);
     await operate(first(), 'role', name, 'operator');
@@ -198,7 +198,7 @@ onEachLayout('people', (layout) => {
     assert.match(again.stderr, new RegExp(`${name} was removed on`), 'a name is never given twice');
   });
 
-  it('T06: no secret lies about, neither of the hub nor of a machine', async () => {
+  it('T06: no hub or machine secret is left exposed', async () => {
     const machine = await joined(first(), 'dan');
     assert.equal((await machine.run('shop', 'connection', 'register')).code, 0);
     const known = layout().hubs.flatMap(({ dataDir, process: running }) => [
@@ -211,7 +211,7 @@ onEachLayout('people', (layout) => {
     for (const text of [...known, textsIn(machine.env['HOME'] ?? '')]) assert.doesNotMatch(text, INVITATION_CODE);
   });
 
-  it('T22: the audit names who did what, and filters by person', async () => {
+  it('T22: the audit log records who did what, and can be filtered by user', async () => {
     const line = await invited(first(), 'gus');
     assert.equal((await newMachine().run('.', 'join', line)).code, 0);
     await operate(first(), 'role', 'gus', 'reader');
@@ -254,7 +254,7 @@ onEachLayout('people', (layout) => {
     for (const session of sessions) await session.close();
   });
 
-  it('T11: the day on which somebody was last seen is the same on every node, also after all were restarted', async () => {
+  it("T11: a user's last-seen date is the same on every node, even after all nodes restart", async () => {
     const days = (): Promise<readonly string[]> =>
       Promise.all(
         layout().hubs.map((hub) =>

@@ -13,16 +13,16 @@ import { plainText, WORST_TEXTS } from '../support/worst-case-texts';
 
 const BYTES = 1024 * 1024;
 const NAMES = Object.keys(WORST_TEXTS);
-/** A quadratic algorithm takes minutes for 1 MiB, and measuring noise never reaches this limit. */
+/** A quadratic algorithm takes minutes for 1 MiB, and measurement noise never reaches this limit. */
 const FLOOR_MS = 3_000;
 
 const allowed = (plainMs: number): number => Math.max(FLOOR_MS, 3 * plainMs);
 
-describe('T12: the worst input', function () {
+describe('T12: worst-case input', function () {
   this.timeout(300_000);
   after(removeTempDirs);
 
-  /** @returns processor time in ms, by operation */
+  /** @returns CPU time in ms, by operation */
   async function throughHub(textOf: (name: string) => string): Promise<Record<string, number>> {
     const dataDir = path.join(tempDir('ctx-hub'), 'data');
     const hub = await startHub({ dataDir, env: TELLS_CPU_TIME });
@@ -51,7 +51,7 @@ describe('T12: the worst input', function () {
     return { ...spent, restart: cpuMsOf(await (await startHub({ dataDir, env: TELLS_CPU_TIME })).stop()) };
   }
 
-  it('passes through a hub and its readers like plain text', async () => {
+  it('passes through a hub and its readers as fast as plain text', async () => {
     const worst = await throughHub((name) => WORST_TEXTS[name]?.(BYTES) ?? '');
     const plain = await throughHub((name) => `${name}\n${plainText(BYTES - 100)}`);
     for (const [what, spent] of Object.entries(worst)) {
@@ -72,7 +72,7 @@ describe('T12: the worst input', function () {
     }
 
     for (const [name, worst] of Object.entries(WORST_TEXTS)) {
-      it(`${name}: read like plain text`, async () => {
+      it(`${name}: is read as fast as plain text`, async () => {
         const spent = await reading(worst(BYTES));
         if (spent > FLOOR_MS) assert.ok(spent <= allowed(await reading(plainText(BYTES))), `${spent} ms`);
       });
