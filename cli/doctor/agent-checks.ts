@@ -1,4 +1,4 @@
-/** Tries what `ctx agent --install` has written, as the agents do: it starts the server, and runs the hooks. */
+/** Tests the setup from `ctx agent install` by starting the MCP server and running the hooks, as an agent would. */
 import { spawn } from 'node:child_process';
 import os from 'node:os';
 import { createInterface } from 'node:readline';
@@ -19,7 +19,7 @@ const START = {
   params: { protocolVersion: '2025-06-18', capabilities: {}, clientInfo: { name: 'ctx doctor', version: '1' } },
 };
 
-/** The hook does not count this as a new session, even if a variable leads it to the project. */
+/** Hook input that doesn't count as a new session, even if an environment variable points the hook at the project. */
 const NOWHERE = { hook_event_name: 'SessionStart', source: 'compact', cwd: os.tmpdir() };
 
 const SILENCER = / 2>.*$/;
@@ -31,14 +31,16 @@ function commandOf(value: object, { hasLoginShell }: Agent, { SHELL = '/bin/sh' 
   return hasLoginShell === true ? [SHELL, '-lc', command] : ['/bin/sh', '-c', command];
 }
 
-/** Our own commands, never those in the file: doctor must not run what a repository names. */
+/**
+ * Returns the commands to test. They come from our own table, because doctor must never run commands from a repository.
+ */
 const trialsOf = ({ readers, config }: TargetFile, env: Env) =>
   readers
     .flatMap((agent) => config?.values.map(({ value }) => ({ agent, command: commandOf(value, agent, env) })) ?? [])
-    // That one is silent unless an entry fits, and started like the others.
+    // Skip the prompt hook. It prints nothing unless an entry matches, and it starts the same way as the other hooks.
     .filter(({ command }) => !command.join(' ').includes('--prompt'));
 
-/** @returns whether it answers with a line of JSON. A login shell may print others first. */
+/** Runs a command and returns whether it printed a line of JSON. A login shell may print other lines first. */
 async function answers([program = '', ...args]: readonly string[], cwd: string, env: Env): Promise<boolean> {
   const child = spawn(program, args, { cwd, env, stdio: ['pipe', 'pipe', 'ignore'], shell: isWindows });
   for (const each of [child, child.stdin]) each.on('error', () => undefined);
@@ -60,26 +62,26 @@ export async function checkAgents({ root }: ProjectPaths, { env }: ProgramIo): P
   const request = { root, env, install: true, dryRun: true };
   const { files, problems } = await applyAgentEdits(findConfigTargets(CLIENT_NAMES, root, env), request);
   const faults = [
-    // Links to a user's own collection of settings are no fault.
+    // Symlinks to the user's own dotfiles aren't a problem.
     ...problems.map(({ message }) => message).filter((message) => !message.includes('resolves outside the project')),
     ...files.flatMap(({ before = '', doubt }) => (before.includes('ctx') ? (doubt ?? []) : [])),
   ];
   if (faults.length > 0)
-    return warningResult(faults.map(sanitizeLine).join('\n'), 'Repair that, then run: ctx agent --install');
+    return warningResult(faults.map(sanitizeLine).join('\n'), 'Fix the problem, then run: ctx agent install');
   const trials = files.flatMap(({ target, wasSetUp }) => (wasSetUp ? trialsOf(target, env) : []));
   if (trials.length === 0)
-    return skippedResult('none is set up to search shared entries', 'Set them up: ctx agent --install');
+    return skippedResult('no agents are set up to search shared entries', 'Set them up: ctx agent install');
   const commands = [...new Map(trials.map(({ command }) => [String(command), command])).values()];
   const works = await Promise.all(commands.map((command) => answers(command, root, getAgentEnv(env))));
   const silent = trials.filter(({ command }) => !works[commands.map(String).indexOf(String(command))]);
   const [first] = silent;
-  if (first === undefined) return okResult(`${named(trials)}: ctx starts and answers`);
+  if (first === undefined) return okResult(`${named(trials)}: ctx starts and responds`);
   const blocker = findPathProblem(env, silent.find(({ agent }) => agent.hasLoginShell)?.agent);
   if (blocker !== undefined)
     return warningResult(`${named(silent)}: ${sanitizeLine(blocker.what)}`, sanitizeLine(blocker.next));
   const aloud = first.command.map((word) => (isWindows ? word : shellQuote(word.replace(SILENCER, '')))).join(' ');
   return warningResult(
-    `${named(silent)}: no answer from ctx`,
-    `Run this here, and see what it says: ${sanitizeLine(aloud)}`,
+    `${named(silent)}: no response from ctx`,
+    `Run this command to see the error: ${sanitizeLine(aloud)}`,
   );
 }

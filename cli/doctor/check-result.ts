@@ -1,18 +1,18 @@
-/** What a check of `ctx doctor` has found. */
+/** The result of a single `ctx doctor` check. */
 import { ERROR_CODE_INFO, type ErrorCode, type HubError } from '../../core/base/errors';
 import { sanitizeLine } from '../common/output';
 
 export interface CheckResult {
-  /** `warning`: it works, but perhaps not for long or not as intended; `skipped`: nothing could be checked. */
+  /** `warning` means it works but needs attention. `skipped` means there was nothing to check. */
   readonly status: 'ok' | 'warning' | 'failed' | 'skipped';
   readonly message: string;
-  /** What to do about it, in one sentence. */
+  /** The suggested fix, in one sentence. */
   readonly next?: string | undefined;
-  /** Exit code of a failure. */
+  /** The exit code, if the check failed. */
   readonly exit?: number;
 }
 
-/** By the name of the check, in the order in which they depend on each other. */
+/** Results by check name, in dependency order. */
 export type CheckResults = Readonly<Record<string, CheckResult>>;
 
 export const okResult = (message: string): CheckResult => ({ status: 'ok', message });
@@ -25,6 +25,6 @@ export const failedResult = (message: string, next: string, code: ErrorCode): Ch
   exit: ERROR_CODE_INFO[code].exit,
 });
 
-/** For a check that could not read what it needs. */
+/** Creates the result for a check that couldn't read a required file. */
 export const unreadableResult = ({ message, code }: HubError): CheckResult =>
-  failedResult(sanitizeLine(message), 'Repair that file, then run "ctx doctor" again.', code);
+  failedResult(sanitizeLine(message), 'Fix that file, then run "ctx doctor" again.', code);

@@ -1,4 +1,4 @@
-/** `ctx doctor`: checks everything from this machine to the hub, and says what to do about the first failure. */
+/** `ctx doctor` checks the local setup and the hub connection, and suggests a fix for the first problem. */
 import type { Command } from 'commander';
 import { readConnection } from '../../core/client/state/connection-file';
 import { findProject } from '../../core/client/project/project-directory';
@@ -33,7 +33,7 @@ async function findingsOf(version: string, io: ProgramIo): Promise<CheckResults>
     'key file': await checkKeyFile(io),
   };
   if (paths === undefined) {
-    const project = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or above it`, 'Create it: ctx init');
+    const project = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or its parents`, 'Create it: ctx init');
     return { ...machine, project, command: checkCommand(io) };
   }
   const project = {
@@ -83,20 +83,26 @@ async function doctor(flags: JsonFlag, { io, version, exit }: Context): Promise<
 }
 
 const HELP = `
-Checks, in this order: version, permissions, disk, local hub, key file, project and its files, git, connection,
-address, DNS, TCP, TLS, HTTP, authentication, protocol, role, history, clock, outbox, AI agents that are set up, and
-which ctx comes first on PATH. It changes nothing.
+Checks, in order: version, permissions, disk space, local hub, key file,
+project files, Git, connection, address, DNS, TCP, TLS, HTTP, authentication,
+protocol, role, history, clock, outbox, AI agents, and which ctx is first on
+your PATH. Makes no changes.
 
-Exit codes: 0 nothing failed (there may be warnings); otherwise that of the first failure, such as 69 hub unreachable,
-            77 token refused, 78 connection or key unusable, 73 permissions, 74 disk
+Exits with 0 if no check failed, even if there are warnings. Otherwise, exits
+with the code of the first failure, for example:
+  69  Hub unreachable
+  73  Permission problem
+  74  Disk problem
+  77  Token rejected
+  78  Invalid connection or key
 
 Examples:
   $ ctx doctor
   $ ctx doctor --json | jq '.checks[] | select(.status != "ok")'`;
 
 export function addTo(program: Command, context: Context): void {
-  const about = 'check everything from this project to the hub, and say what to do about problems';
+  const about = 'Diagnose setup problems';
   addCommand(program, 'doctor', about, HELP)
-    .option('--json', 'print one line of JSON')
+    .option('--json', 'Output JSON')
     .action((flags: JsonFlag) => doctor(flags, context));
 }

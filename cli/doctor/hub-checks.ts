@@ -1,4 +1,4 @@
-/** The checks of the connection to the hub, step by step, and of the difference between the clocks. */
+/** `ctx doctor` checks for each step of the hub connection, and for clock skew. */
 import path from 'node:path';
 import { getClientId, type Connection, findPreviousFolder } from '../../core/client/state/connection-file';
 import { STEP_ADVICE } from '../../core/client/transport/connect';
@@ -22,7 +22,7 @@ import {
   warningResult,
 } from './check-result';
 
-/** What happened. The advice has its own line. */
+/** Returns the error message without its advice, which is printed on a separate line. */
 const factOf = (error: HubError): string => sanitizeLine(error.fact.replace(/\.$/, ''));
 
 export async function checkConnection(
@@ -37,10 +37,10 @@ export async function checkConnection(
   const earlier = await findPreviousFolder(paths, env);
   if (earlier === undefined) return skippedResult('not connected to a hub', 'Connect: ctx connection register');
   const since = `since it was moved or copied from ${sanitizeLine(earlier.place)}`;
-  return skippedResult(`not connected to a hub ${since}`, 'Keep the connection: ctx connection move');
+  return skippedResult(`not connected to a hub ${since}`, 'Restore the connection: ctx connection move');
 }
 
-/** Checks the hub on this machine, if there is one. Its operator gets details that clients do not get. */
+/** Checks the hub on this machine, if any. Local access reveals details that clients can't see. */
 export async function checkLocalHub(
   connection: Connection | HubError | undefined,
   { env }: ProgramIo,
@@ -48,8 +48,8 @@ export async function checkLocalHub(
   const usual = await findLocalHub(defaultDataDir(env));
   const file = connection instanceof HubError ? undefined : connection?.admin_token_file;
   const hub = usual.kind === 'stopped' && file !== undefined ? await findLocalHub(path.dirname(file)) : usual;
-  if (hub.kind === 'stopped') return skippedResult('none is running');
-  const next = 'Look at "ctx hub status" and the log of the hub.';
+  if (hub.kind === 'stopped') return skippedResult('not running');
+  const next = 'Check "ctx hub status" and the hub log.';
   if (hub.kind !== 'running') return warningResult(`${sanitizeLine(hub.file.address)} is not ready`, next);
   const { address, engine, database, problems } = parseStatus((await sendStatusRequest(hub.file)).body);
   const [problem] = problems;
@@ -57,7 +57,7 @@ export async function checkLocalHub(
   return okResult(sanitizeLine(`${address}, engine ${engine}${database === undefined ? '' : `, ${database}`}`));
 }
 
-/** What a hub says of itself, and whether its log still has the last entry read here, which it knows by its digest. */
+/** Fetches the hub's status and checks, by digest, that its log still contains the last entry this project read. */
 export async function probeHub(session: HubSession, cursor: Cursor | undefined) {
   const { hello, address } = session;
   const status = await session.status().catch(onHubError((fault) => fault));
@@ -74,11 +74,11 @@ export type HubProbe = Awaited<ReturnType<typeof probeHub>>;
 
 interface Reached {
   readonly session: HubSession;
-  /** Errors of the addresses that did not answer. */
+  /** The errors from unreachable addresses. */
   readonly unreached: readonly HubError[];
 }
 
-/** Tries all addresses at the same time, so that several silent ones take no longer than one. */
+/** Tries all addresses concurrently, so that their timeouts overlap. */
 async function reach(connection: Connection, { signal }: ProgramIo): Promise<Reached | HubError> {
   const { token, trust, hub_id: hubId } = connection;
   const unreached: HubError[] = [];
@@ -96,63 +96,60 @@ async function reach(connection: Connection, { signal }: ProgramIo): Promise<Rea
   return unreached[0] ?? new HubError('config', 'The connection has no address.', { step: 'address' });
 }
 
-/** The steps before the failed one succeeded. Those after it were not tried. */
+/** Reports the steps before the failure as passed and the steps after it as skipped. */
 function failedSteps(error: HubError): CheckResults {
   const at = CONNECT_STEPS.indexOf(error.step ?? 'protocol');
   const steps = CONNECT_STEPS.map((step, index) => {
-    if (index !== at) return [step, index < at ? okResult('worked') : skippedResult('not tried')] as const;
+    if (index !== at) return [step, index < at ? okResult('passed') : skippedResult('not tried')] as const;
     return [step, failedResult(factOf(error), error.advice ?? STEP_ADVICE[step], error.code)] as const;
   });
-  const none = skippedResult('no hub to ask');
+  const none = skippedResult('no hub connection');
   return { ...Object.fromEntries(steps), role: none, history: none, clock: none };
 }
 
 function workedSteps({ session: { address, hello }, unreached: [silent] }: Reached): CheckResults {
-  const what = silent && `another address of this hub does not answer: ${factOf(silent)}`;
+  const what = silent && `one of the hub's addresses is unreachable: ${factOf(silent)}`;
   return {
     address: what === undefined ? okResult(address) : warningResult(what, STEP_ADVICE[silent?.step ?? 'tcp']),
-    dns: okResult('the name was resolved'),
+    dns: okResult('hostname resolved'),
     tcp: okResult('connected'),
-    tls: okResult('it is the right hub'),
-    http: okResult('a hub answered'),
-    auth: okResult('the token is accepted'),
+    tls: okResult('hub identity verified'),
+    http: okResult('hub responded'),
+    auth: okResult('token accepted'),
     protocol: okResult(`hub ${sanitizeLine(hello.hub)} uses protocol version ${hello.versions.join(', ')}`),
   };
 }
 
 function checkRole({ hello: { role }, status }: HubProbe): CheckResult {
   if (status instanceof HubError)
-    return warningResult(`${role}; it did not report its status: ${sanitizeLine(status.message)}`, 'Try again.');
+    return warningResult(`${role}; could not get the hub's status: ${sanitizeLine(status.message)}`, 'Try again.');
   const [[problem], [trouble] = [], version] = [status.problems, status.troubles, status.version];
   if (problem === undefined) return okResult(`${role}, version ${sanitizeLine(version)}`);
   if (trouble === undefined)
-    return warningResult(`the hub reports: ${sanitizeLine(problem)}`, 'Ask its operator to run "ctx hub status".');
+    return warningResult(`the hub reports: ${sanitizeLine(problem)}`, 'Ask the hub operator to run "ctx hub status".');
   return warningResult(
     `the hub reports: ${sanitizeLine(trouble.what)}`,
-    `Tell its operator: ${sanitizeLine(trouble.next)}`,
+    `Tell the hub operator: ${sanitizeLine(trouble.next)}`,
   );
 }
 
 function checkHistory({ hello, history }: HubProbe, connection: Connection, cursor: Cursor | undefined): CheckResult {
   const head = `#${hello.head.sequence}`;
   if (history === 'unknown') {
-    const operator = `The hub's operator can approve it, on the hub's machine: ctx hub client approve ${getClientId(connection)}`;
-    return warningResult("this client waits for the operator's approval: it can publish, but not read", operator);
+    const operator = `Ask the operator to run this on the hub's machine: ctx hub client approve ${getClientId(connection)}`;
+    return warningResult('this client is awaiting operator approval and can publish but not read', operator);
   }
   if (cursor === undefined) return okResult(`nothing read yet; the hub is at ${head}`);
   if (history === 'same') return okResult(`read up to #${cursor.sequence}; the hub is at ${head}`);
-  const restored = `the hub was restored: it is at ${head}, this project had read up to #${cursor.sequence}`;
-  return warningResult(
-    history.code === 'diverged' ? restored : sanitizeLine(history.message),
-    'Read it again: ctx connection sync',
-  );
+  const restored = `the hub was restored: it is at ${head}, but this project had read up to #${cursor.sequence}`;
+  return warningResult(history.code === 'diverged' ? restored : sanitizeLine(history.message), 'Sync again: ctx sync');
 }
 
 function checkClock({ clockOffsetMs }: HubSession): CheckResult {
   const seconds = Math.round(Math.abs(clockOffsetMs) / 1_000);
   const what = `this machine's clock is ${seconds} s ${clockOffsetMs > 0 ? 'behind' : 'ahead of'} the hub's`;
   if (!isClockSkewed(clockOffsetMs)) return okResult(what);
-  return warningResult(what, 'Set both clocks with NTP. Nothing is lost, but readers see that the times differ.');
+  return warningResult(what, 'Sync both clocks with NTP. No data is lost, but timestamps will be inconsistent.');
 }
 
 export async function checkHub(connection: Connection, paths: ProjectPaths, io: ProgramIo): Promise<CheckResults> {

@@ -1,4 +1,4 @@
-/** The checks of this machine and of the project's files, connected or not. They change nothing. */
+/** Read-only `ctx doctor` checks for this machine and the project's files. They don't need a hub. */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
@@ -20,7 +20,7 @@ import { findCtxOnPath, canWrite } from '../agent-setup/path-check';
 import { pluralize, sanitizeLine } from '../common/output';
 import { failedResult, type CheckResult, okResult, skippedResult, warningResult } from './check-result';
 
-/** With less space than this, a hub or an outbox will soon be full. */
+/** The low disk space warning threshold. Below it, a hub or outbox could soon run out of space. */
 const LITTLE_SPACE_BYTES = 100 * 1024 * 1024;
 const NO_SPACE_BYTES = 1024 * 1024;
 const MIN_NODE = [20, 18] as const;
@@ -38,41 +38,41 @@ export async function checkUserFolder({ env }: ProgramIo): Promise<CheckResult> 
   const name = sanitizeLine(home);
   const stats = await fsp.stat(home).catch(() => undefined);
   if (stats === undefined) {
-    if (canWrite(path.dirname(home))) return okResult(`${name} will be created when it is needed`);
-    const next = 'Create it, or name another folder with CTX_HOME.';
+    if (canWrite(path.dirname(home))) return okResult(`${name} will be created when needed`);
+    const next = 'Create it, or set CTX_HOME to a different folder.';
     return failedResult(`${name} does not exist and cannot be created`, next, 'cannot_create');
   }
-  if (!stats.isDirectory()) return failedResult(`${name} is not a folder`, 'Move it away.', 'cannot_create');
+  if (!stats.isDirectory()) return failedResult(`${name} is not a folder`, 'Move or rename it.', 'cannot_create');
   if (!canWrite(home))
     return failedResult(
-      `${name} cannot be written by this user`,
+      `${name} is not writable by this user`,
       `Check its owner and mode: ls -ld ${name}`,
       'cannot_create',
     );
-  // Root may write anywhere, so the mode counts as well.
-  if (!isOpenToOthers(stats.mode)) return okResult(`only this user can open ${name}`);
-  return warningResult(`${name} is open to other users of this machine`, `Restrict access: chmod 700 ${name}`);
+  // Also check the mode, because root can write anywhere.
+  if (!isOpenToOthers(stats.mode)) return okResult(`only this user can access ${name}`);
+  return warningResult(`${name} is accessible to other users on this machine`, `Restrict access: chmod 700 ${name}`);
 }
 
 export async function checkKeyFile({ env }: ProgramIo): Promise<CheckResult> {
   const name = sanitizeLine(userKeyPath(env));
   const stats = await fsp.lstat(userKeyPath(env)).catch(() => undefined);
-  if (stats === undefined) return okResult('none yet; the first registration creates it');
+  if (stats === undefined) return okResult('not created yet (created on first registration)');
   if (!stats.isFile() || stats.size !== KEY_BYTES)
     return failedResult(
-      `${name} is not a key of ${KEY_BYTES} bytes`,
+      `${name} is not a valid ${KEY_BYTES}-byte key`,
       'Register again: ctx connection register.',
       'config',
     );
   if (!isOpenToOthers(stats.mode)) return okResult(name);
   return failedResult(
-    `${name} can be read by other users of this machine`,
+    `${name} is readable by other users on this machine`,
     `Restrict access: chmod 600 ${name}`,
     'config',
   );
 }
 
-/** In the nearest existing folder. */
+/** Returns the free space at `dir` or its nearest existing parent. */
 async function spaceAt(dir: string): Promise<{ readonly place: string; readonly bytes: number }> {
   let place = path.resolve(dir);
   while (!fs.existsSync(place) && path.dirname(place) !== place) place = path.dirname(place);
@@ -83,19 +83,20 @@ async function spaceAt(dir: string): Promise<{ readonly place: string; readonly 
 export async function checkDisk({ env, cwd }: ProgramIo): Promise<CheckResult> {
   const [here, home] = [await spaceAt(cwd), await spaceAt(ctxHome(env))];
   const { place, bytes } = home.bytes < here.bytes ? home : here;
-  if (bytes === Infinity) return skippedResult('the free space is not known');
+  if (bytes === Infinity) return skippedResult('free space unknown');
   const what = `${Math.floor(bytes / 1024 / 1024)} MiB free at ${sanitizeLine(place)}`;
-  if (bytes < NO_SPACE_BYTES) return failedResult(what, 'Free some space.', 'disk_full');
-  return bytes < LITTLE_SPACE_BYTES ? warningResult(what, 'Free some space soon.') : okResult(what);
+  if (bytes < NO_SPACE_BYTES) return failedResult(what, 'Free up disk space.', 'disk_full');
+  return bytes < LITTLE_SPACE_BYTES ? warningResult(what, 'Free up disk space soon.') : okResult(what);
 }
 
-/** If another program is named `ctx`, the user can run `ctx-hub`. */
+/** Checks whether a different program named `ctx` comes first on the PATH. */
 export function checkCommand({ env }: ProgramIo): CheckResult {
   const command = findCtxOnPath(env);
   if (command === undefined) return skippedResult('no ctx on PATH');
   if (command.isOurs) return okResult(sanitizeLine(command.file));
-  const next = 'Type "ctx-hub" instead of "ctx", or put the folder of this ctx first.';
-  return warningResult(`"ctx" runs another program, which comes first on PATH: ${sanitizeLine(command.file)}`, next);
+  const next =
+    'Use "ctx-hub" instead of "ctx", or move the directory that contains this ctx to the front of your PATH.';
+  return warningResult(`a different program named "ctx" comes first on PATH: ${sanitizeLine(command.file)}`, next);
 }
 
 async function writeProblem(file: string): Promise<CheckResult | undefined> {
@@ -105,7 +106,7 @@ async function writeProblem(file: string): Promise<CheckResult | undefined> {
   if (stats === undefined) return undefined;
   if (stats.isSymbolicLink()) return fail('is a symbolic link', 'Replace it with the real file.');
   if (isMarkedReadOnly(stats.mode)) return fail('is marked read-only', `Make it writable: chmod u+w ${name}`);
-  return canWrite(file) ? undefined : fail('cannot be written by this user', 'Check its owner and mode.');
+  return canWrite(file) ? undefined : fail('is not writable by this user', 'Check its owner and mode.');
 }
 
 const MAX_PROBLEMS = 10;
@@ -131,16 +132,16 @@ export async function checkContextFiles(paths: ProjectPaths): Promise<CheckResul
   return warningResult(
     `${what}, ${pluralize(problems.length, 'problem')}:${problems.slice(0, MAX_PROBLEMS).join('')}`,
     problems.length > MAX_PROBLEMS
-      ? 'Correct these, and run this again. The editor underlines them all.'
-      : 'Correct them in these lines.',
+      ? 'Fix these problems and run "ctx doctor" again to see the rest. The extension underlines all of them.'
+      : 'Fix the lines listed above.',
   );
 }
 
 export async function checkGit(paths: ProjectPaths): Promise<CheckResult> {
   const tracked = await findTrackedFile(paths);
-  if (tracked === undefined) return okResult('tracks nothing in .context/hub');
-  const next = 'Run: git rm -r --cached .context/hub, and commit that.';
-  return failedResult(`tracks ${sanitizeLine(tracked)}, so ctx writes nothing there`, next, 'config');
+  if (tracked === undefined) return okResult('no files in .context/hub are tracked');
+  const next = 'Run "git rm -r --cached .context/hub" and commit the change.';
+  return failedResult(`${sanitizeLine(tracked)} is tracked, so ctx won't write to .context/hub`, next, 'config');
 }
 
 export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Promise<CheckResult> {
@@ -152,19 +153,16 @@ export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Prom
   const [first] = rejected;
   if (first !== undefined) {
     const { entry, error } = first;
-    const what = `${pluralize(rejected.length, 'entry was', 'entries were')} refused by the hub; ${entry.id}: ${sanitizeLine(error.message)}`;
-    return warningResult(what, `Correct it, then run: ctx connection publish --id ${entry.id}`);
+    const what = `${pluralize(rejected.length, 'entry was', 'entries were')} rejected by the hub; ${entry.id}: ${sanitizeLine(error.message)}`;
+    return warningResult(what, `Fix the entry, then run: ctx share --id ${entry.id}`);
   }
   const foreign = (await outbox.unverified()).length;
   if (foreign > 0) {
-    const what = `${sanitizeLine(folder.outbox.file)} contains ${pluralize(foreign, 'line')} that ctx did not write here for you`;
-    return warningResult(what, 'ctx does not send them, and moves them away when you share the next entry.');
+    const what = `${sanitizeLine(folder.outbox.file)} contains ${pluralize(foreign, 'line')} not signed for this user and folder`;
+    return warningResult(what, "ctx won't send these lines and will set them aside the next time you share an entry.");
   }
   if (waiting > 0)
-    return warningResult(
-      `${pluralize(waiting, 'entry waits', 'entries wait')} to be shared`,
-      'Send them: ctx connection publish',
-    );
+    return warningResult(`${pluralize(waiting, 'entry is', 'entries are')} queued`, 'Send queued entries: ctx share');
   const project = await readProjectName(paths, env, () => undefined);
   const { length: unshared } = (await findLocalChanges(folder, project, new Date())).unshared;
   return okResult(unshared === 0 ? 'empty' : `empty; ${pluralize(unshared, 'entry was', 'entries were')} never shared`);

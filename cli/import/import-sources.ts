@@ -1,8 +1,7 @@
 /**
- * Adds the entries of other files to the project's own, follows what has changed there, and names what is gone.
- *
- * What was imported from where is in `.context/imported.jsonl`, which belongs to the repository. So everybody's next
- * import can tell what has changed in the source from what was changed here.
+ * Imports entries from other files, updates them when their source changes, and reports those removed from their
+ * source. Import history is committed in `.context/imported.jsonl`, so any later import can distinguish source changes
+ * from local edits.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -34,23 +33,23 @@ export interface ImportResult {
   readonly entries: readonly ImportedEntry[];
   readonly left: readonly SkippedSource[];
   readonly remarks: readonly ImportNotice[];
-  /** Those of them that an earlier import has told, or that need nobody's attention. */
+  /** The skipped sources and notices that were already reported or need no attention. */
   readonly old: ReadonlySet<SkippedSource | ImportNotice>;
 }
 
-/** With the content as it was written, as the first 32 hex digits of its hash. */
+/** One import record. `sha256` is the first 32 hex digits of the hash of the imported content. */
 const lineSchema = z.object({ id: z.string(), source: z.string(), sha256: z.string() });
 type ImportedLine = Readonly<z.infer<typeof lineSchema>>;
 const hashOf = (content: string): string => sha256('hex', content).slice(0, 32);
 const listFile = ({ contextDir }: ProjectPaths): string => path.join(contextDir, 'imported.jsonl');
 
-/** Lines that a merge has broken count as forgotten. */
+/** Parses the import history, ignoring lines broken by a merge. */
 function parsed(text: string): readonly (readonly [id: string, ImportedLine])[] {
   const line = lineSchema.safeParse(tryParseJson(text)).data;
   return line === undefined ? [] : [[line.id, line]];
 }
 
-/** Gives drafts the ids of their earlier entries if their file was renamed: the old one is gone, the title the same. */
+/** Reuses existing entry IDs for renamed source files, detected by a missing old file and an identical title. */
 function afterRenames({ root }: ProjectPaths, entries: readonly ContextEntry[], all: readonly ReadSourcesOptions[]) {
   const ids = new Set(entries.map(({ id }) => id));
   const orphans = entries.filter(({ fields }) => {
@@ -58,7 +57,7 @@ function afterRenames({ root }: ProjectPaths, entries: readonly ContextEntry[], 
     return source !== undefined && !fs.existsSync(path.join(root, source));
   });
   if (orphans.length === 0) return all;
-  // Several decisions of a repository may be called "Record architecture decisions".
+  // Titles aren't unique: a repository may have several "Record architecture decisions" ADRs.
   const before = groupBy(orphans, ({ title }) => title);
   const now = groupBy(
     all.filter(({ draft }) => !ids.has(draft.id)),
@@ -73,16 +72,16 @@ function afterRenames({ root }: ProjectPaths, entries: readonly ContextEntry[], 
   });
 }
 
-/** As it will be read back from its file. */
+/** Returns a draft's content as it will be parsed after being written. */
 const contentOf = (draft: Draft): string => parseContext(draft.type, renderDraft(draft)).entries[0]?.content ?? '';
 
 interface Run {
   readonly paths: ProjectPaths;
   readonly options: UpdateFileOptions;
-  /** Files that a person has named, which bring back what was deleted here. */
+  /** Files that the user listed explicitly. Importing these restores entries that were deleted locally. */
   readonly named: ReadonlySet<string>;
   readonly known: ReadonlyMap<string, ImportedLine>;
-  /** What the next import has to know. */
+  /** The import history to save for the next run. */
   readonly lines: Map<string, ImportedLine>;
   readonly entries: ImportedEntry[];
   readonly left: SkippedSource[];
@@ -104,19 +103,19 @@ async function importType(type: EntryType, wanted: readonly ReadSourcesOptions[]
   };
   const before = (await readContextFile(paths, type))?.document.entries ?? [];
   const ids = new Set(before.map(({ id }) => id));
-  // Somebody may have taken only the id of an entry away: then it is there.
+  // Also match by content, in case a user removed only the entry's ID.
   const contents = new Set(before.map(({ content }) => content));
   const isDeleted = ({ source, draft }: ReadSourcesOptions): boolean =>
     !named.has(source) && known.has(draft.id) && !ids.has(draft.id) && !contents.has(contentOf(draft));
   const deleted = new Set(all.filter(isDeleted));
   for (const { source, draft } of deleted) {
-    const what = `"${draft.title}" was deleted here, so it stays out. To have it again, import this file by its name.`;
+    const what = `Skipped "${draft.title}" because it was deleted locally. To restore it, import this file by name.`;
     tell(source, what, true);
     keep(draft.id);
   }
   const own = all.filter((each) => !deleted.has(each));
   if (own.length === 0) return;
-  // The oldest come first, because each entry is inserted above the previous ones.
+  // Sort oldest first, because each entry is inserted above the previous ones.
   const sorted = [...afterRenames(paths, before, own)].sort((a, b) => compareStrings(a.draft.date, b.draft.date));
   const mayReplace = (id: string, content: string): boolean => known.get(id)?.sha256 === hashOf(content);
   const drafts = sorted.map(({ draft }) => draft);
@@ -132,7 +131,7 @@ async function importType(type: EntryType, wanted: readonly ReadSourcesOptions[]
       else keep(outcome.id);
     } else if (outcome.code === 'id_conflict') {
       const sha256Now = hashOf(contentOf(draft));
-      const what = `Already imported; it or its entry ${id} has changed since. ctx did not change the entry.`;
+      const what = `Already imported as ${id}, but the source or the entry has changed since. The entry was not updated.`;
       tell(source, what, known.get(id)?.sha256 === sha256Now);
       lines.set(id, { id, source, sha256: sha256Now });
     } else {
@@ -142,7 +141,7 @@ async function importType(type: EntryType, wanted: readonly ReadSourcesOptions[]
   }
 }
 
-/** Names the entries whose source does not say this any more. @param read the sources of this import */
+/** Reports entries that are no longer in their source. @param read the sources of this import */
 async function checkGone(
   read: ReadonlySet<string>,
   remarks: ImportNotice[],
@@ -158,13 +157,16 @@ async function checkGone(
       if (!read.has(source) && fs.existsSync(path.join(paths.root, source))) continue;
       const name = path.relative(paths.root, file.file).replaceAll('\\', '/');
       const where = `${name}:${lineNumberAt(file.text, span.start)}`;
-      const text = `"${title}" is gone from it, but still in ${where}. Delete it there if it no longer holds.`;
+      const text = `"${title}" was removed from this file but is still in ${where}. Delete it there if it no longer applies.`;
       remarks.push({ source, text, isDoubt: true });
     }
   }
 }
 
-/** Writes once for each type. What cannot be imported is in `left`. @throws HubError if an own file is not writable */
+/**
+ * Runs an import, with one write per entry type. Skipped sources are returned in `left`.
+ * @throws HubError if a `.context` file isn't writable
+ */
 export async function importSources(
   paths: ProjectPaths,
   files: readonly SourceFile[],
@@ -180,8 +182,8 @@ export async function importSources(
   for (const { file, source } of files) {
     const place = path.resolve(paths.root, source);
     if (place === file || !wanted.some((each) => each.source === source)) continue;
-    remarks.push({ source, text: `has what was written by hand in ${path.basename(file)}`, isDoubt: true });
-    if (fs.existsSync(place)) throw new HubError('cannot_create', `${place} exists already. Rename it, and try again.`);
+    remarks.push({ source, text: `contains the original handwritten ${path.basename(file)}`, isDoubt: true });
+    if (fs.existsSync(place)) throw new HubError('cannot_create', `${place} already exists. Rename it and try again.`);
     if (!options.dryRun) fs.renameSync(file, place);
   }
   const run: Run = { paths, options, named, known, lines: new Map(), entries: [], left, old: new Set() };

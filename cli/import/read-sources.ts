@@ -1,4 +1,4 @@
-/** Reads files in other forms, and makes drafts of their entries. */
+/** Reads source files in other formats and converts their entries to drafts. */
 import path from 'node:path';
 import { unescape } from 'node:querystring';
 import { stripVTControlCharacters } from 'node:util';
@@ -24,15 +24,15 @@ import { getCommittedPath, type SourceFile } from './source-files';
 export interface SkippedSource {
   readonly source: string;
   readonly reason: string;
-  /** Whether it was named, or should have been imported. Other pages beside records, such as a README, are no fault. */
+  /** Whether skipping the file is an error. It isn't for unrelated files next to the records, such as a README. */
   readonly isFault: boolean;
 }
 
-/** Something to know about what was imported. */
+/** A note for the user about an imported file. */
 export interface ImportNotice {
   readonly source: string;
   readonly text: string;
-  /** Whether a person should look. Otherwise the same remark about many files is one. */
+  /** Whether the user should review it. Other notices are grouped when they apply to many files. */
   readonly isDoubt: boolean;
 }
 
@@ -47,31 +47,31 @@ export interface ParsedSources {
   readonly remarks: ImportNotice[];
 }
 
-/** UTF-16 begins with a mark, which Windows programs write. Older encodings have none, and nobody can tell them. */
+/** Decodes UTF-8, or UTF-16 with a byte order mark (common on Windows). Legacy encodings can't be detected reliably. */
 function decode(bytes: Buffer): string {
   const isUtf16 = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff);
   const encoding = !isUtf16 ? 'utf-8' : bytes[0] === 0xff ? 'utf-16le' : 'utf-16be';
   try {
-    // Somebody may have copied the text from a terminal, with its colours.
+    // The text may have been copied from a terminal, including color codes.
     return stripVTControlCharacters(new TextDecoder(encoding, { fatal: true }).decode(bytes));
   } catch (error) {
-    throw new HubError('bad_data', 'It is not UTF-8 text. Save it as UTF-8 in your editor.', { cause: error });
+    throw new HubError('bad_data', 'The file is not UTF-8 text. Save it as UTF-8 and try again.', { cause: error });
   }
 }
 
 async function textOf(file: string): Promise<string> {
   const bytes = (await readRegularFile(file))?.bytes ?? Buffer.alloc(0);
   if (bytes.length > MAX_CONTENT_BYTES)
-    throw new HubError('too_large', `It is larger than ${MAX_CONTENT_BYTES} bytes.`);
-  // The block of `ctx agent --install` is not a convention of the project.
+    throw new HubError('too_large', `The file is larger than ${MAX_CONTENT_BYTES} bytes.`);
+  // Don't import the block from `ctx agent install` as a project convention.
   return instructionEdit.take(decode(bytes)) ?? '';
 }
 
-// Links to files of the repository lead nowhere in `.context`, and in other projects even less.
+// Relative links would break in `.context` and in other projects, so they are rewritten as plain paths.
 const DEFINITION = /^ {0,3}\[(?!\^)([^[\]\n]+)\]:[ \t]*<?([^\s<>]+)>?(?:[ \t]+["'(].*)?$/gm;
 const LINK = /!?\[([^[\]]*)\](?:\(<?([^()<>"'\n]*)>?(?:["'][^()\n]*)?\)|\[([^[\]]*)\])?/g;
 
-/** From the root of the repository; empty for a heading of the same file, and nothing for a web page. */
+/** Resolves a link target against the repository root. Returns '' for an anchor and `undefined` for a URL. */
 function pathOf(target: string, source: string): string | undefined {
   if (!/[./#]/.test(target) || /^(?:[a-z][a-z\d+.-]*:|\/\/)/i.test(target)) return undefined;
   const [name = ''] = unescape(target.trim()).split(/[?#]/, 1);
@@ -79,7 +79,10 @@ function pathOf(target: string, source: string): string | undefined {
   return name === '' ? '' : path.posix.join(folder, name).replace(/^\//, '');
 }
 
-/** `[Use Go](0003-go.md)` becomes `Use Go (docs/adr/0003-go.md)`. @param whole may define its links at the end */
+/**
+ * Rewrites `[Use Go](0003-go.md)` as `Use Go (docs/adr/0003-go.md)`.
+ * @param whole the full file, which may contain link definitions
+ */
 function linksAsPaths(source: string, whole: string): (text: string) => string {
   const defined = new Map([...whole.matchAll(DEFINITION)].map(([, name = '', to = '']) => [name.toLowerCase(), to]));
   return (text) => {
@@ -106,7 +109,7 @@ const quote = (text: string): string => `"${toSingleLine(text, 60)}"`;
 
 async function readSource({ file, isNamed, source }: SourceFile, { left, remarks }: ParsedSources): Promise<Found[]> {
   const leave = (reason: string, isFault = false): number => left.push({ source, reason, isFault });
-  // `.cursorrules` has no ending.
+  // Allow files without an extension, such as `.cursorrules`.
   if (!isNamed && path.extname(file) !== '' && !isImportable(file)) {
     leave(`Not imported: ctx reads Markdown, AsciiDoc and reStructuredText, but not ${path.extname(file)}.`);
     return [];
@@ -115,12 +118,11 @@ async function readSource({ file, isNamed, source }: SourceFile, { left, remarks
     const text = await textOf(file);
     const found = parseImportFile(source, text);
     for (const { what, text: said, isMachinery } of found.left) {
-      if (isMachinery === true) remarks.push({ source, text: `${what} left out`, isDoubt: false });
+      if (isMachinery === true) remarks.push({ source, text: `skipped ${what}`, isDoubt: false });
       else leave(`Not imported: ${what} (${quote(said)}).`, isNamed && found.entries.length === 0);
     }
     const isSaid = found.left.some(({ isMachinery }) => isMachinery !== true);
-    if (found.entries.length === 0 && !isSaid)
-      leave('It contains no decision record, learning or convention.', isNamed);
+    if (found.entries.length === 0 && !isSaid) leave('No decision records, learnings or conventions found.', isNamed);
     const plain = linksAsPaths(source, text);
     return found.entries.map((entry) => {
       const fields = Object.fromEntries(Object.entries(entry.fields).map(([name, value]) => [name, plain(value)]));
@@ -132,34 +134,34 @@ async function readSource({ file, isNamed, source }: SourceFile, { left, remarks
   }
 }
 
-/** Tells the day of each entry, and notes where that is a guess. */
+/** Determines each entry's date, and adds a notice when the date is a guess. */
 async function calendarOf(found: readonly Found[], { root }: ProjectPaths, now: string, remarks: ImportNotice[]) {
   const undated = found.filter(({ entry }) => entry.type === 'decision' && entry.date === undefined);
   const files = [...new Set(undated.map(({ source }) => source))].filter((source) => !source.startsWith('../'));
   const commits =
     files.length === 0 ? new Map<string, string>() : await readFirstCommitDates(root, files.map(getCommittedPath));
-  // Dates of other files often tell whether the day or the month comes first.
+  // Dates in other files often reveal whether the day or the month comes first.
   const orders = new Set(found.flatMap(({ entry }) => entry.date?.order ?? []));
   return ({ source, entry: { type, date } }: Found): string => {
     if (date?.other !== undefined) {
       if (orders.size === 1) return orders.has('month') ? date.other : date.day;
-      const text = `"${date.text}" may be ${date.day} or ${date.other}; ctx took the first`;
+      const text = `"${date.text}" could be ${date.day} or ${date.other}; using the first`;
       remarks.push({ source, text, isDoubt: true });
     }
     if (date !== undefined || type !== 'decision') return date?.day ?? now;
     const day = commits.get(getCommittedPath(source));
-    const text = `no date in it, so it has that of ${day === undefined ? 'today' : 'its first commit'}`;
+    const text = `no date found; using ${day === undefined ? "today's date" : 'the date of the first commit'}`;
     remarks.push({ source, text, isDoubt: day === undefined });
     return day ?? now;
   };
 }
 
-/** Decisions keep their source, because other files refer to decision records. */
+/** Builds a draft. Decisions record their source path, because other files refer to ADRs by path. */
 function draftOf({ source, entry }: Found, date: string): Draft {
   const { type, key, title, fields, body, section } = entry;
-  // An id from outside belongs to another project.
+  // An ID in a file outside this project belongs to another project.
   const isInside = !source.startsWith('../');
-  // Without the project's name, which may change before the next import.
+  // Leave out the project name, which could change between imports.
   const id = (isInside ? entry.id : undefined) ?? deriveId('import', type, `${source}\n${key}`, sha256);
   const traced = type === 'decision' && entry.isOwnForm !== true ? { ...fields, source } : fields;
   const draft = cleanDraft({ type, id, title, date, fields: traced, body, section });
@@ -167,7 +169,7 @@ function draftOf({ source, entry }: Found, date: string): Draft {
   return draft;
 }
 
-/** @param now for entries without a date, `YYYY-MM-DD-HHMMSS` */
+/** Reads source files into drafts. @param now the timestamp for undated entries, `YYYY-MM-DD-HHMMSS` */
 export async function readSources(
   paths: ProjectPaths,
   files: readonly SourceFile[],

@@ -1,4 +1,4 @@
-/** Finds the files that `ctx import` reads: those that a person names, or those in the usual places. */
+/** Finds the files for `ctx import`: those passed as arguments, or those in well-known locations. */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { listGitFiles } from '../../core/client/project/git-history';
@@ -13,19 +13,19 @@ import { rethrowFileError, getErrno, toFileError } from '../../core/machine/file
 
 interface FoundFile {
   readonly file: string;
-  /** Whether a person named it, and not only its folder. */
+  /** Whether the user listed this file directly, rather than its folder. */
   readonly isNamed: boolean;
 }
 
 export interface SourceFile extends FoundFile {
   /**
-   * The path to show: relative to the project's folder if the file is in it, with `/` between folders. One of the
-   * project's own files that somebody wrote by hand moves there, to make room for its entries.
+   * The display path, with `/` separators and relative to the project if the file is inside it. For a handwritten
+   * `.context` file, this is the path it will be moved to, which makes room for the imported entries.
    */
   readonly source: string;
 }
 
-/** All files in a folder and its subfolders, with `/` between folders. */
+/** Lists a folder's files recursively, with `/` separators. */
 async function filesIn(root: string, skipped: RegExp, limit = Infinity, folder = ''): Promise<string[]> {
   const items = await fsp.readdir(path.join(root, folder), { withFileTypes: true }).catch((error: unknown) => {
     if (folder !== '' && ['EACCES', 'ENOENT', 'EPERM'].includes(getErrno(error) ?? '')) return [];
@@ -40,7 +40,10 @@ async function filesIn(root: string, skipped: RegExp, limit = Infinity, folder =
   return files;
 }
 
-/** `CLAUDE.md` is sometimes a link to `AGENTS.md`. A link that leads out of the project is not followed. */
+/**
+ * Resolves symlinks within the project, since `CLAUDE.md` is often a link to `AGENTS.md`. Doesn't follow links that
+ * leave it.
+ */
 async function behindLinks(named: string, root: string): Promise<string> {
   const way = path.relative(await fsp.realpath(root), await fsp.realpath(named));
   return way.startsWith('..') || path.isAbsolute(way) ? named : path.join(root, way);
@@ -55,11 +58,11 @@ async function filesOf(named: string, root: string): Promise<readonly FoundFile[
   return files.map((file) => ({ file: path.join(named, file), isNamed: false }));
 }
 
-/** For projects without git. Nobody keeps decisions deeper. */
+/** The maximum search depth in projects that don't use Git. */
 const MAX_DEPTH = 6;
 const SKIPPED = /^(?:node_modules|\.git|\.context|\.?venv|target|dist|build|vendor)$/;
 
-/** The files in the usual places of the project. */
+/** Finds importable files in the project's well-known locations. */
 async function knownFiles({ root, files }: ProjectPaths): Promise<readonly FoundFile[]> {
   const all = (await listGitFiles(root)) ?? (await filesIn(root, SKIPPED, MAX_DEPTH));
   const own = Object.values(files);
@@ -80,13 +83,13 @@ async function knownFiles({ root, files }: ProjectPaths): Promise<readonly Found
 
 const BY_HAND = '-by-hand.md';
 
-/** Where an own file that somebody wrote by hand moves. */
+/** Returns the path that a handwritten `.context` file is moved to. */
 const besides = (file: string): string => file.replace(/\.md$/, BY_HAND);
 
-/** Where git knows the text that moves there. */
+/** Returns the original path of a moved handwritten file, for looking up its Git history. */
 export const getCommittedPath = (source: string): string => source.replace(BY_HAND, '.md');
 
-/** Whether nobody reads one of the project's own files, because somebody wrote it by hand in another form. */
+/** Whether a `.context` file was handwritten in a format that ctx can't parse. */
 async function isByHand(paths: ProjectPaths, type: EntryType): Promise<boolean> {
   const read = await readContextFile(paths, type);
   if (read === undefined || read.document.entries.length > 0) return false;
@@ -94,9 +97,9 @@ async function isByHand(paths: ProjectPaths, type: EntryType): Promise<boolean> 
 }
 
 /**
- * Each file once. The project's own files, and the entries received from others, are not imported again.
- * @param named files and folders; without any, those in the usual places
- * @throws HubError when a path does not exist, or a named file is already in `.context`
+ * Returns the files to import, without duplicates. Skips existing `.context` files and entries from other projects.
+ * @param named files and folders; if empty, well-known locations are searched
+ * @throws HubError if a path doesn't exist or a listed file is already in `.context`
  */
 export async function findSourceFiles(paths: ProjectPaths, named: readonly string[], cwd: string) {
   const all = named.length === 0 ? [...(await knownFiles(paths))] : [];

@@ -1,4 +1,6 @@
-/** Finds the project that an agent works in. Agents start servers in many places: in the project, at home, or in `/`. */
+/**
+ * Finds the project that an agent is working in. Agents may start the server in the project, the home directory or `/`.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,22 +11,25 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { userHome } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
 
-/** An agent that offers folders but does not answer must not keep its own question waiting. */
+/** Keeps a tool call from hanging when a client advertises roots but never responds. */
 const ROOTS_TIMEOUT_MS = 1_000;
 
-/** Cursor names the folders of its window in one variable. */
+/** Splits the environment variable in which Cursor lists its workspace folders. */
 const foldersIn = (list = ''): string[] => list.split(list.includes(',') ? ',' : path.delimiter);
 
 function folderOfUri(uri: string): string[] {
   try {
     return [fileURLToPath(uri)];
   } catch {
-    // A folder on another machine.
+    // The folder is on another machine.
     return [];
   }
 }
 
-/** The folders that the agent has open. Only agents of the protocol of 2025 tell them, so the calls are outdated. */
+/**
+ * Returns a function that lists the agent's open folders. Roots exist only in the 2025 protocol, hence the deprecated
+ * calls.
+ */
 function rootsOf({ server }: McpServer): () => Promise<readonly string[]> {
   let isSilent = false;
   return async () => {
@@ -41,7 +46,10 @@ function rootsOf({ server }: McpServer): () => Promise<readonly string[]> {
   };
 }
 
-/** @param given the folder of `--project` @returns finds the agent's project, or else where this process was started */
+/**
+ * Creates a function that finds the agent's project, falling back to the working directory.
+ * @param given the value of `--project`
+ */
 export function createProjectResolver(
   server: McpServer,
   { cwd, env }: Pick<ProgramIo, 'cwd' | 'env'>,
@@ -53,14 +61,14 @@ export function createProjectResolver(
     if (given !== undefined) {
       const chosen = path.resolve(cwd, given);
       if (fs.existsSync(chosen)) return chosen;
-      throw new HubError('config', `There is no folder ${chosen}. Correct --project where this server is set up.`);
+      throw new HubError('config', `Folder ${chosen} does not exist. Fix --project in the MCP server configuration.`);
     }
     const named = env['CLAUDE_PROJECT_DIR'];
     if (named !== undefined && isProject(named)) return named;
     const roots = (await askRoots()).flatMap(folderOfUri);
     const folder = [...roots, ...foldersIn(env['WORKSPACE_FOLDER_PATHS'])].find(isProject) ?? cwd;
-    // On a machine that has joined a hub, agents also read outside of projects.
+    // On a machine that has joined a hub, agents can also read entries outside a project.
     if (await requireReadableProject(folder, env).catch(onHubError(() => undefined, 'config'))) return folder;
-    throw new HubError('config', `${cwd} is in no project. Give the path of yours in the argument "folder".`);
+    throw new HubError('config', `${cwd} is not in a project. Pass your project's path in the "folder" argument.`);
   };
 }

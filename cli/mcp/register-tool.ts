@@ -1,4 +1,4 @@
-/** What every tool for agents has: its arguments, and errors of operation as answers. */
+/** Registers MCP tools with shared argument and error handling. */
 import type { McpServer, StandardSchemaWithJSON, ToolAnnotations } from '@modelcontextprotocol/server';
 import * as z from 'zod';
 import { toToolResult } from '../../core/agent/tool-results';
@@ -8,14 +8,14 @@ import type { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import type { ProgramIo } from '../../core/base/program-io';
 
-/** What an agent says: the arguments of a tool, and perhaps where it works. */
+/** A tool's arguments, plus the optional project folder. */
 export type ToolArgs<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>> & {
   readonly folder?: string | undefined;
 };
 
-const FOLDER = z.string().max(4_096).optional().describe('absolute path of the project that you work in');
+const FOLDER = z.string().max(4_096).optional().describe('absolute path of the project you are working in');
 
-/** @param defaultFolder where to look when a question names no folder @returns adds a tool to the server */
+/** Creates a function that registers a tool. @param defaultFolder finds the project when a call has no `folder` */
 export function createToolRegistrar(
   server: McpServer,
   defaultFolder: () => Promise<string>,
@@ -28,7 +28,7 @@ export function createToolRegistrar(
     shape: Shape,
     work: (asked: ToolArgs<Shape>, knowledge: KnowledgeBase, io: ProgramIo) => Promise<string>,
   ): void => {
-    // With the project's folder if the server was not started in one, as by a plugin.
+    // Add a `folder` argument if the server was started outside a project, for example by a plugin.
     const members = knowledge.isInProject ? shape : { ...shape, folder: FOLDER };
     const inputSchema: StandardSchemaWithJSON<unknown, ToolArgs<Shape>> = toInputSchema(members);
     server.registerTool(name, { ...about, inputSchema }, (asked) =>
@@ -37,7 +37,7 @@ export function createToolRegistrar(
   };
 }
 
-/** @throws HubError `bad_data` */
+/** Looks up an entry by ID. @throws HubError `bad_data` if there is none */
 export async function requireEntry(
   knowledge: KnowledgeBase,
   id: string,
@@ -45,5 +45,8 @@ export async function requireEntry(
 ): Promise<ProjectEntry> {
   const [entry] = await knowledge.entries([id], folder);
   if (entry !== undefined) return entry;
-  throw new HubError('bad_data', 'No entry has this id. search_team_knowledge and review_team_knowledge return ids.');
+  throw new HubError(
+    'bad_data',
+    'No entry has this ID. Use search_team_knowledge or review_team_knowledge to find IDs.',
+  );
 }

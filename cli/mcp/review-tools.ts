@@ -1,4 +1,4 @@
-/** The tools with which agents check whether what a project has written down still holds. */
+/** MCP tools for reviewing and updating local entries. */
 import * as z from 'zod';
 import { getMetadataField, type MetadataFields, withoutQuestions } from '../../core/markdown/metadata-fields';
 import { getSharedContent } from '../../core/markdown/parse';
@@ -24,20 +24,19 @@ import { formatLineDiff } from '../common/output';
 import { READ_ONLY } from '../../core/agent/tool-definitions';
 import { type ToolArgs, requireEntry } from './register-tool';
 
-/** Leaves an agent room to look at the code. */
+/** Leaves room in the agent's context for reading code. */
 const MAX_BYTES = 20_000;
 
-const REVIEW_HELP = `Hand over this project's own entries, so that you can check whether they hold: first those with a reason for doubt \
-(code that is gone, a flag, an entry that replaces them, an old task), then the others, oldest first. Compare each with the code and the other \
-entries: names, versions, numbers, dates that have passed. Then call update_team_entry for those that no longer hold, and for those with a reason \
-for doubt that proved wrong. An entry that holds needs nothing else: leave it as it is. "questions" hands over only entries that lack the \
-questions they answer.`;
+const REVIEW_HELP = `List this project's entries so you can check that they still apply. Possibly stale entries come first \
+(deleted code, a flag, a replacement, an old task), then the rest, oldest first. Compare each with the code and the other \
+entries: names, versions, numbers and past dates. Call update_team_entry to retire an obsolete entry, or to confirm a possibly stale one \
+that is still valid. Leave all other entries unchanged. Set "questions" to list only entries that have no search questions.`;
 
-export const REVIEW_TOOL = { title: "Check this project's entries", description: REVIEW_HELP, annotations: READ_ONLY };
+export const REVIEW_TOOL = { title: "Review this project's entries", description: REVIEW_HELP, annotations: READ_ONLY };
 
 export const REVIEW_INPUT = {
   questions: z.boolean().default(false).describe('only entries without questions'),
-  after: z.int().min(0).default(0).describe('continue after this many entries'),
+  after: z.int().min(0).default(0).describe('number of entries to skip'),
 };
 
 export async function runReviewTool(
@@ -73,33 +72,33 @@ export async function runReviewTool(
   const end = after + parts.length;
   if (parts.length === 0) return questions ? 'Every entry has questions.' : 'There are no more entries.';
   const more = end < all.length ? ` ${all.length - end} more: call this again with after = ${end}.` : '';
-  const reasons = questions ? '' : ` ${doubts.size} have a reason for doubt, which is above their text.`;
+  const reasons = questions ? '' : ` ${doubts.size} may be stale; the reason appears above each one.`;
   const past = local.filter((entry) => getEntryStatus(entry) === 'past' && !doubts.has(entry.id));
   const over =
     questions || after > 0 || past.length === 0
       ? ''
-      : `\n\nAlready marked as past:\n${wrapInFence(past.map(({ title }) => toSingleLine(title)).join('\n'))}`;
+      : `\n\nAlready marked as obsolete:\n${wrapInFence(past.map(({ title }) => toSingleLine(title)).join('\n'))}`;
   return `Entries ${after + 1} to ${end} of ${all.length}.${reasons}${more}\n\n${parts.join('\n').trimEnd()}${over}`;
 }
 
 export const QUESTIONS_INPUT = z.array(z.string().min(1).max(300)).max(5);
 
 export const UPDATE_TOOL = {
-  title: "Keep this project's entries true",
-  description: `Change an entry of this project: finish a task, correct its text, or say that it was checked and still holds, that it no longer \
-holds, which entry replaces it, or which questions it answers. Check the facts first, for example in the code. The answer shows what changed.`,
+  title: 'Update an entry in this project',
+  description: `Update an entry in this project: complete a task, correct its text, confirm that it still applies, retire it, \
+record its replacement, or add search questions. Verify the facts first, for example in the code. Returns a diff.`,
   annotations: { readOnlyHint: false, destructiveHint: false, idempotentHint: true, openWorldHint: true },
 };
 
 export const UPDATE_INPUT = {
-  id: z.string().min(1).max(200).describe('the id that the other tools return'),
-  state: z.enum(['done', 'skipped', 'open']).optional().describe('of a task'),
-  old_text: z.string().min(1).max(100_000).optional().describe('a part of its text that is not right'),
-  new_text: z.string().max(100_000).optional().describe('what to write instead of old_text'),
-  holds: z.boolean().optional().describe('true = there was a doubt, and it holds; false = holds no longer'),
-  reason: z.string().max(300).optional().describe('why it holds no longer, in one line'),
-  replaced_by: z.string().max(200).optional().describe('id of the entry that replaces it'),
-  questions: QUESTIONS_INPUT.optional().describe('two short questions that it answers, in other words than its text'),
+  id: z.string().min(1).max(200).describe('entry ID returned by another tool'),
+  state: z.enum(['done', 'skipped', 'open']).optional().describe('new state of a task'),
+  old_text: z.string().min(1).max(100_000).optional().describe('incorrect text to replace'),
+  new_text: z.string().max(100_000).optional().describe('replacement for old_text'),
+  holds: z.boolean().optional().describe('true confirms a possibly stale entry; false retires the entry'),
+  reason: z.string().max(300).optional().describe('why the entry no longer applies, in one line'),
+  replaced_by: z.string().max(200).optional().describe('ID of the entry that replaces this one'),
+  questions: QUESTIONS_INPUT.optional().describe('two short questions the entry answers, worded differently from it'),
 };
 type UpdateAsked = ToolArgs<typeof UPDATE_INPUT>;
 
@@ -108,9 +107,9 @@ async function editFor(asked: UpdateAsked, entry: ProjectEntry, knowledge: Knowl
   const newer =
     asked.replaced_by === undefined ? undefined : await requireEntry(knowledge, asked.replaced_by, asked.folder);
   if (asked.holds === true && newer !== undefined) {
-    throw new HubError('bad_data', 'An entry that was replaced does not hold: leave out holds, or replaced_by.');
+    throw new HubError('bad_data', 'A replaced entry cannot be confirmed. Omit either holds or replaced_by.');
   }
-  if (state !== undefined && entry.type !== 'task') throw new HubError('bad_data', 'Only a task has a state.');
+  if (state !== undefined && entry.type !== 'task') throw new HubError('bad_data', 'Only tasks have a state.');
   if ((part === undefined) !== (text === undefined)) {
     throw new HubError('bad_data', 'A correction needs both old_text and new_text.');
   }
@@ -124,7 +123,10 @@ async function editFor(asked: UpdateAsked, entry: ProjectEntry, knowledge: Knowl
         : {}),
   };
   if (Object.keys(notes).length === 0 && state === undefined && part === undefined) {
-    throw new HubError('bad_data', 'Say whether the entry holds, or give a state, a correction or questions.');
+    throw new HubError(
+      'bad_data',
+      'Nothing to update. Pass holds, replaced_by, state, questions, or old_text and new_text.',
+    );
   }
   return { notes, state, ...(part === undefined || text === undefined ? {} : { correction: { part, text } }) };
 }
@@ -136,15 +138,15 @@ export async function runUpdateTool(asked: UpdateAsked, knowledge: KnowledgeBase
   return describeUpdate(entry, await editLocalEntry(place, entry, edit, io), place);
 }
 
-/** For an agent. The message for people names the option that allows a secret: an agent might use it without asking. */
+/** Explains a rejection to an agent. Omits the `--allow-secret` hint, which an agent might use without asking. */
 export function describeRejection({ code, message }: HubError, { content }: Pick<ProjectEntry, 'content'>): string {
   if (message.endsWith('--replace')) return `${message} (only if the user asks for that)`;
   if (code !== 'secret_found') return message;
   const kind = findSecret(content)?.kind ?? 'an unknown kind';
-  return `it seems to contain a secret (${kind}). Tell the user; the user has to decide what happens next.`;
+  return `it seems to contain a secret (${kind}). Tell the user and let them decide what to do.`;
 }
 
-/** What changed, where, and who gets it. */
+/** Describes an update: the diff, its location, and whether it was shared. */
 export async function describeUpdate(
   before: ProjectEntry,
   { id, file, line, changed, outcome }: LocalEditResult,
@@ -152,8 +154,8 @@ export async function describeUpdate(
 ): Promise<string> {
   const after = requireLocalEntry(id, await readLocalEntries(paths, project), file).entry;
   const lines = formatLineDiff(`${getSharedContent(before)}\n`, `${getSharedContent(after)}\n`).trimEnd();
-  const told = outcome === undefined ? '' : ' Its readers get the change.';
+  const told = outcome === undefined ? '' : ' Readers will receive the change.';
   const readers = outcome?.kind === 'refused' ? ` Not shared: ${describeRejection(outcome.error, after)}` : told;
-  if (!changed) return `${file}:${line} says so already.${readers}`;
+  if (!changed) return `${file}:${line} is already up to date.${readers}`;
   return `Updated: ${file}:${line}, id ${id}.${readers}\n\n${wrapInFence(lines, 'diff')}`;
 }

@@ -1,9 +1,9 @@
 /**
- * The one error class, and the one table with the exit code, WebSocket close code, HTTP status and retry advice for
- * each code (PROTOCOL.md, section "Errors"). Does not depend on sockets or processes.
+ * Defines `HubError` and maps each error code to an exit code, WebSocket close code, HTTP status and retry policy
+ * (PROTOCOL.md, section "Errors"). Doesn't depend on sockets or processes.
  */
 
-/** Whether the command may still take effect: `refused` = it never will; `unknown` = ask again with the same id. */
+/** Whether a failed request may still take effect. `refused`: it never will. `unknown`: retry with the same ID. */
 export type Outcome = 'refused' | 'unknown';
 
 /** Codes a hub may send. The set is closed: a client treats any other code as `internal`. */
@@ -26,7 +26,9 @@ export const WIRE_CODES = [
   'internal',
 ] as const;
 
-/** Codes for errors on this machine. They never leave it, but local control passes them between its processes. */
+/**
+ * Codes for local errors. They are never sent to a hub, but the local control channel passes them between processes.
+ */
 export const LOCAL_CODES = [
   'usage',
   'bad_data',
@@ -44,11 +46,11 @@ type LocalCode = (typeof LOCAL_CODES)[number];
 export type ErrorCode = WireCode | LocalCode;
 
 export interface ErrorCodeInfo {
-  /** Exit code of a `ctx` command that ends with this error (sysexits.h numbers). */
+  /** The exit code of a `ctx` command that fails with this error (see sysexits.h). */
   readonly exit: number;
-  /** WebSocket close code (RFC 6455 7.4.2: 4000–4999 are private) when the error ends a session. */
+  /** The WebSocket close code if the error closes a session (RFC 6455 7.4.2: 4000–4999 are for private use). */
   readonly close: number;
-  /** HTTP status when the error answers an HTTP request. */
+  /** The HTTP response status. */
   readonly http: number;
   /** Whether the same request may succeed later. */
   readonly retry: boolean;
@@ -89,23 +91,23 @@ export const ERROR_CODE_INFO: Readonly<Record<ErrorCode, ErrorCodeInfo>> = {
   locked: info(73, 1011, 409, false),
 };
 
-/** The steps of connecting to a hub, in order. An error names the step that failed. */
+/** The steps of connecting to a hub, in order. Connection errors identify the step that failed. */
 export const CONNECT_STEPS = ['address', 'dns', 'tcp', 'tls', 'http', 'auth', 'protocol'] as const;
 export type ConnectStep = (typeof CONNECT_STEPS)[number];
 
 export interface HubErrorOptions {
   readonly cause?: unknown;
-  /** Defaults to `refused`. Code that cannot rule out an effect must say `unknown`. */
+  /** Defaults to `refused`. Use `unknown` if the request might have taken effect. */
   readonly outcome?: Outcome;
   /** For `rate_limited` and `no_leader`: how long to wait before the next attempt, in ms. */
   readonly retryAfterMs?: number;
   /** The step that failed, if no session could be opened. */
   readonly step?: ConnectStep;
-  /** What to do next. It becomes the end of the message, and callers can also read it separately. */
+  /** The suggested next step. It is appended to the message and also exposed separately. */
   readonly advice?: string;
 }
 
-/** An operating fault with a code. The message says what happened, to what, and what to do next. */
+/** An expected operational error with a code. The message states what failed and what to do next. */
 export class HubError extends Error {
   override readonly name = 'HubError';
   readonly code: ErrorCode;
@@ -132,10 +134,10 @@ export class HubError extends Error {
   }
 }
 
-/** The text of whatever was thrown. */
+/** Returns the message of any thrown value. */
 export const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** For `catch`: handles operating faults, or only those with these codes. Everything else is thrown again. */
+/** Creates a `catch` handler for `HubError`s, optionally limited to certain codes. Rethrows all other errors. */
 export const onHubError =
   <T>(handle: (fault: HubError) => T, ...codes: readonly ErrorCode[]) =>
   (error: unknown): T => {
@@ -145,7 +147,7 @@ export const onHubError =
 
 export const isWireCode = (code: string): code is WireCode => (WIRE_CODES as readonly string[]).includes(code);
 
-/** The wire codes for local codes; all others become `internal`. */
+/** Maps local codes to wire codes. Unlisted codes become `internal`. */
 const WIRE_TWINS: Partial<Readonly<Record<LocalCode, WireCode>>> = {
   usage: 'invalid',
   bad_data: 'invalid',

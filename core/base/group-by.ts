@@ -1,4 +1,4 @@
-/** `Map.groupBy`, which Node 20 does not have. Pure. */
+/** A replacement for `Map.groupBy`, which Node 20 lacks. */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): ReadonlyMap<K, readonly T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {

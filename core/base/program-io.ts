@@ -1,34 +1,34 @@
-/** A program that a process, a test or another bundle can run: arguments in, exit code out. */
+/** The interface for running a command-line program from a process, a test or another bundle. */
 
 export interface ProgramIo {
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
-  /** Reads standard input to its end, as UTF-8 text. With a deadline, returns what has arrived by then. */
+  /** Reads all of stdin as UTF-8. If the deadline passes first, returns the text received so far. */
   readonly readStdin: (deadlineMs?: number) => Promise<string>;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
   readonly stdinIsTty: boolean;
   readonly stdoutIsTty: boolean;
   readonly stderrIsTty: boolean;
-  /** Aborted on SIGINT and SIGTERM, so that the program can finish its work. */
+  /** Aborted on SIGINT and SIGTERM, so that the program can shut down cleanly. */
   readonly signal: AbortSignal;
 }
 
-/** @returns the exit code; never throws for operating faults. */
+/** Runs a program and returns its exit code. Never throws for operational errors. */
 export type Program = (argv: readonly string[], io: ProgramIo) => Promise<number>;
 
-/** What pure code needs from the outside world, as the smallest possible function types. */
+/** An injectable time source, so that pure code doesn't read the system clock. */
 export interface Clock {
-  /** Wall clock, ms since 1970 UTC. Only for timestamps, never for measuring how long something took. */
+  /** Wall-clock time in ms since the Unix epoch. Use it for timestamps only, never for durations. */
   readonly now: () => number;
-  /** Monotonic, ms from an arbitrary start. */
+  /** Monotonic time in ms since an arbitrary origin. */
   readonly monotonic: () => number;
 }
 
-/** Uniform in [0, 1). */
+/** Returns a uniformly distributed number in [0, 1). */
 export type Random = () => number;
 
-/** A duration for people to read. */
+/** Formats a duration for display. */
 export function formatSeconds(ms: number): string {
   return ms < 1_000 ? `${Math.max(0, Math.round(ms))} ms` : `${Math.round(ms / 100) / 10} s`;
 }

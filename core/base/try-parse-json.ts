@@ -1,4 +1,4 @@
-/** For text that may be damaged, or from another program. @returns `undefined` when it is not JSON */
+/** Parses JSON that may be corrupt or untrusted. @returns `undefined` if the text isn't valid JSON */
 export function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);

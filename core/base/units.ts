@@ -1,12 +1,12 @@
-/** Lengths of time, and numbers in words. */
+/** Time constants, and formatting for times and counts. */
 
 const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 
-/** `2026-12-17 18:02 UTC` */
+/** Formats a timestamp as `2026-12-17 18:02 UTC`. */
 export const formatUtcTime = (time: string): string => `${time.slice(0, 16).replace('T', ' ')} UTC`;
 
-/** `1 entry`, `2 entries` */
+/** Formats a count with its noun: `1 entry`, `2 entries`. */
 export const pluralize = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;

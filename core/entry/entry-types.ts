@@ -1,25 +1,25 @@
 /**
- * The types of entries, one record each; all code that lists types reads it. The words for a type are in `ctx add`
- * (cli/commands/add.ts), in the template of its file (core/markdown/render.ts) and in the editor's questions
- * (extension/common/field-prompts.ts) and outline (extension/language/features.ts). Code without words for a type does not
- * compile.
+ * The table of entry types, used by all code that enumerates them. Type-specific text also lives in `ctx add`
+ * (cli/commands/add.ts), the file templates (core/markdown/render.ts), and the extension's prompts
+ * (extension/common/field-prompts.ts) and outline (extension/language/features.ts). Omitting a type in any of those is
+ * a compile error.
  */
 interface EntryTypeInfo {
-  /** For headings and labels. */
+  /** The display name, for headings and labels. */
   readonly name: string;
   readonly plural: string;
-  /** In `.context/`. */
+  /** The file name in `.context/`. */
   readonly file: string;
-  /** The form of an entry in that file: a heading with `**Field**: …` paragraphs, or a list item. */
+  /** How an entry is written: as a heading with `**Field**: …` paragraphs, or as a list item. */
   readonly form: 'heading' | 'item';
-  /** Level of the headings that group entries in that file. */
+  /** The level of the section headings that group entries. */
   readonly sectionLevel: number;
-  /** In the order in which they are written. */
+  /** The field names, in file order. */
   readonly fields: readonly string[];
   readonly required: readonly string[];
-  /** How useful an entry is to an agent that did not search for it. */
+  /** The relative usefulness of this type to an agent when there is no search query. */
   readonly weight: number;
-  /** One of VS Code's product icons. */
+  /** A VS Code product icon ID. */
   readonly icon: string;
 }
 

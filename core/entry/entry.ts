@@ -1,6 +1,6 @@
 /**
- * The entry (PROTOCOL.md, section "Entry"): its types, validation, and the normal form of its content. Pure. Clients
- * check these rules before they send an entry, and hubs before they store it.
+ * Entry types, validation and content normalization (PROTOCOL.md, section "Entry"). Clients validate an entry before
+ * sending it, and hubs validate it again before storing it. No I/O.
  */
 import { ENTRY_TYPES, type EntryType } from './entry-types';
 import { HubError, getErrorMessage } from '../base/errors';
@@ -17,27 +17,27 @@ export { ENTRY_TYPES, type EntryType };
 
 export const META_KEYS = ['display_name', 'host', 'tool', 'via'] as const;
 type MetaKey = (typeof META_KEYS)[number];
-/** Facts that the client reports; no decision depends on them. */
+/** Client-reported metadata. It is informational only and never affects behavior. */
 export type EntryMeta = Readonly<Partial<Record<MetaKey, string>>>;
 
 /** An entry as a client sends it. */
 export interface PublishedEntry {
   readonly id: string;
   readonly type: EntryType;
-  /** Normal form: see {@link normalizeContent}. */
+  /** Normalized content. See {@link normalizeContent}. */
   readonly content: string;
-  /** RFC 3339, kept as sent. */
+  /** An RFC 3339 timestamp, stored as sent. */
   readonly timestamp: string;
-  /** Optional; the hub refuses it with `origin_mismatch` unless it is the token's project. */
+  /** If set, must match the token's project, or the hub rejects the entry with `origin_mismatch`. */
   readonly origin?: string;
   readonly meta?: EntryMeta;
-  /** Id of the entry that this one replaces. */
+  /** The ID of the entry that this one replaces. */
   readonly supersedes?: string;
-  /** A person saw that the entry seems to contain a secret, and shared it anyway. The hub does not store this. */
+  /** Set when the user overrode the secret scanner's warning. The hub doesn't store this field. */
   readonly allow_secret?: true;
 }
 
-/** A published entry with the origin and client that the hub sets, before it has a place in the log. */
+/** A published entry after the hub has set its origin and client, but before it has a sequence number. */
 export interface StampedEntry extends Omit<PublishedEntry, 'allow_secret'> {
   readonly origin: string;
   readonly client: string;
@@ -46,11 +46,11 @@ export interface StampedEntry extends Omit<PublishedEntry, 'allow_secret'> {
 /** The kinds of marks on entries in the log. */
 export const MARK_KINDS = ['redacted', 'hidden', 'shown', 'outdated', 'wrong', 'unflagged'] as const;
 export type MarkKind = (typeof MARK_KINDS)[number];
-/** The marks that every reader of an entry may set. */
+/** The marks that any reader of an entry may set. */
 export const FLAG_KINDS = ['outdated', 'wrong'] as const satisfies readonly MarkKind[];
 export type FlagKind = (typeof FLAG_KINDS)[number];
 export const isFlagKind = (kind: string): kind is FlagKind => (FLAG_KINDS as readonly string[]).includes(kind);
-/** A flag, or the mark that takes the last one back. */
+/** A flag, or the mark that clears the current flag. */
 export type FlagChange = FlagKind | 'unflagged';
 export const changesFlag = (kind: MarkKind): kind is FlagChange => kind === 'unflagged' || isFlagKind(kind);
 
@@ -62,22 +62,22 @@ export interface Flag {
   readonly reason: string;
 }
 
-/** An entry, and the flag that somebody has set on it. */
+/** An entry with its current flag, if any. */
 export type FlaggedEntry = StoredEntry & { readonly flag?: Flag };
 
 export type LineType = EntryType | 'mark';
 
-/** Marks entries of one project and type. Only clients that may read these entries get the mark. */
+/** A mark on entries of one project and type. Only clients that may read those entries receive it. */
 export interface Mark {
   readonly kind: MarkKind;
   readonly origin: string;
   readonly type: EntryType;
   readonly ids: readonly string[];
-  /** Where the entries are in the hub's log, in the order of their ids. The hub adds this. */
+  /** The entries' sequence numbers, in the same order as their IDs. Set by the hub. */
   readonly sequences?: readonly number[];
 }
 
-/** Ignores unknown members. Returns false for kinds that this version does not know. */
+/** Whether a value is a valid mark. Ignores unknown fields, but rejects unknown kinds. */
 export function isMark(value: unknown): value is Mark {
   if (typeof value !== 'object' || value === null) return false;
   const { kind, origin, type, ids } = value as Readonly<Record<string, unknown>>;
@@ -91,12 +91,12 @@ export function isMark(value: unknown): value is Mark {
   );
 }
 
-/** An entry in the log. The order of its keys is the order on disk. */
+/** An entry in the log. The key order matches the order on disk. */
 export interface StoredEntry {
   readonly id: string;
   readonly type: EntryType;
   readonly content: string;
-  /** Hash of the content's JSON string, as base64url. Copies of the entry outside the log have none. */
+  /** The base64url hash of the JSON-encoded content. Absent in copies outside the log. */
   readonly content_sha256?: string;
   readonly origin: string;
   readonly client: string;
@@ -105,12 +105,12 @@ export interface StoredEntry {
   readonly sequence: number;
   readonly meta?: EntryMeta;
   readonly supersedes?: string;
-  /** Only in lines of type `mark`, which mark entries and are not entries themselves. */
+  /** Present only in lines of type `mark`, which annotate entries and aren't entries themselves. */
   readonly mark?: Mark;
   readonly digest: string;
 }
 
-/** Names an entry and its type. */
+/** The fields that identify an entry, plus its type. */
 export type EntryName = Pick<StoredEntry, 'type' | 'origin' | 'id'>;
 
 const ID = /^[A-Za-z0-9._:-]+$/;
@@ -124,7 +124,7 @@ export const isEntryType = (value: string): value is EntryType => (ENTRY_TYPES a
 
 export const isEntryId = (value: string): boolean => value.length <= MAX_ID_LENGTH && ID.test(value);
 
-/** Identifies an entry: ids are unique only within a project. */
+/** Returns a globally unique key for an entry. IDs alone are unique only within a project. */
 export const entryKey = ({ origin, id }: { readonly origin: string; readonly id: string }): string => `${origin}/${id}`;
 
 export function isProjectName(value: string): boolean {
@@ -133,7 +133,7 @@ export function isProjectName(value: string): boolean {
   );
 }
 
-/** Only with characters that the names of projects and clients may have. */
+/** Reduces text to the characters allowed in project and client names. */
 export const sanitizeName = (text: string, length: number): string =>
   text
     .normalize('NFKD')
@@ -145,7 +145,7 @@ export const sanitizeName = (text: string, length: number): string =>
     .slice(0, length)
     .replace(/(?<![^a-z0-9])[^a-z0-9]+$/, '');
 
-/** Makes a valid project name from the name of a folder, or from the project's name in another system. */
+/** Derives a valid project name from a folder name or a name from another system. */
 export function toProjectName(text: string): string {
   const name = sanitizeName(text, MAX_PROJECT_LENGTH);
   return isProjectName(name) ? name : 'project';
@@ -157,7 +157,10 @@ export function isClientName(value: string): boolean {
 
 const MONTH_DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
-/** Checks that the day exists, because `Date` reads 31 September as 1 October. @param text begins like `YYYY-MM-DD` */
+/**
+ * Whether the date exists. Needed because `Date` parses September 31 as October 1.
+ * @param text starts with `YYYY-MM-DD`
+ */
 export function isCalendarDay(text: string): boolean {
   const [year, month, day] = [Number(text.slice(0, 4)), Number(text.slice(5, 7)), Number(text.slice(8, 10))];
   const isLeapDay = month === 2 && day === 29 && year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
@@ -172,8 +175,7 @@ const utf8 = new TextEncoder();
 export const utf8Length = (text: string): number => utf8.encode(text).length;
 
 /**
- * Returns content in normal form: LF line ends, no byte order mark, no white space at the end, no blank lines at the
- * start. Idempotent.
+ * Normalizes content: LF line endings, with no byte order mark, leading blank lines or trailing whitespace. Idempotent.
  */
 export function normalizeContent(text: string): string {
   return (text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text)
@@ -191,56 +193,63 @@ function fail(code: 'invalid' | 'too_large', message: string): never {
 }
 
 /**
- * @throws HubError `too_large` above 1 MiB of UTF-8, `invalid` when empty, not in normal form, not valid Unicode, or
- * with a NUL character
+ * Validates entry content.
+ * @throws HubError `too_large` above 1 MiB of UTF-8; `invalid` if it is empty, isn't normalized, isn't valid Unicode or
+ * contains NUL
  */
 export function checkContent(content: string): void {
-  // A UTF-16 code unit has at most three bytes in UTF-8, so most contents can be measured without encoding them.
+  // A UTF-16 code unit takes at most three UTF-8 bytes, so most content can pass without being encoded.
   const mayBeTooLarge = content.length * 3 > MAX_CONTENT_BYTES;
   if (mayBeTooLarge && utf8Length(content) > MAX_CONTENT_BYTES) {
     fail('too_large', `The content is larger than ${MAX_CONTENT_BYTES} bytes. Shorten it or share a link instead.`);
   }
   if (content === '') fail('invalid', 'The content is empty. Write at least a title line.');
-  if (!content.isWellFormed()) fail('invalid', 'The content is not valid Unicode (a lone surrogate).');
+  if (!content.isWellFormed()) fail('invalid', 'The content is not valid Unicode: it contains a lone surrogate.');
   if (content.includes('\0')) fail('invalid', 'The content contains a NUL character.');
   if (content !== normalizeContent(content)) {
-    fail('invalid', 'The content is not in normal form: LF line endings, no blank lines at its start or end.');
+    fail('invalid', 'The content is not normalized. Use LF line endings and remove leading and trailing blank lines.');
   }
 }
 
-/** @throws HubError `invalid` for a value that is longer than 256 bytes, has several lines, or is not valid Unicode */
+/** Validates metadata. @throws HubError `invalid` if a value exceeds 256 bytes, spans lines or isn't valid Unicode */
 export function checkMeta(meta: EntryMeta): void {
   for (const [key, value] of Object.entries(meta)) {
     if (utf8Length(value) > MAX_META_VALUE_BYTES || /[\n\r\0]/.test(value) || !value.isWellFormed()) {
-      fail('invalid', `meta.${key} must be one line of at most ${MAX_META_VALUE_BYTES} bytes of Unicode.`);
+      fail(
+        'invalid',
+        `meta.${key} must be a single line of valid Unicode, at most ${MAX_META_VALUE_BYTES} bytes long.`,
+      );
     }
   }
 }
 
-/** Checks what the types cannot express. @throws HubError `invalid` or `too_large`; the message names the field */
+/**
+ * Validates the constraints that types can't express.
+ * @throws HubError `invalid` or `too_large`, identifying the field
+ */
 export function checkPublishedEntry(entry: PublishedEntry): void {
   if (!isEntryId(entry.id)) {
-    fail('invalid', `The id must be 1 to ${MAX_ID_LENGTH} characters of A-Z a-z 0-9 . _ : -`);
+    fail('invalid', `The ID must be 1 to ${MAX_ID_LENGTH} characters from A-Z a-z 0-9 . _ : -`);
   }
   if (!isTimestamp(entry.timestamp)) {
     fail('invalid', `Entry ${entry.id}: the timestamp must be RFC 3339, such as 2026-01-31T09:30:00Z.`);
   }
   if (entry.supersedes !== undefined && !isEntryId(entry.supersedes)) {
-    fail('invalid', `Entry ${entry.id}: supersedes must be an entry id.`);
+    fail('invalid', `Entry ${entry.id}: supersedes must be an entry ID.`);
   }
   if (entry.supersedes === entry.id) fail('invalid', `Entry ${entry.id}: an entry cannot supersede itself.`);
   if (entry.meta !== undefined) checkMeta(entry.meta);
   checkContent(entry.content);
 }
 
-// Reads entries from the lines of a hub's log or rejected list, an outbox or a ledger.
+// Parsing entries from a hub log, rejected list, outbox or ledger.
 
-/** The content of a line: an entry, `foreign` for one of another project, or an error that says what is wrong. */
+/** A parsed line: an entry, `foreign` if the entry belongs to another project, or an error. */
 export type EntryLine = PublishedEntry | 'foreign' | HubError;
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
 
-/** The entry is either the whole line or its member `entry`. */
+/** Extracts the entry, which is either the whole line or its `entry` field. */
 function entryOf(line: Record<string, unknown>, origin: string, where: string): PublishedEntry | 'foreign' {
   const inner = isObject(line['entry']) ? line['entry'] : line;
   if (inner['origin'] !== undefined && inner['origin'] !== origin) return 'foreign';
@@ -258,13 +267,14 @@ function entryOf(line: Record<string, unknown>, origin: string, where: string): 
     checkPublishedEntry(entry);
   } catch (error) {
     const why = getErrorMessage(error);
-    throw new HubError('bad_data', `${where} is not an entry that can be published: ${why}`, { cause: error });
+    throw new HubError('bad_data', `${where} is not a valid entry: ${why}`, { cause: error });
   }
   return entry;
 }
 
 /**
- * @param file name of the file, for messages
+ * Parses a JSON Lines file of entries.
+ * @param file the file name, for error messages
  * @param origin the project that would publish the entries
  * @returns the entries, except those that a later line removes from the outbox
  */
@@ -278,7 +288,7 @@ export function parseEntryLines(text: string, file: string, origin: string): rea
       if (value === undefined) throw new HubError('bad_data', `${where} is not valid JSON.`);
       if (!isObject(value)) throw new HubError('bad_data', `${where} is not an entry.`);
       if (typeof value['settled'] === 'string') found.delete(value['settled']);
-      // A ledger's line about an entry that another machine sent has neither of these members.
+      // Ledger lines for entries sent from another machine have neither field.
       else if ('content' in value || 'entry' in value) {
         const entry = entryOf(value, origin, where);
         found.set(entry === 'foreign' ? where : entry.id, entry);

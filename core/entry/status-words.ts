@@ -1,11 +1,11 @@
 /**
- * The words with which people write the status of a decision, in ten languages. Written as people spell them: accents
- * do not matter, `*` is any ending, and `~` an end without further words.
+ * Decision status vocabulary in ten languages. Matching ignores accents. In these lists, `*` matches any word ending
+ * and `~` requires that no further words follow.
  */
 
 /**
- * @param phrases separated by commas or lines
- * @returns a pattern for any of them. It reads each first letter once, because there are many.
+ * Builds a pattern that matches any of the phrases. Phrases are grouped by first letter for speed.
+ * @param phrases separated by commas or newlines
  */
 export function buildPhrasePattern(phrases: string): string {
   const byLetter = new Map<string, string[]>();
@@ -23,7 +23,7 @@ export function buildPhrasePattern(phrases: string): string {
     .replaceAll('~', '(?= *$)');
 }
 
-/** Lower case and without the accents of Latin letters. */
+/** Lowercases text and strips accents from Latin letters. */
 export function foldText(text: string): string {
   return text
     .toLowerCase()
@@ -36,7 +36,7 @@ export function foldText(text: string): string {
     .replaceAll('’', "'");
 }
 
-/** Says that the entry held, or would have, and does not any more. "Replaced" alone may have an object. */
+/** Words that mean an entry is obsolete or was rejected. "Replaced" is restricted because it can take an object. */
 export const OBSOLETE_WORDS = `
   superseded, superceded, superseeded, supersceded, replaced(?= by), replaced(?= with), replaced~, replaced(?= in), obsolete, obsoleted, outdated,
   out of date, out-of-date, outmoded, invalid, invalidated, void, voided, rejected, refused, declined, denied, withdrawn, retracted, abandoned,
@@ -106,7 +106,10 @@ export const PROPOSED_WORDS = `
   do akceptacji, odlozon*, wstrzyman*, w przeglądzie, w przygotowaniu, niezatwierdzon*, rozwazan*, w toku, otwart*, do przeglądu, nierozstrzygniet*, do omówienia, wstępn*, tymczasow*, w opracowaniu, w konsultacji*,
   planowan*, sugerowan*, zgłoszon*, do uzgodnienia, do potwierdzenia, do rozwazenia, w recenzji, brudnopis, zawieszon*, do weryfikacji, w ocenie, pomysł`;
 
-/** Only what a "not" may come before, or what may follow another status. An unknown word holds as well. */
+/**
+ * Words that mean an entry is current. Unknown words also count as current, so this list matters only after a negation
+ * or another status.
+ */
 export const CURRENT_WORDS = `
   accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, decided, ratified,
   confirmed, final, finalized, done, merged, endorsed, enacted, used, in use, applicable, chosen, relevant, resolved, passed, reinstated, used, followed, binding, supported, needed, required, maintained, recommended,
@@ -133,7 +136,7 @@ export const NO_LONGER_WORDS = `no longer~, ausser kraft, deixou de, stracil*,
 
 export const NEGATION_WORDS = 'not, never, nicht, nie, non, no, nao, niet, pas, wurde nicht, wird nicht';
 
-/** What may come before the word: the decision itself, verbs, and words of time. */
+/** Words that may precede a status word: references to the decision, auxiliary verbs and adverbs of time. */
 export const LEADING_WORDS = `
   this, the, it, we, adr, rfc, tep, decision, record, document, proposal, entry, rule, convention, learning, status, state, has, have, had, been, is,
   was, were, be, got, became, now, then, later, currently, since, since then, meanwhile, subsequently, finally, eventually, formally, officially,
@@ -147,7 +150,7 @@ export const LEADING_WORDS = `
   dit, deze, besluit, beslissing, regel, werd, is, sinds, nu, daarna, maar, en, inmiddels, volledig, ondertussen, intussen, op
   ta, ten, decyzja, zasada, jest, zostala, zostalo, zostal, byla, potem, pozniej, nastepnie, teraz, obecnie, ale, i, juz, calkowicie, od`;
 
-/** What may follow the word. Any other word makes it an attribute: "rejected requests are logged". */
+/** Words that may follow a status word. Before any other word, it is an adjective: "rejected requests are logged". */
 export const TRAILING_WORDS = `
   by, in, on, at, since, as, with, for, from, due, because, after, before, until, to, see, use, per, via, and, but, or, now, then, later, again, once,
   when, already, without, under, during, following, pending, if, while, it, this, anymore, any more, together, along, except, out, instead,
@@ -161,7 +164,7 @@ export const TRAILING_WORDS = `
   door, op, in, sinds, wegens, omdat, voor, met, en, maar, zie, vanwege, per, na, ten gunste, zonder, te
   przez, w, we, od, na, z, ze, dnia, po, ze wzgledu, bo, i, ale, zob*, patrz, dla, przed, bez, powodu, do`;
 
-/** The same in Japanese and Chinese, separated by spaces. */
+/** Japanese and Chinese status words, separated by spaces. */
 export const OBSOLETE_WORDS_CJK = String.raw`
   却下 廃止 非推奨 撤回 取り下げ 取下げ 不採用 不採択 不承認 無効 破棄 失効 置換 置き換え 置換え 使用停止 停止 無効化
   使われていない 使用されていません 使用されていない 使用しない 承認され(?:ず|ませんでした|なかった) 不要 旧 失敗 削除 解除

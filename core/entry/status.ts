@@ -1,7 +1,7 @@
 /**
- * Whether an entry holds, is only proposed, or is past, by its own words: the status of a decision, a field such as
- * `**Superseded by**: 12`, a mark in the title, or a notice below it. Everything that lists, ranks or hands out entries
- * asks here. Pure.
+ * Classifies an entry as current, proposed or obsolete from its own text: a decision's status, a field such as
+ * `**Superseded by**: 12`, a marker in the title, or a notice below the title. All code that lists or ranks entries
+ * uses this module. No I/O.
  */
 import type { EntryType } from './entry-types';
 import { lazy } from '../base/lazy';
@@ -11,7 +11,7 @@ import { buildPhrasePattern, foldText } from './status-words';
 export type EntryStatus = 'holds' | 'proposed' | 'past';
 
 const word = (phrases: string): string => `${buildPhrasePattern(phrases)}(?![a-z'])`;
-/** Only then is the word about the entry itself, and not an attribute of something else. */
+/** A lookahead that ensures a status word describes the entry itself, rather than modifying a following noun. */
 const ALONE = String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${word(words.TRAILING_WORDS)}))`;
 const starting = (phrases: string): RegExp => new RegExp(`^${word(phrases)}${ALONE}`);
 
@@ -23,7 +23,7 @@ const LATIN = lazy((): readonly (readonly [RegExp, EntryStatus])[] => [
   [starting(words.OBSOLETE_WORDS), 'past'],
   [starting(words.PROPOSED_WORDS), 'proposed'],
   [starting(words.CURRENT_WORDS), 'holds'],
-  // The participle comes last: "durch 12 ersetzt".
+  // German and Dutch put the participle last: "durch 12 ersetzt".
   [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${word(words.OBSOLETE_WORDS)} *$`), 'past'],
   [new RegExp(`^no longer (?:${word(words.CURRENT_WORDS)}|appl|hold|exist|do(?:es|ne)? (?:this|it)|the case)`), 'past'],
   [
@@ -46,7 +46,7 @@ function latin(clause: string): EntryStatus | undefined {
   return undefined;
 }
 
-/** Japanese and Chinese put the verdict last, and what it is about before it. */
+/** Matches an optional subject such as "this decision", which precedes the status in Japanese and Chinese. */
 const SELF = '(?:(?:この|本|当|该|該|此|这|這)[^はが已被由 ]{1,6}(?:は|が)?)?';
 const BY = String.raw`(?:(?:[^をは]*(?:により|によって|にて|で|に|へ|から))|(?:已?(?:被|由|经|經)[^的]*?))?`;
 const TIME =
@@ -58,7 +58,7 @@ const cjk = (phrases: string): RegExp =>
 const CJK: readonly (readonly [RegExp, EntryStatus])[] = [
   [cjk(words.PROPOSED_WORDS_CJK), 'proposed'],
   [cjk(words.OBSOLETE_WORDS_CJK), 'past'],
-  // Without an object, somebody else is the subject: "by 12 replaced".
+  // With no object, the verb is passive: "replaced by 12".
   [/^(?:已|[^被由]*[被由].*)?(?:取代|替代|替换|替換|代替|覆盖)(?:了|(?:为|為) ?\S+)?$/u, 'past'],
   [cjk(words.CURRENT_WORDS_CJK), 'holds'],
 ];
@@ -73,15 +73,18 @@ function ofClause(clause: string): EntryStatus | undefined {
 const ARROW = /[→⇒➡]|[-=]>/u;
 const BETWEEN_CLAUSES = /[,;:.!?()[\]{}|/–—。、,;:()【】](?=\D|$)|\s-{1,3}\s/u;
 
-/** What is said next is about the thing, and not about the decision: "Drop Node 16: End of life." */
+/**
+ * Matches titles that remove something. Text after "Drop Node 16", such as "End of life", describes that thing, not the
+ * decision.
+ */
 const REMOVES =
   /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu;
 
-/** The last word counts, but nobody accepts an entry and calls it a draft in the same breath. */
+/** Classifies one status stage. The last status word wins, except that "proposed" never overrides another status. */
 function ofStage(stage: string): EntryStatus | undefined {
   for (const part of stage.split(/[::](?=\s)/)) {
     const found = part.split(BETWEEN_CLAUSES).flatMap((clause) => ofClause(clause) ?? []);
-    // What follows a colon is the reason.
+    // Text after a colon is the reason.
     if (found.length > 0) return found.findLast((status) => status !== 'proposed') ?? found.at(-1);
     if (REMOVES.test(part)) return undefined;
   }
@@ -98,7 +101,7 @@ function stepIn(line: string) {
   const stages = line.replace(new RegExp(DATE, 'gu'), ' ').split(ARROW);
   const found = stages.map(ofStage);
   const status = found.findLast((each) => each !== undefined);
-  // All choices of a template that nobody has filled in.
+  // An unfilled template lists every option.
   const isTemplate = stages.length === 1 && /[|/].*[|/]/.test(line) && !/\d/.test(line);
   const choices = isTemplate ? new Set(line.split(/[|/]/).map(ofClause)) : undefined;
   return status === undefined || (choices?.has('proposed') === true && choices.has('past'))
@@ -114,7 +117,7 @@ const EMOJI: readonly (readonly [RegExp, EntryStatus])[] = [
 const MAX_SCAN_LENGTH = 2_000;
 const MAX_CACHED = 1_000;
 
-/** Statuses and names of fields repeat, and are read again with every search. */
+/** Memoizes a classifier. Statuses and field names repeat often and are reread on every search. */
 function remembered<T>(work: (text: string) => T): (text: string) => T {
   const known = new Map<string, { readonly result: T }>();
   return (text) => {
@@ -128,14 +131,14 @@ function remembered<T>(work: (text: string) => T): (text: string) => T {
 const ofWords = remembered((text) => (text === '' ? undefined : ofClause(foldText(text))));
 const ofStatus = remembered(readStatus);
 
-/** @param status in any form, such as a dated list @returns `undefined` when no word of it says anything */
+/** Classifies free-form status text, such as a dated list. @returns `undefined` if no status word is recognized */
 const classifyStatusText = (status: string): EntryStatus | undefined => ofStatus(status.slice(0, MAX_SCAN_LENGTH));
 
 const STRUCK = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;
 const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
 
 function readStatus(status: string): EntryStatus | undefined {
-  // What ctx writes. The patterns for all other words take long to make.
+  // Fast path for the value that ctx writes. The patterns for other words are slow to compile.
   if (status === 'Accepted') return 'holds';
   const drawn = status.replaceAll(BADGE, (_, words: string) => words.replaceAll('%20', ' '));
   const written = drawn.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ');
@@ -161,7 +164,10 @@ function readStatus(status: string): EntryStatus | undefined {
 const NAMES = 'status|state|stand|statut|[ée]tat|estado|situa[cç][aã]o|stato|staat|stan|ステータス|状態|状态|狀態';
 const FIELD = /^\*\*([^*\n]{2,40}?)(?:\*\*[ \t]*[::]|[::][ \t]*\*\*)[ \t]*/gmu;
 const IS_STATUS = new RegExp(`^(?:${NAMES})$`, 'iu');
-/** "Rejected because" and "Dropped" are about alternatives. */
+/**
+ * Matches field names that identify a successor. Excludes "Rejected because" and "Dropped", which describe
+ * alternatives.
+ */
 const NAMES_SUCCESSOR =
   / (?:by|durch|par|por|pel[ao]|da|door|przez)$|^(?:deprecated|obsolete|superseded|retired|withdrawn|veraltet)$/i;
 const NO_VALUE = /^(?:no|none|false|na|never|nein|non|nie|nee|notyet)?$/i;
@@ -175,7 +181,7 @@ function isInFence(text: string): boolean {
   return open !== '';
 }
 
-/** What the fields say: a status, or one such as `**Superseded by**: 12`. */
+/** Classifies an entry by its status field, or by a field such as `**Superseded by**: 12`. */
 function ofFields(text: string): EntryStatus | undefined {
   const fields = [...text.matchAll(FIELD)];
   let status: EntryStatus | undefined;
@@ -190,7 +196,7 @@ function ofFields(text: string): EntryStatus | undefined {
   return status;
 }
 
-/** "We do not use it any more" is a rule, and not a notice about it. */
+/** Matches rules such as "We do not use it any more", which shouldn't be mistaken for obsolescence notices. */
 const IS_RULE = /^\W*(?:we|wir|do|don['’]t|use|see|not|no|nicht|kein\p{L}*)(?!\p{L})|: (?:an?|the) /iu;
 const IN_BRACKETS = [/^\W{0,9}[[(【]([^\])】]{2,60})[\])】]/u, /[[(【]([^[(【\])】]{2,60})[\])】]\W{0,9}$/u];
 const BEFORE_COLON = /^\W{0,9}([^::]{3,30})[::] /u;
@@ -198,7 +204,7 @@ const IS_FIELD = /^\*\*[^*]+(?:\*\*[::]|[::]\*\*)/u;
 const MAX_TITLE = 500;
 const MAX_NOTICE = 100;
 
-/** `[Superseded] Use moment.js`, `Deprecated: …`, `… (obsolete)`, `~~Use moment.js~~`. */
+/** Classifies title markers: `[Superseded] Use moment.js`, `Deprecated: …`, `… (obsolete)`, `~~Use moment.js~~`. */
 function ofTitle(title: string): EntryStatus | undefined {
   if (title.length > MAX_TITLE) return undefined;
   if (/^\W*~~[^~]+~~\W*$/u.test(title)) return 'past';
@@ -210,14 +216,14 @@ function ofTitle(title: string): EntryStatus | undefined {
 const LABEL =
   /^\W*(?:(?:note|notice|update|warning|hinweis|achtung|nota|remarque|attention|aviso|opmerking|uwaga|注意|備考|注)[:: *]+)?/iu;
 
-/** "End of life." below "Drop Node 16" is the reason: things end so, and not decisions. */
+/** Matches words that describe technologies rather than decisions, such as "End of life" below "Drop Node 16". */
 const OF_THINGS = /^\W*(?:end of life|eol|un(?:used|supported|maintained)|discontinued|legacy|dead)(?!\p{L})/iu;
 const OF_DECISIONS = /^\W*(?:super|reject|replaced by|withdrawn|overruled|revoked)/iu;
 
-/** A notice stands directly below the title: `> **Superseded** by 12`. */
+/** Whether the line directly below the title is an obsolescence notice, such as `> **Superseded** by 12`. */
 function isPastNotice(line: string, title: string): boolean {
   if (IS_FIELD.test(line) || OF_THINGS.test(line) || (REMOVES.test(title) && !OF_DECISIONS.test(line))) return false;
-  // Long plain lines are the text of the entry. This test saves most of the time.
+  // Long plain lines are body text. Skipping them saves most of the CPU time.
   if ((line.length > MAX_NOTICE && /^[\p{L}\p{N}`]/u.test(line)) || IS_RULE.test(line)) return false;
   const [said = ''] = line
     .slice(0, MAX_TITLE)
@@ -227,21 +233,21 @@ function isPastNotice(line: string, title: string): boolean {
   return ofClause(foldText(said)) === 'past';
 }
 
-/** What an entry says about itself. A newer version makes an older one past, whatever that says. */
+/** The inputs that determine an entry's status. An entry with a newer version is always obsolete. */
 interface Said {
-  /** In normal form: the first line is the title. */
+  /** Normalized content. The first line is the title. */
   readonly content: string;
   readonly superseded_by?: string | undefined;
   readonly type?: EntryType | undefined;
-  /** As it was worked out when the entry came in. */
+  /** The status cached when the entry was received. */
   readonly standing?: EntryStatus | undefined;
 }
 
-/** What its project says while the code that an entry names is gone. */
+/** Returns the "not confirmed" note that a project adds when an entry refers to deleted code. */
 export const getStaleNote = (content: string): string | undefined =>
   /^\*\*Not confirmed\*\*: (.+)$/m.exec(content)?.[1];
 
-/** As the state of a task is shared. A decision that is done holds. */
+/** Matches the status of a finished task as it is shared. Tasks only: a decision marked "Done" is still current. */
 const SETTLED_TASK = /^\*\*Status\*\*: (?:Done|Skipped)$/m;
 
 export function getEntryStatus({ content, superseded_by, type, standing }: Said): EntryStatus {

@@ -1,14 +1,20 @@
-/** What the hub's page and the editor have in common when they show Markdown that others wrote. Pure. */
+/** Helpers for rendering untrusted Markdown, shared by the web UI and the extension. No I/O. */
 
-/** Deeper tokens are shown as they were written, because nobody writes them for readers. */
+/**
+ * The maximum nesting depth to render. Deeper tokens are shown as source text, since real documents don't nest this
+ * far.
+ */
 export const MAX_MARKDOWN_DEPTH = 12;
 
 const REFERENCES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#39': "'", nbsp: ' ' };
-/** The lexer leaves character references unchanged. References that could be invisible stay visible. */
+/** Decodes character references, which the lexer leaves alone. References that could be invisible stay encoded. */
 export const decodeEntities = (text: string): string =>
   text.replaceAll(/&(amp|lt|gt|quot|#39|nbsp);/g, (whole, name: string) => REFERENCES[name] ?? whole);
 
-/** Relative addresses refer to the project of the entry. @returns `undefined` if nobody should follow the link here */
+/**
+ * Validates a link. Relative links are rejected because they refer to the entry's own project.
+ * @returns `undefined` if the link shouldn't be followed
+ */
 export function toSafeLink(href: string): URL | undefined {
   const url = URL.canParse(href) ? new URL(href) : undefined;
   return url?.protocol === 'https:' && url.username === '' ? url : undefined;

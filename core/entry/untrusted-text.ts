@@ -1,15 +1,15 @@
-/** Prepares untrusted text for people and agents: invisible characters become visible, and nothing else changes. */
+/** Prepares untrusted text for users and agents by making invisible characters visible. Other text is unchanged. */
 import { getTypeInfo } from './entry-types';
 import { type Flag, type StoredEntry, utf8Length } from './entry';
 import { getStaleNote } from './status';
 
-/** Places where scripts and emoji need invisible characters. Each pattern checks only a few neighbouring characters. */
+/** Contexts where scripts and emoji need invisible characters. Each pattern examines only a few adjacent characters. */
 const BELONGS = [
-  // Between letters, to join or separate them, in the scripts from Arabic to Sinhala: Persian and Hindi need this.
+  // Joiners between letters in the scripts from Arabic to Sinhala, as Persian and Hindi require.
   /[\u200c\u200d](?:(?<=[\u0620-\u0dff].)|(?<![\u200c\u200d].)(?=[\u0620-\u0dff]))/v,
-  // Between two emoji that form one, such as a family or a rainbow flag.
+  // Joiners within an emoji sequence, such as a family or a rainbow flag.
   /\u200d(?<=\p{Extended_Pictographic}[\ufe0e\ufe0f]?\p{Emoji_Modifier}?.)(?=\p{Extended_Pictographic})/v,
-  // To choose between text and emoji form, also for keycaps.
+  // Variation selectors that choose text or emoji presentation, including for keycaps.
   /[\ufe0e\ufe0f](?<=\p{Extended_Pictographic}.)/v,
   /\ufe0f(?<=[#*\d].)(?=\u20e3)/v,
 ];
@@ -20,16 +20,18 @@ const BELONGS = [
  */
 const INVISIBLE = /[[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]--[\n\t]]/v;
 
-/** Also matches whole flags that contain tags (England, Scotland, Wales), so that their tags do not match alone. */
+/**
+ * Matches invisible characters. Also matches whole flag emoji (England, Scotland, Wales), so their tags aren't escaped.
+ */
 const SHOWN = new RegExp(
   `\\p{RGI_Emoji_Tag_Sequence}|(?!${BELONGS.map(({ source }) => source).join('|')})${INVISIBLE.source}`,
   'gv',
 );
 
-/** Most texts are plain. This check recognizes them ten times as fast. */
+/** A fast path that recognizes plain text, the common case, ten times faster. */
 const UNUSUAL = /[^\n\t -~\xA0-\xAC\xAE-\u024F\u2010-\u2027\u2190-\u27BF]/;
 
-/** A cache, because a hostile text may contain only invisible characters. */
+/** Caches escape codes, because malicious text could consist entirely of invisible characters. */
 const codes = new Map<string, string>();
 
 function codeOf(char: string): string {
@@ -38,7 +40,7 @@ function codeOf(char: string): string {
   return code;
 }
 
-/** Shows invisible characters as codes; line feeds and tabs stay. */
+/** Replaces invisible characters with escape codes, except for newlines and tabs. */
 export function escapeInvisible(text: string): string {
   return !UNUSUAL.test(text) ? text : text.replaceAll(SHOWN, (found) => (found.length > 2 ? found : codeOf(found)));
 }
@@ -50,37 +52,39 @@ export function withoutInvisible(text: string): string {
 
 const INVISIBLE_RUNS = new RegExp(`${INVISIBLE.source}+`, 'gv');
 
-/** Removes every invisible character, also from emoji. Several times as fast, for text that nobody will read. */
+/**
+ * Removes all invisible characters, including within emoji. Several times faster; use it for text that isn't displayed.
+ */
 export function withoutAnyInvisible(text: string): string {
   return UNUSUAL.test(text) ? text.replaceAll(INVISIBLE_RUNS, '') : text;
 }
 
-/** Returns one line: shows line feeds and tabs as codes too. */
+/** Escapes invisible characters, including newlines and tabs, to produce a single line. */
 export const escapeLine = (text: string): string => escapeInvisible(text).replaceAll(/[\n\t]/g, codeOf);
 
 /**
- * The only form in which people and agents see text of other projects: our own heading, then all foreign text in a
- * fence, without invisible characters. Pure; linear in the length of the text.
+ * An entry from another project. It is always rendered as a trusted heading followed by the untrusted text in a code
+ * fence, with invisible characters escaped. Rendering takes linear time.
  */
 export type UntrustedEntry = Pick<StoredEntry, 'type' | 'sequence' | 'origin' | 'client' | 'timestamp' | 'content'> & {
   readonly flag?: Flag | undefined;
 };
 
-/** For a title in a list. */
+/** The maximum length of a title in a list. */
 const MAX_TITLE_LENGTH = 120;
 const MAX_REASON_LENGTH = 200;
-/** Markdown about Markdown often contains shorter fences. */
+/** Longer than the usual three backticks, which entries often contain. */
 const MIN_FENCE_LENGTH = 4;
 const KIB = 1024;
 
-/** The start of a visible text, without half a character or a trailing joiner at its end. */
+/** Truncates text without splitting a character or leaving a trailing joiner. */
 const beginning = (text: string, length: number): string =>
   escapeInvisible(text.slice(0, length).replace(/\u200D?[\uD800-\uDBFF]?$/, ''));
 
-/** One visible line for a list, which shows type, project and age in separate fields. */
+/** Converts text to one escaped, truncated line for use in a list. */
 export function toSingleLine(text: string, maxLength = MAX_TITLE_LENGTH): string {
   const whole = text.trim();
-  // A title can be a megabyte long.
+  // Truncate first, because a title can be a megabyte long.
   const start = whole.slice(0, 10 * maxLength);
   const line = escapeLine(start.replaceAll(/\s+/g, ' '));
   const fits = line.length <= maxLength && start.length === whole.length;
@@ -88,14 +92,16 @@ export function toSingleLine(text: string, maxLength = MAX_TITLE_LENGTH): string
 }
 
 const CODE = /`([^`\n]{1,200})`/g;
-/** Not the stars of `2 * 3` or of a path such as `src/**` + `/*.ts`. */
+/** Matches Markdown emphasis, but not the asterisks in `2 * 3` or in a glob such as `src/**` + `/*.ts`. */
 const EMPHASIS = /(?<![\w*/])(\*{1,3})(?![\s*/])([^*\n]{0,200}[^\s*/])\1(?![\w*/])/g;
 
-/** A title without the marks of Markdown, which lists do not render. */
+/** Strips Markdown formatting from a title, for lists that show plain text. */
 export const toPlainTitle = (title: string, maxLength?: number): string =>
   toSingleLine(title.replaceAll(CODE, '$1').replaceAll(EMPHASIS, '$2'), maxLength);
 
-/** `Decision 12 · shop · ada@laptop · 2026-12-17`. Characters that are not allowed in names are replaced. */
+/**
+ * Formats a source line such as `Decision 12 · shop · ada@laptop · 2026-12-17`, replacing invalid characters in names.
+ */
 function provenance(entry: UntrustedEntry): string {
   const names = [entry.origin, entry.client].map((name) => `\`${name.replaceAll(/[^a-z0-9._@-]/g, '-')}\``);
   const day = /^\d{4}-\d{2}-\d{2}/.exec(entry.timestamp)?.[0] ?? 'no date';
@@ -106,7 +112,7 @@ function provenance(entry: UntrustedEntry): string {
   return [`${getTypeInfo(entry.type).name} ${entry.sequence}`, ...names, day, ...doubts].join(' · ');
 }
 
-/** A Markdown fence that is longer than any run of backticks in the text, so that the text cannot end it. */
+/** Returns a code fence longer than any backtick run in the text, so that the text can't close it. */
 export function chooseFence(text: string): string {
   const runs = text.match(/`+/g) ?? [];
   return '`'.repeat(runs.reduce((longest, run) => Math.max(longest, run.length + 1), MIN_FENCE_LENGTH));
@@ -120,25 +126,28 @@ export function wrapInFence(text: string, language = 'text'): string {
 const kibBeyond = (text: string, shown: string): number => Math.ceil((utf8Length(text) - utf8Length(shown)) / KIB);
 
 /**
- * Renders any entry as Markdown, with an empty line at the end.
- * @param id for `ctx show`, which shows the whole text if it is longer than `maxBytes` in UTF-8
+ * Renders an entry as fenced Markdown, followed by a blank line.
+ * @param id used in a `ctx show` hint if the text is truncated to `maxBytes` of UTF-8
  */
 export function renderFencedEntry(heading: string, content: string, id: string | number, maxBytes?: number): string {
   const text = escapeInvisible(content);
-  // A UTF-16 code unit has at most three bytes in UTF-8.
+  // A UTF-16 code unit takes at most three UTF-8 bytes.
   const fits = maxBytes === undefined || text.length * 3 <= maxBytes || utf8Length(text) <= maxBytes;
   const shown = fits ? text : beginning(text, new TextEncoder().encodeInto(text, new Uint8Array(maxBytes)).read);
   const more = fits ? [] : [`${kibBeyond(text, shown)} KiB more: \`ctx show ${id}\``, ''];
   return [`## ${heading}`, '', wrapInFence(shown), '', ...more, ''].join('\n');
 }
 
-/** It changes neither the entry's rank nor its standing: otherwise every project could put others' entries away. */
+/**
+ * Lists the projects that replaced an entry locally. This doesn't affect its rank or status, or any project could bury
+ * another's entries.
+ */
 export const formatReplacedBy = (by: readonly { readonly project: string; readonly date: string }[] = []): string =>
-  by.map(({ project, date }) => `${project} has replaced this for itself on ${date}`).join('; ');
+  by.map(({ project, date }) => `${project} switched to a different entry on ${date}`).join('; ');
 
-/** One line, to be shown inside a fence, because the reason is untrusted text. */
+/** Formats a flag as one line. Show it inside a fence, because the reason is untrusted. */
 export const formatFlag = ({ kind, client, reason }: Flag): string =>
-  `${kind}, says ${client}${reason === '' ? '' : `: ${toSingleLine(reason, MAX_REASON_LENGTH)}`}`;
+  `${client} marked this ${kind}${reason === '' ? '' : `: ${toSingleLine(reason, MAX_REASON_LENGTH)}`}`;
 
 export function renderUntrustedEntry(entry: UntrustedEntry, maxBytes?: number): string {
   const { flag, content, sequence } = entry;

@@ -1,7 +1,7 @@
 /**
- * A hub never changes an entry: the new version is another entry, which names the old one in `supersedes`. The log keeps
- * both, and readers show the newest. A project can supersede only its own entries, so nobody can hide those of another
- * project. Pure.
+ * Links the versions of an entry. Entries are immutable, so an edit is a new entry whose `supersedes` field points to
+ * the old one. The log retains both, and readers show the newest. A project can supersede only its own entries, so it
+ * can't hide another project's. No I/O.
  */
 
 interface Version {
@@ -10,9 +10,9 @@ interface Version {
 }
 
 /**
- * Finds all versions of each entry. The last one counts, even if two people have changed the same one.
- * @param versions of one project, in the order of the log
- * @returns by the id of any version, also of one that is only named
+ * Groups versions into chains. The last version wins, even if two users edited the same one.
+ * @param versions one project's versions, in log order
+ * @returns the chains, keyed by every version ID, including IDs that appear only in `supersedes`
  */
 export function buildVersionChains<V extends Version>(versions: Iterable<V>): ReadonlyMap<string, readonly V[]> {
   const chains = new Map<string, V[]>();
@@ -20,7 +20,7 @@ export function buildVersionChains<V extends Version>(versions: Iterable<V>): Re
   for (const version of ordered) {
     const { id, supersedes = id } = version;
     const [chain = [], later = chain] = [chains.get(supersedes), chains.get(id)].filter((each) => each !== undefined);
-    // After a restore, a version can arrive after its successor, and then joins two chains.
+    // After a restore, a version can arrive after its successor and connect two chains.
     if (later !== chain) {
       chain.push(...later);
       chain.sort((a, b) => ordered.indexOf(a) - ordered.indexOf(b));
@@ -33,9 +33,9 @@ export function buildVersionChains<V extends Version>(versions: Iterable<V>): Re
 }
 
 /**
+ * Selects the newest items from each project, dividing the available space fairly between projects.
  * @param newestFirst the items to choose from
- * @param room total size of the items that may stay
- * @returns the items that stay: the newest of each project
+ * @param room the maximum total size of the selected items
  */
 export function selectFairShare<T extends { readonly origin: string }>(
   newestFirst: readonly T[],

@@ -3,17 +3,17 @@
 const LINK = 'vscode://ctx-hub.ctx-hub/join?';
 /** Captures an invitation's addresses, code, trust and checksum. */
 export const INVITATION_PATTERN = /^([^/]+)\/([\w-]{22})\.(ca|[\w-]{43})\.([0-9a-f]{8})$/;
-/** More than a hub with many addresses needs. */
+/** A generous limit, even for a hub with many addresses. */
 export const MAX_INVITATION_LENGTH = 2_000;
-/** Characters of addresses and codes, and none that a shell or a browser would act on. */
+/** Allows the characters used in addresses and codes, and nothing that a shell or browser would interpret. */
 const HARMLESS = /^[\w.:,[\]/-]+$/;
 
-/** Whether the text has the form of an invitation to a hub with one of these names. */
+/** Whether the text looks like an invitation to a hub with one of these hostnames. */
 export function isInvitationTo(hostnames: readonly string[], text: string): boolean {
   const isSafe = text.length <= MAX_INVITATION_LENGTH && HARMLESS.test(text);
   const [, hosts = ''] = isSafe ? (INVITATION_PATTERN.exec(text) ?? []) : [];
   return hosts.split(',').some((address) => hostnames.includes(address.replace(/:\d+$/, '')));
 }
 
-/** Opens VS Code, which asks before it sends anything. */
+/** Builds a link that opens VS Code, which asks for confirmation before joining. */
 export const buildInvitationLink = (line: string): string => `${LINK}${line}`;

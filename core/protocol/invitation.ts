@@ -1,6 +1,6 @@
 /**
- * The line with which a machine joins a hub (PROTOCOL.md, section "Joining"): `<addresses>/<code>.<trust>.<check>`. It
- * says where the hub is and how to recognize it, and its code works once. Pure.
+ * Formats and parses invitations: `<addresses>/<code>.<trust>.<check>` (PROTOCOL.md, section "Joining"). An invitation
+ * contains the hub's addresses, a way to verify its identity, and a single-use code. No I/O.
  */
 import { HubError } from '../base/errors';
 import { parseHubAddress } from './hub-address';
@@ -8,14 +8,14 @@ import { INVITATION_PATTERN, MAX_INVITATION_LENGTH } from './invitation-link';
 import { crc32Hex, parseToken, splitTrust, type Token, type Trust, withTrust } from './token';
 
 export interface Invitation {
-  /** Of one hub, best first. */
+  /** The hub's addresses, in order of preference. */
   readonly addresses: readonly string[];
   /** 16 random bytes as base64url. */
   readonly code: string;
   readonly trust: Trust;
 }
 
-/** Finds an invitation in a text, from the end of its addresses. */
+/** Matches the part of an invitation that follows its addresses. */
 export const INVITATION_CODE = /\/[\w-]{22}\.(?:ca|[\w-]{43})\.[0-9a-f]{8}/;
 
 export function formatInvitation({ addresses, code, trust }: Invitation): string {
@@ -23,7 +23,7 @@ export function formatInvitation({ addresses, code, trust }: Invitation): string
   return `${body}.${crc32Hex(body)}`;
 }
 
-/** A token with the way to its hub, which works any number of times: `<addresses>/<token>.<trust>`. */
+/** Formats a reusable token together with its hub's addresses: `<addresses>/<token>.<trust>`. */
 export const formatAccessString = (addresses: readonly string[], token: string, trust: Trust): string =>
   `${addresses.join(',')}/${withTrust(token, trust)}`;
 
@@ -31,7 +31,7 @@ export interface AccessString extends Omit<Invitation, 'code'> {
   readonly token: string;
 }
 
-/** @returns `undefined` for anything else, such as an invitation */
+/** Parses an access string. @returns `undefined` for any other text, including an invitation */
 export function parseAccessString(text: string): AccessString | undefined {
   const [hosts = '', rest = ''] = bare(text).split('/');
   const { token, trust } = splitTrust(rest);
@@ -39,13 +39,15 @@ export function parseAccessString(text: string): AccessString | undefined {
   return { addresses: hosts.split(',').map((each) => requireAddress(each)), token, trust };
 }
 
-/** People also copy the command or the link, and mail programs break long lines. */
+/**
+ * Extracts the invitation from pasted text, which may be a whole command or link, or line-wrapped by an email client.
+ */
 function bare(text: string): string {
   const line = text.trim().replace(/^["'`$ ]*ctx\s+join\s/, '');
   return line.replaceAll(/[\s"'`]+/g, '').replace(/^vscode(?:-insiders)?:\/\/ctx-hub\.ctx-hub\/join\?/, '');
 }
 
-/** @throws HubError `usage` for text that is not exactly an invitation; the message does not repeat it */
+/** Parses an invitation. @throws HubError `usage` if it is invalid; the message never echoes the input */
 export function parseInvitation(text: string): Invitation {
   const line = text.length > MAX_INVITATION_LENGTH ? '' : bare(text);
   const [, hosts = '', code = '', trust = '', check] = INVITATION_PATTERN.exec(line) ?? [];
@@ -54,8 +56,8 @@ export function parseInvitation(text: string): Invitation {
   }
   throw new HubError(
     'usage',
-    'This is not a complete invitation: a part is missing or was changed. Copy the whole line again, from the address of the hub to ' +
-      'the last character. Nothing was sent.',
+    'This is not a complete invitation: part of it is missing or was changed. Nothing was sent. ' +
+      'Copy the whole invitation, starting with the hub address, and try again.',
   );
 }
 
@@ -64,7 +66,7 @@ function requireAddress(text: string): string {
   return text;
 }
 
-/** The token for the code. The hub stores only its digest. */
+/** Derives the token for an invitation code. The hub stores only the token's digest. */
 export function deriveInvitationToken(code: string, sha256Hex: (text: string) => string): Token {
   return {
     kind: 'inv',

@@ -1,19 +1,19 @@
 /**
- * A line of the log (PROTOCOL.md, section "Line"): how to write it, how to find its parts without parsing it, and the
- * digest that chains it to the previous line. Pure; works on bytes.
+ * Encodes log lines, locates their parts without parsing JSON, and computes the digest that chains each line to the
+ * previous one (PROTOCOL.md, section "Line"). Operates on bytes. No I/O.
  */
 import { entryKey, type Mark, type StoredEntry } from '../entry/entry';
 import { MAX_ID_LENGTH } from '../base/limits';
 import { tryParseJson } from '../base/try-parse-json';
 
 export const LF = 0x0a;
-/** Replaces each byte of a text that was taken back. */
+/** The byte that overwrites retracted or redacted content. */
 export const SPACE = 0x20;
 export const QUOTE = 0x22;
 export const COMMA = 0x2c;
 export const BACKSLASH = 0x5c;
 
-/** SHA-256 (FIPS 180-4) as text. */
+/** Computes a SHA-256 hash (FIPS 180-4) in the given encoding. */
 export type Sha256 = (form: 'hex' | 'base64url', data: string | Uint8Array) => string;
 
 export const DIGEST_PATTERN = /^(0|[1-9]\d{0,15})\.([A-Za-z0-9_-]{22})$/;
@@ -21,23 +21,26 @@ export const DIGEST_PATTERN = /^(0|[1-9]\d{0,15})\.([A-Za-z0-9_-]{22})$/;
 /** Base64url (RFC 4648, 5). */
 const BASE64URL = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 
-/** `<first sequence of the batch>.<hash>`. The hash is cut to 16 bytes: 21 characters and two bits. */
+/**
+ * Formats a digest as `<first sequence of the batch>.<hash>`. The hash is truncated to 16 bytes (21 characters plus two
+ * bits).
+ */
 export function formatDigest(batchFirst: number, hash: string): string {
   const last = BASE64URL.indexOf(hash.charAt(21)) & 0b110000;
   return `${batchFirst}.${hash.slice(0, 21)}${BASE64URL.charAt(last)}`;
 }
 
-/** Digest of this hub's empty log, to which the first line is chained. */
+/** Computes the digest of a hub's empty log, which the first line chains to. */
 export function computeEmptyLogDigest(hubId: string, sha256: Sha256): string {
   return formatDigest(0, sha256('base64url', `ctx-hub.v2\n${hubId}`));
 }
 
 /**
- * The digest of a line. It covers the hash of the content, at the start of the tail, but not the content itself. So a
- * text can be taken back without breaking the chain.
- * @param previous digest of the previous line, or {@link computeEmptyLogDigest}
- * @param head the line before the content member, from `{`
- * @param tail the line after the content member and its comma, up to the comma before `"digest"`
+ * Computes a line's digest. It covers the content hash, at the start of the tail, but not the content itself, so content
+ * can be redacted without breaking the chain.
+ * @param previous the previous line's digest, or {@link computeEmptyLogDigest}
+ * @param head the line from `{` up to the content field
+ * @param tail the line after the content field and its comma, up to the comma before `"digest"`
  */
 export function computeLineDigest(
   sha256: Sha256,
@@ -49,7 +52,7 @@ export function computeLineDigest(
   return formatDigest(batchFirst, sha256('base64url', `${previous}\n${batchFirst}\n${head}${tail}`));
 }
 
-/** An entry or a mark before it has a digest. Absent members may also be given as undefined. */
+/** The fields of an entry or mark, without the digest. Optional fields may be `undefined`. */
 export type LineFields = Omit<
   StoredEntry,
   'type' | 'content' | 'content_sha256' | 'digest' | 'meta' | 'supersedes' | 'mark'
@@ -59,12 +62,12 @@ export type LineFields = Omit<
   readonly content: Uint8Array;
   readonly meta?: StoredEntry['meta'] | undefined;
   readonly supersedes?: StoredEntry['supersedes'] | undefined;
-  /** Only for a mark. */
+  /** Set only for marks. */
   readonly mark?: Mark | undefined;
 };
 
 export interface EncodedLine {
-  /** Without the line feed. */
+  /** The encoded line, without the trailing newline. */
   readonly bytes: Uint8Array;
   readonly digest: string;
   readonly contentHash: string;
@@ -73,12 +76,12 @@ export interface EncodedLine {
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /**
- * A text as written in a line: its JSON string, without the quotes. This file uses `Buffer` because its small
- * allocations come from a pool, while `TextEncoder` allocates an `ArrayBuffer` for every entry.
+ * Encodes text as a JSON string without the quotes. This file uses `Buffer` because small buffers come from a pool,
+ * whereas `TextEncoder` would allocate an `ArrayBuffer` for every entry.
  */
 export const encodeJsonString = (text: string): Uint8Array => Buffer.from(JSON.stringify(text)).subarray(1, -1);
 
-/** @returns the text; undefined unless {@link encodeJsonString} writes it exactly like this */
+/** Reverses {@link encodeJsonString}. @returns `undefined` unless the bytes are in exactly that encoding */
 export function decodeJsonString(bytes: Uint8Array): string | undefined {
   const quoted = `"${decoder.decode(bytes)}"`;
   const text = tryParseJson(quoted) as string | undefined;
@@ -117,28 +120,28 @@ export function encodeLine(sha256: Sha256, entry: LineFields, previous: string, 
 /** The positions of a line's parts, as offsets into the bytes that contain it. */
 export interface LineParts {
   readonly start: number;
-  /** First byte after `{"id":"…","type":"…",`. */
+  /** The offset of the first byte after `{"id":"…","type":"…",`. */
   readonly headEnd: number;
   readonly idEnd: number;
   readonly typeStart: number;
   readonly typeEnd: number;
-  /** The content's JSON string without quotes. */
+  /** The start of the content's JSON string, excluding the quote. */
   readonly contentStart: number;
   readonly contentEnd: number;
-  /** Start of the content's hash, which has {@link CONTENT_HASH_CHARS} characters. */
+  /** The start of the content hash, which is {@link CONTENT_HASH_CHARS} characters long. */
   readonly contentHashStart: number;
   readonly originStart: number;
   readonly originEnd: number;
   readonly tailStart: number;
   readonly tailEnd: number;
   readonly sequence: number;
-  /** First sequence of the line's batch, from its digest. */
+  /** The first sequence number of the line's batch, read from the digest. */
   readonly batchFirst: number;
   readonly digestStart: number;
   readonly digestEnd: number;
 }
 
-/** Length of `{"id":"`, after which the id begins. */
+/** The length of `{"id":"`, which precedes the ID. */
 const ID_START = 7;
 
 const DOT = 0x2e;
@@ -149,7 +152,7 @@ export const CONTENT_HASH_CHARS = 43;
 const MAX_DIGITS = 16;
 const MAX_TYPE = 16;
 
-/** @param text ASCII */
+/** Converts ASCII text to bytes. */
 const asBytes = (text: string): Uint8Array => Uint8Array.from(text, (char) => char.charCodeAt(0));
 const ID_OPEN = asBytes('{"id":"');
 const TYPE_OPEN = asBytes('","type":"');
@@ -169,7 +172,7 @@ const ID_CHARS = charsOf(/[A-Za-z0-9._:-]/);
 const TYPE_CHARS = charsOf(/[a-z]/);
 const HASH_CHAR = charsOf(/[A-Za-z0-9_-]/);
 const DIGITS = charsOf(/\d/);
-/** Stamps contain no escapes. */
+/** The characters allowed in origin and client names, which never need escaping. */
 const STAMP_CHARS = charsOf(/[^"\\\u0000-\u001f]/);
 
 export function hasBytesAt(bytes: Uint8Array, at: number, needle: Uint8Array): boolean {
@@ -177,7 +180,7 @@ export function hasBytesAt(bytes: Uint8Array, at: number, needle: Uint8Array): b
   return true;
 }
 
-/** Index of the first byte from `at` on that is not in the set, at most `at + most`. */
+/** Returns the index of the first byte from `at` that isn't in the set, up to `at + limit`. */
 function skip(bytes: Uint8Array, at: number, set: Uint8Array, limit: number): number {
   const end = Math.min(bytes.length, at + limit);
   while (at < end && set[bytes[at] ?? 0] === 1) at++;
@@ -190,7 +193,7 @@ function numberAt(bytes: Uint8Array, start: number, end: number): number {
   return value;
 }
 
-/** Index of the closing quote of a JSON string whose first byte after the opening quote is at `from`, or -1. */
+/** Returns the index of a JSON string's closing quote, or -1. @param from the index after the opening quote */
 export function findStringEnd(bytes: Uint8Array, from: number): number {
   let at = bytes.indexOf(QUOTE, from);
   while (at !== -1) {
@@ -202,7 +205,7 @@ export function findStringEnd(bytes: Uint8Array, from: number): number {
   return -1;
 }
 
-/** Index of the batch number's first digit, or -1 when the line does not end with a digest. */
+/** Returns the index of the batch number's first digit, or -1 if the line doesn't end with a digest. */
 function findDigest(bytes: Uint8Array, start: number, end: number): number {
   const hashStart = end - LINE_CLOSE.length - HASH_CHARS;
   if (hashStart <= start || !hasBytesAt(bytes, end - LINE_CLOSE.length, LINE_CLOSE)) return -1;
@@ -214,7 +217,7 @@ function findDigest(bytes: Uint8Array, start: number, end: number): number {
   return at < hashStart - 1 && opens > start && hasBytesAt(bytes, opens, DIGEST_OPEN) ? at : -1;
 }
 
-/** Index of the sequence's first digit, or -1. */
+/** Returns the index of the sequence number's first digit, or -1. */
 function findSequence(bytes: Uint8Array, originEnd: number, tailEnd: number): number {
   let at = originEnd;
   for (const open of STAMPS) {
@@ -224,7 +227,7 @@ function findSequence(bytes: Uint8Array, originEnd: number, tailEnd: number): nu
   return hasBytesAt(bytes, at, SEQUENCE_OPEN) ? at + SEQUENCE_OPEN.length : -1;
 }
 
-/** Origin and id of the entry in a line, which identify it. */
+/** Reads the origin and ID that identify a line's entry. */
 export function readEntryName(bytes: Uint8Array, parts: LineParts): { readonly origin: string; readonly id: string } {
   return {
     origin: readAscii(bytes, parts.originStart, parts.originEnd),
@@ -232,10 +235,10 @@ export function readEntryName(bytes: Uint8Array, parts: LineParts): { readonly o
   };
 }
 
-/** Origin and id as one text: see `entryKey`. */
+/** Reads a line's origin and ID as a single key. See `entryKey`. */
 export const readEntryKey = (bytes: Uint8Array, parts: LineParts): string => entryKey(readEntryName(bytes, parts));
 
-/** Whether the line's text was taken back. Only then does the content consist of spaces. */
+/** Whether the line was retracted or redacted. Only such lines have content that is all spaces. */
 export function isRedactedLine(bytes: Uint8Array, { contentStart, contentEnd }: LineParts): boolean {
   if (bytes[contentEnd - 1] !== SPACE) return false;
   for (let at = contentStart; at < contentEnd; at++) if (bytes[at] !== SPACE) return false;
@@ -244,12 +247,12 @@ export function isRedactedLine(bytes: Uint8Array, { contentStart, contentEnd }: 
 
 /**
  * Finds the parts of a line without parsing its JSON.
- * @param end first byte after the line, where its line feed is
- * @returns a reason in words when the line does not have this format
+ * @param end the index of the line's newline
+ * @returns the parts, or a description of the problem if the line is malformed
  */
 export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): LineParts | string {
   const digestStart = findDigest(bytes, start, end);
-  if (digestStart === -1) return 'it has no digest at its end';
+  if (digestStart === -1) return 'the trailing digest is missing';
   const tailEnd = digestStart - DIGEST_OPEN.length;
   const idEnd = skip(bytes, start + ID_START, ID_CHARS, MAX_ID_LENGTH);
   const typeStart = idEnd + TYPE_OPEN.length;
@@ -260,13 +263,13 @@ export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): Lin
     hasBytesAt(bytes, idEnd, TYPE_OPEN) &&
     typeEnd > typeStart &&
     hasBytesAt(bytes, typeEnd, HEAD_CLOSE);
-  if (!wellHeaded) return 'it has no id and type at its start';
+  if (!wellHeaded) return 'the leading ID and type are missing';
   const headEnd = typeEnd + HEAD_CLOSE.length;
-  if (!hasBytesAt(bytes, headEnd, CONTENT_OPEN)) return 'it has no content after its type';
+  if (!hasBytesAt(bytes, headEnd, CONTENT_OPEN)) return 'the content field is missing';
   const contentStart = headEnd + CONTENT_OPEN.length;
   const contentEnd = findStringEnd(bytes, contentStart);
   if (contentEnd === -1 || contentEnd + 2 > tailEnd || !hasBytesAt(bytes, contentEnd, HEAD_CLOSE))
-    return 'its content does not end';
+    return 'the content string is unterminated';
   const tailStart = contentEnd + HEAD_CLOSE.length;
   const contentHashStart = tailStart + CONTENT_HASH_OPEN.length;
   const contentHashEnd = skip(bytes, contentHashStart, HASH_CHAR, CONTENT_HASH_CHARS);
@@ -274,14 +277,14 @@ export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): Lin
     hasBytesAt(bytes, tailStart, CONTENT_HASH_OPEN) &&
     contentHashEnd === contentHashStart + CONTENT_HASH_CHARS &&
     hasBytesAt(bytes, contentHashEnd, HEAD_CLOSE);
-  if (!hasHash) return 'it has no hash of its content after it';
+  if (!hasHash) return 'the content hash is missing';
   const originOpens = contentHashEnd + HEAD_CLOSE.length;
-  if (!hasBytesAt(bytes, originOpens, ORIGIN_OPEN)) return 'it has no origin after that';
+  if (!hasBytesAt(bytes, originOpens, ORIGIN_OPEN)) return 'the origin field is missing';
   const originStart = originOpens + ORIGIN_OPEN.length;
   const originEnd = skip(bytes, originStart, STAMP_CHARS, tailEnd - originStart);
   const sequenceStart = findSequence(bytes, originEnd, tailEnd);
   const sequenceEnd = skip(bytes, sequenceStart, DIGITS, MAX_DIGITS);
-  if (sequenceStart === -1 || sequenceEnd === sequenceStart) return 'it has no sequence after its stamps';
+  if (sequenceStart === -1 || sequenceEnd === sequenceStart) return 'the sequence field is missing';
   const digestEnd = end - LINE_CLOSE.length;
   const hashStart = digestEnd - HASH_CHARS;
   return {
@@ -313,8 +316,8 @@ export function readAscii(bytes: Uint8Array, start: number, end: number): string
 // A position in a hub's log (PROTOCOL.md, section "Cursor"): the last entry scanned, and its digest.
 
 export interface Cursor {
-  /** 0 = before the first entry. */
+  /** The sequence number, or 0 before the first entry. */
   readonly sequence: number;
-  /** Digest of the line at `sequence`; at 0, digest of the empty log. */
+  /** The digest of the line at `sequence`, or of the empty log if `sequence` is 0. */
   readonly digest: string;
 }

@@ -1,14 +1,14 @@
-/** What people and clients may read on a hub. */
+/** Read permissions for users and clients. */
 import { ENTRY_TYPES, type EntryType } from '../entry/entry';
 
-/** Which entries a client gets, or asks for. An absent member means no limit. */
+/** Limits on the entries that a client may read or requests. An absent field means no limit. */
 export interface ReadLimits {
   readonly types?: readonly EntryType[] | undefined;
-  /** Other projects whose entries the client gets; it always gets the entries of its own project. */
+  /** The other projects that the client may read. A client can always read its own project. */
   readonly origins?: readonly string[] | undefined;
 }
 
-/** What somebody may read or asks for, ready to be compared with entries. An absent member means no limit. */
+/** Read limits in a form that is fast to match against entries. An absent field means no limit. */
 export interface ReadFilter {
   readonly types?: ReadonlySet<string> | undefined;
   readonly origins?: ReadonlySet<string> | undefined;
@@ -16,7 +16,7 @@ export interface ReadFilter {
 
 export const NO_ACCESS: ReadFilter = { types: new Set() };
 
-/** The only place that decides who may read which entry, by whatever route. */
+/** Whether a filter permits reading an entry. Every route uses this single check. */
 export function canRead(
   { types, origins }: ReadFilter,
   entry: { readonly type: string; readonly origin: string },
@@ -25,8 +25,8 @@ export function canRead(
 }
 
 /**
- * What a client may read.
- * @param project its own project, whose entries it gets in any case, if their type is granted
+ * Builds the read filter for a client.
+ * @param project the client's own project, which is exempt from origin limits but not from type limits
  */
 export function toReadFilter({ pending, types, origins }: ClientAccess = {}, project?: string): ReadFilter {
   if (pending === true) return NO_ACCESS;
@@ -39,17 +39,17 @@ export function toReadFilter({ pending, types, origins }: ClientAccess = {}, pro
 }
 
 export interface ClientAccess extends ReadLimits {
-  /** The operator has not approved the client yet: it can publish, but not read. */
+  /** Set until the operator approves the client. A pending client can publish but not read. */
   readonly pending?: true | undefined;
 }
 
-/** What a project wants to receive. */
+/** The entries that a project subscribes to. */
 export interface Subscription extends ReadLimits {
   /** Skips entries that were already older than this many days when the subscription began. */
   readonly days?: number | undefined;
 }
 
-/** Puts access into one normal form. @returns undefined when there are no limits */
+/** Normalizes access so that equivalent values compare equal. @returns `undefined` if there are no limits */
 export function normalizeAccess({ pending, types, origins }: ClientAccess): ClientAccess | undefined {
   const access = {
     ...(pending === undefined ? {} : { pending }),
@@ -59,7 +59,7 @@ export function normalizeAccess({ pending, types, origins }: ClientAccess): Clie
   return Object.keys(access).length === 0 ? undefined : access;
 }
 
-/** Whether everything that `inner` lets somebody read is also within `outer`. */
+/** Whether `outer` permits everything that `inner` permits. */
 export function isWithin(inner: ReadLimits, outer: ReadLimits): boolean {
   const fits = (wanted: readonly string[] | undefined, granted: readonly string[] | undefined): boolean =>
     granted === undefined || (wanted?.every((each) => granted.includes(each)) ?? false);
@@ -69,11 +69,11 @@ export function isWithin(inner: ReadLimits, outer: ReadLimits): boolean {
 function common<T>(lists: readonly (readonly T[] | undefined)[]): readonly T[] | undefined {
   const [first, ...others] = lists.filter((list) => list !== undefined);
   const shared = first?.filter((each) => others.every((list) => list.includes(each)));
-  // Access to nothing cannot be expressed.
+  // An empty set of permissions can't be represented.
   return shared?.length === 0 ? first : shared;
 }
 
-/** The limits that hold for somebody to whom all of these limits apply. */
+/** Combines several sets of limits into one that satisfies all of them. */
 export function intersectLimits(all: readonly ReadLimits[]): ClientAccess | undefined {
   return normalizeAccess({
     types: common(all.map(({ types }) => types)),
@@ -81,13 +81,13 @@ export function intersectLimits(all: readonly ReadLimits[]): ClientAccess | unde
   });
 }
 
-/** A key that is the same for equal access; '' = no limits. */
+/** Returns a key that is identical for equivalent access, or '' if there are no limits. */
 export function accessKey(access: ClientAccess | undefined): string {
   const normal = normalizeAccess(access ?? {});
   return normal === undefined ? '' : JSON.stringify(normal);
 }
 
-/** For example `types: decision, task; origins: alpha`; '' = no limits. */
+/** Formats limits as `types: decision, task; origins: alpha`, or '' if there are none. */
 export function formatReadLimits({ types, origins }: ClientAccess): string {
   const parts = [
     types === undefined ? undefined : `types: ${types.join(', ')}`,
@@ -96,7 +96,7 @@ export function formatReadLimits({ types, origins }: ClientAccess): string {
   return parts.filter((part) => part !== undefined).join('; ');
 }
 
-/** @param clientId public part of the client's token */
+/** Explains that a client is awaiting approval. @param clientId the public part of the client's token */
 export function formatPendingApproval(clientId: string): string {
-  return `This client waits for the operator's approval: it can publish, but not read (to approve it, on the hub's machine: ctx hub client approve ${clientId}).`;
+  return `This client is awaiting operator approval and can publish but not read (to approve it, run this on the hub's machine: ctx hub client approve ${clientId}).`;
 }

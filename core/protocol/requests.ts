@@ -1,4 +1,4 @@
-/** What clients send to a hub (PROTOCOL.md, section "Wire"): requests, and the entries and marks in them. */
+/** Schemas for client requests and the entries and marks they contain (PROTOCOL.md, section "Wire"). */
 import * as z from 'zod';
 import { cursorSchema, parseWithSchema, projectSchema } from './schemas';
 import { ENTRY_TYPES, isTimestamp, MARK_KINDS, type META_KEYS } from '../entry/entry';
@@ -6,7 +6,7 @@ import { MAX_BATCH_ENTRIES, MAX_MARK_IDS, MAX_REASON_LENGTH, MAX_SUBSCRIBED_PROJ
 import { ROLES } from './roles';
 import { envelopeFields, type DeepReadonly } from './responses';
 
-/** Members of an entry that several schemas share, so that all of them check entries in the same way. */
+/** Entry fields shared by several schemas, so that they all validate entries the same way. */
 export const metaSchema = z.strictObject({
   display_name: z.string().exactOptional(),
   host: z.string().exactOptional(),
@@ -14,10 +14,10 @@ export const metaSchema = z.strictObject({
   via: z.string().exactOptional(),
 } satisfies Record<(typeof META_KEYS)[number], unknown>);
 
-/** Origin or client of an entry that is already stamped. It is copied into the line as it is. */
+/** The origin or client of an already stamped entry. The value is copied into the log line verbatim. */
 const stampSchema = z.string().regex(/^[^"\\\u0000-\u001f]{1,256}$/, 'is not a valid name');
 
-/** Members of an entry that is already stamped, for example in an import. */
+/** The fields of an already stamped entry, for example in an import. */
 export const stampedFields = {
   id: z.string(),
   type: z.enum(ENTRY_TYPES),
@@ -35,7 +35,7 @@ const joiningMachine = z.object({
   token_digest: z.string().regex(/^[0-9a-f]{64}$/),
 });
 
-/** A mark that a hub has stamped, as its nodes forward it. */
+/** A stamped mark, as forwarded between nodes. */
 export const stampedMarkSchema = z.object({
   id: stampedFields.id,
   content: z.string().min(1),
@@ -50,30 +50,30 @@ export const stampedMarkSchema = z.object({
   }),
 });
 
-/** What a person or client asks a hub to mark. An absent member of `of` does not narrow the choice. */
+/** The fields of a mark request. Each field of `of` narrows the selection, and absent fields match everything. */
 export const markRequestFields = {
   mark: z.enum(MARK_KINDS),
-  /** For people, in one line. */
+  /** A one-line, human-readable reason. */
   reason: z.string().max(MAX_REASON_LENGTH),
   of: z.strictObject({
     origin: z.string().optional(),
     type: z.enum(ENTRY_TYPES).optional(),
     id: z.string().optional(),
-    /** Who wrote them: a person, or one client of a person. */
+    /** The author: a user, or one of a user's clients. */
     person: z.string().optional(),
-    /** RFC 3339: only entries that the hub received then or later. */
+    /** Selects entries that the hub received at or after this RFC 3339 time. */
     since: z.string().refine(isTimestamp, 'is not a valid time').optional(),
   }),
 };
 
-/** What to mark, and why. */
+/** A request to mark entries, with a reason. */
 export type MarkRequest = DeepReadonly<z.infer<z.ZodObject<typeof markRequestFields>>>;
 
-/** Where to read from, and what. */
+/** The start position and filters shared by `listen` and `sync`. */
 const readMembers = {
-  /** Absent = from the start. */
+  /** If absent, reading starts at the beginning of the log. */
   cursor: cursorSchema.optional(),
-  /** Without a cursor: skip what the hub received before this time. */
+  /** Skips entries received before this time. Applies only when there is no cursor. */
   since: z.string().refine(isTimestamp, 'is not an RFC 3339 date-time').optional(),
   types: z.array(z.enum(ENTRY_TYPES)).min(1).max(ENTRY_TYPES.length).optional(),
   origins: z.array(projectSchema).min(1).max(MAX_SUBSCRIBED_PROJECTS).optional(),
@@ -96,17 +96,17 @@ const requests = [
   z.object({ ...envelopeFields('publish'), entries: z.array(publishedEntry).min(1).max(MAX_BATCH_ENTRIES) }),
   /** Streams everything after the cursor, then new entries as they arrive. One listen per session. */
   z.object({ ...envelopeFields('listen'), ...readMembers }),
-  /** One page of the entries after `cursor`, at most up to `to`. */
+  /** Returns one page of entries after `cursor`, stopping at `to`. */
   z.object({ ...envelopeFields('sync'), ...readMembers, to: cursorSchema.optional() }),
-  /** Takes back, hides, shows or flags entries. */
+  /** Retracts, hides, unhides or flags entries. */
   z.object({ ...envelopeFields('mark'), ...markRequestFields }),
   z.object(envelopeFields('status')),
-  /** Asks for a code that signs a browser in to the hub's page. */
+  /** Requests a sign-in code for the web UI. */
   z.object(envelopeFields('page_code')),
   /**
-   * Creates a client token for a project. With the admin token, `client` names the client, and replaces an earlier one
-   * of that name. For a machine that has joined, the hub knows the name; `client_id` is the client of the same folder,
-   * which is replaced. `repository` is the same for all clones of one.
+   * Creates a client token for a project. With the admin token, `client` sets the client's name and replaces any client
+   * with that name. For a joined machine, the hub supplies the name, and `client_id` identifies the folder's previous
+   * client, which is replaced. `repository` is identical across clones of a repository.
    */
   z.object({
     ...envelopeFields('register'),
@@ -120,35 +120,35 @@ const requests = [
   }),
   z.object(envelopeFields('client_list')),
   z.object({ ...envelopeFields('client_revoke'), client_id: z.string() }),
-  /** Uses an invitation. The machine makes its own token, and sends only the digest of the secret. */
+  /** Redeems an invitation. The machine generates its own token and sends only the digest of the secret. */
   z.object({ ...envelopeFields('join'), machine: joiningMachine }),
-  /** `addresses`: how colleagues can reach the hub, if the operator knows better than the hub. */
+  /** Creates an invitation. `addresses` overrides the addresses that the hub would advertise. */
   z.object({
     ...envelopeFields('person_invite'),
     name: z.string(),
     role: z.enum(ROLES).optional(),
     valid_ms: z.int().min(1).optional(),
     addresses: z.array(z.string()).max(16).optional(),
-    /** Joins at once, with a token that the operator hands on: for an agent without ctx, or a CI job. */
+    /** Joins immediately, with a token that the operator passes to a CI job or an agent that doesn't run ctx. */
     machine: joiningMachine.optional(),
   }),
   z.object(envelopeFields('person_list')),
   z.object({ ...envelopeFields('person_role'), name: z.string(), role: z.enum(ROLES) }),
-  /** `machine`: only this one; `invited`: also everybody whom this person invited. */
+  /** Removes a user. `machine` removes only that machine, and `invited` also removes everyone the user invited. */
   z.object({
     ...envelopeFields('person_remove'),
     name: z.string(),
     machine: z.string().optional(),
     invited: z.literal(true).optional(),
   }),
-  /** The newest lines of the audit log. */
+  /** Returns the most recent audit log lines. */
   z.object({ ...envelopeFields('audit'), since: z.string().optional(), person: z.string().optional() }),
 ] as const;
-const requestSchema = z.discriminatedUnion('kind', requests, { error: 'its kind is unknown' });
+const requestSchema = z.discriminatedUnion('kind', requests, { error: 'unknown message kind' });
 
 export type Request = DeepReadonly<z.infer<typeof requestSchema>>;
 export type RequestKind = Request['kind'];
 
-/** @throws HubError `invalid`, which names the wrong member */
+/** Validates a request. @throws HubError `invalid`, identifying the invalid field */
 export const parseRequest = (value: unknown): Request =>
-  parseWithSchema(requestSchema, value, 'invalid', 'The message was not understood');
+  parseWithSchema(requestSchema, value, 'invalid', 'Invalid request');

@@ -1,6 +1,6 @@
 /**
- * What a hub sends in the subprotocol `ctx-hub.v1` (PROTOCOL.md, section "Wire"); `requests.ts` has what clients send. Both
- * are JSON text frames. Unknown members of a message are ignored, but unknown members of a published entry are refused.
+ * Schemas for hub messages in the `ctx-hub.v1` subprotocol (PROTOCOL.md, section "Wire"). See `requests.ts` for client
+ * messages. Both are JSON text frames. Unknown fields are ignored in messages but rejected in published entries.
  */
 import * as z from 'zod';
 import { cursorSchema, parseWithSchema, reportedAccessSchema } from './schemas';
@@ -13,7 +13,7 @@ import { DAY_MS } from '../base/units';
 export const SUBPROTOCOL = 'ctx-hub.v1';
 export const PROTOCOL_VERSION = 1;
 
-/** A message never changes, whoever made it. */
+/** Makes a type recursively read-only. Messages are immutable. */
 export type DeepReadonly<T> = T extends Error
   ? T
   : T extends object
@@ -22,20 +22,20 @@ export type DeepReadonly<T> = T extends Error
 
 const requestId = z.int().min(0);
 
-/** Schemas take long to make, so each message has a function that makes its own when the first one arrives. */
+/** The type that a schema factory validates. Schemas are slow to build, so each is built on first use. */
 type Made<Schema extends () => z.ZodType> = DeepReadonly<z.infer<ReturnType<Schema>>>;
 
-/** The kind of a request or of its answer, and the number that both have. */
+/** The fields common to a request and its response: the kind and the request number. */
 export const envelopeFields = <Kind extends string>(kind: Kind) => ({ kind: z.literal(kind), request: requestId });
 
-/** Members of a published entry, in their order on the wire. */
+/** The fields of a published entry, in wire order. */
 const PUBLISHED_MEMBERS = [
   ...['id', 'type', 'content', 'timestamp', 'origin'],
   ...['meta', ...META_KEYS],
   ...['supersedes', 'allow_secret'],
 ];
 
-/** The only form of `publish` that hubs of ctx 0.1.0 accept (PROTOCOL.md, section "Publish"). */
+/** Encodes `publish` in the only form that ctx 0.1.0 hubs accept (PROTOCOL.md, section "Publish"). */
 export function encodePublish(request: number, entries: readonly PublishedEntry[]): string {
   return `{"kind":"publish","request":${request},"entries":${JSON.stringify(entries, PUBLISHED_MEMBERS)}}`;
 }
@@ -47,7 +47,7 @@ export const wireErrorSchema = z.object({
   outcome: z.enum(['refused', 'unknown']).default('unknown'),
   retry_after_ms: z.number().min(0).optional(),
 });
-/** Local control stays on the machine, so it also has codes that are never sent over the wire. */
+/** A serialized error. The local control channel also uses codes that are never sent over the network. */
 export type WireError<Code extends ErrorCode = WireCode> = DeepReadonly<
   Omit<z.infer<typeof wireErrorSchema>, 'code'>
 > & {
@@ -69,12 +69,12 @@ const hello = () =>
     versions: z.array(z.int()),
     hub: z.string(),
     role: z.enum(['leader', 'follower']),
-    /** Hash of the running process's nonce, which distinguishes one start of a hub from the next. */
+    /** The hash of the process's nonce, which changes each time the hub starts. */
     instance: z.string(),
-    /** End of the log. */
+    /** The end of the log. */
     head: cursorSchema,
     limits,
-    /** Addresses of all nodes of the cluster; empty for a single hub. */
+    /** The addresses of all cluster nodes. Empty for a single hub. */
     cluster: z.array(z.string()),
     /** The owner of the token. */
     identity: z.discriminatedUnion('kind', [
@@ -84,27 +84,27 @@ const hello = () =>
       z.object({ kind: z.literal('invitation'), person: z.string() }),
       z.object({ kind: z.literal('admin') }),
     ]),
-    /** What the client may read; absent = everything. */
+    /** The client's read limits. Absent if there are none. */
     access: reportedAccessSchema.optional(),
-    /** Everybody who shares as the client's project. */
+    /** All users who publish as the client's project. */
     sharing: z.array(z.string()).optional(),
-    /** Changes when any member above does. Older hubs do not send it. */
+    /** Changes whenever a field above changes. Older hubs don't send it. */
     etag: z
       .string()
       .regex(/^[\w-]{1,100}$/)
       .optional(),
-    /** RFC 3339, by the hub's clock. */
+    /** The hub's current time, in RFC 3339 format. */
     time: z.string().refine(isTimestamp, 'is not a valid time'),
   });
 export type Hello = Made<typeof hello>;
 
-/** Other members are kept. A newer hub may send types and marks that this version does not know. */
+/** A log entry. Unknown fields are preserved, and a newer hub may send unknown types and marks. */
 const storedEntry = () =>
   z.looseObject({
     id: z.string(),
     type: z.string(),
     content: z.string(),
-    // In the order of the line: a journal keeps it.
+    // Keep the same field order as the log line, because the journal preserves it.
     content_sha256: z.string().optional(),
     origin: z.string(),
     client: z.string(),
@@ -138,11 +138,11 @@ export type MarkedEntry = Made<typeof markedEntry>;
 const markReport = () =>
   z.object({
     count: z.int().min(0),
-    /** The first of them. */
+    /** The affected entries. The list may be truncated. */
     entries: z.array(markedEntry()),
-    /** Versions of the same entry that others wrote, and that this client may not take back. */
+    /** Versions of the same entry by other authors, which this client may not retract. */
     others: z.array(markedEntry()),
-    /** After a redaction: readable entries that contain a copy of its title or text. Absent on an older hub. */
+    /** After a redaction, the readable entries that quote the redacted title or text. Older hubs don't send it. */
     copies: z.array(markedEntry()).optional(),
   });
 export type MarkReport = Made<typeof markReport>;
@@ -153,7 +153,7 @@ const clientInfo = () =>
     project: z.string(),
     client: z.string(),
     created_at: z.string(),
-    /** The last day on which it was connected, by UTC. */
+    /** The date (UTC) on which the client last connected. */
     last_seen: z.string().optional(),
     access: reportedAccessSchema.optional(),
     revoked_at: z.string().optional(),
@@ -163,7 +163,7 @@ export type ClientInfo = Made<typeof clientInfo>;
 /** The read-only token of an AI agent or CI job. It belongs to no project, so it is not a client. */
 const agentInfo = () =>
   z.object({
-    /** The name that `hub client grant` and `hub remove` take. */
+    /** The name to pass to `hub client grant` and `hub remove`. */
     name: z.string(),
     client: z.string(),
     created_at: z.string(),
@@ -172,7 +172,7 @@ const agentInfo = () =>
   });
 export type AgentInfo = Made<typeof agentInfo>;
 
-/** A line of the audit log: who did what, when, and more facts that depend on the event. */
+/** An audit log line: the time, the event, and event-specific fields such as the actor. */
 const auditLine = () => z.object({ at: z.string(), event: z.string() }).catchall(z.union([z.string(), z.number()]));
 export type AuditLine = z.infer<ReturnType<typeof auditLine>>;
 
@@ -182,15 +182,15 @@ const personInfo = () =>
     role: z.enum(ROLES),
     created_at: z.string(),
     invited_by: z.string().optional(),
-    /** The last day on which one of the person's machines was connected, by UTC. */
+    /** The date (UTC) on which any of the user's machines last connected. */
     last_seen: z.string().optional(),
     machines: z.array(z.object({ name: z.string(), joined_at: z.string(), last_seen: z.string().optional() })),
     projects: z.array(z.string()),
     /** Read limits that apply to all machines and clients of this person or agent. */
     access: reportedAccessSchema.optional(),
-    /** Invitations that can still be used. */
+    /** Unused invitations that haven't expired. */
     open_invitations: z.array(z.object({ expires_at: z.string(), by: z.string().optional() })),
-    /** Other people who share as one of these projects, by project. */
+    /** Other users who publish as one of these projects, keyed by project. */
     shared_with: z.record(z.string(), z.array(z.string())).optional(),
     removed_at: z.string().optional(),
   });
@@ -202,7 +202,7 @@ const statusInfo = () =>
     instance: z.string(),
     version: z.string(),
     engine: z.string(),
-    /** Describes where the entries are stored, and how they are kept safe there; absent = in the data directory. */
+    /** Describes the external database and its durability. Absent if entries are stored in the data directory. */
     database: z.string().optional(),
     role: z.enum(['leader', 'follower']),
     head: cursorSchema,
@@ -213,9 +213,9 @@ const statusInfo = () =>
     sessions: z.int(),
     listeners: z.int(),
     clients: z.int(),
-    /** Problems that a person should act on; empty = healthy. */
+    /** Problems that need an operator's attention. Empty if the hub is healthy. */
     problems: z.array(z.string()),
-    /** The same in parts. Older hubs do not send it. */
+    /** The same problems as structured alerts. Older hubs don't send this field. */
     troubles: z.array(z.object({ name: z.string(), what: z.string(), next: z.string(), since: z.string() })).optional(),
   });
 export type StatusInfo = Made<typeof statusInfo>;
@@ -234,9 +234,9 @@ const answers = {
       token: z.string(),
       client_id: z.string(),
       hub: z.string(),
-      /** Other people who share as the same project. */
+      /** Other users who publish as the same project. */
       others: z.array(z.string()).optional(),
-      /** Those who share another repository under this name. */
+      /** Users who publish a different repository under this project name. */
       strangers: z.array(z.string()).optional(),
     }),
   clients: () =>
@@ -248,16 +248,16 @@ const answers = {
       ...envelopeFields('invited'),
       name: z.string(),
       role: z.enum(ROLES),
-      /** See core/protocol/invitation. */
+      /** The invitation. See core/protocol/invitation. */
       line: z.string(),
       expires_at: z.string(),
-      /** The hub listens only on its own machine, so nobody else can use the line. */
+      /** Whether the hub listens only on loopback, so the invitation won't work from other machines. */
       only_here: z.boolean(),
-      /** Clients that were registered under this name with the admin token, and now belong to the person. */
+      /** Clients previously registered under this name with the admin token, which now belong to the user. */
       adopted: z.array(z.string()),
-      /** Of the machine that has joined at once, such as `helper@agent`. */
+      /** The client name of a machine that joined immediately, such as `helper@agent`. */
       client: z.string().optional(),
-      /** Where agents without ctx can check the hub's certificate. */
+      /** An address at which agents that don't run ctx can verify the hub's certificate. */
       agent_address: z.string().optional(),
     }),
   people: () => z.object({ ...envelopeFields('people'), people: z.array(personInfo()) }),
@@ -266,14 +266,14 @@ const answers = {
     z.object({
       ...envelopeFields('removed'),
       removed: z.array(z.string()),
-      /** People whom the removed person had invited, and who stay. */
+      /** Users invited by the removed user who still have access. */
       invited: z.array(z.string()),
     }),
-  /** `other_nodes`: the addresses of nodes that did not answer, so that their lines are missing. */
+  /** `other_nodes` lists the addresses of unreachable nodes, whose audit lines are missing. */
   audit: () => z.object({ ...envelopeFields('audit'), lines: z.array(auditLine()), other_nodes: z.array(z.string()) }),
   error: () => z.object({ kind: z.literal('error'), request: requestId.nullable(), error: wireErrorSchema }),
 };
-/** What the hub sends after `hello`. */
+/** A hub's response to a request. */
 export type HubResponse = Made<(typeof answers)[keyof typeof answers]>;
 
 const messages = {
@@ -284,7 +284,7 @@ const messages = {
    * when types are filtered. Every listener with the same filter gets the same frame, so it has no request number.
    */
   entries: () => z.object({ kind: z.literal('entries'), cursor: cursorSchema, entries: z.array(storedEntry()) }),
-  /** The hub closes the session after this. `addresses` says where to connect instead (empty: come back later). */
+  /** Sent before the hub closes the session. `addresses` lists alternative nodes; if it is empty, retry later. */
   going_away: () => z.object({ kind: z.literal('going_away'), message: z.string(), addresses: z.array(z.string()) }),
 };
 export type ServerMessage = Made<(typeof messages)[keyof typeof messages]>;
@@ -293,25 +293,25 @@ export type EntriesPush = Extract<ServerMessage, { kind: 'entries' }>;
 /**
  * Parses a hub's message. Entries of a type that this version does not know stay in the list, with a `type` outside
  * {@link EntryType}. Code that shows entries skips them, but the cursor moves past them.
- * @throws HubError `unsupported_version` when the message is not understood
+ * @throws HubError `unsupported_version` if the message is invalid
  */
 export function parseServerMessage(value: unknown): ServerMessage {
   const { kind } = (value ?? {}) as { readonly kind?: unknown };
-  // Any schema refuses an unknown kind.
+  // Any schema will reject an unknown kind, so fall back to an arbitrary one.
   const known = KINDS.find((each) => each === kind) ?? 'hello';
   const schema = schemas.get(known) ?? z.discriminatedUnion('kind', [messages[known]()]);
   schemas.set(known, schema);
-  const what = 'The hub sent a message this version does not understand';
+  const what = 'The hub sent a message that this version of ctx does not support';
   return parseWithSchema(schema as unknown as z.ZodType<ServerMessage>, value, 'unsupported_version', what);
 }
 
 const KINDS = Object.keys(messages) as readonly ServerMessage['kind'][];
 const schemas = new Map<ServerMessage['kind'], z.ZodType>();
 
-/** @param body of `/v1/status` @throws HubError `unsupported_version` for a form that this version does not know */
+/** Parses a `/v1/status` response body. @throws HubError `unsupported_version` if the format is unrecognized */
 export function parseStatus(body: string): StatusInfo {
   const { status } = JSON.parse(body) as { readonly status?: unknown };
-  return parseWithSchema(statusInfo(), status, 'unsupported_version', "The hub's status was not understood");
+  return parseWithSchema(statusInfo(), status, 'unsupported_version', "Cannot parse the hub's status");
 }
 
 export function toWireError<Code extends ErrorCode>(error: HubError, code: Code): WireError<Code> {
@@ -324,12 +324,12 @@ export function toWireError<Code extends ErrorCode>(error: HubError, code: Code)
   };
 }
 
-/** Longer messages from a hub are cut, because people read them in a terminal. */
+/** Longer error messages from a hub are truncated for display in a terminal. */
 const MAX_MESSAGE_LENGTH = 1_000;
-/** Our hubs never ask for more than a day. More than 24 days would overflow a timer, which would then fire at once. */
+/** Hubs never request a delay over one day. A delay over 24 days would overflow a timer and fire immediately. */
 const MAX_RETRY_AFTER_MS = DAY_MS;
 
-/** The message comes from the hub, so it is untrusted: show it as one visible line. */
+/** Converts a wire error to a `HubError`. The message is untrusted, so it is reduced to one escaped line. */
 export function fromWireError(error: WireError<ErrorCode>): HubError {
   return new HubError(error.code, escapeLine(error.message.slice(0, MAX_MESSAGE_LENGTH)), {
     outcome: error.outcome,

@@ -1,4 +1,4 @@
-/** Schemas that messages and files have in common, and readable errors. */
+/** Schemas shared by messages and files, and readable validation errors. */
 import * as z from 'zod';
 import type { ClientAccess } from './read-access';
 import { ENTRY_TYPES, isProjectName } from '../entry/entry';
@@ -18,23 +18,23 @@ export const accessSchema = z.object({
 /** The operator's changes to a client's access; `all` removes its previous limits. */
 export const limitsSchema = accessSchema.omit({ pending: true }).extend({ all: z.literal(true).optional() });
 
-/** Access as a hub sends it. A newer hub may grant types that this version does not know. */
+/** Access as reported by a hub. A newer hub may grant entry types that this version doesn't know. */
 export const reportedAccessSchema = z.object({
   pending: z.literal(true).optional(),
   types: z.array(z.string()).optional(),
   origins: z.array(z.string()).optional(),
 }) as unknown as z.ZodType<ClientAccess>;
 
-/** A path as in JavaScript: `clients[0].project`. */
+/** Formats a property path in JavaScript notation: `clients[0].project`. */
 function placeOf(path: readonly PropertyKey[]): string {
   const steps = path.map((each) => (typeof each === 'number' ? `[${each}]` : `.${String(each)}`));
   return steps.join('').replace(/^\./, '');
 }
 
-/** A damaged message may have thousands of faults. */
+/** The maximum number of errors to report. A corrupt message could have thousands. */
 const MAX_FAULTS = 5;
 
-/** Says in one line what is wrong with parsed JSON: `watermark.length: Invalid input: expected number`. */
+/** Describes a validation error in one line, such as `watermark.length: Invalid input: expected number`. */
 export function describeSchemaError(error: z.ZodError): string {
   return error.issues
     .slice(0, MAX_FAULTS)
@@ -42,7 +42,7 @@ export function describeSchemaError(error: z.ZodError): string {
     .join('; ');
 }
 
-/** @param what is wrong, as the beginning of the message @throws HubError with this code */
+/** Validates a value. @param what the start of the error message @throws HubError with the given code */
 export function parseWithSchema<T>(schema: z.ZodType<T>, value: unknown, code: ErrorCode, what: string): T {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;

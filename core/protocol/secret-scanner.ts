@@ -1,6 +1,6 @@
 /**
- * How the secrets of well-known services begin. A pattern matches the start of a secret, and not all of it. So it also
- * finds a secret that was cut, and has a limited length, which keeps the search linear.
+ * Detects secrets in text. Patterns for well-known services match only the start of a secret, so they also find
+ * truncated secrets. Their bounded length keeps the scan linear.
  */
 import type { PublishedEntry } from '../entry/entry';
 import { HubError } from '../base/errors';
@@ -8,10 +8,10 @@ import { withoutAnyInvisible } from '../entry/untrusted-text';
 import { INVITATION_CODE } from './invitation';
 import { parseToken, TOKEN_LENGTH } from './token';
 
-/** Prefixes that also end ordinary words (`task-…`) count only at the start of a word. */
+/** Anchors prefixes that also occur at the end of ordinary words, such as `sk-` in `task-…`. */
 const WORD_START = '(?<![A-Za-z0-9])';
 
-/** Each kind has its article, for messages. */
+/** Known secret formats. Each `kind` includes its article for use in messages. */
 const FORMATS = [
   { kind: 'an AWS access key', pattern: '(?<![A-Z0-9])(?:A3T[A-Z0-9]|AKIA|ASIA|ABIA|ACCA)[A-Z0-9]{16}' },
   { kind: 'an AWS access key', pattern: 'ABSK[A-Za-z0-9+/]{40}' },
@@ -55,16 +55,16 @@ const FORMATS = [
 const ANY = new RegExp(FORMATS.map(({ pattern }) => pattern).join('|'));
 const EACH = FORMATS.map(({ kind, pattern }) => ({ kind, pattern: new RegExp(`^(?:${pattern})`) }));
 
-/** `ghp_xxxxxxxx…` and `AKIAIOSFODNN7EXAMPLE` are examples, not secrets. */
+/** Matches placeholder values such as `ghp_xxxxxxxx…` and `AKIAIOSFODNN7EXAMPLE`. */
 const FILLED = /(.)\1{7}|EXAMPLE$/;
 
-/** @returns the kind of secret in the text, judged only by its form */
+/** Returns the kind of secret if the text matches a known format. */
 function knownSecret(text: string): string | undefined {
   const match = ANY.exec(text);
   return match === null || FILLED.test(match[0]) ? undefined : EACH.find(({ pattern }) => pattern.test(match[0]))?.kind;
 }
 
-/** Kinds of characters. 0 ends a value. A joint (`_ - . / *`) says nothing about the words that it connects. */
+/** Character classes. 0 ends a value. A joint (`_ - . / *`) connects words and doesn't affect the randomness score. */
 const JOINT = 1;
 const DIGIT = 2;
 const LOWER = 3;
@@ -79,20 +79,20 @@ function kindOf(character: string): number {
   return /["'`<>(){}[\],;:=|\\]/.test(character) ? 0 : SIGN;
 }
 
-/** The kind of every ASCII character. Values contain only printable ones. */
+/** The class of each ASCII character. Values contain only printable characters. */
 const KINDS = new Uint8Array(0x80);
 for (let code = 0x21; code < 0x7f; code++) KINDS[code] = kindOf(String.fromCharCode(code));
 
 interface Value {
   readonly text: string;
   readonly at: number;
-  /** How often the kind of character changes, except after a capital at the start of a word. */
+  /** The number of character class transitions, not counting the one after a word's initial capital. */
   readonly changes: number;
 }
 
 const MIN_LENGTH = 8;
 
-/** @returns the kind of every UTF-16 code unit. For plain ASCII, bytes are several times faster to read than characters. */
+/** Returns the class of each UTF-16 code unit. ASCII text is read as bytes, which is several times faster. */
 function kindsIn(text: string): Uint8Array {
   const kinds = Buffer.from(text);
   if (kinds.length === text.length) {
@@ -123,31 +123,33 @@ const PLACEHOLDER =
 
 const isPlaceholder = (text: string): boolean => PLACEHOLDER.test(text);
 
-/** Between a name and its value: `"name": "`, `**name**: `, `name => `, `<name>`, `name is: `. */
+/** Matches the separator between a name and its value: `"name": "`, `**name**: `, `name => `, `<name>`, `name is: `. */
 const ASSIGNS = String.raw`["'\`\])*_]{0,4}\s{0,4}(?::?=|=?>|:|\b(?:is|was):?)\s{0,4}["'\`(*[]{0,4}$`;
 const PASSWORD = new RegExp(`(?:passw(?:or)?d|passwort|passphrase|passcode|pass|pwd)${ASSIGNS}`, 'i');
-/** `arn:aws:secretsmanager:…:123456789012:secret:` names a secret, but does not contain it. */
+/**
+ * Matches secret-like names. Excludes `arn:aws:secretsmanager:…:123456789012:secret:`, which only refers to a secret.
+ */
 const SECRET = new RegExp(
   `(?<!public[ _-]?|:\\d{12}:)(?:secret|token|credentials?|auth|authorization|key|sig)${ASSIGNS}|\\b(?:bearer|basic|token) $`,
   'i',
 );
-/** Anywhere before the value on its line. */
+/** Matches a mention of a secret anywhere before the value on the same line. */
 const MENTION =
   /pass(?:w|phrase|code|\b)|pwd|secret|token|credential|(?:api|access|private|account)[ _-]?key|bearer|authorization|login| -u | --user /i;
 
-/** Either a name, a joint and random characters, as in `acme_pat_7fK2…`, or only random characters. */
+/** Token shapes: a prefix followed by random characters, as in `acme_pat_7fK2…`, or random characters alone. */
 const PREFIXED = /^[a-z][a-z0-9]{1,15}[_-][\w-]{20}/i;
 const RANDOM = /^(?=.*\d)(?=.*[a-z])(?=.*[A-Z])[\w-]{30,60}$/;
 const HEXADECIMAL = /^[0-9a-f-]+$|[_-][0-9a-f]{16,}$/i;
-/** Hashes are as random as tokens, and so are ids in URLs. */
+/** Hashes and IDs in URLs look as random as tokens, so they are excluded. */
 const HASH_NAME = /^(?:sha-?\d|md5)/i;
 const HARMLESS = /sha-?\d|md5|hash|digest|checksum|integrity|fingerprint|:\/\//i;
 
 const MANY_DIGITS = /^(?:[A-Za-z+]*\d){3}[A-Za-z0-9+/]{12,}$/;
 
-/** Longer values are judged by their beginning. */
+/** Only this many leading characters of a value are examined. */
 const MAX_JUDGED_LENGTH = 256;
-/** How much of the line before a value is used to judge it. */
+/** The number of characters before a value that are used as context. */
 const MAX_CONTEXT_LENGTH = 64;
 
 function lineBefore(whole: string, at: number): string {
@@ -156,11 +158,11 @@ function lineBefore(whole: string, at: number): string {
 }
 
 /**
+ * Returns the kind of secret if a value looks like one.
  * @param whole the text that contains the value
- * @returns the kind of secret, if it is one
  */
 function secretValue({ text, at, changes }: Value, whole: string): string | undefined {
-  // Changes per character: random text has 0.4 or more, identifiers have 0.2 or less.
+  // Class transitions per character: at least 0.4 for random text, and at most 0.2 for identifiers.
   const mixed = changes / (text.length - 1);
   if (mixed < 0.08) return undefined;
   const start = text.slice(0, MAX_JUDGED_LENGTH);
@@ -175,16 +177,16 @@ function secretValue({ text, at, changes }: Value, whole: string): string | unde
   return isToken && !HASH_NAME.test(start) && !HARMLESS.test(before) ? 'an access token' : undefined;
 }
 
-// Finds secrets in text that is about to be shared (PROTOCOL.md, section "Secrets"): the client checks before it sends,
-// and the hub before it stores. Takes linear time. Nothing here returns or throws the secret itself, only its kind and
-// its line.
+// Scanning text before it is shared (PROTOCOL.md, section "Secrets"). Clients scan before sending, and hubs scan before
+// storing. The scan takes linear time. Results and errors include only the kind and line number, never the secret
+// itself.
 
 export interface FoundSecret {
-  /** With its article: `a GitHub token`. */
+  /** The kind of secret, including its article: `a GitHub token`. */
   readonly kind: string;
-  /** From 1. */
+  /** The 1-based line number. */
   readonly line: number;
-  /** It gives access to a hub, so nobody may allow it. */
+  /** Whether the secret grants access to a hub. If so, `--allow-secret` can't override the check. */
   readonly isOwnToken: boolean;
 }
 
@@ -201,12 +203,12 @@ function ownToken(text: string): Finding | undefined {
   for (let at = text.indexOf(OWN_TOKEN_START); at !== -1; at = text.indexOf(OWN_TOKEN_START, at + 1)) {
     if (parseToken(text.slice(at, at + TOKEN_LENGTH)) !== undefined) return { kind: OWN_TOKEN, at };
   }
-  // Finds it even with another address or wrong check digits, because the code alone is enough to join.
+  // Ignore the address and checksum, because the code alone is enough to join.
   const at = text.search(INVITATION_CODE);
   return at === -1 ? undefined : { kind: INVITATION, at };
 }
 
-/** Documents mention only the header; in a real key, a long text follows. */
+/** Requires key data after the header, because documentation often mentions the header alone. */
 const PRIVATE_KEY =
   /Private-Lines: \d{1,3}\s{1,9}[\w+/]{16}|---- ?BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)? ?-----?[\s"'\\+,>|]{0,40}(?:[A-Z][\w-]{1,40}: (?:[^\n]{0,100}\n\s{0,20}|\S{1,100}\s{1,20})){0,4}[\w+/\\]{16}/;
 
@@ -225,7 +227,7 @@ function urlPassword(text: string): Finding | undefined {
   return undefined;
 }
 
-/** Judges each text between white space, quotes, brackets and assignment signs, except short words. */
+/** Checks each token delimited by whitespace, quotes, brackets or assignment operators, skipping short words. */
 function value(text: string): Finding | undefined {
   const kinds = kindsIn(text);
   let start = 0;
@@ -242,10 +244,10 @@ function value(text: string): Finding | undefined {
   return undefined;
 }
 
-/** @returns one of the secrets; those that nobody may allow come first */
+/** Returns one secret found in the text, preferring secrets that can't be overridden. */
 export function findSecret(text: string): FoundSecret | undefined {
   const plain = withoutAnyInvisible(text);
-  // Invisible characters inside a token do not protect it, because anybody can remove them.
+  // Invisible characters inside a token don't protect it, because they are trivial to remove.
   return (plain === text ? undefined : findIn(plain)) ?? findIn(text);
 }
 
@@ -258,7 +260,7 @@ function findIn(text: string): FoundSecret | undefined {
 
 /**
  * Checks an entry before it is sent, and before a hub stores it.
- * @returns a secret that a person has seen and allowed
+ * @returns the secret, if one was found and the user allowed it
  * @throws HubError `secret_found`
  */
 export function checkForSecrets(entry: Pick<PublishedEntry, 'content' | 'allow_secret'>): FoundSecret | undefined {
@@ -268,7 +270,7 @@ export function checkForSecrets(entry: Pick<PublishedEntry, 'content' | 'allow_s
   if (found.isOwnToken) {
     throw new HubError(
       'secret_found',
-      `${where} ${found.kind}, which gives access to a hub, so ctx never shares it. Remove it.`,
+      `${where} ${found.kind}, which grants access to a hub and can never be shared. Remove it.`,
     );
   }
   if (entry.allow_secret === true) return found;
@@ -277,7 +279,7 @@ export function checkForSecrets(entry: Pick<PublishedEntry, 'content' | 'allow_s
 }
 
 /**
- * Checks the reason for a mark. Everybody who may read the entry gets it, and nobody can take it back.
+ * Checks a mark's reason for secrets. All of the entry's readers see the reason, and it can't be retracted.
  * @throws HubError `secret_found`
  */
 export function checkReason(reason: string): void {
@@ -285,6 +287,6 @@ export function checkReason(reason: string): void {
   if (found === undefined) return;
   throw new HubError(
     'secret_found',
-    `The reason contains what looks like ${found.kind}, and others would read it. Nothing was marked. Remove it from the reason.`,
+    `The reason contains what looks like ${found.kind}, which other users would see. Nothing was marked. Remove it and try again.`,
   );
 }

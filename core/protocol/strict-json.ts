@@ -1,16 +1,15 @@
 /**
- * Parses JSON from outside strictly (PROTOCOL.md, section "Wire"): limited depth and size, no duplicate or dangerous
- * keys, no lone surrogates. `JSON.parse` builds the value, but would accept all of these, so a linear scan of the text
- * refuses them first.
+ * A strict parser for untrusted JSON (PROTOCOL.md, section "Wire"). It limits depth and size, and rejects duplicate
+ * keys, dangerous keys and lone surrogates. `JSON.parse` accepts all of these, so a linear scan checks the text first.
  */
 import { BACKSLASH, COMMA, QUOTE } from './log-line';
 import { HubError } from '../base/errors';
 import { tryParseJson } from '../base/try-parse-json';
 
 const MAX_JSON_DEPTH = 8;
-/** In one object. */
+/** The maximum number of keys per object. */
 const MAX_JSON_KEYS = 64;
-/** In the whole text. */
+/** The maximum number of values per document. */
 export const MAX_JSON_VALUES = 8192;
 
 const COLON = 0x3a;
@@ -19,14 +18,14 @@ const CLOSE_BRACKET = 0x5d;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 
-/** Keys that reach an object's prototype when a value is copied carelessly. */
+/** Keys that could cause prototype pollution when a value is copied. */
 const DANGEROUS = new Set(['__proto__', 'constructor', 'prototype']);
 
 function refuse(why: string): never {
-  throw new HubError('invalid', `The message is not acceptable JSON: ${why}.`);
+  throw new HubError('invalid', `Invalid JSON message: ${why}.`);
 }
 
-/** Index of the closing quote of a string whose first character is at `from`. */
+/** Returns the index of a string's closing quote. @param from the index after the opening quote */
 function endOfString(text: string, from: number): number {
   let at = text.indexOf('"', from);
   while (at !== -1) {
@@ -35,7 +34,7 @@ function endOfString(text: string, from: number): number {
     if (slashes % 2 === 0) return at;
     at = text.indexOf('"', at + 1);
   }
-  return refuse('a string does not end');
+  return refuse('a string is unterminated');
 }
 
 function keyText(raw: string): string {
@@ -45,19 +44,19 @@ function keyText(raw: string): string {
 
 function addKey(keys: Set<string> | undefined, raw: string): void {
   const key = keyText(raw);
-  if (keys === undefined) return refuse('a key stands outside an object');
+  if (keys === undefined) return refuse('a key appears outside an object');
   if (DANGEROUS.has(key)) return refuse(`the key ${key} is not allowed`);
   if (keys.has(key)) return refuse('a key appears twice in one object');
   keys.add(key);
   if (keys.size > MAX_JSON_KEYS) return refuse(`an object has more than ${MAX_JSON_KEYS} keys`);
 }
 
-/** Refuses what a valid text must not contain. It may miss errors in an invalid text, which is parsed afterwards. */
+/** Enforces the limits. It may miss syntax errors, which `JSON.parse` catches afterward. */
 function scan(text: string): void {
   /** One element per open bracket: the keys seen so far, or `undefined` in an array. */
   const open: (Set<string> | undefined)[] = [];
   let values = 0;
-  /** Position of the last string, until a colon shows that it is a key. */
+  /** The position of the last string, which is a key if a colon follows. */
   let stringStart = -1;
   let stringEnd = -1;
   for (let at = 0; at < text.length; at++) {
@@ -68,7 +67,7 @@ function scan(text: string): void {
         at = stringEnd;
         break;
       case COLON:
-        if (stringStart === -1) return refuse('a colon follows no key');
+        if (stringStart === -1) return refuse('a colon has no key before it');
         addKey(open.at(-1), text.slice(stringStart, stringEnd));
         stringStart = -1;
         break;
@@ -90,7 +89,7 @@ function scan(text: string): void {
   }
 }
 
-/** Sees every member, as a reviver. */
+/** Rejects lone surrogates. Called for every field, like a reviver. */
 function requireUnicode(key: string, value: unknown): void {
   if (!key.isWellFormed() || (typeof value === 'string' && !value.isWellFormed()))
     refuse('a string contains a lone surrogate');
@@ -99,7 +98,7 @@ function requireUnicode(key: string, value: unknown): void {
 /** In a well-formed text, only an escape can produce a lone surrogate. */
 const SURROGATE_ESCAPE = /\\u[dD][89a-fA-F]/;
 
-/** @throws HubError `invalid`, which says which rule the text breaks, but never repeats the text */
+/** Parses untrusted JSON. @throws HubError `invalid`, stating the violated rule without echoing the input */
 export function parseStrictJson(text: string): unknown {
   scan(text);
   const value = tryParseJson(text);

@@ -1,29 +1,29 @@
 /**
- * The text form of a token (PROTOCOL.md, section "Tokens"): `ctx_<kind>_<id>_<secret>_<check>`. Pure: the code that
- * creates a token provides the randomness, and the code that stores one hashes the secret.
+ * Formats and parses tokens: `ctx_<kind>_<id>_<secret>_<check>` (PROTOCOL.md, section "Tokens"). Callers supply the
+ * randomness and hash the secret for storage. No I/O.
  */
 import { crc32 } from 'node:zlib';
 import { HubError } from '../base/errors';
 
 /**
- * `cli` = a client of a project, `mac` = a person's machine, `inv` = an invitation, `adm` = the operator, `ctl` =
- * control of a running hub on its own machine.
+ * Token kinds: `cli` for a project's client, `mac` for a user's machine, `inv` for an invitation, `adm` for the admin
+ * token, and `ctl` for local control of a running hub.
  */
 export const TOKEN_KINDS = ['cli', 'mac', 'inv', 'adm', 'ctl'] as const;
 export type TokenKind = (typeof TOKEN_KINDS)[number];
 
 export interface Token {
   readonly kind: TokenKind;
-  /** 16 hex digits, public. */
+  /** The public ID: 16 hex digits. */
   readonly id: string;
-  /** 64 hex digits, which the hub never stores. */
+  /** The secret: 64 hex digits. The hub never stores it. */
   readonly secret: string;
 }
 
 const TOKEN = /^ctx_(cli|mac|inv|adm|ctl)_([0-9a-f]{16})_([0-9a-f]{64})_([0-9a-f]{8})$/;
 export const TOKEN_LENGTH = 'ctx_cli_'.length + 16 + 1 + 64 + 1 + 8;
 
-/** CRC-32 (ISO-HDLC) of ASCII text, as 8 hex digits. */
+/** Returns the CRC-32 (ISO-HDLC) of ASCII text as 8 hex digits. */
 export const crc32Hex = (text: string): string => crc32(text).toString(16).padStart(8, '0');
 
 export function formatToken(token: Token): string {
@@ -31,7 +31,7 @@ export function formatToken(token: Token): string {
   return `${body}_${crc32Hex(body)}`;
 }
 
-/** `undefined` for anything that is not exactly a token with correct check digits. */
+/** Parses a token. @returns `undefined` if the format or checksum is invalid */
 export function parseToken(text: string): Token | undefined {
   if (text.length !== TOKEN_LENGTH) return undefined;
   const match = TOKEN.exec(text);
@@ -43,13 +43,13 @@ export function parseToken(text: string): Token | undefined {
 }
 
 /**
- * For people who paste tokens: says what is wrong with this one before any hub is asked.
- * @throws HubError `usage`; the message never repeats the token
+ * Validates a pasted token locally, before it is sent to a hub.
+ * @throws HubError `usage`; the message never echoes the token
  */
 export function requireToken(text: string, wanted: TokenKind, what: string): Token {
   const token = parseToken(splitTrust(text.trim()).token);
   if (token === undefined) {
-    throw new HubError('usage', `${what} is not a ctx token: it is mistyped or incomplete. Copy all of it again.`);
+    throw new HubError('usage', `${what} is not a ctx token. It may be mistyped or incomplete, so copy it again.`);
   }
   if (token.kind !== wanted) {
     const start = `ctx_${wanted}_`;
@@ -61,12 +61,12 @@ export function requireToken(text: string, wanted: TokenKind, what: string): Tok
   return token;
 }
 
-// How a client recognizes its hub before it sends anything secret. Every secret that a hub hands out carries this
-// trust, so nobody has to type or compare it.
+// Trust lets a client verify a hub's identity before sending any secret. It is included in every credential that the
+// hub issues, so users never have to type or compare fingerprints.
 
 /**
- * The SHA-256 of the hub's public key (SPKI) as 43 characters of base64url; or `ca`, where a certificate authority
- * vouches for the hub's name, such as behind a proxy that ends TLS.
+ * The SHA-256 of the hub's public key (SPKI) as 43 base64url characters, or `ca` to verify the hostname through a
+ * certificate authority, for example behind a TLS-terminating proxy.
  */
 export type Trust = string;
 
@@ -74,10 +74,10 @@ export const CERTIFICATE_AUTHORITY: Trust = 'ca';
 
 export const isTrust = (text: string): boolean => /^(?:ca|[\w-]{43})$/.test(text);
 
-/** The form in which a token is handed out: `<token>.<trust>`. */
+/** Formats a token as it is issued to users: `<token>.<trust>`. */
 export const withTrust = (token: string, trust: Trust): string => `${token}.${trust}`;
 
-/** The trust is undefined when the user pasted the token without it. */
+/** Splits `<token>.<trust>`. `trust` is `undefined` if the user pasted only the token. */
 export function splitTrust(text: string): { readonly token: string; readonly trust: Trust | undefined } {
   const dot = text.lastIndexOf('.');
   const trust = text.slice(dot + 1);

@@ -1,23 +1,23 @@
-/** What the hub's page requests from the hub, and the answers (PROTOCOL.md, section "Web UI"). */
+/** Request and response types for the web UI's API (PROTOCOL.md, section "Web UI"). */
 import type { EntryType } from '../entry/entry-types';
 import type { Role } from './roles';
 import type { EntryStatus } from '../entry/status';
 
 /**
- * The host name of the page for browsers on the same machine. Browsers send cookies of `localhost` to every program
- * there, on any port. They send cookies of this name only to programs that use it too.
+ * The web UI's hostname for browsers on the hub's machine. Browsers send `localhost` cookies to every local server,
+ * regardless of port. A dedicated hostname limits the cookie to servers accessed by that name.
  */
 export const WEB_UI_HOST = 'ctx-hub.localhost';
 
-/** A text in parts: every second one is a word of the question. */
+/** Text split into alternating plain and highlighted parts. Highlighted parts match the query. */
 export type HighlightedText = readonly string[];
 
 export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly origin: string;
-  /** By the entry's own words. */
+  /** The status derived from the entry's text. */
   readonly standing: EntryStatus;
   readonly title: HighlightedText;
-  /** How the entry begins, or the passage that matches the question best. */
+  /** The start of the entry, or the passage that best matches the query. */
   readonly passage: HighlightedText;
 }
 
@@ -25,7 +25,7 @@ export interface EntryLink {
   readonly sequence: number;
   readonly type: EntryType;
   readonly title: string;
-  /** RFC 3339, like all times. */
+  /** An RFC 3339 timestamp, as are all times in this API. */
   readonly received_at: string;
   readonly written_at: string;
 }
@@ -37,26 +37,26 @@ export interface EntryField {
   readonly text: string;
 }
 
-/** A whole entry. All texts of others are in visible form. */
+/** A full entry. Invisible characters in untrusted text are escaped. */
 export interface EntryDetail extends EntryLink {
   readonly id: string;
   readonly origin: string;
   readonly client: string;
   readonly timestamp: string;
   readonly digest: string;
-  /** End of the log. */
+  /** The last sequence number in the log. */
   readonly last: number;
-  /** By the entry's own words. */
+  /** The status derived from the entry's text. */
   readonly standing: EntryStatus;
-  /** Of a decision, such as `Accepted`. */
+  /** A decision's status field, such as `Accepted`. */
   readonly status?: string | undefined;
   readonly fields: readonly EntryField[];
-  /** How people have marked it. */
+  /** The marks that users have set on the entry. */
   readonly flags: readonly ('hidden' | 'outdated' | 'wrong')[];
   readonly replaces?: EntryLink | undefined;
   /** The newest version. */
   readonly replaced_by?: EntryLink | undefined;
-  /** Entries of the same project that came before it. */
+  /** Preceding entries from the same project. */
   readonly others: readonly EntryLink[];
 }
 
@@ -64,27 +64,27 @@ export interface EntryQuery {
   readonly q: string;
   readonly type?: EntryType | undefined;
   readonly project?: string | undefined;
-  /** `YYYY-MM-DD`: only what was written on these days, or between them. */
+  /** An inclusive date range, as `YYYY-MM-DD`. */
   readonly from?: string | undefined;
   readonly to?: string | undefined;
-  /** Continues a list after that many rows. */
+  /** The number of rows to skip. */
   readonly after: number;
 }
 
 export interface EntryList {
-  /** Entries that match; of a search, the best ones: {@link MAX_SEARCH_RESULTS} more than were asked for, if there are as many. */
+  /** The number of matches. A search counts at most {@link MAX_SEARCH_RESULTS} beyond the requested rows. */
   readonly total: number;
-  /** Entries that this reader may read. */
+  /** The number of entries that this user may read. */
   readonly all: number;
   /** The number of matches for each type and each project, largest first. */
   readonly types: readonly (readonly [EntryType, number])[];
   readonly projects: readonly (readonly [string, number])[];
   readonly rows: readonly EntryRow[];
-  /** The entry of the first row, which saves a request. */
+  /** The full entry for the first row, included to save a request. */
   readonly first?: EntryDetail | undefined;
   /** True while the hub is still reading its log, so that a search may miss entries. */
   readonly incomplete: boolean;
-  /** The same, for older versions of the page. */
+  /** An alias of `incomplete` for older versions of the web UI. */
   readonly partial: boolean;
 }
 
@@ -94,86 +94,86 @@ export interface ProjectRow {
   readonly project: string;
   readonly total: number;
   readonly types: readonly (readonly [EntryType, number])[];
-  /** Entries in each of the last {@link PROJECT_WEEKS} weeks, the current one last. */
+  /** Entry counts for the last {@link PROJECT_WEEKS} weeks, oldest first. */
   readonly weeks: readonly number[];
   readonly people: readonly string[];
-  /** `YYYY-MM-DD`: when the newest was written. */
+  /** The date of the newest entry, as `YYYY-MM-DD`. */
   readonly last_at: string;
 }
 
 export const PROJECT_WEEKS = 26;
 
-/** An entry in a list of the overview. */
+/** An entry in one of the overview's lists. */
 export interface OverviewRow extends EntryLink {
   readonly origin: string;
-  /** What it replaced, or why it needs a look. */
+  /** What the entry replaced, or why it needs review. */
   readonly note?: string | undefined;
 }
 
 export interface Overview {
-  /** Projects that wrote something in these weeks. */
+  /** The number of projects that shared entries during `weeks`. */
   readonly projects: number;
-  /** One year, the current week last: its first day, and its entries in the order of `ENTRY_TYPES`. */
+  /** One year of weeks, oldest first, each with its start date and its entry counts in `ENTRY_TYPES` order. */
   readonly weeks: readonly { readonly day: string; readonly counts: readonly number[] }[];
-  /** The newest decisions and conventions that hold. */
+  /** The most recent decisions and conventions that are still current. */
   readonly decided: readonly OverviewRow[];
-  /** Worst first. */
+  /** Entries that need review, most urgent first. */
   readonly look: readonly OverviewRow[];
 }
 
 export const OVERVIEW_WEEKS = 52;
 
 export interface SignedIn {
-  /** Such as `ada@laptop`, or `operator`. */
+  /** The signed-in identity, such as `ada@laptop` or `operator`. */
   readonly name: string;
-  /** The project whose connection opened the page. */
+  /** The project whose connection was used to sign in. */
   readonly project?: string | undefined;
   readonly operator: boolean;
 }
 
-/** The hub takes a sample at this interval, and keeps one hour of them. */
+/** The hub's metrics sampling interval. One hour of samples is retained. */
 export const SAMPLE_INTERVAL_MS = 15_000;
 export const MAX_SAMPLES = 240;
 
 export interface HubNode {
   readonly name: string;
   readonly state: 'leads' | 'follows' | 'behind' | 'away';
-  /** The number of entries that it still lacks. */
+  /** The node's replication lag, in entries. */
   readonly behind: number;
   readonly free_bytes?: number | undefined;
-  /** How long its last durable write took. */
+  /** The latency of the node's last durable write. */
   readonly write_ms?: number | undefined;
-  /** How long it took to answer this node. */
+  /** The round-trip time from the reporting node. */
   readonly network_ms?: number | undefined;
-  /** Why it does not answer, or cannot write. */
+  /** Why the node is unreachable or can't write. */
   readonly why?: string | undefined;
-  /** Its state at each sample, the newest last: `l`eads, `f`ollows, is `b`ehind, `-` is away. */
+  /** The node's state at each sample, oldest first: `l` leader, `f` follower, `b` behind, `-` unreachable. */
   readonly lane: string;
 }
 
 export interface PersonRow {
   readonly name: string;
   readonly projects: readonly string[];
-  /** Absent for clients that were registered with the admin token, because nobody invited their owner. */
+  /** Absent for clients registered with the admin token, because their owner was never invited. */
   readonly role?: Role | undefined;
-  /** `YYYY-MM-DD`. */
+  /** The date of the last connection, as `YYYY-MM-DD`. */
   readonly last_seen?: string | undefined;
-  /** The last invitation that can still be used. */
+  /** The most recent invitation that is still valid. */
   readonly invited?: { readonly expires_at: string; readonly by?: string | undefined } | undefined;
 }
 
-/** For operators. */
+/** Hub health and usage data, for operators. */
 export interface HubOverview {
   /**
-   * Describes where the entries are stored, and how they are kept safe there; absent = in the nodes' data directories.
+   * Describes the external database and its durability. Absent if entries are stored in the nodes' data directories.
    */
   readonly database?: string | undefined;
   readonly head: number;
-  /** When the newest sample was taken; the others follow in steps of {@link SAMPLE_INTERVAL_MS}. */
+  /** The time of the newest sample. Samples are {@link SAMPLE_INTERVAL_MS} apart. */
   readonly at: string;
   readonly nodes: readonly HubNode[];
   readonly problems: readonly string[];
-  /** Median and 99th percentile of the time to publish, in ms. */
+  /** The median and p99 publish latency, in ms. */
   readonly publish: readonly (readonly [number, number] | null)[];
   readonly shared: readonly number[];
   readonly listening: readonly number[];

@@ -1,4 +1,4 @@
-/** What somebody who judges a change to code should read first: what entries say about it, in few lines. Pure. */
+/** Finds the entries relevant to a code change and summarizes them for reviewers. No I/O. */
 import { getTitle } from '../entry/entry';
 import { chooseFence, toSingleLine } from '../entry/untrusted-text';
 import { groupBy } from '../base/group-by';
@@ -17,9 +17,9 @@ import {
 } from '../search/search';
 
 interface Subject extends Query {
-  /** How much the change is about each of its words, in this order. It searches only for the first ones. */
+  /** The weight of each term in the change, highest first. Only the top terms are used for searching. */
   readonly shares: ReadonlyMap<string, number>;
-  /** Those of each short line that stands alone in its messages, as a first line does; else of its file names. */
+  /** The terms of each short standalone line in the commit messages, such as a subject. Falls back to file names. */
   readonly told: readonly ReadonlySet<string>[];
   readonly isProse: boolean;
   readonly isBump: boolean;
@@ -27,7 +27,7 @@ interface Subject extends Query {
 
 type Texts = readonly string[];
 
-/** In how many of the texts each term is. */
+/** Counts how many of the texts contain each term. */
 function counted(texts: Texts): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   const terms = texts.flatMap((text) => [...new Set(splitWords(text).flatMap(toSearchTerms))]);
@@ -35,15 +35,15 @@ function counted(texts: Texts): ReadonlyMap<string, number> {
   return counts;
 }
 
-/** Each line has a twin with other version numbers. */
+/** Whether the change is a version bump, where each changed line has a counterpart that differs only in numbers. */
 function isBump(lines: Texts): boolean {
   const twins = groupBy(lines, (line) => line.replaceAll(/\bv\d[\d.]*|(?<!\d)\d+\.\d[\d.]*/g, ''));
   return twins.size > 0 && [...twins.values()].every((each) => new Set(each).size > 1);
 }
 
 /**
- * Messages, file names and lines count the same.
- * @param all files of the repository: a word in many of their names tells what the project is about, and not the change
+ * Extracts the topic of a change, weighting commit messages, file names and changed lines equally.
+ * @param all every file in the repository; terms common to many file names describe the project rather than the change
  */
 export function extractDiffTopic(files: Texts, lines: Texts, messages: string, all: Texts): Subject {
   const plain = messages.replaceAll(/https?:\S+|^[\w-]+-by:.*/gim, '');
@@ -66,13 +66,14 @@ export function extractDiffTopic(files: Texts, lines: Texts, messages: string, a
 const isWord = (term: string): boolean => /\p{L}{2}/u.test(term);
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
 
-/** With less, too much of what is named would not be worth reading. */
+/** The minimum relevance score. A lower threshold produces too many false positives. */
 const MIN_FIT = 3;
 
 /**
- * Entries that say much of what the change says, while it says much of what their title says; the best first.
- * A convention is meant for others, but a decision for its own project, so it must fit three times as well. So must
- * every entry if only texts change: they mention many things that they do not do.
+ * Returns the entries that match the change, most relevant first. An entry must cover the change's terms, and the
+ * change must cover the entry's title. Decisions need three times the score of conventions, because they usually apply
+ * only to their own project. The same higher threshold applies to documentation-only changes, which mention many topics
+ * without affecting them.
  */
 export function findRelatedEntries<E extends Searchable>(
   subject: Subject,
@@ -86,14 +87,15 @@ export function findRelatedEntries<E extends Searchable>(
   const partOf = (of: Texts): number => 1 - of.filter((term) => !subject.shares.has(term)).length / (of.length || 1);
   const fitOf = ({ type, content }: E): number => {
     const title = parseQuery(getTitle(content)).terms.filter(isWord);
-    // One word can fit by chance, and so can those of several messages, of the code, or of a bot's small print.
+    // Require two matches in one line. A single word, or words scattered across messages, code or bot boilerplate, can
+    // match by chance.
     if (!subject.told.some((line) => title.filter((term) => line.has(term)).length >= 2)) return 0;
     if (subject.isBump && !/version/i.test(content)) return 0;
-    // In "Guide: Section", the guide fits many changes that the section does not.
+    // In a title like "Guide: Section", the prefix matches many changes that are unrelated to the section.
     const guide = parseQuery(/^.*: /.exec(getTitle(content))?.[0] ?? '').terms;
     const section = title.filter((term) => !guide.includes(term));
     const common = weightIn(new Set(splitWords(content).flatMap(toSearchTerms))) / sumOf(weights);
-    // Usual words such as "error" and "response" meet in many senses, and rare ones mostly in one.
+    // Common words such as "error" and "response" have many meanings, while rare words usually have one.
     const plain = weightIn(new Set(title)) * Math.min(partOf(title), partOf(section)) * common;
     return plain / (type === 'decision' || subject.isProse ? 3 : 1);
   };
@@ -101,19 +103,19 @@ export function findRelatedEntries<E extends Searchable>(
   const fit = (entry: E): number => fits.get(entry) ?? 0;
   const fitting = entries.filter((entry) => fit(entry) >= MIN_FIT);
   const hits = searchInMemory(subject, fitting, { floor: 0 }, others).toSorted((a, b) => fit(b.entry) - fit(a.entry));
-  // What comes after the best one mostly has only the same words.
+  // Results that score far below the top one usually share only vocabulary with the change.
   const enough = Math.max(2 * MIN_FIT, ...hits.map(({ entry }) => (fit(entry) * 2) / 3));
   return hits.filter(({ entry }, at) => at === 0 || fit(entry) >= enough);
 }
 
-/** An entry, and what to say of it. */
+/** An entry to mention in the review. */
 interface Touched extends Pick<Searchable, 'type' | 'origin' | 'content'> {
   readonly about: ReviewFinding<unknown>['about'];
-  /** Where to read it. */
+  /** Where to read the entry. */
   readonly place: string;
 }
 
-/** In a code span, nothing is a link and nobody is notified. */
+/** Wraps text in a code span, which disables links and @-mentions. */
 function code(text: string): string {
   const line = toSingleLine(text, 200);
   return line.includes('`') ? `${chooseFence(line)} ${line} ${chooseFence(line)}` : `\`${line}\``;
@@ -122,18 +124,18 @@ function code(text: string): string {
 function item({ type, content, origin, about = '', place }: Touched): string {
   const title = code(getTitle(content));
   if (origin === undefined) {
-    return `- This removes ${code(about)}, which the ${type} ${title} names. Does it still hold? (${code(place)})`;
+    return `- This removes ${code(about)}, which the ${type} ${title} mentions. Does it still apply? (${code(place)})`;
   }
   return `- ${code(origin)} has the ${type} ${title}${about === '' ? '' : `: ${code(about)}`} (${code(place)})`;
 }
 
 const MAX_ITEMS = 7;
 
-/** At most ten lines; nothing when there is nothing to say. */
+/** Formats the review comment in at most ten lines. Returns '' if there is nothing to report. */
 export function formatDiffReview(touched: readonly Touched[]): string {
   if (touched.length === 0) return '';
   const left = touched.length - MAX_ITEMS;
   const more = left > 0 ? [`- ${left} more: \`ctx review --diff\``] : [];
   const items = [...touched.slice(0, MAX_ITEMS).map(item), ...more];
-  return `**Worth reading before this is merged**\n\n${items.join('\n')}\n`;
+  return `**Worth reading before you merge**\n\n${items.join('\n')}\n`;
 }

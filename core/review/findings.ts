@@ -1,4 +1,4 @@
-/** Decides which of a project's own entries need a second look, and why. Pure. */
+/** Determines which local entries need review, and why. No I/O. */
 import { formatLocalDate } from '../markdown/draft';
 import { getMetadataField } from '../markdown/metadata-fields';
 import type { EntryType, Flag } from '../entry/entry';
@@ -11,7 +11,7 @@ import { findReplacedReferences } from './references';
 interface Named {
   readonly id: string;
   readonly title: string;
-  /** Absent for an entry of this project. */
+  /** Absent for local entries. */
   readonly origin?: string | undefined;
 }
 
@@ -23,25 +23,25 @@ export interface ReviewedEntry extends Named {
   readonly superseded_by?: string | undefined;
 }
 
-/** An entry that names another one in `**Replaces**`. */
+/** An entry that references another in its `**Replaces**` field. */
 export type Replacement = Omit<Named, 'id'> & { readonly day: string };
 
 export interface ReviewFinding<E> {
   readonly entry: E;
-  /** Worst first, in whole sentences. */
+  /** The reasons as full sentences, most severe first. */
   readonly why: readonly string[];
-  /** The code that it names is gone: what readers are told. */
+  /** The note shown to readers if the entry refers to deleted code. */
   readonly doubt?: string | undefined;
-  /** For a change to code: what of an own entry's code goes, or the most telling line of another one. */
+  /** In a diff review: the code being removed (local entries) or the most relevant line (other entries). */
   readonly about?: string;
 }
 
 interface ReviewContext<E> {
   readonly history: FileHistory | undefined;
-  /** When the entry was written or last confirmed, if that is known; ms. */
+  /** Returns when the entry was written or last confirmed, in ms, if known. */
   readonly since: (entry: E) => number | undefined;
   readonly replacedBy: (entry: E) => readonly Replacement[];
-  /** Others read an older text. */
+  /** Whether the entry has local edits that haven't been shared. */
   readonly isUnsent: (entry: E) => boolean;
   readonly now: Date;
 }
@@ -51,17 +51,17 @@ const OLD_TASK_DAYS = 183;
 const names = (files: readonly MissingFile[]): string =>
   files.map(({ path, to }) => (to === undefined ? path : `${path}, now ${to}`)).join('; ');
 
-const GONE = 'The code it names is gone';
+const DELETED = 'Referenced file deleted';
 
 function codeReason(content: string, since: number, history: FileHistory): readonly (readonly [number, string])[] {
   const gone = findMissingFiles(content, since, history);
   const lost = gone.filter(({ to }) => to === undefined);
   const [first] = lost.map(({ day }) => day).sort();
-  if (first !== undefined) return [[1, `${GONE} since ${first}: ${names(lost)}.`]];
-  return gone.length === 0 ? [] : [[3, `The code it names has moved: ${names(gone)}.`]];
+  if (first !== undefined) return [[1, `${DELETED} on ${first}: ${names(lost)}.`]];
+  return gone.length === 0 ? [] : [[3, `Referenced file moved: ${names(gone)}.`]];
 }
 
-/** Each reason with its weight; the lowest is the worst. */
+/** Returns the reasons to review an entry, each with a priority. Lower numbers are more severe. */
 function reasons<E extends ReviewedEntry>(entry: E, info: ReviewContext<E>): readonly (readonly [number, string])[] {
   const { type, content, flag } = entry;
   const since = info.since(entry);
@@ -74,17 +74,20 @@ function reasons<E extends ReviewedEntry>(entry: E, info: ReviewContext<E>): rea
       .filter(({ origin, day }) => origin === undefined || day > confirmed)
       .map(({ origin, title, day }): readonly [number, string] =>
         origin === undefined
-          ? [0, `"${toSingleLine(title)}" replaces it since ${day}.`]
-          : [2, `${origin} has replaced it for itself on ${day}: "${toSingleLine(title)}".`],
+          ? [0, `Replaced by "${toSingleLine(title)}" on ${day}.`]
+          : [2, `${origin} switched to a different entry on ${day}: "${toSingleLine(title)}".`],
       ),
     ...(since === undefined || info.history === undefined ? [] : codeReason(content, since, info.history)),
     ...(type === 'task' && isOld ? [[4, `Open since ${formatLocalDate(new Date(since)).slice(0, 10)}.`] as const] : []),
   ];
 }
 
-const UNSENT = [1, 'Others still read an older text. "ctx publish --changed" sends this one.'] as const;
+const UNSENT = [1, 'Edited since it was shared. Run "ctx share --changed" to share the new version.'] as const;
 
-/** Worst first. Entries that are past or done are left out, unless others have not heard of that. */
+/**
+ * Returns the entries that need review, most severe first. Skips obsolete and finished entries unless they have
+ * unshared edits.
+ */
 export function computeFindings<E extends ReviewedEntry>(
   entries: readonly E[],
   info: ReviewContext<E>,
@@ -100,13 +103,13 @@ export function computeFindings<E extends ReviewedEntry>(
     .map(({ entry, found }) => ({
       entry,
       why: found.map(([, why]) => why),
-      doubt: found.find(([, why]) => why.startsWith(GONE))?.[1],
+      doubt: found.find(([, why]) => why.startsWith(DELETED))?.[1],
     }));
 }
 
 /**
- * Finds what replaces an entry, whichever of its versions was meant.
- * @param versions of own entries, by any of their ids; see `readVersions`
+ * Finds the entries that replace an entry, regardless of which version they reference.
+ * @param versions the versions of local entries, keyed by each version's ID; see `readVersions`
  */
 export function findReplacements(
   entries: readonly (Named &

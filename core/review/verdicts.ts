@@ -1,11 +1,11 @@
-/** What a second look at an entry ends with, as notes in its file. Pure. */
+/** Builds the metadata fields that record the outcome of a review. No I/O. */
 import type { MetadataFields } from '../markdown/metadata-fields';
 import { type EntryReference, formatReference } from './references';
 
-/** @param today `YYYY-MM-DD` */
+/** Builds the fields that confirm an entry still applies. @param today `YYYY-MM-DD` */
 export const buildConfirmedFields = (today: string): MetadataFields => ({ confirmed: today, 'not confirmed': '' });
 
-/** The status of an entry that no longer holds. @param by the entry that replaces it */
+/** Builds the fields that mark an entry as obsolete. @param by the entry that replaces it */
 export function buildRetiredFields(today: string, reason = '', by?: EntryReference): MetadataFields {
   const why = reason.trim() === '' ? '' : `: ${reason.trim().replaceAll(/\s+/g, ' ')}`;
   const what = by === undefined ? 'Retired' : `Superseded by ${formatReference(by)}`;

@@ -1,4 +1,4 @@
-/** What others say about entries: the latest flag of each. */
+/** Tracks the latest flag on each entry. */
 import { changesFlag, entryKey, type Flag, isFlagKind } from '../entry/entry';
 import type { SequencedMark } from './validate-incoming';
 
@@ -6,7 +6,7 @@ export type EntryFlags = Readonly<Record<string, Flag>>;
 
 const MAX_REASON = 200;
 
-/** An entry keeps its flag while it is hidden. */
+/** Whether a mark replaces or clears the current flag. Hiding an entry doesn't. */
 export const replacesFlag = ({ kind }: SequencedMark): boolean => kind === 'redacted' || changesFlag(kind);
 
 export const markToFlag = ({ kind, client, reason }: SequencedMark): Flag | undefined =>

@@ -1,4 +1,4 @@
-/** Decides what to send from the outbox, and what the hub's answer means for it. Does no I/O. */
+/** Selects outbox batches to send and interprets the hub's responses. No I/O. */
 import { utf8Length, type PublishedEntry } from '../entry/entry';
 import { HubError, type ErrorCode } from '../base/errors';
 import { fromWireError, type HubLimits, type PublishResult } from '../protocol/responses';
@@ -15,15 +15,18 @@ export interface RejectedResult {
 }
 
 export interface BatchOutcome {
-  /** The hub has these. They move from the outbox to the ledger. */
+  /** Entries that the hub stored. They move from the outbox to the ledger. */
   readonly shared: readonly SharedResult[];
-  /** The hub will never accept these as they are. They move from the outbox to the rejected list. */
+  /** Entries that the hub permanently rejected. They move from the outbox to the rejected list. */
   readonly rejected: readonly RejectedResult[];
-  /** `one by one`: the hub refused the whole batch because of one entry. An error: why all others have to wait. */
+  /**
+   * The next step. `one by one` means a single entry caused the whole batch to fail. An error means the rest must stay
+   * queued.
+   */
   readonly next: 'go on' | 'one by one' | HubError;
 }
 
-/** These errors are about the entry itself, so a retry cannot help. */
+/** Errors caused by the entry itself, so retrying won't help. */
 const ENTRY_FAULTS: ReadonlySet<ErrorCode> = new Set([
   'invalid',
   'too_large',
@@ -35,7 +38,7 @@ const ENTRY_FAULTS: ReadonlySet<ErrorCode> = new Set([
 
 const ENVELOPE_BYTES = 1024;
 
-/** The first entries, in order: as many as fit into one message, but at least one. */
+/** Returns as many leading entries as fit in one message, and always at least one. */
 export function selectNextBatch(
   waiting: readonly PublishedEntry[],
   limits: Pick<HubLimits, 'batch_entries' | 'frame_bytes'>,
@@ -46,7 +49,7 @@ export function selectNextBatch(
   return end === -1 ? batch : batch.slice(0, Math.max(1, end));
 }
 
-/** For an answer with a result per entry. An entry without a result stays in the outbox. */
+/** Classifies a response that has per-entry results. An entry without a result stays in the outbox. */
 export function classifyResults(batch: readonly PublishedEntry[], results: readonly PublishResult[]): BatchOutcome {
   const byId = new Map(results.map((result) => [result.id, result]));
   const shared: SharedResult[] = [];
@@ -58,7 +61,7 @@ export function classifyResults(batch: readonly PublishedEntry[], results: reado
       shared.push({ entry, sequence: result.sequence, duplicate: result.duplicate });
       continue;
     }
-    const what = `The hub did not report what happened to entry ${entry.id}.`;
+    const what = `The hub returned no result for entry ${entry.id}.`;
     const error = result ? fromWireError(result.error) : new HubError('internal', what, { outcome: 'unknown' });
     if (ENTRY_FAULTS.has(error.code)) rejected.push({ entry, error });
     else kept ??= error;

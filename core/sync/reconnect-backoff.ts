@@ -3,12 +3,12 @@ import type { Random } from '../base/program-io';
 
 const FIRST_BACKOFF_MS = 500;
 const MAX_BACKOFF_MS = 30_000;
-/** After a session of this length, the backoff starts again from the first wait. */
+/** A session that lasts this long resets the backoff. */
 export const HEALTHY_AFTER_MS = 10_000;
 
-/** Upper bound of the wait after `failures` failures in a row (0 = the first). */
+/** Returns the maximum delay after `failures` consecutive failures, counting from 0. */
 export const backoffBoundMs = (failures: number): number =>
   Math.min(MAX_BACKOFF_MS, FIRST_BACKOFF_MS * 2 ** Math.min(failures, 16));
 
-/** Uniform between 0 and that bound. */
+/** Returns a random delay between 0 and the bound. */
 export const backoffMs = (failures: number, random: Random): number => Math.floor(random() * backoffBoundMs(failures));

@@ -1,4 +1,4 @@
-/** What a sync client shows about itself: plain data for status lines, views and tests. */
+/** A sync client's observable state, as plain data for status lines, views and tests. */
 import type { Cursor } from '../protocol/log-line';
 import type { HubError } from '../base/errors';
 
@@ -6,20 +6,20 @@ export type SyncPhase = 'idle' | 'connecting' | 'replaying' | 'live' | 'waiting'
 
 export interface SyncSnapshot {
   /**
-   * `waiting` = between two attempts; `stopped` = the hub refused it, or without an `address`, it could not start
-   * because of its own files and tries again (`lastError` says why, if there was an error).
+   * `waiting` means between connection attempts. `stopped` means the hub rejected the client or, if there is no
+   * `address`, that a local file problem prevented startup and the client will retry. See `lastError` for the cause.
    */
   readonly phase: SyncPhase;
   readonly address: string | undefined;
   readonly cursor: Cursor | undefined;
   /** Last known end of the hub's log. The client is behind by `head.sequence - cursor.sequence`. */
   readonly head: Cursor | undefined;
-  /** Of the hub's greeting; see `Hello`. */
+  /** The ETag from the hub's `Hello` message. */
   readonly etag?: string | undefined;
   readonly outbox: number;
-  /** Why they still wait, according to the last attempt to send them. */
+  /** The error from the last attempt to send the outbox. */
   readonly outboxError?: HubError | undefined;
-  /** The operator has not approved this client yet: it sends its outbox, but receives nothing. */
+  /** Whether the client is awaiting operator approval. It can send its outbox but receives nothing. */
   readonly waitsForApproval?: boolean | undefined;
   readonly lastError?: HubError | undefined;
   readonly retryInMs?: number | undefined;

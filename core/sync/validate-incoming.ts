@@ -1,6 +1,6 @@
 /**
- * Checks every entry that comes from a hub: none can name a file, fake a header, or claim a place that it does not
- * have.
+ * Validates entries received from a hub, so that a malicious entry can't inject a file path, forge a header or claim a
+ * false log position.
  */
 import {
   isClientName,
@@ -18,7 +18,10 @@ import {
 import { DIGEST_PATTERN } from '../protocol/log-line';
 import { MAX_META_VALUE_BYTES } from '../base/limits';
 
-/** Whether it follows every rule of PROTOCOL.md, "Entry". False for marks, unknown types, and texts taken back. */
+/**
+ * Whether an entry follows every rule in PROTOCOL.md, section "Entry". False for marks, unknown types and retracted
+ * entries.
+ */
 export function isValidEntry(entry: StoredEntry): boolean {
   const { content } = entry;
   if (!isEntryType(entry.type)) return false;
@@ -37,7 +40,7 @@ export function isValidEntry(entry: StoredEntry): boolean {
 
 const isTakenBack = ({ content }: StoredEntry): boolean => content.trim() === '';
 
-/** A mark with its place in the log, and who says why. */
+/** A mark with its sequence number, author and reason. */
 export interface SequencedMark extends Mark {
   readonly sequence: number;
   readonly client: string;
@@ -49,7 +52,7 @@ export interface IncomingBatch {
   readonly others: readonly StoredEntry[];
   readonly own: readonly StoredEntry[];
   readonly marks: readonly SequencedMark[];
-  /** Number of entries that break a rule, or have a type that this version does not know. */
+  /** The number of entries that are invalid or have an unknown type. */
   readonly skipped: number;
 }
 
@@ -57,15 +60,18 @@ export interface IncomingRules {
   readonly origin: string;
   readonly types: readonly EntryType[];
   readonly origins?: readonly string[] | undefined;
-  /** What the hub received before this time is left out; UTC with milliseconds, as in `received_at`. */
+  /** Skips entries received before this time. UTC with milliseconds, like `received_at`. */
   readonly since?: string | undefined;
 }
 
-/** The hub filters too, except for a process that also keeps a journal: that one gets everything. */
+/**
+ * Applies the subscription locally. The hub normally filters too, but a process that keeps a journal receives
+ * everything.
+ */
 const isSubscribed = ({ type, origin, received_at }: StoredEntry, { types, origins, since }: IncomingRules): boolean =>
   types.includes(type) && origins?.includes(origin) !== false && (since === undefined || received_at >= since);
 
-/** Sorts a batch, which may contain entries that are here already. */
+/** Classifies the entries in a batch, which may include some that were already received. */
 export function classifyIncoming(entries: readonly StoredEntry[], rules: IncomingRules): IncomingBatch {
   const others: StoredEntry[] = [];
   const own: StoredEntry[] = [];

@@ -1,4 +1,4 @@
-/** Compares queued versions with those on the hub, where readers get the one that arrives last. Pure. */
+/** Detects conflicts between queued versions and those on the hub, where the last version to arrive wins. No I/O. */
 import type { PublishedEntry } from '../entry/entry';
 import { buildVersionChains } from '../entry/version-chains';
 
@@ -12,13 +12,19 @@ export interface KnownVersion {
 export type HubVersion = PublishedEntry & { readonly sequence: number };
 
 export interface VersionConflict {
-  /** The hub has a newer version that these are not based on. `root` is the id of the first version. */
+  /** Queued entries that aren't based on the hub's newest version. `root` is the ID of the first version. */
   readonly outdated: readonly { readonly entry: PublishedEntry; readonly newer: HubVersion; readonly root: string }[];
-  /** These fill a gap below the newest version, after a restore. That version must be sent again after them. */
+  /**
+   * Queued entries that fill a gap below the newest version after a restore. The newest version must be resent after
+   * them.
+   */
   readonly gaps: readonly { readonly entries: readonly PublishedEntry[]; readonly newer: HubVersion }[];
 }
 
-/** @param ledger adds the versions that the hub withholds or that were not read */
+/**
+ * Finds conflicts with the hub's versions.
+ * @param ledger supplies versions that the hub withholds or that haven't been read
+ */
 export function findVersionConflicts(
   queued: readonly PublishedEntry[],
   onHub: readonly HubVersion[],
@@ -40,7 +46,7 @@ export function findVersionConflicts(
   for (const entry of queued.filter(({ id }) => !stored.has(id))) {
     const chain = chains.get(entry.id) ?? [];
     const bases = ancestry(entry.id);
-    // A version that follows a retracted one names the first id instead.
+    // A version that follows a retracted one references the first version's ID instead.
     const seen = chain.flatMap(({ id }) => {
       const record = recorded.get(id);
       const isBase = bases.has(id) || record?.redacted === true;

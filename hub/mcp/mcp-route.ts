@@ -1,6 +1,6 @@
 /**
- * `/mcp`: what agents without ctx search and read, over the Model Context Protocol. Each request is answered for itself,
- * and none changes anything (PROTOCOL.md, section "Agents").
+ * The `/mcp` route: Model Context Protocol search and read tools for agents that don't have ctx installed. Requests are
+ * stateless and read-only (PROTOCOL.md, section "Agents").
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createMcpHandler, McpServer } from '@modelcontextprotocol/server';
@@ -10,13 +10,13 @@ import type { AgentSearch } from '../web-data/entry-index';
 
 declare const CTX_VERSION: string;
 
-/** @throws HubError whose message the agent gets */
+/** Runs a search or reads entries by ID. @throws HubError with a message that is returned to the agent */
 export type AgentQuery = (asked: AgentSearch | readonly string[]) => Promise<string>;
 
 function serverFor(ask: AgentQuery): McpServer {
   const server = new McpServer(
     { name: 'ctx-hub', title: 'ctx Hub', version: CTX_VERSION },
-    { instructions: 'What the projects of a team decided and learned. Search it before you choose a design.' },
+    { instructions: "Decisions and learnings from a team's projects. Search them before you choose a design." },
   );
   const search = { ...SEARCH_TOOL, inputSchema: toInputSchema(SEARCH_INPUT) };
   server.registerTool('search_team_knowledge', search, (asked) => toToolResult(() => ask(asked)));
