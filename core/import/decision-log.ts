@@ -1,4 +1,4 @@
-/** Reads one file with many decisions: below headings of any level, in tables, in dated lists. Pure. */
+/** Parses a decision log: one file with many decisions, as sections, table rows or dated list items. No I/O. */
 import { scanBlocks } from '../markdown/blocks';
 import { findDate, type FoundDate } from '../markdown/dates';
 import { isAboutFile } from '../markdown/outline';
@@ -15,13 +15,13 @@ import { type Section, buildSectionTree } from './section-tree';
 import { isLogTable, readLogTable, findTables } from './tables';
 import { isOnlyNumber, extractLead, withoutNumber } from './titles';
 
-/** `D-001 — `, `ADR 7: `, `[DEC-12] ` */
+/** Matches a numbering prefix such as `D-001 — `, `ADR 7: ` or `[DEC-12] `. */
 const LABEL = /^\[?([A-Z][A-Za-z]{0,11})[-_ #]?(\d{1,5})\]?(?:[ \t]*[.:)–—-]+[ \t]*|[ \t]+)(?=\S)/;
 
-/** `26. Redis`, `2024-03-04 Redis` */
+/** Matches a numbered or dated title such as `26. Redis` or `2024-03-04 Redis`. */
 const COUNTED = /^\W*\d+(?:[.):-]|\W+\p{L})/u;
 
-/** `- Use Redis, because …` */
+/** Parses decisions written as list items, such as `- Use Redis, because …`. */
 function itemsOf(text: string) {
   const entries: ParsedEntry[] = [];
   let rest = '';
@@ -40,12 +40,12 @@ function itemsOf(text: string) {
   return { entries, rest: (rest + text.slice(at)).trim(), isBelowText: blocks[0]?.kind === 'paragraph' };
 }
 
-/** A decision that is only its title needs no field. */
+/** Omits the decision field if it only repeats the title. */
 function withoutTitle({ decision = '', ...others }: ParsedEntry['fields'], title: string): ParsedEntry['fields'] {
   return decision === '' || decision.replace(/[.:]$/, '') === title ? others : { ...others, decision };
 }
 
-/** Takes the labels away that all titles have: `D-001`, `D-002`. */
+/** Strips numbering prefixes such as `D-001` and `D-002` if every title has one. */
 function withoutLabels(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
   const labels = groupBy(entries, ({ title }) => LABEL.exec(title)?.[1]);
   return entries.map((entry) => {
@@ -60,13 +60,13 @@ function withoutDate(title: string): string {
   const date = findDate(title);
   if (date === undefined || !title.includes(date.text)) return title;
   const [before = '', after = ''] = title.split(date.text, 2);
-  // What stands between the date and the title goes with the date.
+  // Remove the separator along with the date.
   const [start = ''] = /^.*[^\s([–—:-]/su.exec(before) ?? [];
   const bare = `${start} ${after.replace(/^[\s)\]–—:-]+/, '')}`.trim();
   return /\p{L}/u.test(bare) ? bare : title;
 }
 
-/** Below the heading "Decision" of a log, the other parts often have only labels. */
+/** Extracts labeled parts from a "Decision" section, where logs often use labels instead of subheadings. */
 function withLabels(record: RecordParts): RecordParts {
   const parts = record.parts.flatMap((part) => {
     const { values, rest } =
@@ -79,16 +79,23 @@ function withLabels(record: RecordParts): RecordParts {
 class LogReader {
   readonly entries: ParsedEntry[] = [];
   readonly left: SkippedText[] = [];
-  /** The only section of the highest level: its title is that of the file. */
+  /** The sole top-level section, if there is just one. Its heading is the file's title. */
   private only: Section | undefined;
 
-  /** @param isNamed whether the file says that it contains decisions: then sections without labels are decisions too */
+  /**
+   * @param isNamed whether the file identifies itself as a decision log, in which case unlabeled sections are decisions
+   * too
+   */
   constructor(
     private readonly units: ReadonlySet<Section>,
     private readonly isNamed: boolean,
   ) {}
 
-  /** @param above the day in a heading above @param isBeside whether a section beside it is a decision */
+  /**
+   * Reads a section recursively.
+   * @param above the date from a parent heading
+   * @param isBeside whether a sibling section is a decision
+   */
   read(section: Section, above?: FoundDate, isBeside = false): void {
     const { title, text, sections } = section;
     if (title === '' && sections.length === 1) [this.only] = sections;
@@ -96,13 +103,16 @@ class LogReader {
     if (this.units.has(section)) return this.take(section, date);
     const rest = isAboutFile(title) ? text.trim() : this.readText(section, date, isBeside);
     if (rest !== '') {
-      this.left.push({ what: title === '' ? 'the text at its top' : `the text below "${title}"`, text: rest });
+      this.left.push({
+        what: title === '' ? 'the text at the top of the file' : `the text below "${title}"`,
+        text: rest,
+      });
     }
     const hasUnit = sections.some((each) => this.units.has(each));
     for (const each of sections) this.read(each, date, hasUnit);
   }
 
-  /** @returns what is no decision */
+  /** Reads the decisions in a section's own text. @returns the remaining text */
   private readText(section: Section, date: FoundDate | undefined, isBeside: boolean): string {
     const { title, text, sections } = section;
     const { tables, rest } = findTables(text);
@@ -115,7 +125,7 @@ class LogReader {
     if (!this.isNamed || sections.length > 0 || rest === '') return rest;
     const isMeant = this.units.size === 0 || findDate(title) !== undefined || (isBeside && !isStandardFieldName(title));
     const items = itemsOf(rest);
-    // Above a list, a title without a number is often that of a theme.
+    // An unnumbered heading above a list is usually a topic, not a decision.
     const isWhole = items.entries.length === 0 || (section !== this.only && (COUNTED.test(title) || items.isBelowText));
     if (title !== '' && !isLogTitle(title) && isMeant && isWhole && logs.length === 0) {
       this.take(section, date);
@@ -144,7 +154,11 @@ class LogReader {
   }
 }
 
-/** @param isNamed whether the file's name says that it contains decisions @param isNumbered or that it is one */
+/**
+ * Parses a decision log.
+ * @param isNamed whether the file name indicates a decision log
+ * @param isNumbered whether the file name indicates a single record
+ */
 export function readDecisionLog(text: string, isNamed: boolean, isNumbered = false): ParsedEntries | undefined {
   const hasParts = countStandardFields(splitRecord(text)) > 0;
   const root = groupDecisionParts(
@@ -166,7 +180,7 @@ const chapterIn = ({ sections }: Section): Section | undefined => {
   return undefined;
 };
 
-/** Reads the chapter about decisions in a longer text, such as chapter 9 of arc42. */
+/** Parses the decisions chapter of a longer document, such as chapter 9 of arc42. */
 export function readDecisionChapter(text: string): ParsedEntries | undefined {
   const chapter = chapterIn(buildSectionTree(text));
   const log = chapter && readDecisionLog(chapter.whole, true);

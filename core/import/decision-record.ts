@@ -1,4 +1,4 @@
-/** Converts one decision (ADR, MADR, Nygard, Y-statement) to our fields. Other sections keep their names. Pure. */
+/** Maps one decision record (ADR, MADR, Nygard, Y-statement) to ctx fields. Other sections keep their names. No I/O. */
 import type { HeadingBlock } from '../markdown/blocks';
 import { parseDatedText, findDate, isOnlyDate } from '../markdown/dates';
 import { capitalize, toDraftFieldName, isPlaceholder } from '../markdown/fields';
@@ -15,7 +15,7 @@ import { isLogTitle, isNumbered } from './source-locations';
 import { findHeadings } from './section-tree';
 import { isOnlyNumber, extractLead, fileNameToTitle, withoutNumber } from './titles';
 
-/** MADR gives decision and reason in one sentence: `Chosen option: "X", because Y`. */
+/** Matches MADR's combined decision and rationale: `Chosen option: "X", because Y`. */
 const CHOSEN =
   /^(?:chosen option|gewählte option|option (?:retenue|choisie)|opción elegida|opção escolhida|gekozen optie):/i;
 const BECAUSE = /(?<!\p{L})(?:because|weil|parce que|porque|omdat)(?!\p{L})/iu;
@@ -29,14 +29,17 @@ function splitReason(fields: Record<string, string>): void {
   const reason = decision.slice(because.index + word.length).trim();
   if (reason === '') return;
   fields['decision'] = sentence.slice(0, because.index).trimEnd().replace(/,$/, '');
-  // A reason that begins with a list stays a list.
+  // If the rationale is a list, don't prefix it.
   fields['rationale'] = /^(?:[-*+]|\d+[.)])\s/.test(reason) ? reason : `${capitalize(word)} ${reason}`;
 }
 
-/** For sections whose name cannot become `**Name**: …`. */
+/** The fallback field for sections whose heading isn't a valid field name. */
 const OTHER = 'notes';
 
-/** `2. Risks & Costs:` becomes `Risks & Costs`. @returns also whether the name says everything that the heading says */
+/**
+ * Converts a heading such as `2. Risks & Costs:` to the field name `Risks & Costs`, and reports whether the conversion
+ * was lossless.
+ */
 function fieldFor(heading: string) {
   if (isKindOfConsequence(heading)) return { field: 'consequence', isSaid: false };
   if (isStandardFieldName(heading)) return { field: classifyFieldName(heading) ?? OTHER, isSaid: true };
@@ -52,7 +55,7 @@ function fieldFor(heading: string) {
 function fieldsOf(parts: readonly LabeledPart[]): Record<string, string> {
   const fields: Record<string, string> = {};
   for (const { name, text } of parts) {
-    // `Issue: #12` and `Impact: high` say something else than the sections with these names.
+    // One-word labels like `Issue: #12` and `Impact: high` aren't the same as the sections with those names.
     const isWord = /^(?:issue|impact)$/i.test(name) && /^\s*\S+\s*$/.test(text);
     const { field, isSaid } = isWord ? { field: name.toLowerCase(), isSaid: true } : fieldFor(name);
     const value = isSaid ? text.trim() : `### ${name}\n\n${text.trim()}`;
@@ -67,9 +70,9 @@ function fieldsOf(parts: readonly LabeledPart[]): Record<string, string> {
 const textOf = (text: string, { textStart, textEnd }: HeadingBlock): string => text.slice(textStart, textEnd).trim();
 
 /**
- * Headings of the highest level below the title begin a section; if that level only groups the parts of the decision,
- * then those of the next one too. In a section for which we have a field, headings of the next level also begin one,
- * starting with the first that has its own field: MADR puts the consequences below the outcome.
+ * Returns the headings that start sections: the highest level below the title, plus the next level if the highest only
+ * groups parts. Within a section that maps to a field, subheadings also start sections, beginning with the first one
+ * that maps to its own field. This handles MADR, which nests the consequences under the outcome.
  */
 function sectionsOf(headings: readonly HeadingBlock[], text: string): readonly HeadingBlock[] {
   const own = new Set(headings.filter((each) => isStandardFieldName(textOf(text, each))));
@@ -88,10 +91,10 @@ function sectionsOf(headings: readonly HeadingBlock[], text: string): readonly H
   });
 }
 
-/** A decision in its parts, whose texts are as written. */
+/** A decision split into parts, with the original text unchanged. */
 export interface RecordParts {
   readonly title: string | undefined;
-  /** Settings, values above the first section, and sections, in this order. */
+  /** Front matter, labeled values above the first section, and sections, in that order. */
   readonly parts: readonly LabeledPart[];
   readonly body: string;
 }
@@ -111,7 +114,9 @@ export function splitRecord(text: string, settings: readonly LabeledPart[] = [])
   return { title: title && name, parts: [...settings, ...values, ...texts], body: `${above}\n\n${rest}`.trim() };
 }
 
-/** `_Accepted on 20 Oct 2020 by the platform team_`: a short line at the top, and no sentence about something else. */
+/**
+ * Returns short lines near the top that may hold metadata, such as `_Accepted on 20 Oct 2020 by the platform team_`.
+ */
 const shortLines = (body: string): readonly string[] =>
   body
     .split('\n')
@@ -119,7 +124,10 @@ const shortLines = (body: string): readonly string[] =>
     .slice(0, 3)
     .filter((line) => line.length <= 80 && line.split(/\s+/).length <= 10);
 
-/** @param names of the file and its folder, which may have the date @returns also the part that says nothing else */
+/**
+ * Finds a decision's date, along with the part it came from if that part contains nothing else.
+ * @param names the file and folder names, which may contain the date
+ */
 function dateOf({ title = '', parts, body }: RecordParts, names: readonly string[]) {
   const named = (wanted: string): readonly LabeledPart[] =>
     parts.filter(({ name }) => classifyFieldName(name) === wanted);
@@ -134,7 +142,7 @@ function dateOf({ title = '', parts, body }: RecordParts, names: readonly string
 
 const Y_STATEMENT = /\bin the context of\b[\s\S]*\b(?:decided|chose|choose)\b/i;
 
-/** Front matter for the navigation of a web site. */
+/** Whether a front matter field only controls website navigation. */
 export const isNavigation = ({ name }: LabeledPart): boolean =>
   /^(?:layout|(?:grand_)?parent|nav_order|has_children|permalink|sidebar_\w+|slug)$/.test(name);
 
@@ -158,10 +166,10 @@ export function recordToDecision(record: RecordParts, names: readonly string[]):
   if (led !== undefined) fields['decision'] = led.said;
   const titleElsewhere = (): string => {
     const named = titled?.text.trim();
-    // RFCs have names such as `feature_flags`.
+    // RFCs use names such as `feature_flags`.
     if (named !== undefined)
       return /^[a-z\d]+(?:_[a-z\d]+)+$/i.test(named) ? fileNameToTitle(named) : withoutNumber(named);
-    // A log with one decision has only the title of the log.
+    // In a log with a single decision, the heading is the log's title rather than the decision's.
     const isNameless = file === '' || isLogTitle(title) || isOnlyNumber(title);
     const lead = isNameless ? extractLead((fields['decision'] ?? '').replace(/^[-*+\s]+/, '')) : undefined;
     return lead ?? fileNameToTitle(file);
@@ -176,7 +184,7 @@ export function recordToDecision(record: RecordParts, names: readonly string[]):
   };
 }
 
-/** How many of the standard fields a decision has in its own words. */
+/** Counts the standard fields that a decision explicitly contains. */
 export const countStandardFields = ({ parts }: RecordParts): number =>
   new Set(parts.filter(({ name }) => isStandardFieldName(name)).map(({ name }) => fieldFor(name).field)).size;
 
@@ -195,7 +203,7 @@ export function isTemplateName(fileName: string): boolean {
   return more.length === 0 && TEMPLATE.test(first);
 }
 
-/** A form to fill in: it says so in its name, or has neither a number nor a title. */
+/** Whether a record is a blank template: its name says so, or it has neither a number nor a title. */
 export function isTemplate(fileName: string, { title: heading, parts }: RecordParts): boolean {
   if (isTemplateName(fileName)) return true;
   const title = heading ?? parts.find(({ name }) => classifyFieldName(name) === 'title')?.text ?? '';

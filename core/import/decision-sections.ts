@@ -1,27 +1,27 @@
-/** Finds the sections of a text that are one decision each, whatever the level of their headings. Pure. */
+/** Finds the sections that each contain one decision, at any heading level. No I/O. */
 import { isStandardFieldName, classifyFieldName } from './field-names';
 import { findLabeledParts } from './labels';
 import { isLogTitle } from './source-locations';
 import type { Section } from './section-tree';
 
-/** The standard parts that a section has directly, as labels or as headings below it. */
+/** Returns the standard fields directly within a section, whether written as labels or subheadings. */
 function partsOf({ text, sections }: Section): ReadonlySet<string> {
   const named = [...findLabeledParts(text).values.map(({ name }) => name), ...sections.map(({ title }) => title)];
   return new Set(named.filter(isStandardFieldName).map((name) => classifyFieldName(name) ?? 'consequence'));
 }
 
-/** `Decision: use Redis` */
+/** Matches a heading such as `Decision: use Redis`. */
 const NAMED_DECISION =
   /^(?:decision|entscheidung|décision|decisión|decisão|decisione|beslissing|decyzja)[ \d]*[:–—-]\s*\S/i;
 
-/** Without parts that nobody has filled in, as the empty form at the top of a log. What is below them stays. */
+/** Drops unfilled parts, such as a blank template at the top of a log, but keeps their subsections. */
 const filled = (sections: readonly Section[]): readonly Section[] =>
   sections.flatMap((each) => {
     const isForm = each.text.trim() !== '' || (each.sections.length === 0 && isStandardFieldName(each.title));
     return isForm && !/[\p{L}\p{N}]/u.test(each.text) ? filled(each.sections) : [each];
   });
 
-/** Gives each decision a section, in a log that has only headings for their parts: Decision, Rationale, Decision, … */
+/** Groups a flat run of headings (Decision, Rationale, Decision, …) into one section per decision. */
 export function groupDecisionParts(section: Section): Section {
   const sections = filled(section.sections);
   const start = sections.findIndex(({ title }) => isStandardFieldName(title) || NAMED_DECISION.test(title));
@@ -43,7 +43,7 @@ export function groupDecisionParts(section: Section): Section {
   return { ...section, sections: [...sections.slice(0, start), ...units] };
 }
 
-/** A section with several parts of a decision is one; otherwise, the sections below it may be. */
+/** Returns the section if it has several decision fields. Otherwise, searches its subsections. */
 function unitsBelow(section: Section, depth = 0): readonly Section[] {
   const own = partsOf(section);
   if (own.size >= 2 || depth > 6) return [section];
@@ -53,20 +53,20 @@ function unitsBelow(section: Section, depth = 0): readonly Section[] {
   return own.size === 1 && below.length < 2 ? [section] : below;
 }
 
-/** In any language: sections beside one another whose parts have the same names. */
+/** Finds sibling sections whose parts have the same names. This works in any language. */
 export function findParallelSections({ sections }: Section): readonly Section[] {
   const names = sections.flatMap((each) => [...new Set(each.sections.map(({ title }) => title))]);
   const isAlike = new Set(names).size < names.length;
   return isAlike ? sections.filter((each) => each.sections.length > 0) : sections.flatMap(findParallelSections);
 }
 
-/** @returns nothing when the text is at most one decision */
+/** Returns the sections that are decisions, or none if the text contains at most one decision. */
 export function findDecisionSections(root: Section): readonly Section[] {
   const units = unitsBelow(root);
   const [only] = units;
   const [first] = root.sections;
   if (units.length < 2) return only !== root && only !== first && isLogTitle(first?.title ?? '') ? units : [];
-  // The parts of one decision may be in groups, such as Summary and Details, but each part is there only once.
+  // A single decision may group its parts, for example under Summary and Details, but each part then appears only once.
   const parts = units.flatMap((unit) => [...partsOf(unit)]);
   return new Set(parts).size < parts.length ? units : [];
 }

@@ -1,7 +1,7 @@
-/** What people call the parts of a decision, in ten languages, and our field for each. Pure. */
+/** Maps common decision section names, in ten languages, to ctx fields. No I/O. */
 import { getTypeInfo } from '../entry/entry-types';
 
-/** As one would compare them by ear: without accents, signs, numbers in front and upper case. */
+/** Normalizes a name for comparison: lowercase, with no accents, punctuation or leading numbers. */
 export function normalizeFieldName(name: string): string {
   const words = name.normalize('NFKD').replaceAll(/\p{M}/gu, '').toLowerCase();
   return words
@@ -13,7 +13,7 @@ export function normalizeFieldName(name: string): string {
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/[|\n]+/).map(normalizeFieldName));
 
-/** `date` and `updated` have no field of their own: they become the entry's date. */
+/** The known names for each field. `date` and `updated` set the entry's date instead of becoming fields. */
 const NAMES: Readonly<Record<string, ReadonlySet<string>>> = {
   status: setOf(`status|state|decision status|adr status|statut|état|estado|estatus|situação|stato|stan|toestand|
     ステータス|状態|状态|狀態`),
@@ -49,10 +49,10 @@ const NAMES: Readonly<Record<string, ReadonlySet<string>>> = {
 const SUMMARY = setOf(`summary|abstract|tl dr|tldr|overview|introduction|zusammenfassung|einleitung|résumé|resumen|
   resumo|sommario|riassunto|samenvatting|streszczenie|概要|摘要`);
 
-/** Whether it is the first section of a longer text, and never a title: many RFCs begin with one. */
+/** Whether a heading introduces a summary, as in many RFCs, and so can't be the title. */
 export const isSummary = (name: string): boolean => SUMMARY.has(normalizeFieldName(name));
 
-/** `Context and Problem Statement`, `Kontext und Problemstellung`, `背景と課題`. */
+/** Matches compound names: `Context and Problem Statement`, `Kontext und Problemstellung`, `背景と課題`. */
 const JOINED = /^(\S+) (?:and|und|et|y|e|en|i) .+$/;
 const NO_SPACES = /^[\p{Script=Han}\p{Script=Katakana}]+(?=[とおの和与與及])/u;
 
@@ -60,10 +60,10 @@ const PARTS = new Map(
   Object.entries(NAMES).flatMap(([part, names]) => [...names].map((name) => [name, part] as const)),
 );
 const MAX_NAME = 80;
-/** Names repeat, and are compared several times each. */
+/** Caches results, because the same names are classified many times. */
 const known = new Map<string, string | undefined>();
 
-/** The part of a decision that a heading or label names. Two of them have no field: see {@link NAMES}. */
+/** Returns the key in {@link NAMES} that a heading or label refers to. */
 export function classifyFieldName(name: string): string | undefined {
   if (name.length > MAX_NAME) return undefined;
   if (known.has(name)) return known.get(name);
@@ -75,13 +75,13 @@ export function classifyFieldName(name: string): string | undefined {
   return part;
 }
 
-/** `Positive Consequences`, `Conséquences négatives`: the heading says more than the field. */
+/** Whether a heading is a qualified consequence, such as `Positive Consequences` or `Conséquences négatives`. */
 export function isKindOfConsequence(name: string): boolean {
   const words = name.length > MAX_NAME || !/\P{L}/u.test(name) ? [] : normalizeFieldName(name).split(' ');
   return words.length > 1 && words.length <= 3 && words.some((word) => NAMES['consequence']?.has(word));
 }
 
-/** Whether it names one of the standard fields of a decision. */
+/** Whether a name refers to one of the standard decision fields. */
 export function isStandardFieldName(name: string): boolean {
   const fields: readonly string[] = getTypeInfo('decision').fields;
   return fields.includes(classifyFieldName(name) ?? '') || isKindOfConsequence(name);

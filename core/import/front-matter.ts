@@ -1,4 +1,4 @@
-/** Reads the settings at the beginning of a Markdown file, as web sites, MADR, Cursor and Copilot write them. Pure. */
+/** Parses Markdown front matter as written by static site generators, MADR, Cursor and Copilot. No I/O. */
 import { parse as parseYaml } from 'yaml';
 import { HubError } from '../base/errors';
 import type { LabeledPart } from './labels';
@@ -10,7 +10,9 @@ function valueText(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-/** `globs: *.ts,*.tsx` and `title: ADR: why` are no YAML, but everybody writes them: such a value is plain text. */
+/**
+ * Quotes a value as plain text. Lines like `globs: *.ts,*.tsx` and `title: ADR: why` are common but aren't valid YAML.
+ */
 function loosely(line: string): string {
   const at = line.search(/[:=]/);
   const name = line.slice(0, at).trimEnd();
@@ -28,10 +30,13 @@ function valuesIn(source: string, isToml: boolean): unknown {
   }
 }
 
-/** @returns the settings, a list in words, and the text below @throws HubError `bad_data` when it is neither YAML nor simple lines */
+/**
+ * Splits a file into its front matter fields, with lists converted to text, and its body.
+ * @throws HubError `bad_data` if the front matter is neither YAML nor simple key-value lines
+ */
 export function readFrontMatter(text: string): { readonly settings: readonly LabeledPart[]; readonly text: string } {
   const [whole = '', mark, source] = FRONT_MATTER.exec(text) ?? [];
-  // Text between two rules is no front matter.
+  // Prose between two horizontal rules isn't front matter.
   const isSettings = source?.split('\n').some((line) => /^[\w"' -]+[:=]/.test(line));
   if (source === undefined || isSettings !== true) return { settings: [], text };
   let values: unknown;
@@ -39,7 +44,7 @@ export function readFrontMatter(text: string): { readonly settings: readonly Lab
     values = valuesIn(source, mark === '+++');
   } catch (error) {
     const [why = ''] = error instanceof Error ? error.message.split('\n') : [];
-    throw new HubError('bad_data', `Its front matter is not valid YAML: ${why}`, { cause: error });
+    throw new HubError('bad_data', `The front matter is not valid YAML: ${why}`, { cause: error });
   }
   if (typeof values !== 'object' || values === null || Array.isArray(values)) return { settings: [], text };
   const filled = Object.entries(values as Readonly<Record<string, unknown>>);

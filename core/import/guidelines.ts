@@ -1,4 +1,4 @@
-/** Reads instructions for people and agents (AGENTS.md, CLAUDE.md, rules of Cursor and others) as conventions. Pure. */
+/** Converts instruction files (AGENTS.md, CLAUDE.md, Cursor rules and others) to conventions. No I/O. */
 import { type MarkdownBlock, type ItemBlock, scanBlocks } from '../markdown/blocks';
 import { parseContent } from '../markdown/draft';
 import { applySplices } from '../markdown/insert';
@@ -13,20 +13,25 @@ import { extractLead } from './titles';
 
 const MAX_RULE = 300;
 
-/** Whether each line is a sentence, or none is and all begin with a capital: then nobody has wrapped a text. */
+/**
+ * Whether lines are separate rules rather than wrapped prose: either each is a sentence, or none is and all are
+ * capitalized.
+ */
 function areRules(lines: readonly string[]): boolean {
   const ended = lines.filter((line) => /[.!\u3002]\W{0,3}$/.test(line)).length;
   return ended === lines.length || (ended === 0 && lines.every((line) => /^[\p{Lu}\p{Lo}`"]/u.test(line)));
 }
 
-/** A paragraph with the code, table or steps below it. */
+/** A paragraph together with any code, table or steps below it. */
 interface Said {
-  /** Empty if the text begins with something else. */
+  /** Empty if the text doesn't start with a paragraph. */
   readonly paragraph: string;
   readonly whole: string;
 }
 
-/** Rules that are short paragraphs or lines become a list. Other texts explain something, and stay whole. */
+/**
+ * Converts short paragraphs or lines to a list of rules. Returns `undefined` for explanatory prose, which stays whole.
+ */
 function asList(texts: readonly Said[]): string | undefined {
   const [first] = texts;
   if (first === undefined || texts.some(({ paragraph, whole }) => paragraph !== whole)) return undefined;
@@ -36,30 +41,33 @@ function asList(texts: readonly Said[]): string | undefined {
   return rules.map((rule) => `- ${rule.trim().replaceAll('\n', '\n  ')}\n`).join('');
 }
 
-/** `@docs/rules.md` in a line of its own includes another file. `@Data` is Java. */
+/** Matches a file include such as `@docs/rules.md` on its own line, but not a Java annotation such as `@Data`. */
 const INCLUDE = /^@(?=\S*[./])\S+[ \t]*$/;
 
-/** A short line above a list is its heading: `Naming Conventions`, `**Naming**`, `Naming:`. */
+/** Matches a short line that acts as a list's heading: `Naming Conventions`, `**Naming**`, `Naming:`. */
 const LEAD = /^(?:\*\*|__)?(\p{L}[^\n.!?]{1,60}?):?(?:\*\*|__)?:?$/u;
 
-/** Below such a heading, numbered items only make sense one after the other. */
+/** Matches headings whose numbered items are sequential steps and must stay together. */
 const STEPS =
   /how to|step|order|priorit|precedence|process|procedure|workflow|checklist|install|set.?up|start|deploy|releas|ablauf|schritt|reihenfolge|étape|paso|passo|stappen|kroki|手順|流程|步骤|顺序/iu;
 
-/** Below such a heading or line, each of them is a rule all the same. */
+/** Matches headings or lead-ins whose items are independent rules, even if numbered. */
 const RULES = /gotcha|pitfall|mistake|avoid|princip|prinzip|fehler|fallstrick/i;
 
 const LEADS = /[:\uFF1A][*_]{0,3}\s*$/;
 
-/** `Follow these rules:`, and no text that says some of them. */
+/** Whether text only introduces rules, like `Follow these rules:`, without stating any. */
 const isIntroduction = (text: string): boolean => introducesRules(text) && !/[.!?][*_)"']*\s|\u3002/.test(text);
 
-/** What to write before each item; nothing if the list belongs to the text above. @param theme the headings above */
+/**
+ * Returns the prefix for each list item, or `undefined` if the list belongs to the preceding text.
+ * @param theme the parent headings
+ */
 function leadInto(items: readonly string[], isNumbered: boolean, above: string, theme: string): string | undefined {
   const isLed = LEADS.test(above);
   const about = isLed ? `${theme} ${above}` : theme;
   if (isNumbered && (STEPS.test(about) || (isLed && !introducesRules(about) && !RULES.test(about)))) return undefined;
-  // One word says nothing by itself. Chinese and Japanese have no spaces.
+  // A single word can't stand alone as a rule. Chinese and Japanese don't use spaces, so count characters there.
   const isSaid = items.every((item) => /\S\s+\S|\p{Lo}{4}/u.test(item));
   if (!isSaid && (isNumbered || above !== '')) return undefined;
   if (!isLed || isIntroduction(above)) return '';
@@ -69,7 +77,7 @@ function leadInto(items: readonly string[], isNumbered: boolean, above: string, 
 
 const isItem = (block: MarkdownBlock | undefined): block is ItemBlock => block?.kind === 'item' && block.depth === 0;
 
-/** The blocks of a text, with the items of a list together. */
+/** Splits text into blocks, grouping the items of each list. */
 function groupsOf(text: string): readonly (readonly [MarkdownBlock, ...MarkdownBlock[]])[] {
   const groups: [MarkdownBlock, ...MarkdownBlock[]][] = [];
   let end = 0;
@@ -84,8 +92,8 @@ function groupsOf(text: string): readonly (readonly [MarkdownBlock, ...MarkdownB
 }
 
 /**
- * Takes out lists whose items say something by themselves. What leads into a list belongs to its items: `Never:`. What
- * only says that rules follow is the introduction.
+ * Extracts lists whose items are self-contained rules. A lead-in such as `Never:` is prepended to each item, and a line
+ * that only announces the rules is returned as the introduction.
  */
 function listApart(text: string, theme: string) {
   const texts: { readonly paragraph: string; readonly start: number; end: number }[] = [];
@@ -96,12 +104,12 @@ function listApart(text: string, theme: string) {
     const [first] = group;
     const items = group.filter(isItem);
     const start = text.lastIndexOf('\n', first.start) + 1;
-    // Here, only a rule directly below a paragraph makes a heading.
+    // The only headings at this point are paragraphs directly followed by a horizontal rule.
     const end = first.kind === 'heading' ? first.textEnd : (group.at(-1) ?? first).end;
     const isText = (first.kind === 'paragraph' || first.kind === 'heading') && first.depth === 0;
     const isParagraph = isText && !isTableRule(text.slice(start, end).split('\n', 2)[1] ?? '');
     const last = isOpen ? texts.at(-1) : undefined;
-    // Only a paragraph with nothing below it can lead into a list.
+    // Only a paragraph with nothing attached below it can be a list's lead-in.
     const isBare = last?.paragraph.length === (last?.end ?? 0) - (last?.start ?? 0);
     const above = last === undefined ? '' : isBare ? last.paragraph : '…';
     const said = items.map((item) => text.slice(item.contentStart, item.end).replace(/^\[[ xX]\][ \t]+/, ''));
@@ -124,7 +132,7 @@ function listApart(text: string, theme: string) {
   return { list, texts: wholes, introduction: introduction.trim() };
 }
 
-/** Gives a text without headings those that its author meant. */
+/** Infers headings for text that has none. */
 function withHeadings(text: string): string {
   const blocks = scanBlocks(text).filter(({ depth }) => depth === 0);
   const splices = blocks.flatMap(({ kind, start, end }, index) => {
@@ -135,14 +143,14 @@ function withHeadings(text: string): string {
   return applySplices(text, splices);
 }
 
-/** Whether a setting says which files the rules are for. */
+/** Whether a front matter field specifies the files that the rules apply to. */
 export const isScope = ({ name }: LabeledPart): boolean =>
   /^(?:globs?|apply_?to|paths?|file_?match_?pattern)$/i.test(name);
 
-/** `src/*.{ts,tsx}, *.md`: commas in braces separate nothing. */
+/** Splits a glob list such as `src/*.{ts,tsx}, *.md`, ignoring commas inside braces. */
 const patternsIn = (text: string): readonly string[] => text.match(/(?:[^,{}]|\{(?:[^{}]|\{[^{}]*\})*\})+/g) ?? [];
 
-/** Which files the rules are for, as a line below each rule. */
+/** Builds the "Applies to" line that is appended to each rule. */
 function scopeOf(settings: readonly LabeledPart[], folder: string | undefined): string | undefined {
   const patterns = settings
     .filter(isScope)
@@ -154,18 +162,19 @@ function scopeOf(settings: readonly LabeledPart[], folder: string | undefined): 
   return patterns.length === 0 ? undefined : `Applies to: ${patterns.map((pattern) => `\`${pattern}\``).join(', ')}`;
 }
 
-/** `Build`, `Code style`: alone, it says nothing to somebody who reads the rule elsewhere. */
+/** Matches short headings such as `Build` or `Code style`, which are too vague to use as an entry title. */
 const THEME = /^\S+(?:\s+\S+){0,2}$/;
 
 const LINK = /^(?:[-*+]|\d+[.)])\s+\[[^\]]*\]\(#[^)]*\)$/;
 
-/** A list of links to the sections of the same file. */
+/** Whether text is a table of contents: a list of links to sections in the same file. */
 const isContents = (text: string): boolean =>
   text.split('\n').every((line) => line.trim() === '' || LINK.test(line.trim()));
 
 /**
- * @param text with LF line ends, without front matter and comments
- * @param fileName the title of a text that has none
+ * Parses an instruction file into conventions.
+ * @param text with LF line endings, and without front matter or comments
+ * @param fileName the fallback title
  */
 export function readGuidelines(
   text: string,
@@ -180,17 +189,17 @@ export function readGuidelines(
 
   const add = (key: string, entry: Pick<ParsedEntry, 'id' | 'title' | 'body' | 'section'>): void => {
     const title = entry.title === '' ? (extractLead(entry.body ?? '') ?? fileName) : entry.title;
-    // A title that was found in the text stays there too, unless it is all.
+    // A title taken from the body stays in the body, unless the body contains nothing else.
     const said = entry.body?.replace(/[.:]$/, '') === title ? undefined : entry.body;
     const body = [said, scope].filter((part) => part !== undefined).join('\n\n') || undefined;
     entries.push({ ...entry, type: 'convention', key, fields: {}, title, body });
   };
 
-  /** Each item of a list is a rule, and each short paragraph. @param parent the title of the section above */
+  /** Turns each list item and short paragraph into a rule. @param parent the title of the parent section */
   const take = (said: string, title: string, parent?: string, isRepeated = false): void => {
     if (said === '') return;
     if (isContents(said)) {
-      left.push({ what: 'its table of contents', text: said });
+      left.push({ what: 'the table of contents', text: said });
       return;
     }
     const { list, texts, introduction } = listApart(said, `${parent ?? ''} ${title}`);
@@ -206,7 +215,7 @@ export function readGuidelines(
       const named = told === undefined ? title : `${title}: ${told}`;
       add(title, { title: named, body: more === '' ? undefined : more, section: parent });
     }
-    // Some names are taken in our file.
+    // Some section names are reserved in CONVENTIONS.md.
     const name = isIndexSection(title) ? `${title} rules` : title;
     const section = title === '' ? parent : isRepeated && parent !== undefined ? `${parent}: ${title}` : name;
     for (const { content, id } of parseContext('convention', `${rules ?? ''}${list}`).entries) {
@@ -233,21 +242,21 @@ export function readGuidelines(
   const headed = plain.sections.length === 0 ? withHeadings(clean) : clean;
   const root = headed === clean ? plain : buildSectionTree(headed);
   const [first] = root.sections;
-  // The only heading of the highest level is the file's title, and the text below it an introduction.
+  // A sole top-level heading is the file's title, and the text below it is the introduction.
   const titled = root.sections.length === 1 && first !== undefined && first.sections.length > 0 ? first : undefined;
   for (const { title, text: own } of titled === undefined ? [root] : [root, titled]) {
     const said = own.trim();
-    // A rule file addresses only agents, so it has no introduction.
+    // Rule files are written only for agents, so they have no introduction.
     if (isRuleFile(file) || root.sections.length === 0) {
       take(said, title);
       continue;
     }
     const { list, texts, introduction } = listApart(said, title);
-    // In a file with the name of rules, such as `CONVENTIONS.md`, several paragraphs are no introduction.
+    // In a file such as `CONVENTIONS.md`, several leading paragraphs are rules rather than an introduction.
     const isRule = texts.length === 0 || (isGuide(file) && asList(texts) !== undefined);
     take(isRule ? said : list, title);
     const rest = [introduction, ...texts.map(({ whole }) => whole)].join('\n\n').trim();
-    if (!isRule) left.push({ what: 'the text above its first section', text: rest });
+    if (!isRule) left.push({ what: 'the text above the first section', text: rest });
   }
   for (const each of (titled ?? root).sections) read(each);
   return { entries, left };

@@ -1,4 +1,4 @@
-/** Gives a text the headings that its author meant, but did not write, so that its sections can be read. Pure. */
+/** Inserts implied headings into unstructured text so that it can be parsed into sections. No I/O. */
 import { parseDatedText, type DatedText, findDate } from '../markdown/dates';
 import { classifyFieldName } from './field-names';
 import { splitTextLines } from './section-tree';
@@ -6,9 +6,9 @@ import { extractLead } from './titles';
 
 const HEADING = /^(#{1,6})[ \t]+(\S.*)$/;
 const MARKER = /^(?:[-*+]|\d{1,3}[.)])[ \t]+(?:\[[ xX]\][ \t]+)?/;
-/** An item of an index: the decision is in the file that it links to. */
+/** Matches an index item that links to a decision in another file. */
 export const LINK_TO_FILE = /^\**\[[^\]]*\]\((?![a-z]+:|#)/i;
-/** In the form that Roo Code puts at the top of a log. */
+/** Matches the boilerplate that Roo Code puts at the top of a log. */
 const NO_DECISION = /^log of updates/i;
 
 interface Line {
@@ -20,7 +20,7 @@ interface Line {
 
 const read = (text: string): readonly Line[] =>
   splitTextLines(text).map(({ text: line, isCode }) => {
-    // Most lines begin with white space or a small letter, and need no other look.
+    // Fast path: most lines start with whitespace or a lowercase letter.
     if (isCode || !/^[^\s\p{Ll}]/u.test(line)) return { text: line, marker: '' };
     const [, marks, title = ''] = HEADING.exec(line) ?? [];
     if (marks !== undefined)
@@ -32,18 +32,20 @@ const read = (text: string): readonly Line[] =>
     return { text: line, marker, dated: isMeant ? found : undefined };
   });
 
-/** Whether the lines of a section with dates are decisions, and not the steps of one, such as its status. */
+/**
+ * Whether a section's dated lines are separate decisions, rather than one decision's history, such as status changes.
+ */
 function isLog(part: string | undefined, section: readonly Line[]): boolean {
   const dated = section.filter((line) => line.dated !== undefined);
   const [first] = dated;
   if (first === undefined || (part !== undefined && part !== 'decision')) return false;
   if (dated.length > 1 || part === 'decision') return dated.length > 1;
-  // A single one at the end of a paragraph says when the file was written.
+  // A single date at the end of a paragraph is the date the file was written.
   const above = section[section.indexOf(first) - 1]?.text ?? '';
   return first.marker !== '' || above.trim() === '' || /^\s|^[-*+]/.test(above);
 }
 
-/** Puts a heading above each dated line or list item of a log: `[2025-05-02 09:12] - Use Redis`. */
+/** Inserts a heading above each dated line or list item in a log, such as `[2025-05-02 09:12] - Use Redis`. */
 export function withDecisionHeadings(text: string): string {
   const lines = read(text);
   const levels = lines.flatMap(({ heading }) => (heading?.part === undefined ? [] : [heading.level]));
@@ -60,12 +62,12 @@ export function withDecisionHeadings(text: string): string {
       1,
       section.findIndex(({ dated }) => dated !== undefined),
     );
-    // A heading with a date and a text is a decision, and those below are others.
+    // A heading with a date and text is itself a decision, so the dated lines below it become its siblings.
     const isDated = heading !== undefined && /\p{L}/u.test(title.replace(findDate(title)?.text ?? title, ''));
     const isBeside = isDated && above.some((line) => line.text.trim() !== '');
     let indent = 0;
     for (const { text: line, marker, dated } of section) {
-      // Beside items with dates, one without is a decision too.
+      // An undated item among dated items is also a decision.
       if (isSplit && (dated !== undefined || (indent > 0 && marker !== '' && !LINK_TO_FILE.test(line)))) {
         indent = marker.length;
         const said = dated?.said ?? line.slice(indent);
@@ -78,7 +80,7 @@ export function withDecisionHeadings(text: string): string {
   return found.join('\n');
 }
 
-/** Some write the name of each part in a line of its own: `Status`, and below it `Accepted`. */
+/** Converts field names that stand on their own line, such as `Status` above `Accepted`, to headings. */
 export function withPartHeadings(text: string): string {
   const lines = read(text);
   const isAlone = ({ text: line }: Line, at: number): boolean =>

@@ -1,16 +1,16 @@
-/** Finds values that have a label and no heading: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. Pure. */
+/** Finds labeled values: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. No I/O. */
 import { classifyFieldName } from './field-names';
 import { splitTextLines } from './section-tree';
 
 export interface LabeledPart {
-  /** As written. */
+  /** The label as written. */
   readonly name: string;
   readonly text: string;
 }
 
 export const isTableRule = (line: string): boolean => line.includes('-') && /^[ \t|:-]+$/.test(line);
 
-/** A cell may contain `\|`, code and line breaks. */
+/** Splits a table row into cells, which may contain `\|`, code spans and line breaks. */
 export function splitTableRow(line: string): readonly string[] {
   const row = line
     .trim()
@@ -37,20 +37,20 @@ const ROW_RULE = /^\|[-:| \t]+\|[ \t]*$/;
 
 function labelIn(line: string): Label | undefined {
   const [, , bold, dot, boldText = ''] = BOLD.exec(line) ?? [];
-  // `**Decision.** Use Redis` has a label, and `**Use Redis.** It is fast` has none.
+  // `**Decision.** Use Redis` has a label, but `**Use Redis.** It is fast` doesn't.
   if (bold !== undefined && (dot === undefined || classifyFieldName(bold) !== undefined))
     return { name: bold.trim(), text: boldText.trim(), isBold: true };
   const [, name, text = ''] = PLAIN.exec(line) ?? ROW.exec(line) ?? [];
   return name === undefined ? undefined : { name: name.trim(), text: text.trim(), isBold: false };
 }
 
-/** A table with one row has its labels above it. */
+/** Reads a single-row table, using its header cells as labels. */
 function rowBelow(lines: readonly string[]): readonly LabeledPart[] {
   const [above = '', rule = '', row = ''] = lines;
   const [names, cells] = [splitTableRow(above), splitTableRow(row)];
   const isRow =
     lines.length === 3 && ROW_RULE.test(rule) && names.some((name) => classifyFieldName(name) !== undefined);
-  // A decision log may have one row too.
+  // A decision log can also have just one row.
   const isLog = names.some((name) => classifyFieldName(name) === 'decision') || /\]\([^):]*\)/.test(row);
   if (!isRow || isLog || classifyFieldName(cells[0] ?? '') !== undefined) return [];
   return names.map((name, at) => ({ name: name.replaceAll('*', ''), text: cells[at] ?? '' }));
@@ -79,19 +79,21 @@ interface Open extends LabeledPart {
   readonly more: string[];
 }
 
-/** Names of people, days and states take one paragraph; a reason may have several. */
+/** Whether a value continues into the next paragraph. A rationale can, but names, dates and statuses can't. */
 const goesOn = ({ name, text, more }: Open): boolean =>
   (text === '' && more.length === 0) ||
   !['status', 'date', 'updated', 'title', undefined].includes(classifyFieldName(name));
 
-/** The first line, and the others without the indentation that all of them have. */
+/** Joins a value's lines, removing the common indentation from continuation lines. */
 function wholeOf({ text, more }: Open): string {
   const filled = more.filter((line) => line.trim() !== '');
   const margin = filled.reduce((least, line) => Math.min(least, line.search(/\S/)), 4);
   return [text, ...more.map((line) => line.slice(margin))].join('\n').trim();
 }
 
-/** Where not every line of a paragraph has a label, only bold ones and names of parts of decisions count. */
+/**
+ * Extracts labeled values. Unless every line of a paragraph is labeled, only bold labels and known field names count.
+ */
 export function findLabeledParts(text: string): { readonly values: readonly LabeledPart[]; readonly rest: string } {
   const values: Open[] = [];
   const rest: string[] = [];

@@ -1,6 +1,6 @@
-/** Gives AsciiDoc and reStructuredText the headings and code fences of Markdown. Everything else stays. Pure. */
+/** Converts AsciiDoc and reStructuredText headings and code blocks to Markdown, leaving the rest unchanged. No I/O. */
 
-/** `== Title` and `:status: accepted`; `----` around code. */
+/** Converts `== Title` headings, `:status: accepted` attributes and `----` code blocks. */
 function fromAsciiDoc(lines: readonly string[]): readonly string[] {
   let fence: string | undefined;
   let language = '';
@@ -26,7 +26,10 @@ function fromAsciiDoc(lines: readonly string[]): readonly string[] {
 
 const UNDERLINE = /^([=\-`:'"~^_*+#<>.])\1{2,}\s*$/;
 
-/** The first style of underline is the highest level. Indented text below `::` is code in Markdown too. */
+/**
+ * Converts underlined headings; the first underline style is the top level. Indented `::` blocks are already valid
+ * Markdown.
+ */
 function fromReStructuredText(lines: readonly string[]): readonly string[] {
   const levels: string[] = [];
   const found: string[] = [];
@@ -43,7 +46,7 @@ function fromReStructuredText(lines: readonly string[]): readonly string[] {
       UNDERLINE.test(title) ||
       mark.length < title.trim().length / 2
     ) {
-      // A field: `:Status: Accepted`.
+      // Convert fields such as `:Status: Accepted`.
       found.push(line.replace(/^:([\w -]+):(?=\s)/, '$1:'));
       continue;
     }
@@ -55,11 +58,11 @@ function fromReStructuredText(lines: readonly string[]): readonly string[] {
   return found;
 }
 
-/** @param name of the file, whose ending says which markup it is */
+/** Converts a file to Markdown. @param name the file name, whose extension determines the markup language */
 export function convertToMarkdown(name: string, text: string): string {
   const lines = text.split('\n');
   if (/\.(?:adoc|asciidoc|asc)$/i.test(name)) return fromAsciiDoc(lines).join('\n');
   if (/\.(?:rst|rest)$/i.test(name)) return fromReStructuredText(lines).join('\n');
-  // Code of a page; as a comment, it is left out with a note.
+  // Turn MDX imports into comments, so they are skipped with a note.
   return /\.mdx$/i.test(name) ? text.replaceAll(/^import .* from ['"].*$/gm, '<!-- $& -->') : text;
 }

@@ -1,4 +1,4 @@
-/** Recognizes a file in another form by its name and text, and reads its entries. Pure. */
+/** Detects an imported file's format from its name and content, and parses its entries. No I/O. */
 import { withPlainSpaces } from '../markdown/blocks';
 import { withoutComments } from '../markdown/comments';
 import { parseContent } from '../markdown/draft';
@@ -31,7 +31,7 @@ const hiddenIn = (comments: readonly string[]): readonly SkippedText[] =>
 /** Reads `## [date] Title` entries, as `ctx` writes them. */
 function readContextEntries(type: EntryType, text: string): ParsedEntries {
   const found = parseContext(type, text).entries;
-  // Others have dates without brackets, or none: a decision log.
+  // Files with unbracketed or missing dates are decision logs, not ctx files.
   const isOwn = type === 'learning' || found.some(({ span }) => /^#+[ \t]+\[\d/.test(text.slice(span.start)));
   if (!isOwn) return NONE;
   const entries = found.map(({ id, title, date, content }): ParsedEntry => {
@@ -43,18 +43,18 @@ function readContextEntries(type: EntryType, text: string): ParsedEntries {
   const rest = [...between, text.slice(found.at(-1)?.span.end ?? 0)].join('\n');
   const { text: shown, comments } = withoutComments(rest, true);
   const said = shown.replaceAll(/^# .*$|^[-* \t]+$/gm, '').trim();
-  const left = said === '' ? [] : [{ what: 'the text between its entries', text: said }];
+  const left = said === '' ? [] : [{ what: 'the text between entries', text: said }];
   return { entries, left: [...left, ...hiddenIn(comments)] };
 }
 
-/** Front matter that is about the file, not about a decision. */
+/** Reports front matter that describes the file, rather than a decision, as skipped. */
 function settingsLeft(settings: readonly LabeledPart[]): readonly SkippedText[] {
   const text = settings.map((each) => `${each.name}: ${each.text}`).join('\n');
-  return text === '' ? [] : [{ what: 'settings of other programs', text, isMachinery: true }];
+  return text === '' ? [] : [{ what: 'settings for other tools', text, isMachinery: true }];
 }
 
 function readDecisions(written: string, settings: readonly LabeledPart[], name: string, folder: string): ParsedEntries {
-  // Rust's RFCs give each section an anchor: `[summary]: #summary`.
+  // Remove the section anchors used in Rust RFCs: `[summary]: #summary`.
   const text = withPartHeadings(written.replaceAll(/^\[[\w -]+\]: #\S*$/gm, ''));
   const record = splitRecord(text, settings);
   if (record.title === undefined && record.parts.length === 0 && record.body === '') return NONE;
@@ -76,11 +76,11 @@ function readDecisions(written: string, settings: readonly LabeledPart[], name: 
   return found === undefined ? NONE : { ...found, left: [...found.left, ...settingsLeft(settings)] };
 }
 
-/** What people and programs save differently without meaning it. */
+/** Normalizes insignificant differences in how editors save text. */
 const tidy = (text: string): string =>
   withPlainSpaces(toLf(text.replace(/^\uFEFF/, '')).replaceAll(/[\u2028\u2029]/g, '\n'));
 
-/** Two entries of a file may say the same. */
+/** Makes keys unique, since a file may contain identical entries. */
 function withOwnKeys(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
   const counts = new Map<string, number>();
   return entries.map((entry) => {
@@ -90,9 +90,13 @@ function withOwnKeys(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
   });
 }
 
-/** @param file its path with `/` tells the form @throws HubError `bad_data` when it cannot be parsed */
+/**
+ * Parses a file for import.
+ * @param file the `/`-separated path, used to detect the format
+ * @throws HubError `bad_data` if parsing fails
+ */
 export function parseImportFile(file: string, text: string): ParsedEntries {
-  // Notion puts an id behind each name.
+  // Notion appends an ID to each file name.
   const [name = '', folder = ''] = file
     .split('/')
     .map((part) => part.replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, ''))

@@ -1,15 +1,15 @@
-/** What is read from a file in another form, for our files and for the person who imports it. */
+/** Types for the result of parsing an imported file: its entries and any skipped text. */
 import type { FoundDate } from '../markdown/dates';
 import type { Draft } from '../markdown/model';
 
-/** May lack an id, a date and a section. */
+/** An imported entry. Unlike a draft, it may lack an ID, date and section. */
 export interface ParsedEntry extends Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'section'> {
   /** Identifies the entry within its file, unless that part of the file changes. */
   readonly key: string;
-  /** Only if the file contains it. */
+  /** Set only if the source file specifies an ID. */
   readonly id?: string | undefined;
   readonly date?: FoundDate | undefined;
-  /** Whether it was written in the form of our files, and says itself what it wants to say. */
+  /** Whether the entry is already in ctx format, so its fields are used as is. */
   readonly isOwnForm?: boolean;
 }
 
@@ -17,7 +17,7 @@ export interface ParsedEntry extends Pick<Draft, 'type' | 'title' | 'fields' | '
 export interface SkippedText {
   readonly what: string;
   readonly text: string;
-  /** Comments and settings of other programs, which no reader sees and nobody misses. */
+  /** Whether the text is a comment or tool configuration, which is safe to skip. */
   readonly isMachinery?: boolean;
 }
 

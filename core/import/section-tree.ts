@@ -1,4 +1,4 @@
-/** The lines of a Markdown text, and its sections as a tree, whatever level of heading people use. Pure; linear. */
+/** Splits Markdown into lines and a tree of sections, whichever heading levels it uses. Runs in linear time. */
 import { type MarkdownBlock, type HeadingBlock, findLineSpans, scanBlocks } from '../markdown/blocks';
 import { findSectionEnds, isInside } from '../markdown/outline';
 
@@ -11,16 +11,19 @@ export function splitTextLines(text: string) {
 }
 
 export interface Section {
-  /** Empty for the whole text. */
+  /** Empty for the root section. */
   readonly title: string;
-  /** With its heading, to the next one of its level or above. */
+  /** The heading and everything up to the next heading at the same or a higher level. */
   readonly whole: string;
-  /** Below its heading, to the next one of any level. */
+  /** The text between the heading and the next heading at any level. */
   readonly text: string;
   readonly sections: readonly Section[];
 }
 
-/** `---` directly below a paragraph makes it a heading, but was mostly meant as a rule between two parts. */
+/**
+ * Whether a block is an intended heading. `---` below a paragraph is technically one, but is usually meant as a
+ * separator.
+ */
 function isHeading(block: MarkdownBlock, text: string): block is HeadingBlock {
   if (block.kind !== 'heading' || block.depth > 0) return false;
   const title = text.slice(block.textStart, block.textEnd);

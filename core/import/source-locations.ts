@@ -1,10 +1,13 @@
-/** Where people keep decisions and instructions, by the names of files and folders. Pure. */
+/** Recognizes decision records and instruction files by their file and folder names. No I/O. */
 import { normalizeFieldName } from './field-names';
 
 const INSTRUCTIONS = 'agents?|claude|gemini|qwen|warp|copilot-instructions';
 const GUIDES =
   'conventions?|guidelines|cod(?:e|ing)[-_ ]?(?:style|standards?|guidelines)|style[-_ ]?guide|best[-_ ]practices';
-/** `.cursorrules`, `.goosehints`; `.cursor/rules/x.mdc`, `.github/instructions/x.instructions.md`, `.clinerules/x.md` */
+/**
+ * Matches rule files: `.cursorrules`, `.goosehints`, `.cursor/rules/x.mdc`, `.github/instructions/x.instructions.md`,
+ * `.clinerules/x.md`.
+ */
 const RULES =
   String.raw`\.(?:cursor|windsurf|cline|roo|goose|kilocode)(?:rules|hints)(?:[._-][^/]*)?|[^/]+\.(?:mdc|instructions\.md)|` +
   String.raw`\.[\w-]+\/(?:[^/]+\/)*(?:rules|instructions|steering|guidelines)(?:-\w+)?(?:\/.+|\.md)|\.\w+rules\/.+`;
@@ -24,11 +27,11 @@ const RULE = new RegExp(`(?:^|/)(?:${RULES})$`, 'i');
 /** Whether a file was written for agents only, such as `.cursor/rules/tests.mdc`. */
 export const isRuleFile = (file: string): boolean => RULE.test(file);
 
-/** The folder whose files the instructions of a subfolder are for. */
+/** Returns the folder that a nested instruction file applies to. */
 export const getRulesScope = (file: string): string | undefined =>
   /^([^.].*?)\/(?:\..+|(?:agents?|claude|gemini|qwen)\.md)$/i.exec(file)?.[1];
 
-/** A numbered or dated name is that of a decision record, even if its sections have other names. */
+/** Whether a file name is numbered or dated, which marks a decision record even if its sections are nonstandard. */
 export const isNumbered = (name: string): boolean => /^(?:(?:adr|rfc|tep|dr|decision)[-_ ]?)?\d{2,8}[-_ ]/i.test(name);
 
 const DECISIONS =
@@ -39,13 +42,13 @@ export const isDecisionsName = (name: string): boolean => DECISIONS.test(name);
 const LOG =
   /(?:^| )(?:decisions|logs?|records|adrs?|entscheidungen|decisiones|decisoes|decisioni|beslissingen|decyzje)$|^(?:決定|决策|决定)/;
 
-/** Whether a title is that of a log, and of no decision. */
+/** Whether a title belongs to a decision log rather than to a single decision. */
 export function isLogTitle(title: string): boolean {
   const plain = normalizeFieldName(title);
   return LOG.test(plain) && !/^(?:record|use|keep|write|adopt)\b/.test(plain);
 }
 
-/** Whether the title of a chapter says that it has decisions below it. */
+/** Whether a chapter title indicates that the chapter contains decisions. */
 export const isDecisionsTitle = (title: string): boolean =>
   isDecisionsName(title) && (isLogTitle(title) || normalizeFieldName(title).endsWith('entscheidungen'));
 
@@ -54,19 +57,22 @@ export const isIndexFile = (name: string): boolean => /^(?:readme|index|summary|
 export const isImportable = (file: string): boolean =>
   /\.(?:md|markdown|mdown|mkd|mdx|mdc|adoc|asciidoc|asc|rst|rest)$/i.test(file);
 
-/** Texts in other formats, which a person would miss. */
+/** Whether a file is a document in an unsupported format, which the user should be told about. */
 export const isUnsupportedFormat = (file: string): boolean =>
   /\.(?:txt|rtf|docx?|odt|pdf|html?|org|textile|wiki|pages)$/i.test(file);
 
-/** Folders and files of `architecture-decisions/`, `docs/adr/`, `adr-007-x.md`, `arc42.md`, `DECISIONS.md`, `decisionLog.md`, `09_architecture_decisions.md`. */
+/**
+ * Matches decision locations: `architecture-decisions/`, `docs/adr/`, `adr-007-x.md`, `arc42.md`, `DECISIONS.md`,
+ * `decisionLog.md`, `09_architecture_decisions.md`.
+ */
 const KEPT_DECISIONS =
   /(?:^|\/)(?:(?:\w+[-_ ])?(?:adrs?|decisions?|decision[-_ ]?(?:records?|log)s?)\/[^/]+|(?:[\w-]+[-_ ])?decisions?(?:[-_ ]?(?:log|records?))?\.\w+|rfcs?\/(?:\d[^/]*\/)?\d[^/]*|adrs?[-_ ]?\d[^/]*|arc42\.\w+)$/i;
 
-/** Copies, samples and other people's work. */
+/** Matches copies, samples and third-party content. */
 const NOT_OWN =
   /(?:^|\/)(?:node_modules|vendor|third[-_]party|fixtures?|test-?data|samples?|templates?|dist|build|\.context)\//i;
 
-/** Whether to look into a file that nobody has named. */
+/** Whether a file is imported by default, without being listed explicitly. */
 export function isDefaultLocation(file: string): boolean {
   if (NOT_OWN.test(file)) return false;
   return MEANT_FOR_AGENTS.test(file) || (isImportable(file) && KEPT_DECISIONS.test(file));

@@ -1,4 +1,4 @@
-/** Finds the tables of a Markdown text, and reads those in which every row is a decision. Pure. */
+/** Finds Markdown tables and parses those in which each row is a decision. No I/O. */
 import { isPlaceholder } from '../markdown/fields';
 import { classifyFieldName, normalizeFieldName } from './field-names';
 import type { ParsedEntries } from './parsed-entries';
@@ -33,11 +33,11 @@ export function findTables(text: string): { readonly tables: readonly Table[]; r
 
 const TITLE = /^(?:topic|subject|name|summary|record|what|thema|betreff|sujet|tema|asunto|assunto|onderwerp|temat)$/;
 
-/** The part of a decision in a column, or `title`. */
+/** Maps a column name to a decision field or `title`. */
 const columnOf = (name: string): string | undefined =>
   TITLE.test(normalizeFieldName(name)) ? 'title' : classifyFieldName(name);
 
-/** A table of decisions has a column for them, and more than a list of links to records. */
+/** Whether a table has a decision column and isn't just an index of links to records. */
 export function isLogTable({ names, rows }: Table): boolean {
   const columns = new Set(names.map(columnOf));
   const isIndex =
@@ -45,7 +45,7 @@ export function isLogTable({ names, rows }: Table): boolean {
   return !isIndex && (columns.has('decision') || columns.has('title')) && columns.size > 2;
 }
 
-/** A column that only counts the rows. */
+/** Whether a cell is only a row number. */
 const isCount = (name: string, text: string): boolean =>
   /^(?:no|nr|id|num|number)?$/.test(normalizeFieldName(name)) && /^[a-z]{0,8}[- #]?\d+\.?$/i.test(text);
 
@@ -63,7 +63,7 @@ export function readLogTable({ names, rows }: Table): ParsedEntries {
     }
     const others = names.map((name, at) => ({ name: name.replaceAll('*', ''), text: cells[at] ?? '' }));
     const parts = others.filter(({ name, text }, at) => at !== titleAt && text !== '' && !isCount(name, text));
-    // Where it linked to is not lost.
+    // Keep the original cell in the body to preserve its links.
     const body = [...(said === cell ? [] : [cell]), ...cells.slice(names.length)].join('\n');
     return [{ ...recordToDecision({ title, parts, body }, []), key: title }];
   });

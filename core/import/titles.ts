@@ -1,4 +1,4 @@
-/** Titles of decisions: without numbers, from the name of a file, or from a text that has none. Pure. */
+/** Derives decision titles from headings, file names or body text. No I/O. */
 import { capitalize } from '../markdown/fields';
 
 /** `12. Title`, `ADR-0012: Title` and `0012 - Title` become `Title`. */
@@ -8,7 +8,7 @@ export function withoutNumber(title: string): string {
   return title.replace(number, '') || title;
 }
 
-/** `ADR-001`: the title is elsewhere. */
+/** Whether a heading is only a number, such as `ADR-001`. */
 export const isOnlyNumber = (title: string): boolean =>
   /^[^\p{L}\p{N}]*[a-z]{0,8}[-_ #]?\d+[^\p{L}\p{N}]*$/iu.test(title);
 
@@ -22,7 +22,7 @@ const LEAD =
   /^(?:\*\*([^*\n]{3,160})\*\*|((?:`[^`\n]*`|`(?![^`\n]*`)|[^`\n]){3,160}?)(?:[.;:!](?=\s|$)|\s[–—-]\s|\n|$))/;
 const MAX_LENGTH = 100;
 
-/** The first sentence, or what is bold in front; nothing for a table or code. */
+/** Returns the leading bold text or the first sentence, or `undefined` for a table or code block. */
 export function extractLead(text: string): string | undefined {
   const said = text.replace(/^\s*(?:[-*+]|\d+[.)])?\s+/, '').trim();
   const [, bold, sentence] = LEAD.exec(said) ?? [];

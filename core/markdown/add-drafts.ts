@@ -1,4 +1,4 @@
-/** Adds drafts to the text of their file in one pass, without duplicates, and returns a result for each. Pure. */
+/** Adds drafts to a file's text in one pass, skipping duplicates, and returns a result for each draft. No I/O. */
 import { checkContent, type EntryType } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { createLineCounter } from './blocks';
@@ -25,11 +25,11 @@ export interface AddedEntry {
   readonly entry: ContextEntry;
   readonly id: string;
   readonly file: string;
-  /** Line of its heading or bullet, from 1. */
+  /** The 1-based line number of the entry's heading or bullet. */
   readonly line: number;
-  /** False when an equal entry was already there; then nothing was written. */
+  /** False if an identical entry already existed, in which case nothing was written. */
   readonly added: boolean;
-  /** Whether it took the place of an earlier text of the same entry. */
+  /** Whether the draft replaced the existing text of the same entry. */
   readonly updated: boolean;
 }
 
@@ -38,13 +38,13 @@ export type AddOutcome = AddedEntry | HubError;
 interface Target {
   readonly type: EntryType;
   readonly file: string;
-  /** An entry with another id also counts as already there if it has the same content. */
+  /** Whether an entry with the same content but a different ID counts as a duplicate. */
   readonly matchContent: boolean;
-  /** Whether a draft may replace an entry with its id and another content. Without it, none may. */
+  /** Decides whether a draft may replace an entry with the same ID and different content. By default, it may not. */
   readonly mayReplace?: ((id: string, content: string) => boolean) | undefined;
 }
 
-/** Reads the changed text again: a draft must not change other entries. @throws HubError `invalid` */
+/** Reparses the edited text to verify that no other entry changed. @throws HubError `invalid` */
 function changed(
   before: ParsedText,
   splices: readonly Splice[],
@@ -59,12 +59,12 @@ function changed(
   if (odd === undefined) return after;
   throw new HubError(
     'invalid',
-    `The ${type} "${odd.title}" would not be one entry in ${file}: its text looks like Markdown structure. ` +
-      'Begin the title with a word.',
+    `Cannot add the ${type} "${odd.title}" to ${file}: its text looks like Markdown structure. ` +
+      'Start the title with a word.',
   );
 }
 
-/** @throws HubError `bad_data` (unclosed comment), `invalid` */
+/** Inserts drafts into the text. @throws HubError `bad_data` (unclosed comment) or `invalid` */
 function withDrafts(before: ParsedText, drafts: readonly Draft[], target: Target): ParsedText {
   if (drafts.length === 0) return before;
   let splices: readonly Splice[];
@@ -97,7 +97,7 @@ function attempt<T>(work: () => T): T | HubError {
   }
 }
 
-/** The content as it will be read back. @throws HubError `invalid`, `too_large` */
+/** Returns a draft's content as it will be parsed from the file. @throws HubError `invalid` or `too_large` */
 function contentOf(draft: Draft, target: Target): string {
   const [entry] = withDrafts(parseText(target.type, ''), [draft], target).document.entries;
   const content = entry?.content ?? '';
@@ -107,7 +107,7 @@ function contentOf(draft: Draft, target: Target): string {
 
 interface CheckedDraft {
   readonly draft: Draft;
-  /** As it will be read back, or why the draft cannot be added. */
+  /** The content as it will be parsed from the file, or the reason the draft can't be added. */
   readonly content: string | HubError;
 }
 
@@ -132,8 +132,8 @@ function replacingDrafts({ document }: ParsedText, drafts: readonly CheckedDraft
 }
 
 /**
- * Repeated headings of a source have numbered ids, which move on when somebody adds one above. So a draft belongs to the
- * entry that has its text, and none takes the place of an entry to which another draft belongs.
+ * Matches drafts to existing entries by content. Repeated headings in a source get numbered IDs, which shift when one
+ * is inserted above. Matching by content keeps a draft from overwriting an entry that belongs to another draft.
  */
 function byText({ document: { entries } }: ParsedText, drafts: readonly CheckedDraft[]): readonly CheckedDraft[] {
   const ids = new Set(entries.map(({ id }) => id));
@@ -154,18 +154,18 @@ function byText({ document: { entries } }: ParsedText, drafts: readonly CheckedD
 function conflict(file: string, line: number, id: string): HubError {
   return new HubError(
     'id_conflict',
-    `${file}:${line} has an entry with the id ${id} and different content. Leave out the id to add a new entry, or change the existing one: ` +
-      `"ctx connection publish --id ${id}" then shares it as a new version.`,
+    `${file}:${line} already has an entry with the ID ${id} and different content. Omit the ID to add a new entry, or edit the existing one ` +
+      `and run "ctx share --id ${id}" to share it as a new version.`,
   );
 }
 
 interface Addition {
   readonly text: string | undefined;
-  /** One for each draft; one that does not fit does not stop the others. */
+  /** One outcome per draft. An invalid draft doesn't prevent the others from being added. */
   readonly outcomes: readonly AddOutcome[];
 }
 
-/** @param drafts cleaned and checked (draft.ts) */
+/** Adds drafts to a file's text. @param drafts already cleaned and validated (see draft.ts) */
 export function addDrafts(before: ParsedText, drafts: readonly Draft[], target: Target): Addition {
   const { file, matchContent } = target;
   const read = drafts.map((draft) => ({ draft, content: attempt(() => contentOf(draft, target)) }));
@@ -178,7 +178,7 @@ export function addDrafts(before: ParsedText, drafts: readonly Draft[], target: 
   const now = after instanceof HubError ? current : after;
 
   const lineOf = createLineCounter(now.text);
-  // The first of several equal ones wins.
+  // If there are duplicates, the first one wins.
   const there = now.document.entries.map((entry) => ({ entry, file, line: lineOf(entry.span.start) })).reverse();
   const byId = new Map(there.map((each) => [each.entry.id, each]));
   const byContent = new Map(matchContent ? there.map((each) => [each.entry.content, each]) : []);

@@ -1,9 +1,9 @@
-/** How the lines of CommonMark 0.31 begin: their indentation, and the marks of headings, code, HTML, rules and lists. */
+/** Recognizes how CommonMark 0.31 lines start: indentation, and heading, code, HTML, rule and list markers. */
 
 const TAB = 0x09;
 const SPACE = 0x20;
 
-/** A line with this much indentation can begin only indented code. A tab advances to the next multiple of it. */
+/** The indentation that starts an indented code block. Also the tab stop width. */
 export const CODE_INDENT = 4;
 
 const columnAfter = (code: number, column: number): number =>
@@ -11,14 +11,14 @@ const columnAfter = (code: number, column: number): number =>
 
 /** A position in a line, in characters and in columns. */
 export class LineCursor {
-  /** Offset of the next character to read, in the whole text. */
+  /** The offset of the next character to read, relative to the whole text. */
   at = 0;
-  /** Without the line end. */
+  /** The end of the line, excluding the line ending. */
   end = 0;
   private column = 0;
   /** Offset of the next character that is not a space or tab; {@link end} if the rest is blank. */
   next = 0;
-  /** Columns of white space before {@link next}. */
+  /** The number of whitespace columns before {@link next}. */
   indent = 0;
 
   constructor(private readonly text: string) {}
@@ -44,17 +44,17 @@ export class LineCursor {
     return this.next >= this.end;
   }
 
-  /** From {@link next} to the end of the line. */
+  /** The text from {@link next} to the end of the line. */
   get rest(): string {
     return this.text.slice(this.next, this.end);
   }
 
-  /** Skips white space and then `count` characters, which must not be tabs. */
+  /** Skips whitespace and then `count` characters, which must not be tabs. */
   skip(count: number): void {
     this.moveTo(this.next + count, this.column + this.indent + count);
   }
 
-  /** Skips up to `count` columns of white space; may end inside a tab. */
+  /** Skips up to `count` columns of whitespace. May stop partway through a tab. */
   skipColumns(count: number): void {
     const last = this.column + Math.min(count, this.indent);
     let { at, column } = this;
@@ -87,7 +87,7 @@ export const HTML_COMMENT = /^<!--/;
 export const SINGLE_HTML_TAG = new RegExp(
   `^(?:<[A-Za-z][A-Za-z0-9-]*(?:${ATTRIBUTE})*[ \\t]*/?>|</[A-Za-z][A-Za-z0-9-]*[ \\t]*>)[ \\t]*$`,
 );
-/** CommonMark's kinds of raw HTML: how one starts, and what its last line contains. Those without end at a blank line. */
+/** The start and end patterns of CommonMark's HTML block types. Blocks without an end pattern end at a blank line. */
 export const HTML_BLOCKS: readonly (readonly [start: RegExp, end?: RegExp])[] = [
   [/^<(?:script|pre|style|textarea)(?:[ \t>]|$)/i, /<\/(?:script|pre|style|textarea)>/i],
   [HTML_COMMENT, /-->/],

@@ -1,6 +1,6 @@
 /**
- * Finds the blocks of a Markdown text, line by line, with offsets. Follows the algorithm in CommonMark's appendix, but
- * builds no tree and does not parse inline text. Pure and linear.
+ * Scans Markdown line by line and returns its blocks with offsets. Follows the algorithm in the CommonMark appendix,
+ * but doesn't build a tree or parse inline content. Runs in linear time.
  */
 import {
   ATX_HEADING,
@@ -19,9 +19,9 @@ import {
 
 interface Place {
   readonly start: number;
-  /** Exclusive; without the line end. */
+  /** The exclusive end offset, excluding the line ending. */
   readonly end: number;
-  /** Number of list items and quotes that contain it; 0 = top level. */
+  /** The number of enclosing list items and block quotes. 0 is the top level. */
   readonly depth: number;
 }
 
@@ -37,13 +37,13 @@ interface Heading {
 interface Item {
   readonly kind: 'item';
   readonly ordered: boolean;
-  /** Offset of the first character after the marker and its white space. */
+  /** The offset of the first character after the marker and following whitespace. */
   readonly contentStart: number;
-  /** Indentation of its other lines, in columns. */
+  /** The indentation of continuation lines, in columns. */
   readonly indent: number;
 }
 
-/** `closed`: ended by its own fence or end mark. Always true for what needs none. */
+/** `closed` is true if the block has its closing fence or end marker, or doesn't need one. */
 type Opaque =
   | { readonly kind: 'code'; readonly fenced: boolean; readonly closed: boolean }
   | { readonly kind: 'html'; readonly comment: boolean; readonly closed: boolean };
@@ -53,7 +53,7 @@ type BlockInfo = Heading | Item | Opaque | { readonly kind: 'rule' } | { readonl
 export type MarkdownBlock = Place & BlockInfo;
 export type HeadingBlock = Place & Heading;
 export type ItemBlock = Place & Item;
-/** Markdown inside them has no meaning. */
+/** A code or HTML block, whose content isn't parsed as Markdown. */
 export type OpaqueBlock = Place & Opaque;
 
 type Open<T> = { -readonly [K in keyof T]: T[K] };
@@ -66,17 +66,17 @@ interface Container {
   empty: boolean;
 }
 
-/** What the next line may continue. */
+/** The open leaf block, which the next line may continue. */
 interface Leaf {
   readonly block: Open<OpaqueBlock> | Open<Place & { readonly kind: 'paragraph' }>;
   /** Whether a line ends fenced code or HTML. */
   readonly isLast?: ((line: string) => boolean) | undefined;
 }
 
-/** No readable text is nested deeper. Deeper blocks count as text, which keeps the scan linear. */
+/** The maximum nesting depth. Deeper blocks are treated as text, which keeps the scan linear. */
 const MAX_NESTING = 20;
 
-/** Most lines begin with a letter or a non-ASCII character, and need no other check. */
+/** A fast path: most lines start with a letter or non-ASCII character and can't open a block. */
 const isLetter = (code: number): boolean => code >= 0x80 || ((code | 0x20) >= 0x61 && (code | 0x20) <= 0x7a);
 
 class BlockScanner {
@@ -84,7 +84,7 @@ class BlockScanner {
   private readonly line: LineCursor;
   private readonly containers: Container[] = [];
   private leaf: Leaf | undefined;
-  /** How many of {@link containers} the current line belongs to. */
+  /** The number of {@link containers} that the current line belongs to. */
   private matched = 0;
 
   constructor(private readonly text: string) {
@@ -127,7 +127,7 @@ class BlockScanner {
     this.extendItems(this.matched);
   }
 
-  /** Continues code and raw HTML. @returns whether the line is finished */
+  /** Continues an open code or HTML block. @returns whether the line was consumed */
   private continueLeaf(): boolean {
     const { leaf, line } = this;
     const block = leaf?.block;
@@ -149,7 +149,7 @@ class BlockScanner {
     return true;
   }
 
-  /** Opens the blocks that begin in the rest of the line. @returns whether the line is finished */
+  /** Opens any blocks that start in the rest of the line. @returns whether the line was consumed */
   private openBlocks(): boolean {
     const { line } = this;
     for (;;) {
@@ -196,7 +196,8 @@ class BlockScanner {
     if (found === undefined) return false;
     const [start, end] = found;
     const comment = start === HTML_COMMENT;
-    // The end mark may overlap the opening mark only in `<!-->` and `<!--->`, which are whole comments in CommonMark.
+    // The end marker may overlap the start marker only in `<!-->` and `<!--->`, which are complete comments in
+    // CommonMark.
     const isEnded = end?.test(comment ? rest.slice(2) : rest) === true;
     const block = this.add({ kind: 'html', comment, closed: isEnded || end === undefined });
     if (!isEnded) this.leaf = { block, isLast: end && ((line) => end.test(line)) };
@@ -225,8 +226,8 @@ class BlockScanner {
     const { line } = this;
     const { next, indent: offset } = line;
     line.skip(marker.length);
-    // Five or more columns count as one column and indented code. If nothing follows the marker, that counts as one
-    // column.
+    // Five or more spaces after the marker count as one space plus indented code. An empty item also counts as one
+    // space.
     const empty = line.blank;
     const space = empty || line.indent > CODE_INDENT ? 1 : line.indent;
     line.skipColumns(space);
@@ -241,7 +242,7 @@ class BlockScanner {
       this.closeUnmatched();
       this.leaf = undefined;
     } else if (open?.kind === 'paragraph') {
-      // A lazy continuation line keeps the containers open that it does not match.
+      // A lazy continuation line keeps unmatched containers open.
       this.matched = this.containers.length;
       this.extend(open);
     } else this.leaf = { block: this.add({ kind: 'paragraph' }) };
@@ -251,7 +252,7 @@ class BlockScanner {
     this.closeUnmatched();
     this.leaf = undefined;
     this.fillInnermost();
-    // Copying facts of so many forms would take six times as long.
+    // Mutate instead of spreading: copying objects of so many shapes is six times slower.
     const block = Object.assign(info, { start, end: this.line.end, depth: this.matched });
     this.blocks.push(block);
     this.extendItems();
@@ -286,7 +287,7 @@ class BlockScanner {
   }
 }
 
-/** Start and end of each line, without its line end. CRLF, LF and a lone CR end a line. */
+/** Yields the start and end of each line, excluding its line ending (CRLF, LF or a lone CR). */
 export function* findLineSpans(
   text: string,
   from = 0,
@@ -306,8 +307,8 @@ export function* findLineSpans(
 export const NO_BREAK_SPACES = /[\u00A0\u202F]/g;
 
 /**
- * Some keyboards and web pages have a no-break space after `#` and `-`, where Markdown needs a plain one. Such lines get
- * plain spaces; all offsets stay.
+ * Replaces non-breaking spaces after `#` and `-` with the regular spaces that Markdown requires. Some keyboards and web
+ * pages produce them. Offsets are unchanged.
  */
 export const withPlainSpaces = (text: string): string =>
   text.search(NO_BREAK_SPACES) === -1
@@ -316,14 +317,14 @@ export const withPlainSpaces = (text: string): string =>
         line.replaceAll(NO_BREAK_SPACES, ' '),
       );
 
-/** All blocks in order of their start; a list item comes before its contents. */
+/** Returns all blocks, ordered by start offset. A list item precedes its contents. */
 export function scanBlocks(text: string): readonly MarkdownBlock[] {
   const scanner = new BlockScanner(text);
   for (const [start, end] of findLineSpans(text, text.startsWith('\uFEFF') ? 1 : 0)) scanner.scanLine(start, end);
   return scanner.blocks;
 }
 
-/** Number of the line with the character at `at`, from 1, for messages. */
+/** Returns the 1-based line number of an offset. */
 export const lineNumberAt = (text: string, at: number): number =>
   (text.slice(0, at).match(/\r\n?|\n/g)?.length ?? 0) + 1;
 

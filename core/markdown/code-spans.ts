@@ -1,4 +1,4 @@
-/** Finds `code` within a paragraph. Pure; linear, even with unmatched backticks. */
+/** Finds code spans in a paragraph. Runs in linear time, even with unmatched backticks. */
 import type { Span } from './model';
 
 export function findCodeSpans(text: string): readonly Span[] {

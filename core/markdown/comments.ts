@@ -1,4 +1,4 @@
-/** Finds comments in a Markdown text, and the id of an entry in one. Pure; linear. */
+/** Finds HTML comments in Markdown, including entry ID comments. Runs in linear time. */
 import { scanBlocks } from './blocks';
 import { findCodeSpans } from './code-spans';
 import type { Span } from './model';
@@ -14,7 +14,10 @@ function codeIn(text: string): readonly Span[] {
   });
 }
 
-/** An unclosed comment is text. @param keepsCode leaves those in code, which show how to write one */
+/**
+ * Removes comments. An unclosed comment is treated as text.
+ * @param keepsCode whether to preserve comments inside code
+ */
 export function withoutComments(
   text: string,
   keepsCode = false,
@@ -35,7 +38,7 @@ export function withoutComments(
   return { text: kept + text.slice(from), comments };
 }
 
-/** Only at the end of a line, alone or after white space, and so never inside a code span. */
+/** Matches an ID comment at the end of a line, alone or after whitespace, so it never matches inside a code span. */
 const ID_COMMENT =
   /(?:^|(?<![ \t\u00A0])[ \t\u00A0]+)<!--[ \u00A0]ctx:id=([A-Za-z0-9._:-]{1,128})[ \u00A0]-->[ \t\u00A0]*$/;
 
@@ -43,7 +46,7 @@ export const renderIdComment = (id: string): string => `<!-- ctx:id=${id} -->`;
 
 export interface IdComment {
   readonly id: string;
-  /** The comment and the white space before it. */
+  /** The comment and the whitespace before it. */
   readonly span: Span;
 }
 

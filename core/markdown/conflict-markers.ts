@@ -1,8 +1,11 @@
-/** Finds what git leaves in a file when two branches changed the same lines, until a person settles it. Pure. */
+/** Finds unresolved Git merge conflicts. No I/O. */
 import { findLineSpans } from './blocks';
 import type { Span } from './model';
 
-/** The regions with their markers, also in code blocks: git marks conflicts there, too. An indented example is text. */
+/**
+ * Returns conflict regions, including their markers. Searches code blocks too, as Git does, but ignores indented
+ * examples.
+ */
 export function findConflicts(text: string): readonly Span[] {
   const found: Span[] = [];
   if (!text.includes('<<<<<<<')) return found;

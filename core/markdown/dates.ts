@@ -1,4 +1,6 @@
-/** Finds dates as people write them: `2024-03-04`, `26/03/2018`, `4. März 2024`, `March 4th, 2024`, `2024年3月4日`. Pure. */
+/**
+ * Parses dates in common formats: `2024-03-04`, `26/03/2018`, `4. März 2024`, `March 4th, 2024`, `2024年3月4日`. No I/O.
+ */
 import { isCalendarDay } from '../entry/entry';
 import { lazy } from '../base/lazy';
 import { NO_BREAK_SPACES } from './blocks';
@@ -7,11 +9,11 @@ import { withoutAccents } from './fields';
 export interface FoundDate {
   /** `YYYY-MM-DD` or `YYYY-MM-DD-HHMMSS`. */
   readonly day: string;
-  /** As written. */
+  /** The date as written. */
   readonly text: string;
-  /** Whether the day or the month comes first, if the numbers tell. */
+  /** Whether the day or the month comes first, if that is unambiguous. */
   readonly order?: 'day' | 'month' | undefined;
-  /** The other reading of `05/02/2018`. */
+  /** The alternative interpretation of an ambiguous date such as `05/02/2018`. */
   readonly other?: string | undefined;
   /** Whether only the month is known. */
   readonly isMonth?: boolean;
@@ -19,10 +21,10 @@ export interface FoundDate {
 
 const LANGUAGES = ['en', 'de', 'de-AT', 'fr', 'es', 'pt', 'it', 'nl', 'pl'];
 
-/** Without accents and final dots, in lower case. */
+/** Lowercases a word and strips its accents and periods. */
 const plainWord = (word: string): string => withoutAccents(word).replaceAll('.', '').toLowerCase();
 
-/** The numbers of months by their names, long and short, alone and after a day. */
+/** Maps month names to numbers, covering long, short, standalone and inflected forms. */
 function monthNames(): ReadonlyMap<string, number> {
   const names = new Map<string, number>([['setiembre', 9]]);
   for (const language of LANGUAGES) {
@@ -42,7 +44,7 @@ function monthNames(): ReadonlyMap<string, number> {
 
 const months = lazy(monthNames);
 
-/** @param month a number or a name @returns nothing if there is no such day */
+/** Formats a date. @param month a number or a name @returns `undefined` if the date doesn't exist */
 function dayOf(year: string, month: string, day = '1'): string | undefined {
   const number = /^\d/.test(month) ? month : String(months().get(plainWord(month)) ?? 0);
   const full = year.length < 4 ? `20${year.slice(-2)}` : year;
@@ -53,7 +55,7 @@ function dayOf(year: string, month: string, day = '1'): string | undefined {
 const MONTH = String.raw`(?<month>\p{L}{3,12})\.?`;
 const DAY = String.raw`(?<day>\d{1,2})(?:st|nd|rd|th|er|[.ºª°])?`;
 
-/** Without a day, the first one stands for the month. */
+/** The supported date formats. If there is no day, the first of the month is used. */
 const FORMS: readonly RegExp[] = [
   /(?<![\d.])(?<year>\d{4})(?:[-/.]|年 ?)(?<month>\d{1,2})(?:[-/.]|月 ?)(?<day>\d{1,2})(?!\d)(?: ?日)?/gu,
   /(?<![\d./-])(?<first>\d{1,2})(?<mark>[-/.])(?<second>\d{1,2})\k<mark>(?<year>\d{4}|\d{2})(?![\d/-]|\.\d)/gu,
@@ -72,7 +74,7 @@ function readingOf({ year = '', month = '', day, first, mark, second = '' }: Rec
     const found = dayOf(year, month, day);
     return found === undefined ? undefined : { day: found, ...(day === undefined ? { isMonth: true } : {}) };
   }
-  // `3/4/2024`: with dots, the day comes first everywhere.
+  // `3/4/2024` is ambiguous, but dotted dates always put the day first.
   const dayFirst = dayOf(year, second, first);
   const monthFirst = mark === '.' ? undefined : dayOf(year, first, second);
   if (dayFirst === undefined) return monthFirst === undefined ? undefined : { day: monthFirst, order: 'month' };
@@ -80,7 +82,7 @@ function readingOf({ year = '', month = '', day, first, mark, second = '' }: Rec
   return dayFirst === monthFirst ? { day: dayFirst } : { day: dayFirst, other: monthFirst };
 }
 
-/** Long texts have their date at the beginning. */
+/** Only the start of a long text is searched for a date. */
 const MAX_LENGTH = 2_000;
 
 export function findDate(text: string): FoundDate | undefined {
@@ -100,23 +102,23 @@ export function findDate(text: string): FoundDate | undefined {
   return found;
 }
 
-/** The time of day, as clocks, YAML and Jekyll write it. */
+/** Matches a time of day in clock, YAML or Jekyll format. */
 const TIME = String.raw`[T, ]{0,3}\d{1,2}:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?(?:[AP]M|Z|UTC|[+-]\d\d:?\d\d))?`;
 
-/** Whether nothing but a date is in the text, so that it need not be kept beside the entry's date. */
+/** Whether the text contains only a date, making it redundant with the entry's date. */
 export function isOnlyDate(text: string, { text: date }: FoundDate): boolean {
   const rest = text.replaceAll(NO_BREAK_SPACES, ' ').replace(date, '');
   return !/[\p{L}\p{N}]/u.test(rest.replace(new RegExp(TIME, 'i'), ''));
 }
 
-/** Bold text may follow, so its signs stay. */
+/** Matches the time and punctuation after a date, but not the markers of any bold text that follows. */
 const AFTER_DATE = new RegExp(String.raw`^(?:${TIME})?((?:[\s\])|:\uFF1A–—-]|[*_]+(?![*_\p{L}\p{N}"'(\x60]))*)`, 'iu');
 
 export interface DatedText {
   readonly date: FoundDate;
-  /** What follows the date, the time of day and the signs around them. */
+  /** The text after the date, time and surrounding punctuation. */
   readonly said: string;
-  /** Whether more than a space is between them: `2025-05-02 was a Friday` is a sentence. */
+  /** Whether punctuation separates the date from the text. `2025-05-02 was a Friday` is just a sentence. */
   readonly isApart: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Finds problems in a `.context` file, for the editor and `ctx doctor`. Pure. */
+/** Finds problems in a `.context` file, for the extension and `ctx doctor`. No I/O. */
 import { getTypeInfo } from '../entry/entry-types';
 import type { OpaqueBlock } from './blocks';
 import { findEntryHeadings } from './entry-headings';
@@ -10,7 +10,7 @@ import { hasHeadingEntries } from './parse';
 
 function entryProblems({ type, title, titleSpan, fields }: ContextEntry): Problem[] {
   const named = new Set(fields.map(({ name }) => fieldKey(name)));
-  // An imported record is as complete as its authors wanted.
+  // Don't require fields in imported records.
   const required = named.has('source') ? [] : getTypeInfo(type).required;
   const missing = required.filter((field) => !named.has(field));
   const texts = [
@@ -29,7 +29,7 @@ function entryProblems({ type, title, titleSpan, fields }: ContextEntry): Proble
   ];
 }
 
-/** Entries that cannot be distinguished: they have the same id or, without ids, the same heading. */
+/** Reports entries that share an ID or, if they have no IDs, a heading. */
 function duplicates(entries: readonly ContextEntry[]): Problem[] {
   const seen = new Set<string>();
   return entries.flatMap(({ type, id, date, title, titleSpan }) => {
@@ -40,20 +40,20 @@ function duplicates(entries: readonly ContextEntry[]): Problem[] {
     }
     const what =
       id === undefined
-        ? 'has the same heading, so both would be shared as one. Change one title.'
-        : `has the id ${id}. Remove the comment from the copy.`;
-    return [createProblem('duplicate-id', `Another ${type} here ${what}`, titleSpan)];
+        ? 'has the same heading, so both would be shared as one entry. Change one of the titles.'
+        : `has the ID ${id}. Remove the ID comment from the copy.`;
+    return [createProblem('duplicate-id', `Another ${type} in this file ${what}`, titleSpan)];
   });
 }
 
-/** Headings of entries whose date does not exist or is missing, so that nobody can order them. */
+/** Reports entry headings with a missing or invalid date, which can't be sorted. */
 function undated({ type }: ContextDocument, text: string, outline: Outline): Problem[] {
   const headings = hasHeadingEntries(type) ? findEntryHeadings(text, type, outline) : [];
   return headings
     .filter(({ date }) => date === undefined)
     .map(({ heading, written }) => {
       const what = written === undefined ? 'This heading has no date.' : `The date ${written} does not exist.`;
-      return createProblem('malformed-heading', `${what} Write ${WELL_FORMED[type]}.`, heading);
+      return createProblem('malformed-heading', `${what} Use ${WELL_FORMED[type]}.`, heading);
     });
 }
 
@@ -62,13 +62,17 @@ const unclosed = (blocks: readonly OpaqueBlock[]): Problem[] =>
     .filter(({ closed }) => !closed)
     .map((block) =>
       block.kind === 'code'
-        ? createProblem('unclosed-fence', 'This code fence never ends: everything below it is code.', block)
-        : createProblem('unclosed-comment', 'This comment never ends: everything below it is hidden.', block),
+        ? createProblem(
+            'unclosed-fence',
+            'This code fence is never closed, so everything below it is treated as code.',
+            block,
+          )
+        : createProblem('unclosed-comment', 'This comment is never closed, so everything below it is hidden.', block),
     );
 
 const inOrder = (problems: readonly Problem[]): Problem[] => problems.toSorted((a, b) => a.span.start - b.span.start);
 
-const CONFLICT = 'Two branches changed this. Keep what holds, and delete the lines with <<<<<<<, ======= and >>>>>>>.';
+const CONFLICT = 'Unresolved merge conflict. Keep the correct text and delete the <<<<<<<, ======= and >>>>>>> lines.';
 
 export function diagnose(document: ContextDocument, text: string, outline = buildOutline(text)): Problem[] {
   const { conflicts, entries } = document;
@@ -82,7 +86,10 @@ export function diagnose(document: ContextDocument, text: string, outline = buil
   ]);
 }
 
-/** The problems because of which readers miss something: {@link findUnparsedText}, and what never ends outside list items. */
+/**
+ * Returns the problems that hide text from readers: {@link findUnparsedText} results and unclosed blocks outside list
+ * items.
+ */
 export function findHiddenTextProblems(document: ContextDocument, text: string, outline: Outline): Problem[] {
   const open = unclosed(outline.opaque.filter(({ depth }) => depth === 0));
   return inOrder([...open, ...findUnparsedText(document, text, outline)]);

@@ -1,4 +1,4 @@
-/** Parses, cleans and checks the input of a person or agent, to make a {@link Draft} for a file. Pure. */
+/** Parses, cleans and validates user or agent input to produce a {@link Draft}. No I/O. */
 import { type EntryType, isEntryId, normalizeContent } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
 import { HubError } from '../base/errors';
@@ -12,7 +12,7 @@ import { isOpaque, parseRegionMarker } from './outline';
 import { hasHeadingEntries } from './parse';
 import { separateTags } from './tags';
 
-/** Control characters except line ends and tabs. Markdown does not need them, and they can deceive a terminal. */
+/** Control characters other than newlines and tabs. Markdown doesn't need them, and they can spoof terminal output. */
 const CONTROL = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F-\u009F\u2028\u2029]/g;
 
 const cleaned = (text: string): string => normalizeContent(toLf(text.toWellFormed()).replaceAll(CONTROL, ''));
@@ -39,14 +39,14 @@ export function parseContent(
   return { title: onOneLine(title), fields, body: unlessEmpty(body) };
 }
 
-/** A rule at the end would be read as the separator between entries. */
+/** Strips trailing horizontal rules, which would be parsed as entry separators. */
 function withoutRules(text: string): string {
   const lines = text.split('\n');
   while (lines.length > 1 && /^[ \t]*(?:-[ \t]*-[ \t]*-[-\t ]*)?$/.test(lines.at(-1) ?? '')) lines.pop();
   return lines.join('\n').trimEnd();
 }
 
-/** Returns the draft with all texts in normal form, and without empty ones. */
+/** Normalizes a draft's text and drops empty values. */
 export function cleanDraft(draft: Draft): Draft {
   const { title, fields, body = '', section = '' } = draft;
   const filled = Object.entries(fields)
@@ -61,14 +61,14 @@ export function cleanDraft(draft: Draft): Draft {
   };
 }
 
-/** The title as it is read back from the file: without a task's `#tags`. */
+/** Returns the title as it will be parsed from the file, without a task's `#tags`. */
 export function getParsedTitle({ type, title }: Pick<Draft, 'type' | 'title'>): string {
   return type === 'task' ? onOneLine(separateTags(title).text) : title;
 }
 
 const invalid = (message: string): HubError => new HubError('invalid', message);
 
-/** Names a field in messages: `--context` for people at a terminal, other names for other callers. */
+/** Formats a field name for error messages, such as `--context` in the CLI. */
 type FieldLabel = (field: string) => string;
 
 function checkText(what: string, text: string, type: EntryType): void {
@@ -85,14 +85,14 @@ function checkText(what: string, text: string, type: EntryType): void {
     if (marker !== undefined) {
       const line = text.slice(marker.start, marker.end);
       throw invalid(
-        `The ${what} contains "${line}", which marks text of another program and can hide entries. Remove it.`,
+        `The ${what} contains "${line}", which marks a region managed by another tool and can hide entries. Remove it.`,
       );
     }
   }
   const open = blocks.find((block) => isOpaque(block) && !block.closed);
   if (open === undefined) return;
   const mark = open.kind === 'code' ? 'code fence' : 'HTML comment or tag';
-  throw invalid(`The ${what} opens a ${mark} that never ends. Close it.`);
+  throw invalid(`The ${what} has an unclosed ${mark}. Close it.`);
 }
 
 function checkComplete(draft: Draft, label: FieldLabel): void {
@@ -105,26 +105,29 @@ function checkComplete(draft: Draft, label: FieldLabel): void {
   const [name, value = ''] = Object.entries(fields).find(([, each]) => isPlaceholder(each)) ?? [];
   if (name !== undefined) throw invalid(`${label(name)} is a placeholder ("${value}"). Write a sentence.`);
   if (section !== undefined && isPlaceholder(section)) {
-    throw invalid(`${label('section')} is a placeholder ("${section}"). Name a section.`);
+    throw invalid(`${label('section')} is a placeholder ("${section}"). Specify a section name.`);
   }
 }
 
-/** Whether a file can contain the field under its own name: `**Name**: …`. */
+/** Whether a name is valid in a `**Name**: …` field. */
 const isFieldName = (field: string): boolean => /^\p{L}[\p{L}\p{M}\p{N} _'’/&().,–—-]{0,60}$/u.test(field);
 
 const inWords: FieldLabel = (field) => `field "${field}"`;
 
-/** Checks that a clean draft cannot break its file. Entries of others may lack fields. @throws HubError `invalid` */
+/**
+ * Checks that a cleaned draft can't break its file's structure. Allows missing fields, as in copied entries.
+ * @throws HubError `invalid`
+ */
 export function checkDraftStructure(draft: Draft, label = inWords): void {
   const { type, title, fields, body, priority } = draft;
   if (!isEntryId(draft.id)) {
-    throw invalid(`${label('id')} must be 1 to ${MAX_ID_LENGTH} characters of A-Z a-z 0-9 . _ : -`);
+    throw invalid(`${label('id')} must be 1 to ${MAX_ID_LENGTH} characters from A-Z a-z 0-9 . _ : -`);
   }
   if (title === '') throw invalid(`A ${type} needs a title.`);
   for (const [field, value] of Object.entries(fields)) {
     if (!hasHeadingEntries(type) || !isFieldName(field)) {
       const known = getTypeInfo(type).fields.map(label).join(', ') || 'none';
-      throw invalid(`A ${type} has no ${label(field)}. It has: ${known}.`);
+      throw invalid(`A ${type} has no ${label(field)}. Valid fields: ${known}.`);
     }
     checkText(label(field), value, type);
   }
@@ -132,14 +135,14 @@ export function checkDraftStructure(draft: Draft, label = inWords): void {
   if (priority === undefined) return;
   const tag = type === 'task' ? separateTags(title).tags.find((each) => each.startsWith('priority:')) : undefined;
   if (tag !== undefined) {
-    throw invalid(`The title already has #${tag}. Leave it out, or leave out ${label('priority')}.`);
+    throw invalid(`The title already has #${tag}. Remove the tag or omit ${label('priority')}.`);
   }
   if (!/^[A-Za-z0-9_-]{1,32}$/.test(priority)) {
     throw invalid(`${label('priority')} must be one word, such as high, medium or low.`);
   }
 }
 
-/** Checks that a clean draft fits into its file, and is complete. @throws HubError `invalid` */
+/** Checks that a cleaned draft is well formed and complete. @throws HubError `invalid` */
 export function checkDraft(draft: Draft, label = inWords): void {
   checkComplete(draft, label);
   checkDraftStructure(draft, label);
@@ -147,13 +150,13 @@ export function checkDraft(draft: Draft, label = inWords): void {
 
 const two = (value: number): string => String(value).padStart(2, '0');
 
-/** Local time, `YYYY-MM-DD-HHMMSS`. */
+/** Formats a date in local time as `YYYY-MM-DD-HHMMSS`. */
 export function formatLocalDate(now: Date): string {
   const day = `${now.getFullYear()}-${two(now.getMonth() + 1)}-${two(now.getDate())}`;
   return `${day}-${two(now.getHours())}${two(now.getMinutes())}${two(now.getSeconds())}`;
 }
 
-/** `[//]: # (…)`: a link definition that serves as a comment. */
+/** Matches a link definition used as a comment: `[//]: # (…)`. */
 const DEFINED_COMMENT = /\[[^[\]\n]*\]:[ \t]*(?:#|<>)[ \t]+["'(].*/g;
 
 const FROM = 'copied from';
@@ -162,12 +165,15 @@ const FROM = 'copied from';
 const asPlain = (text: string): string =>
   withoutComments(text).text.replaceAll(DEFINED_COMMENT, '').replaceAll('<!--', '<! --');
 
-/** @throws HubError `invalid` when it would break the structure of the file */
+/**
+ * Converts another project's entry to a local draft.
+ * @throws HubError `invalid` if it would break the file's structure
+ */
 export function copyEntryToDraft(entry: UntrustedEntry, own: Pick<Draft, 'id' | 'date'>): Draft {
   const { type, content, origin, client, sequence, timestamp } = entry;
   const { title, fields, body = '' } = parseContent(type, asPlain(withoutInvisible(content)));
   const from = `${origin} #${sequence} (${client.replace(/@.*/, '')}, ${timestamp.slice(0, 10)})`;
-  // The entry may claim to be from somebody else.
+  // Drop any existing "Copied from" field, which could be forged.
   const others = Object.entries(fields).filter(([name]) => fieldKey(name) !== FROM);
   const text = hasHeadingEntries(type)
     ? { fields: { ...Object.fromEntries(others), [FROM]: from }, body }

@@ -1,4 +1,6 @@
-/** Finds headings of decisions and learnings: `## [2024-03-04] Title`, and what people write instead. Linear. */
+/**
+ * Finds decision and learning headings: `## [2024-03-04] Title` and common handwritten variants. Runs in linear time.
+ */
 import { type EntryType, isCalendarDay } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
 import type { HeadingBlock } from './blocks';
@@ -6,17 +8,17 @@ import { findDate } from './dates';
 import { fieldKey } from './fields';
 import { findSectionEnds, headingText, isInside, type Outline } from './outline';
 
-/** In brackets, as ctx writes it, or in front of the title. */
+/** Matches a leading date, either bracketed as ctx writes it or bare. */
 const DATED = /^(?:\[(\d{4}-\d{1,2}-\d{1,2}(?:-\w+)?)\][ \t]+|(\d{4}-\d\d-\d\d)(?:[ \t]*[:–—-]+)?[ \t]+)(?=\S)/;
 const DATE = /^\d{4}-\d{2}-\d{2}(?:-(?:[01]\d|2[0-3])[0-5]\d[0-5]\d)?$/;
 
-/** Only a day, and perhaps a remark: the headings below it are the entries of that day. */
+/** Matches a heading with only a date and an optional remark. Its subheadings are that day's entries. */
 const DAY = /^\[?(\d{4}-\d\d-\d\d)\]?(?:[ \t]*\(.*\))?$/;
 
-/** Whether it is `YYYY-MM-DD` or `YYYY-MM-DD-HHMMSS`, with a day that exists. */
+/** Whether the text is a valid date in `YYYY-MM-DD` or `YYYY-MM-DD-HHMMSS` format. */
 export const isEntryDate = (date: string): boolean => DATE.test(date) && isCalendarDay(date);
 
-/** The date at the beginning of a heading, even if that day does not exist. */
+/** Returns the date at the start of a heading, without validating it. */
 export function parseHeadingDate(title: string): string | undefined {
   const [, bracketed, bare] = DATED.exec(title) ?? [];
   return bracketed ?? bare;
@@ -24,16 +26,16 @@ export function parseHeadingDate(title: string): string | undefined {
 
 export interface EntryHeading {
   readonly heading: HeadingBlock;
-  /** As written, even if that day does not exist. */
+  /** The date as written, which may be invalid. */
   readonly written: string | undefined;
-  /** Without a date in the heading, it is that of the field `Date`. */
+  /** The date from the heading, or else from the `Date` field. */
   readonly date: string | undefined;
   readonly titleStart: number;
-  /** Where the next heading begins that is not part of the entry. */
+  /** The offset of the next heading that isn't part of the entry. */
   readonly end: number;
 }
 
-/** `[2026-07-06-b]` tells two entries of a day apart. */
+/** Returns a valid date, ignoring a suffix that distinguishes same-day entries, as in `[2026-07-06-b]`. */
 function dayOf(written: string): string | undefined {
   if (isEntryDate(written)) return written;
   const [day = ''] = /^\d{4}-\d\d-\d\d(?=-[a-z])/i.exec(written) ?? [];
@@ -42,7 +44,7 @@ function dayOf(written: string): string | undefined {
 
 const LABEL = /^(?:[-*+][ \t]+)?(?:\*\*([^*\n]{1,60}?)(?::[ \t]*\*\*|\*\*[ \t]*:)|([A-Za-z]{4,20}):(?=[ \t]|$))(.*)$/gm;
 
-/** The labels directly below a heading, with the rest of their lines. */
+/** Returns the labels directly below a heading, with their values. */
 function labelsBelow(text: string, heading: HeadingBlock, end: number, outline: Outline): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const match of text.slice(heading.end, end).matchAll(LABEL)) {
@@ -53,8 +55,8 @@ function labelsBelow(text: string, heading: HeadingBlock, end: number, outline: 
 }
 
 /**
- * A heading of level 2 with a date is always an entry. Any other one is an entry if it is not within another, and has a
- * date or an entry's fields directly below it.
+ * Finds the headings that start entries. A dated level 2 heading always does. Any other heading does if it isn't inside
+ * an entry and has a date or entry fields directly below it.
  */
 export function findEntryHeadings(text: string, type: EntryType, outline: Outline): readonly EntryHeading[] {
   const { fields } = getTypeInfo(type);
@@ -87,7 +89,7 @@ export function findEntryHeadings(text: string, type: EntryType, outline: Outlin
       date = named?.other === undefined ? named?.day : undefined;
     }
     const last = found.at(-1);
-    // An entry below `# [date] Title` ends it.
+    // A nested entry ends the enclosing `# [date] Title` entry.
     if (last !== undefined && last.end > heading.start) found[found.length - 1] = { ...last, end: heading.start };
     found.push({ heading, written, date, titleStart: heading.textStart + whole.length, end });
     openEnd = end;

@@ -7,18 +7,18 @@ export const capitalize = (text: string): string => text.charAt(0).toUpperCase()
 
 export const toLf = (text: string): string => text.replaceAll(/\r\n?/g, '\n');
 
-/** For sorting by code units, which gives the same order on every machine. */
+/** Compares by code unit, so that the sort order is the same on every machine. */
 export const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 export const withoutAccents = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '');
 
-/** Lower case and singular, because people also write `Consequences`. */
+/** Normalizes a field name to lowercase singular, so that `Consequences` matches `Consequence`. */
 export function fieldKey(name: string): string {
   const key = name.trim().toLowerCase();
   return /^(?:consequence|lesson|application|rationale|decision|context)s$/.test(key) ? key.slice(0, -1) : key;
 }
 
-/** The name of a field in a draft: `context` for ours, and as written if it has other capitals. */
+/** Returns a field's name in a draft: lowercase, like `context`, unless it has custom capitalization. */
 export function toDraftFieldName(name: string): string {
   const key = fieldKey(name);
   const written = capitalize(name.trim());
@@ -28,7 +28,10 @@ export function toDraftFieldName(name: string): string {
 
 const FIELD = /^\*\*([^*\s](?:[^*\n]{0,60}[^*\s])?)(?:\*\*[ \t]*:|:[ \t]*\*\*)[ \t]*/;
 
-/** Each ends where the next one begins. @param opaque code and raw HTML, in order; their lines are not fields */
+/**
+ * Finds the fields in a span. Each field runs until the next one.
+ * @param opaque sorted code and HTML blocks, which are skipped
+ */
 export function findFields(text: string, span: Span, opaque: readonly Span[]): ContextField[] {
   const starts: { readonly name: string; readonly at: number; readonly valueAt: number }[] = [];
   let next = 0;

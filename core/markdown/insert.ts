@@ -1,6 +1,6 @@
 /**
- * Finds the places for new entries in a file that people wrote, in one pass. Each place is one splice, and every other
- * byte stays (PROTOCOL.md). Pure.
+ * Computes where to insert new entries in a hand-edited file, in one pass. Each insertion is one splice, and all other
+ * bytes are preserved (PROTOCOL.md). No I/O.
  */
 import { getTypeInfo } from '../entry/entry-types';
 import type { EntryType } from '../entry/entry';
@@ -24,12 +24,15 @@ import {
 import { findContentEnd, hasHeadingEntries } from './parse';
 import { renderDraft } from './render';
 
-/** For conventions and tasks without a section. */
+/** The section for conventions and tasks that don't specify one. */
 const DEFAULT_SECTION = 'General';
 
 export const detectLineEnding = (text: string): string => /\r\n|\n|\r/.exec(text)?.[0] ?? '\n';
 
-/** @param splices in any order, without overlaps; those at the same place keep their order */
+/**
+ * Applies splices to text.
+ * @param splices non-overlapping, in any order; splices at the same offset keep their order
+ */
 export function applySplices(text: string, splices: readonly Splice[]): string {
   const parts: string[] = [];
   let at = 0;
@@ -46,7 +49,7 @@ function insertion(text: string, at: number, inserted: string): Splice {
   return { span: { start: at, end: at }, text: inserted.replaceAll('\n', detectLineEnding(text)) };
 }
 
-/** The line ends that are missing for a blank line before `at`. */
+/** Returns the newlines needed to leave a blank line before `at`. */
 function gapBefore(text: string, at: number): string {
   const before = text.slice(0, at);
   const written = before.trimEnd();
@@ -54,29 +57,29 @@ function gapBefore(text: string, at: number): string {
   return written === '' ? '' : '\n'.repeat(Math.max(0, 2 - ends));
 }
 
-/** An unclosed fence or comment would swallow an entry at the end of the file. @throws HubError `bad_data` */
+/** Rejects an unclosed fence or comment, which would swallow an appended entry. @throws HubError `bad_data` */
 function checkEndIsOpen(text: string, blocks: readonly MarkdownBlock[]): void {
   const open = blocks.find((block) => isOpaque(block) && !block.closed && block.depth === 0);
   if (open === undefined) return;
   const what = open.kind === 'code' ? 'code fence' : 'HTML comment or tag';
   const line = lineNumberAt(text, open.start);
-  throw new HubError('bad_data', `Line ${line} opens a ${what} that never ends. Close it first.`);
+  throw new HubError('bad_data', `Line ${line} has an unclosed ${what}. Close it first.`);
 }
 
-/** Appends to the file, and ends it with a newline only if it had one. */
+/** Appends to the file, adding a trailing newline only if the file had one. */
 function appendAtEnd(text: string, rendered: string, blocks: readonly MarkdownBlock[]): Splice {
   checkEndIsOpen(text, blocks);
   const ended = text === '' || /[\r\n]$/.test(text);
   return insertion(text, text.length, gapBefore(text, text.length) + rendered + (ended ? '\n' : ''));
 }
 
-/** Excludes headings that another tool writes, and would overwrite. */
+/** Returns the headings outside regions that other tools manage and would overwrite. */
 const ownHeadings = ({ headings, managed }: Outline): HeadingBlock[] =>
   headings.filter(({ start }) => !isInside(start, managed));
 
 const SEPARATOR = '\n\n---\n\n';
 
-/** Inserts after the oldest entry; the separator before the next heading stays. */
+/** Inserts after the oldest entry, preserving the separator before the next heading. */
 function insertBelow(text: string, entry: HeadingBlock, rendered: string, { headings, blocks }: Outline): Splice {
   const next = headings.find(({ level, start }) => level <= 2 && start > entry.start)?.start;
   if (next === undefined) checkEndIsOpen(text, blocks);
@@ -87,7 +90,7 @@ function insertBelow(text: string, entry: HeadingBlock, rendered: string, { head
 function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
   const entries = findEntryHeadings(text, type, outline).filter(({ heading }) => heading.level === 2);
   const last = entries.at(-1)?.heading;
-  // Entries are in order of their dates, newest first. Of those with the same date, the one added last comes first.
+  // Entries are sorted newest first. For equal dates, the most recently added comes first.
   const newestFirst = drafts.toSorted((a, b) => compareStrings(a.date, b.date)).reverse();
   let at = 0;
   const places = groupBy(newestFirst, (draft) => {
@@ -108,7 +111,7 @@ function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Dr
 
 const titleKey = (title: string): string => title.trim().toLowerCase();
 
-/** The heading of each section by its title: one of the usual level if there is one, otherwise the first. */
+/** Maps section titles to headings, preferring a heading at the standard level and otherwise the first. */
 function sectionsByTitle(text: string, type: EntryType, headings: readonly HeadingBlock[]): Map<string, HeadingBlock> {
   const { sectionLevel } = getTypeInfo(type);
   const sections = new Map<string, HeadingBlock>();
@@ -130,7 +133,7 @@ function isLooseList(text: string, items: readonly ItemBlock[]): boolean {
 
 const listOf = (drafts: readonly Draft[]): string => drafts.map((draft) => renderDraft(draft)).join('\n');
 
-/** Inserts after the section's last list item, or begins a list. @param end where the next section begins */
+/** Inserts after the section's last list item, or starts a new list. @param end the start of the next section */
 function insertIntoSection(
   text: string,
   drafts: readonly Draft[],
@@ -147,7 +150,7 @@ function insertIntoSection(
     const bullet = text.charAt(last.start);
     return insertion(text, last.end, drafts.map((draft) => joint + renderDraft(draft, bullet)).join(''));
   }
-  // Below the section's introduction, and above a rule at its end.
+  // Insert below the section's introduction and above any trailing rule.
   const introduction = own.findLast(({ kind }) => kind !== 'rule') ?? heading;
   checkEndIsOpen(text, [introduction]);
   return insertion(text, introduction.end, `\n\n${listOf(drafts)}`);
@@ -172,7 +175,7 @@ function insertSections(
 function insertBullets(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
   const sections = groupBy(drafts, ({ section = DEFAULT_SECTION }) => {
     if (!isIndexSection(section)) return titleKey(section);
-    throw new HubError('invalid', `"${section}" is the file's table of contents. Name another section.`);
+    throw new HubError('invalid', `"${section}" is the file's table of contents. Choose a different section.`);
   });
   const headings = ownHeadings(outline);
   const known = sectionsByTitle(text, type, headings);
@@ -186,12 +189,16 @@ function insertBullets(text: string, type: EntryType, drafts: readonly Draft[], 
       splices.push(insertIntoSection(text, own, heading, end, outline));
     }
   }
-  // These come last, because other splices may also be at the end of the file.
+  // Add new sections last, because other splices may also be at the end of the file.
   if (missing.length > 0) splices.push(insertSections(text, type, missing, outline));
   return splices;
 }
 
-/** One splice for each place. @param drafts cleaned @throws HubError `bad_data` inside something unclosed, `invalid` */
+/**
+ * Returns one splice per insertion point.
+ * @param drafts already cleaned
+ * @throws HubError `bad_data` inside an unclosed block, or `invalid`
+ */
 export function insertEntries(
   text: string,
   type: EntryType,
@@ -203,7 +210,7 @@ export function insertEntries(
     ? insertHeadingEntries(text, type, drafts, outline)
     : insertBullets(text, type, drafts, outline);
   const conflicts = findConflicts(text);
-  // An entry between git's conflict markers would be lost with the side that a person drops, so it goes above them.
+  // Insert above Git conflict markers. An entry inside them could be lost when the conflict is resolved.
   return splices.map((splice) => {
     const conflict = conflicts.find(({ start, end }) => start < splice.span.start && splice.span.start < end);
     if (conflict === undefined) return splice;
@@ -214,11 +221,11 @@ export function insertEntries(
 
 export function insertEntry(text: string, draft: Draft): Splice {
   const [splice] = insertEntries(text, draft.type, [draft]);
-  if (splice === undefined) throw new Error('one draft goes to one place');
+  if (splice === undefined) throw new Error('expected exactly one splice for one draft');
   return splice;
 }
 
-/** A task with its id, written or derived. */
+/** A task with its explicit or derived ID. */
 export interface NamedTask {
   readonly id: string;
   readonly entry: ContextEntry;
@@ -227,7 +234,7 @@ export interface NamedTask {
 const MAX_NAMED = 10;
 
 /**
- * Finds a task by its id or title, or by a part of them. Tasks that are not yet in this state take precedence.
+ * Finds a task by full or partial ID or title. Prefers tasks that aren't already in the target state.
  * @throws HubError `bad_data` when no task matches, `usage` when several do
  */
 export function findTask(tasks: readonly NamedTask[], wanted: string, state: TaskState): NamedTask {
@@ -248,15 +255,15 @@ export function findTask(tasks: readonly NamedTask[], wanted: string, state: Tas
     if (left.length === 1) return first;
     const lines = left.slice(0, MAX_NAMED).map(({ id, entry }) => `\n  ${id}  ${entry.title}`);
     if (left.length > MAX_NAMED) lines.push(`\n  and ${left.length - MAX_NAMED} more`);
-    const what = `${left.length} tasks match "${wanted}". Give the id of one of them:`;
+    const what = `${left.length} tasks match "${wanted}". Specify one by ID:`;
     throw new HubError('usage', what + lines.join(''));
   }
-  throw new HubError('bad_data', `No task matches "${wanted}". "ctx list task --local" shows all tasks.`);
+  throw new HubError('bad_data', `No task matches "${wanted}". Run "ctx list task --local" to see all tasks.`);
 }
 
 const MARKS: Readonly<Record<TaskState, string>> = { open: ' ', done: 'x', skipped: '-' };
 
-/** @param text of the file from which the task was read */
+/** Returns the splice that updates a task's checkbox. @param text the file that the task was parsed from */
 export function setTaskState(text: string, { span }: ContextEntry, state: TaskState): Splice {
   const box = text.indexOf('[', span.start) + 1;
   return { span: { start: box, end: box + 1 }, text: MARKS[state] };

@@ -1,6 +1,6 @@
 /**
- * Merges two versions of a `.context` file entry by entry, where git's merge by lines finds a conflict: entries that
- * both sides added stay whole, and so do changes of neighbouring entries. Pure.
+ * Merges two versions of a `.context` file entry by entry when Git's line-based merge conflicts. Entries added on both
+ * sides and edits to adjacent entries are preserved intact. No I/O.
  */
 import type { EntryType } from '../entry/entry';
 import { findLineSpans } from './blocks';
@@ -11,25 +11,25 @@ import { hasHeadingEntries, getEntryHeading, parseContext } from './parse';
 
 interface Merged {
   readonly text: string;
-  /** False if a person has to settle something; it contains conflict markers. */
+  /** False if the text contains conflict markers that need manual resolution. */
   readonly clean: boolean;
 }
 
-/** Merges three versions of one entry by lines, with conflict markers where that needs a person. */
+/** Performs a three-way line merge of one entry, adding conflict markers where needed. */
 export type MergeLines = (base: string, ours: string, theirs: string) => Merged;
 
 interface Piece {
-  /** The same in every version of the file. */
+  /** Identifies the piece across all versions of the file. */
   readonly key: string;
   readonly text: string;
   readonly isEntry: boolean;
   /** Blank lines and the separator between this piece and the next one. */
   readonly gap: string;
-  /** Key of the next piece; `undefined` for the last. */
+  /** The key of the next piece, or `undefined` for the last one. */
   readonly next: string | undefined;
 }
 
-/** Cuts a text into its entries and what is between them. All pieces with their gaps are the whole text again. */
+/** Splits text into entries and the lines between them. Joining the pieces and their gaps reproduces the text. */
 function piecesOf(type: EntryType, text: string): readonly Piece[] {
   const cuts: (Span & { readonly key: string; readonly isEntry: boolean })[] = [];
   const seen = new Map<string, number>();
@@ -38,7 +38,7 @@ function piecesOf(type: EntryType, text: string): readonly Piece[] {
     seen.set(what, times);
     cuts.push({ key: `${times} ${what}`, start, end, isEntry });
   };
-  /** Between the entries, each line is a piece of its own, such as a row of an index that both sides extend. */
+  /** Makes each line outside an entry its own piece, so that both sides can add rows to an index, for example. */
   const cutLines = (from: number, to: number): void => {
     for (const [start, end] of findLineSpans(text, from, to)) {
       const line = text.slice(start, end);
@@ -59,7 +59,7 @@ function piecesOf(type: EntryType, text: string): readonly Piece[] {
   });
 }
 
-/** The side that changed it; `undefined` if both did, differently. */
+/** Returns the side that changed, or `undefined` if both changed in different ways. */
 function changed(base: string | undefined, ours: string, theirs: string): string | undefined {
   if (ours === theirs || theirs === base) return ours;
   return ours === base ? theirs : undefined;
@@ -67,7 +67,7 @@ function changed(base: string | undefined, ours: string, theirs: string): string
 
 const BOX = /^([-*+] +\[)([ xX-])(?=\])/;
 
-/** One side may finish a task while the other changes its text. */
+/** Merges a task that one side completed while the other side edited its text. */
 function mergeTask(base: string, ours: string, theirs: string): string | undefined {
   const stateOf = (text: string): string | undefined => BOX.exec(text)?.[2];
   const restOf = (text: string): string => text.replace(BOX, '$1 ');
@@ -80,7 +80,7 @@ function mergeTask(base: string, ours: string, theirs: string): string | undefin
 
 const dateOf = ({ text }: Piece): string => parseHeadingDate(text.replace(/^#+ /, '')) ?? '';
 
-/** Puts a new piece where it was in its own version: after the same neighbour, and among equals the newest first. */
+/** Inserts a new piece after the same neighbor it had in its own version. Ties are ordered newest first. */
 function insert(pieces: Piece[], piece: Piece, after: string | undefined, isNew: (piece: Piece) => boolean): void {
   let at = after === undefined ? 0 : pieces.findIndex(({ key }) => key === after) + 1;
   for (let next = pieces[at]; next !== undefined && next.isEntry && isNew(next); next = pieces[++at]) {
@@ -90,7 +90,7 @@ function insert(pieces: Piece[], piece: Piece, after: string | undefined, isNew:
   pieces.splice(at, 0, piece);
 }
 
-/** The gap between two pieces that were not neighbours before is that between two entries elsewhere in the file. */
+/** Joins pieces. Newly adjacent pieces get the same gap that the file uses between other entries. */
 function join(pieces: readonly Piece[], ours: readonly Piece[], type: EntryType): string {
   const usual = ours.find((piece, index) => piece.isEntry && ours[index + 1]?.isEntry === true)?.gap;
   const between = usual ?? (hasHeadingEntries(type) ? '\n\n---\n\n' : '\n');
@@ -103,7 +103,10 @@ function join(pieces: readonly Piece[], ours: readonly Piece[], type: EntryType)
   return pieces.map((piece, index) => piece.text + gapAfter(piece, pieces[index + 1])).join('');
 }
 
-/** @returns `undefined` if both sides changed the text between the entries, or an entry would not stay whole */
+/**
+ * Merges two versions of a file.
+ * @returns `undefined` if both sides changed text outside entries, or if an entry would be split
+ */
 export function mergeContext(
   type: EntryType,
   versions: { readonly base: string; readonly ours: string; readonly theirs: string },
@@ -122,7 +125,7 @@ export function mergeContext(
   for (const piece of ours.values()) {
     const [before, other] = [base.get(piece.key), theirs.get(piece.key)];
     if (other === undefined) {
-      // What one side deleted stays if the other has changed it.
+      // If one side deleted a piece and the other edited it, keep the edit.
       if (before?.text !== piece.text) pieces.push(piece);
       continue;
     }

@@ -1,7 +1,7 @@
 /**
- * Fields that an entry of any type may have beside its own text: the questions that it answers, the files that it is
- * about, what it replaces, when somebody last confirmed it, and why it needs that again. They are part of the content,
- * so every version of ctx keeps and shows them. Pure.
+ * Optional metadata fields for any entry type: search questions, related files, replaced entries, the last confirmation
+ * date, and why the entry needs review. They are part of the content, so every version of ctx preserves and displays
+ * them. No I/O.
  */
 import type { EntryType } from '../entry/entry';
 import { capitalize, fieldKey, toLf } from './fields';
@@ -13,7 +13,7 @@ const NOTES = ['questions', 'about', 'replaces', 'confirmed', 'not confirmed', '
 type NoteName = (typeof NOTES)[number];
 export type MetadataFields = Readonly<Partial<Record<NoteName, string>>>;
 
-/** The paragraph `**Name**: …`, up to the next field or blank line. */
+/** Builds a pattern for a `**Name**: …` paragraph, up to the next field or blank line. */
 const paragraph = (name: string): string =>
   String.raw`^[ \t]*\*\*${name}(?:\*\*[ \t]*:|:[ \t]*\*\*)[ \t]*([^\r\n]*(?:\r?\n(?![ \t]*(?:\*\*|\r?\n|$))[^\r\n]+)*)`;
 const PARAGRAPHS = Object.fromEntries(NOTES.map((name) => [name, new RegExp(paragraph(name), 'im')])) as Readonly<
@@ -26,7 +26,7 @@ export const getMetadataField = (content: string, name: NoteName): string | unde
 
 const QUESTIONS = new RegExp(String.raw`(?:\r?\n)*${paragraph('questions')}`, 'gim');
 
-/** The questions help a search to find the entry, and tell a reader nothing new. */
+/** Removes the search questions, which help with ranking but add nothing for readers. */
 export const withoutQuestions = (content: string): string =>
   /\*\*questions/i.test(content) ? content.replaceAll(QUESTIONS, '') : content;
 
@@ -36,13 +36,13 @@ export const withoutMetadataField = (content: string, name: NoteName): string =>
     .replaceAll(/\n{3,}/g, '\n\n')
     .trimEnd();
 
-/** For a text that is in no file. */
+/** Sets the status in content that isn't backed by a file. */
 export const withStatus = (content: string, status: string): string =>
   `${withoutMetadataField(content, 'status')}\n\n**Status**: ${status}`;
 
 const rendered = (name: string, value: string): string => `**${capitalize(name)}**: ${toLf(value).trim()}`;
 
-/** List items have no fields, so their notes are paragraphs of the text below the title. */
+/** Adds metadata to a draft. List items have no fields, so their metadata is added as paragraphs in the body. */
 export function withMetadataFields(draft: Draft, notes: MetadataFields): Draft {
   const given = Object.entries(notes).filter(([, value]) => value.trim() !== '');
   if (hasHeadingEntries(draft.type)) return { ...draft, fields: { ...draft.fields, ...Object.fromEntries(given) } };
@@ -51,7 +51,7 @@ export function withMetadataFields(draft: Draft, notes: MetadataFields): Draft {
   return { ...draft, ...(body === '' ? {} : { body }) };
 }
 
-/** Of the text below an entry's first line. */
+/** Returns the indentation of the text below an entry's first line. */
 export function getBodyIndent(type: EntryType, text: string, { span }: ContextEntry): string {
   if (hasHeadingEntries(type)) return '';
   const before =
@@ -62,7 +62,10 @@ export function getBodyIndent(type: EntryType, text: string, { span }: ContextEn
   return `${before.replaceAll(/\S/g, ' ')}  `;
 }
 
-/** An empty note is removed. Everything else stays, also further lines of a status. */
+/**
+ * Returns splices that set metadata fields. An empty value removes the field. All other text is preserved, including
+ * extra status lines.
+ */
 export function setMetadataFields(text: string, entry: ContextEntry, notes: MetadataFields): Splice[] {
   const { type, span, fields } = entry;
   const indent = getBodyIndent(type, text, entry);

@@ -4,12 +4,12 @@ import type { Sha256 } from '../protocol/log-line';
 
 export interface Span {
   readonly start: number;
-  /** Exclusive. */
+  /** The exclusive end offset. */
   readonly end: number;
 }
 
 export interface ContextField {
-  /** As written, such as `Context`. */
+  /** The name as written, such as `Context`. */
   readonly name: string;
   readonly value: string;
   readonly span: Span;
@@ -19,29 +19,29 @@ export type TaskState = 'open' | 'done' | 'skipped';
 
 export interface ContextEntry {
   readonly type: EntryType;
-  /** One line, without date, id comment, checkbox and `#tags`. */
+  /** The one-line title, without the date, ID comment, checkbox or `#tags`. */
   readonly title: string;
-  /** From a heading (`YYYY-MM-DD` or `YYYY-MM-DD-HHMMSS`) or a task's `#added:`. */
+  /** The date from the heading (`YYYY-MM-DD` or `YYYY-MM-DD-HHMMSS`) or from a task's `#added:` tag. */
   readonly date: string | undefined;
-  /** From its `ctx:id` comment. An entry without one gets a derived id. */
+  /** The ID from the `ctx:id` comment. An entry without one gets a derived ID. */
   readonly id: string | undefined;
-  /** From the start of its heading or bullet to the end of its last line, without the line end. */
+  /** From the start of the heading or bullet to the end of the last line, excluding the line ending. */
   readonly span: Span;
   readonly titleSpan: Span;
   readonly fields: readonly ContextField[];
-  /** Heading of the section that contains the convention or task. */
+  /** The heading of the section that contains the convention or task. */
   readonly section: string | undefined;
   readonly state: TaskState | undefined;
-  /** Of a task, without `#`. */
+  /** A task's tags, without `#`. */
   readonly tags: readonly string[];
-  /** Normal form for sharing (PROTOCOL.md, section "Content"). */
+  /** The normalized content for sharing (PROTOCOL.md, section "Content"). */
   readonly content: string;
 }
 
 export interface ContextSection {
   readonly title: string;
   readonly level: number;
-  /** From its heading to the end of its content. */
+  /** From the section's heading to the end of its content. */
   readonly span: Span;
   readonly titleSpan: Span;
 }
@@ -50,7 +50,7 @@ export interface ContextDocument {
   readonly type: EntryType;
   readonly entries: readonly ContextEntry[];
   readonly sections: readonly ContextSection[];
-  /** Regions between git's conflict markers. Until a person settles them, nothing in the file is shared. */
+  /** Unresolved Git conflicts. Nothing in the file is shared until they are resolved. */
   readonly conflicts: readonly Span[];
 }
 
@@ -70,45 +70,44 @@ export interface Problem {
   readonly span: Span;
 }
 
-/** What a person or agent entered; `render` writes it in the form of its file. */
+/** A new entry from a user or agent, before it is rendered as Markdown. */
 export interface Draft {
   readonly type: EntryType;
   readonly id: string;
   readonly title: string;
-  /** Local time of writing, `YYYY-MM-DD-HHMMSS`. */
+  /** The creation time in local time, as `YYYY-MM-DD-HHMMSS`. */
   readonly date: string;
-  /** Ours have a lower-case name, such as `context`; others may keep their capitals. */
+  /** Standard fields have lowercase names, such as `context`. Custom fields may keep their capitalization. */
   readonly fields: Readonly<Record<string, string>>;
-  /** Markdown that belongs to no field: below a convention or task, or before the fields of a decision. */
+  /** Markdown outside any field: below a convention or task, or before a decision's fields. */
   readonly body?: string | undefined;
   readonly section?: string | undefined;
   readonly priority?: string | undefined;
 }
 
-/** One change to a text: `text` replaces `span`. */
+/** A text edit that replaces `span` with `text`. */
 export interface Splice {
   readonly span: Span;
   readonly text: string;
 }
 
-/** A hash with the scheme's name in front: the first 32 hex digits. */
+/** Hashes the parts, prefixed by the scheme name, and returns the first 32 hex digits. */
 const hashId = (scheme: string, parts: readonly string[], sha256: Sha256): string =>
   scheme + sha256('hex', parts.join('\n')).slice(0, 32);
 
 export const isDerivedId = (id: string): boolean => /^h1-[0-9a-f]{32}$/.test(id);
 
 /**
- * The id of an entry without a `ctx:id` comment. It is the same on every machine with the same file (PROTOCOL.md,
- * "Project directory").
+ * Derives the ID of an entry that has no `ctx:id` comment. The same file yields the same ID on every machine
+ * (PROTOCOL.md, "Project directory").
  * @param heading see `getEntryHeading` in parse.ts
  */
 export const deriveId = (project: string, type: EntryType, heading: string, sha256: Sha256): string =>
   hashId('h1-', ['ctx-derived-id.v1', project, type, heading.normalize('NFC')], sha256);
 
 /**
- * The id of a changed entry. It is the same on every machine that makes the same change to the same version, so that
- * people who work on the same repository publish the change as one entry. A return to an earlier text is a new version
- * too.
+ * Derives the ID of an edited entry. The same edit to the same version yields the same ID on every machine, so
+ * teammates who share a repository publish it only once. Reverting to earlier text also creates a new version.
  */
 export const deriveRevisionId = (
   { supersedes, type, content }: { readonly supersedes: string; readonly type: EntryType; readonly content: string },

@@ -1,4 +1,4 @@
-/** The parts of a file that are needed to find entries: top-level headings and items, sections, regions to ignore. */
+/** Builds the outline used to find entries: top-level headings and list items, sections, and regions to ignore. */
 import {
   type MarkdownBlock,
   type HeadingBlock,
@@ -21,7 +21,7 @@ export interface Outline {
 
 const MARKER = /^<!--\s*([\w:.-]+):(START|END)\b/i;
 
-/** Reads a comment that begins or ends a region of another tool. */
+/** Parses a comment that starts or ends a region managed by another tool. */
 export function parseRegionMarker(
   block: MarkdownBlock,
   text: string,
@@ -47,7 +47,7 @@ function managedRegions(blocks: readonly MarkdownBlock[], text: string): Span[] 
 
 export const isOpaque = (block: MarkdownBlock): block is OpaqueBlock => block.kind === 'code' || block.kind === 'html';
 
-/** Whether it is a top-level `#` heading. */
+/** Whether a block is a top-level `#` heading. */
 const isHeading = (block: MarkdownBlock): block is HeadingBlock =>
   block.kind === 'heading' && !block.setext && block.depth === 0;
 
@@ -61,7 +61,7 @@ export function buildOutline(text: string): Outline {
   };
 }
 
-/** Index of the first block that begins at `at` or later; `blocks` are in order. */
+/** Returns the index of the first block that starts at or after `at`. `blocks` must be sorted. */
 export function findFirstIndexFrom(blocks: readonly Span[], at: number): number {
   let low = 0;
   let high = blocks.length;
@@ -73,35 +73,37 @@ export function findFirstIndexFrom(blocks: readonly Span[], at: number): number 
   return low;
 }
 
-/** Those that begin within a span. */
+/** Returns the blocks that start within a span. */
 export const filterWithinSpan = <T extends Span>(blocks: readonly T[], { start, end }: Span): readonly T[] =>
   blocks.slice(findFirstIndexFrom(blocks, start), findFirstIndexFrom(blocks, end));
 
-/** @param spans in order, without overlaps */
+/** Whether an offset is inside any of the spans. @param spans sorted and non-overlapping */
 export function isInside(at: number, spans: readonly Span[]): boolean {
   const before = spans[findFirstIndexFrom(spans, at + 1) - 1];
   return before !== undefined && at < before.end;
 }
 
-/** `## Themes` is a table of contents for folders of older entries; its list items are not entries. */
+/**
+ * Whether a section is a table of contents, such as `## Themes` for archived entries. Its list items aren't entries.
+ */
 export const isIndexSection = (title: string): boolean => /^(?:themes|index)$/i.test(title.trim());
 
 const ABOUT_FILE =
   /^(?:how to\b.*|.*\b(?:template|format|legend|index)|purpose|about\b.*|overview|introduction|notes|table of contents|contents|references?|see also|status (?:values|definitions|labels)|.*vorlage|legende|einleitung|modele|plantilla)$/;
 
-/** Sections about the file itself, such as `3. Template`. */
+/** Whether a section describes the file itself, such as `3. Template`. */
 export function isAboutFile(title: string): boolean {
   const letters = withoutAccents(title).toLowerCase();
   return title.length <= 80 && ABOUT_FILE.test(letters.replaceAll(/[^a-z]+/g, ' ').trim());
 }
 
-/** With plain spaces where {@link withPlainSpaces} has found the heading. */
+/** Returns a heading's text, with the same space replacement as {@link withPlainSpaces}. */
 export function headingText(text: string, { textStart, textEnd }: HeadingBlock): string {
   const title = text.slice(textStart, textEnd);
   return text.charAt(textStart - 1).search(NO_BREAK_SPACES) === -1 ? title : title.replaceAll(NO_BREAK_SPACES, ' ');
 }
 
-/** For each heading, where the next one of its level or above begins. */
+/** Returns, for each heading, the offset of the next heading at the same or a higher level. */
 export function findSectionEnds(headings: readonly HeadingBlock[], end: number): readonly number[] {
   const ends = new Array<number>(headings.length).fill(end);
   const open: number[] = [];
@@ -112,7 +114,7 @@ export function findSectionEnds(headings: readonly HeadingBlock[], end: number):
   return ends;
 }
 
-/** Sections below the file's title, without the headings of entries. */
+/** Builds the sections below the file's title, excluding entry headings. */
 export function buildSections(
   text: string,
   headings: readonly HeadingBlock[],

@@ -1,4 +1,4 @@
-/** Parses a `.context` file: its entries and sections, with offsets. Never fails: anything else is text. */
+/** Parses a `.context` file into entries and sections, with offsets. Never fails: unrecognized content is ignored. */
 import { getTypeInfo } from '../entry/entry-types';
 import { type EntryType, normalizeContent } from '../entry/entry';
 import { type MarkdownBlock, type HeadingBlock, type ItemBlock, findLineSpans, type OpaqueBlock } from './blocks';
@@ -37,11 +37,11 @@ export function buildDocument(type: EntryType, text: string, outline: Outline): 
   };
 }
 
-/** The heading of an entry in its file, which determines the derived id. */
+/** Returns an entry's heading, which determines its derived ID. */
 export const getEntryHeading = ({ title, date }: Pick<ContextEntry, 'title' | 'date'>): string =>
   date === undefined ? title : `[${date}] ${title}`;
 
-/** With the state of a task that is no longer open, because a reader must see that. */
+/** Returns the content to share. For a finished task, appends its state so that readers can see it. */
 export function getSharedContent({
   content,
   state,
@@ -54,7 +54,7 @@ const SEPARATOR = /^ {0,3}-[ \t]*-[ \t]*-[-\t ]*$/;
 
 const isLineEnd = (code: number): boolean => code === 0x0a || code === 0x0d;
 
-/** End of the text between `start` and `end`, without blank lines and the `---` before the next entry. */
+/** Returns the end of the content in a range, excluding trailing blank lines and the `---` separator. */
 export function findContentEnd(text: string, start: number, end: number): number {
   let at = end;
   while (at > start) {
@@ -69,7 +69,7 @@ export function findContentEnd(text: string, start: number, end: number): number
 
 const contentOf = (title: string, body: string): string => (body === '' ? title : `${title}\n\n${body}`);
 
-/** The id is in a comment at the end of the heading, or on its own line. */
+/** Finds the ID comment, either at the end of the heading or on its own line. */
 function findId(text: string, heading: HeadingBlock, opaque: readonly OpaqueBlock[]): IdComment | undefined {
   const inHeading = parseIdComment(headingText(text, heading), heading.textStart);
   if (inHeading !== undefined) return inHeading;
@@ -80,14 +80,14 @@ function findId(text: string, heading: HeadingBlock, opaque: readonly OpaqueBloc
   return undefined;
 }
 
-/** Without the line of the id comment, and one of the two blank lines around it. */
+/** Returns the text without the ID comment's line and one adjacent blank line. */
 function withoutIdLine(text: string, { start, end }: Span, id: IdComment | undefined): string {
   if (id === undefined || id.span.start < start) return text.slice(start, end);
   const after = text.slice(id.span.end, end).replace(/^(?:\r\n?|\n)(?:[ \t]*(?:\r\n?|\n))?/, '');
   return text.slice(start, id.span.start) + after;
 }
 
-/** Decisions and learnings: a heading, then paragraphs up to the next heading of its level or above. */
+/** Parses a decision or learning: a heading and its text, up to the next heading at the same or a higher level. */
 function headingEntry(text: string, type: EntryType, own: EntryHeading, outline: Outline): ContextEntry {
   const { heading, end, date, titleStart } = own;
   const body = { start: heading.end, end: Math.max(heading.end, findContentEnd(text, heading.end, end)) };
@@ -95,7 +95,7 @@ function headingEntry(text: string, type: EntryType, own: EntryHeading, outline:
   const id = findId(text, heading, opaque);
   const titleEnd = id !== undefined && id.span.start < heading.end ? id.span.start : heading.textEnd;
   const written = headingText(text, heading).slice(titleStart - heading.textStart, titleEnd - heading.textStart);
-  // A trailing `#` is escaped in the file, because a heading would lose it as its closing mark.
+  // A trailing `#` is escaped in the file, because Markdown would treat it as the heading's closing sequence.
   const title = written.trim().replace(/\\(#+)$/, '$1');
   return {
     type,
@@ -116,7 +116,7 @@ const CHECKBOX = /^\[([ \u00A0xX-])\](?:[ \t\u00A0]+|$)/;
 
 const stateOf = (mark: string): TaskState => (mark.trim() === '' ? 'open' : mark === '-' ? 'skipped' : 'done');
 
-/** The first id comment at the end of one of the item's lines, outside code. */
+/** Finds the first ID comment that ends one of the item's lines, outside code. */
 function findItemId(text: string, item: ItemBlock, inner: readonly MarkdownBlock[]): IdComment | undefined {
   if (!text.slice(item.contentStart, item.end).includes('ctx:id=')) return undefined;
   const code = inner.filter((block) => block.kind === 'code');
@@ -127,14 +127,14 @@ function findItemId(text: string, item: ItemBlock, inner: readonly MarkdownBlock
   return undefined;
 }
 
-/** Without the id comment if it is in there, and without the item's indentation as far as each line has it. */
+/** Returns part of a list item's text, without its ID comment or indentation. */
 function itemText(text: string, { start, end }: Span, id: IdComment | undefined, indent: number): string {
   const isIn = id !== undefined && id.span.start >= start && id.span.start < end;
   const written = isIn ? text.slice(start, id.span.start) + text.slice(id.span.end, end) : text.slice(start, end);
   return toLf(written).replaceAll(new RegExp(`^(?: {0,3}\\t| {1,${indent}})`, 'gm'), '');
 }
 
-/** @param inner the blocks in the item */
+/** Parses a list item as an entry. @param inner the blocks inside the item */
 function itemEntry(
   text: string,
   type: EntryType,
@@ -177,14 +177,14 @@ function itemEntry(
   };
 }
 
-/** Conventions and tasks: top-level list items, each with everything that is indented below it. */
+/** Parses conventions and tasks: top-level list items, including everything indented below them. */
 function items(text: string, type: EntryType, { blocks, managed }: Outline): ContextEntry[] {
   const entries: ContextEntry[] = [];
   let section: string | undefined;
   for (const [index, block] of blocks.entries()) {
     if (block.depth > 0 || isInside(block.start, managed)) continue;
     if (block.kind === 'heading' && !block.setext && block.level > 1) section = headingText(text, block);
-    // A numbered list explains something, unless it has checkboxes.
+    // Numbered lists are explanations rather than entries, unless they have checkboxes.
     if (block.kind !== 'item' || (block.ordered && type !== 'task') || isIndexSection(section ?? '')) continue;
     let last = index + 1;
     while ((blocks[last]?.depth ?? 0) > 0) last++;

@@ -1,4 +1,6 @@
-/** Renders one entry in the form of its file (PROTOCOL.md, "Project directory"), without a final newline. Pure. */
+/**
+ * Renders an entry as Markdown for its `.context` file (PROTOCOL.md, "Project directory"), with no trailing newline.
+ */
 import { getTypeInfo } from '../entry/entry-types';
 import type { EntryType } from '../entry/entry';
 import { renderIdComment } from './comments';
@@ -6,7 +8,7 @@ import { capitalize } from './fields';
 import type { Draft } from './model';
 import { hasHeadingEntries } from './parse';
 
-/** Lists, quotes, code and tables begin on a new line; other text follows the field's name. */
+/** Matches values that must start on a new line: lists, quotes, code and tables. Other text follows the field name. */
 const STANDS_ALONE = /^(?:[-*+>|]|#{3,6}[ \t]|\d{1,9}[.)]|`{3}|~{3}|<|[^\n|]*\|[^\n]*\n[ \t]*:?-[-:| \t]*(?:\n|$))/;
 
 function renderHeadingEntry({ type, title, date, id, body, fields: given }: Draft): string {
@@ -15,11 +17,11 @@ function renderHeadingEntry({ type, title, date, id, body, fields: given }: Draf
   const others = Object.keys(fields).filter((name) => !order.includes(name));
   const paragraphs = [...order, ...others].flatMap((name) => {
     const value = fields[name];
-    // Without this field, the title is the decision. It stays on the line of the name, even if it looks like a list.
+    // The decision field defaults to the title, which stays inline even if it looks like a list.
     if (value === undefined) return name === 'decision' ? [`**Decision**: ${title}`] : [];
     return [`**${capitalize(name)}**:${STANDS_ALONE.test(value) ? '\n' : ' '}${value}`];
   });
-  // A heading would lose a trailing `#` as its closing mark.
+  // Escape a trailing `#`, which Markdown would treat as the heading's closing sequence.
   const heading = `## [${date}] ${title.replace(/(^|\s)(#+)$/, '$1\\$2')}`;
   return [heading, renderIdComment(id), ...(body === undefined ? [] : [body]), ...paragraphs].join('\n\n');
 }
@@ -31,12 +33,14 @@ function renderBullet({ type, title, date, id, body, priority }: Draft, bullet: 
   return [...words, renderIdComment(id)].join(' ') + below;
 }
 
-/** @param bullet the marker of the list that gets the entry */
+/** Renders a draft. @param bullet the marker used by the target list */
 export function renderDraft(draft: Draft, bullet = '-'): string {
   return hasHeadingEntries(draft.type) ? renderHeadingEntry(draft) : renderBullet(draft, bullet);
 }
 
-/** The text of a new `.context` file. It explains the format in a comment, where nothing counts as an entry. */
+/**
+ * Templates for new `.context` files. The format is explained in a comment, so the example isn't parsed as an entry.
+ */
 const TEMPLATES: Readonly<Record<EntryType, string>> = {
   decision: `# Decisions
 

@@ -1,28 +1,28 @@
-/** `#name` and `#name:value` words of a task. They stay in the local file and are not published. */
+/** Parses a task's `#name` and `#name:value` tags. Tags stay in the local file and aren't shared. */
 import { findCodeSpans } from './code-spans';
 import { isInside } from './outline';
 
 export interface Untagged {
   readonly text: string;
-  /** Without `#`, in order of appearance. */
+  /** The tags without `#`, in order of appearance. */
   readonly tags: readonly string[];
 }
 
 /** `#12` is an issue number, not a tag. If nothing follows the colon, an editor wrapped the value to the next line. */
 const TAG = /^#[A-Za-z][A-Za-z0-9_-]*(?::\S*)?$/;
 
-/** Replaces every `#` in code spans; offsets and lines stay the same. */
+/** Masks every `#` inside code spans, preserving offsets and lines. */
 function maskCode(text: string): string {
   const code = findCodeSpans(text);
   return text.replaceAll('#', (mark, at: number) => (isInside(at, code) ? 'x' : mark));
 }
 
 interface Word {
-  /** End of the previous word. */
+  /** The end of the previous word. */
   readonly from: number;
   readonly start: number;
   readonly end: number;
-  /** With `#`. */
+  /** The tag including `#`, if the word is a tag. */
   readonly tag: string | undefined;
 }
 
@@ -35,7 +35,10 @@ function wordsOf(line: string): Word[] {
   });
 }
 
-/** A tag without a value counts only at the start or end of a line; elsewhere it is a word of a sentence. */
+/**
+ * Selects the words that are tags. A tag without a value counts only at the start or end of a line; elsewhere it is
+ * prose.
+ */
 function tagsAmong(words: readonly Word[]): ReadonlySet<Word> {
   const first = words.findIndex(({ tag }) => tag === undefined);
   const last = words.findLastIndex(({ tag }) => tag === undefined);
@@ -44,7 +47,7 @@ function tagsAmong(words: readonly Word[]): ReadonlySet<Word> {
   return new Set(words.filter(isTag));
 }
 
-/** @param text of one task, with LF line ends */
+/** Separates a task's tags from its text. @param text one task, with LF line endings */
 export function separateTags(text: string): Untagged {
   if (!text.includes('#')) return { text, tags: [] };
   const tags: string[] = [];

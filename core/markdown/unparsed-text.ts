@@ -1,4 +1,6 @@
-/** Finds text in a `.context` file that was meant as an entry, but is none, and says what to write. Pure. */
+/**
+ * Finds text in a `.context` file that was meant to be an entry but doesn't parse as one, and suggests a fix. No I/O.
+ */
 import type { EntryType } from '../entry/entry';
 import type { MarkdownBlock, HeadingBlock } from './blocks';
 import type { ContextDocument, Problem, ProblemCode, Span } from './model';
@@ -16,8 +18,8 @@ import { hasHeadingEntries } from './parse';
 export const WELL_FORMED: Readonly<Record<EntryType, string>> = {
   decision: '"## [YYYY-MM-DD] Title"',
   learning: '"## [YYYY-MM-DD] Title"',
-  convention: '"- text", and indent what belongs to it',
-  task: '"- [ ] text", or "- [x] text" if it is done',
+  convention: '"- text", and indent any details below it',
+  task: '"- [ ] text", or "- [x] text" for a completed task',
 };
 
 export const createProblem = (code: ProblemCode, message: string, { start, end }: Span): Problem => ({
@@ -28,39 +30,36 @@ export const createProblem = (code: ProblemCode, message: string, { start, end }
 
 const HIDDEN_ENTRY = /^#{1,6}[ \t]+\[\d{4}-\d\d?-\d\d?[^\]\n]*\][ \t]+\S.*$/m;
 
-/** Early versions of the original ctx wrote entries below a template in a comment. */
+/** Finds entries inside comments. Early versions of the original ctx wrote entries into the template's comment. */
 function inComments(text: string, { opaque }: Outline): Problem[] {
   return opaque.flatMap((block) => {
     if (block.kind !== 'html' || !block.comment || !block.closed) return [];
     const found = HIDDEN_ENTRY.exec(text.slice(block.start, block.end));
     if (found === null) return [];
     const start = block.start + found.index;
-    const message =
-      'This entry is inside a comment, so nobody sees it. Move it below the comment, which ends with "-->".';
+    const message = 'This entry is inside a comment, so it is ignored. Move it below the closing "-->".';
     return [createProblem('not-read', message, { start, end: start + found[0].length })];
   });
 }
 
-/** `[ ] text`, `- [] text`, `☐ text`, `TODO: text` */
+/** Matches malformed tasks: `[ ] text`, `- [] text`, `☐ text`, `TODO: text`. */
 const ALMOST_TASK = /^(?:[-*+][ \t]+)?(?:\[[ \txX-]?\](?!\()|[☐☑☒✅✔]|TODO:)[ \t]*\S/mu;
 
-/** `[soon] Title` was meant to be an entry. */
+/** Finds headings such as `[soon] Title` that were probably meant to be entries. */
 function almostHeadings({ entries }: ContextDocument, text: string, { headings, managed }: Outline): Problem[] {
   const known = [entries.map(({ span }) => span), managed];
   return headings
     .filter((each) => headingText(text, each).startsWith('[') && !known.some((spans) => isInside(each.start, spans)))
-    .map((each) =>
-      createProblem('malformed-heading', `This heading has no date. Write ${WELL_FORMED.decision}.`, each),
-    );
+    .map((each) => createProblem('malformed-heading', `This heading has no date. Use ${WELL_FORMED.decision}.`, each));
 }
 
-/** Neighbouring blocks of one section that belong to no entry. */
+/** A run of adjacent blocks in one section that aren't part of any entry. */
 interface Loose {
   readonly heading: HeadingBlock | undefined;
   readonly first: MarkdownBlock;
-  /** Of the last one. */
+  /** The end of the last block. */
   end: number;
-  /** What follows it: an entry, a heading, or nothing. */
+  /** The entry or heading that follows, if any. */
   next: MarkdownBlock | undefined;
 }
 
@@ -73,10 +72,10 @@ function looseTexts({ type, entries }: ContextDocument, text: string, { blocks, 
     const isHidden = block.kind === 'html' || (block.kind === 'code' && !block.closed);
     if (block.depth > 0 || isHidden || isInside(block.start, managed)) continue;
     const said = text.slice(block.start, block.end);
-    // The last pattern is slow to make.
+    // Check the Unicode pattern last, because it is slow to compile.
     if (!/[a-z\d]/i.test(said) && (/^[\0-\x7F]*$/.test(said) || !/[\p{L}\p{N}]/u.test(said))) continue;
     const isHeading = block.kind === 'heading' && !block.setext;
-    // A list below a paragraph explains something. Other lists beside tasks are tasks.
+    // A list below a paragraph is part of an explanation. Other lists in the task file are meant as tasks.
     const isApart = type === 'task' && open?.first.kind === 'item' && block.kind !== 'item';
     if (isHeading || isInside(block.start, spans)) {
       if (open !== undefined) open.next = block;
@@ -93,13 +92,13 @@ function looseTexts({ type, entries }: ContextDocument, text: string, { blocks, 
   });
 }
 
-/** Whether a paragraph says that rules follow: `These rules hold everywhere:`. */
+/** Whether a paragraph introduces a list of rules, such as `These rules hold everywhere:`. */
 export const introducesRules = (text: string): boolean =>
   /conventi|konvention|convenzion|conven[cç]|rule|regel|règle|regla|regra|regol|guideline|richtlini|standard|how we|規約|ルール|规范|约定/iu.test(
     text,
   );
 
-/** Whether somebody meant it as an entry, and it is no introduction. */
+/** Whether text was probably meant as an entry rather than an introduction. */
 function isMeant({ heading, first, end, next }: Loose, { type, entries }: ContextDocument, text: string): boolean {
   const isList = first.kind === 'item' || text.startsWith('|', first.start);
   const isTop = heading === undefined || heading.level === 1;
@@ -119,25 +118,25 @@ function unread(document: ContextDocument, text: string, outline: Outline): Prob
     if (!isMeant(loose, document, text)) return [];
     const { heading, first, end } = loose;
     if (!hasHeadingEntries(type) || heading === undefined || heading.level === 1) {
-      const message = `This is no ${type}, so nobody reads it. Write ${WELL_FORMED[type]}.`;
+      const message = `This text is ignored because it is not formatted as a ${type}. Use ${WELL_FORMED[type]}.`;
       return [createProblem('not-read', message, { start: first.start, end })];
     }
-    // Text above dated sections belongs to none of them.
+    // Text above dated sections isn't part of any of them.
     const sectionEnd = ends[findFirstIndexFrom(headings, heading.start)] ?? text.length;
     const hasEntry = (spans[findFirstIndexFrom(spans, heading.start)]?.start ?? Infinity) < sectionEnd;
     if (hasEntry || /^(?:\[|group:)/i.test(headingText(text, heading))) return [];
-    const message = `Nobody reads this section, because its heading has another form. Write ${WELL_FORMED[type]}.`;
+    const message = `This section is ignored because its heading is not in the expected format. Use ${WELL_FORMED[type]}.`;
     return [createProblem('not-read', message, heading)];
   });
 }
 
-const COLOUR = '\u001b[';
-const COLOURED = 'This has the colours of a terminal in it, so headings are not found. Save it as plain text.';
+const COLOR = '\u001b[';
+const COLORED = 'This file contains terminal color codes, so its headings are not recognized. Save it as plain text.';
 
 export function findUnparsedText(document: ContextDocument, text: string, outline: Outline): Problem[] {
-  const start = text.indexOf(COLOUR);
-  // They are the cause of all others.
-  if (start !== -1) return [createProblem('not-read', COLOURED, { start, end: start + COLOUR.length })];
+  const start = text.indexOf(COLOR);
+  // Report only the color codes, because they cause all the other problems.
+  if (start !== -1) return [createProblem('not-read', COLORED, { start, end: start + COLOR.length })];
   const almost = hasHeadingEntries(document.type) ? almostHeadings(document, text, outline) : [];
   return [...inComments(text, outline), ...almost, ...unread(document, text, outline)];
 }

@@ -1,4 +1,4 @@
-/** Scores entries for one question. Each text is read once. */
+/** Scores in-memory entries against a query, scanning each entry once. */
 import { type Query, createTermFinder } from './query';
 import {
   type SearchFilter,
@@ -13,7 +13,10 @@ import {
   HEADLINE_BOOST,
 } from './rank';
 
-/** @param others what is known about entries that are not given, so that scores do not depend on the choice */
+/**
+ * Searches a list of entries.
+ * @param others statistics for entries outside the list, so that scores don't depend on the subset
+ */
 export function searchInMemory<E extends Searchable>(
   question: Query,
   entries: readonly E[],

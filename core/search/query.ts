@@ -1,17 +1,19 @@
 /**
- * Defines what counts as a word, in entries and in questions: letters and digits, also the parts of camelCase, without
- * accents and English endings.
+ * Tokenizes entries and queries. A word is a run of letters and digits, or a part of a camelCase name. Words are
+ * compared without accents and after English stemming.
  */
 import { stemmer } from 'stemmer';
 
 const WORD = /[\p{L}\p{M}\p{N}]+/gu;
-/** Most texts have only Latin letters, and signs such as dashes, quotes and arrows. Their words are found in half the time. */
+/**
+ * Common punctuation such as dashes, quotes and arrows. Text with only these and Latin letters tokenizes twice as fast.
+ */
 const SIGNS = String.raw`\xA0-\xA9\xAB-\xB1\xB6-\xB8\xBB\xD7\u2010-\u2027\u20AC\u2190-\u245F\u2500-\u2775`;
 const HAS_OTHERS = new RegExp(String.raw`[^\0-\x7F\xC0-\u024F${SIGNS}]`);
 const PLAIN_WORD = /[A-Za-z\d\xC0-\xD6\xD8-\xF6\xF8-\u024F]+/g;
-/** Patterns with Unicode's tables take 20 ms to compile, so they are used only where they are needed. */
+/** A fast path. Unicode property patterns take 20 ms to compile, so they are used only when needed. */
 const IS_ASCII = /^[\0-\x7F]*$/;
-/** `userName`, `HTTPServer` and `S3Bucket` have parts; `Server` and `API` do not. */
+/** Builds patterns that split `userName`, `HTTPServer` and `S3Bucket` into parts, but not `Server` or `API`. */
 const partsBy = (upper: string, lower: string) => ({
   has: new RegExp(`[^${upper}][${upper}]|[${upper}]{2}[${lower}]`, 'u'),
   each: new RegExp(`(?:[${upper}](?![${lower}]))+|[${upper}]?[^${upper}]+`, 'gu'),
@@ -19,20 +21,20 @@ const partsBy = (upper: string, lower: string) => ({
 const ASCII_PARTS = partsBy('A-Z', 'a-z');
 const ANY_PARTS = partsBy(String.raw`\p{Lu}`, String.raw`\p{Ll}`);
 /**
- * Scripts without spaces between words, or with endings attached to them (Hangul): any two neighbouring characters
- * count as a word.
+ * Scripts that don't separate words with spaces, or that attach suffixes (Hangul). They are indexed as character
+ * bigrams.
  */
 const UNSPACED = String.raw`\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{scx=Hangul}\p{scx=Thai}\p{scx=Lao}\p{scx=Khmer}\p{scx=Myanmar}`;
 const HAS_UNSPACED = new RegExp(`[${UNSPACED}]`, 'u');
 const isUnspaced = (text: string): boolean => !IS_ASCII.test(text) && HAS_UNSPACED.test(text);
 const SCRIPT_RUN = new RegExp(`[${UNSPACED}]+|[^${UNSPACED}]+`, 'gu');
-/** Longer words are hashes and other data, without English endings. */
+/** Matches words to stem. Longer ones are hashes or other data. */
 const ENGLISH = /^[a-z]{3,30}$/;
 
-/** Latin letters that are not in ASCII. In other scripts, marks make another letter. */
+/** Non-ASCII Latin letters. Marks aren't stripped in other scripts, where they form distinct letters. */
 const LATIN = /[\u00C0-\u024F]/g;
 
-/** Letters that are no other letter with an accent, as people type them on other keyboards. */
+/** ASCII spellings of letters that don't decompose into a base letter and an accent. */
 const PLAIN: Readonly<Record<string, string>> = {
   ß: 'ss',
   æ: 'ae',
@@ -48,19 +50,19 @@ const PLAIN: Readonly<Record<string, string>> = {
 const withoutAccents = (text: string): string =>
   text.replaceAll(LATIN, (letter) => PLAIN[letter] ?? letter.normalize('NFD').charAt(0));
 
-/** The form in which words are compared. */
+/** Normalizes and stems a word for comparison. */
 function stem(word: string): string {
-  // In lower case, the Turkish İ is two characters.
+  // Lowercasing the Turkish İ produces two characters.
   const lower = withoutAccents(word.toLowerCase().replaceAll('i\u0307', 'i'));
   return ENGLISH.test(lower) ? stemmer(lower) : lower;
 }
 
-/** The words of a text, unchanged. */
+/** Splits text into words without normalizing them. */
 export function splitWords(text: string): readonly string[] {
   return (HAS_OTHERS.test(text) ? text.normalize('NFC').match(WORD) : text.match(PLAIN_WORD)) ?? [];
 }
 
-/** How much two texts have in common, from 0 to 1: the part of all their words that both have. */
+/** Returns the similarity of two texts, from 0 to 1: the fraction of their words that they share. */
 export function computeSimilarity(one: string, two: string): number {
   const a = new Set(splitWords(one.toLowerCase()));
   const b = new Set(splitWords(two.toLowerCase()));
@@ -74,7 +76,7 @@ function pairsOf(run: string): string[] {
   return characters.slice(1).map((character, at) => `${characters[at] ?? ''}${character}`);
 }
 
-/** The terms that a word of a question searches for. */
+/** Returns the search terms for a word in a query. */
 function askedTerms(word: string): readonly string[] {
   if (!isUnspaced(word)) return [stem(word)];
   return (word.match(SCRIPT_RUN) ?? []).flatMap((run) => {
@@ -86,7 +88,7 @@ function askedTerms(word: string): readonly string[] {
 /** German umlauts are also written with an e: `Müller`, `Mueller`. */
 const UMLAUT = /[äöü]/gi;
 
-/** The word itself, and other spellings; for camelCase also its parts. */
+/** Returns the terms for a word: the word itself, alternative spellings, and any camelCase parts. */
 function findTerms(word: string): readonly string[] {
   if (isUnspaced(word)) {
     const runs = word.match(SCRIPT_RUN) ?? [];
@@ -97,11 +99,11 @@ function findTerms(word: string): readonly string[] {
   return [word, ...(spelled === word ? [] : [spelled]), ...(has.test(word) ? (word.match(each) ?? []) : [])].map(stem);
 }
 
-/** A hub reads any number of entries. */
+/** Bounds the term cache, because a hub can index any number of entries. */
 const MAX_WORDS = 20_000;
 const known = new Map<string, readonly string[]>();
 
-/** The terms that find a word. They are remembered, because most words occur again and again. */
+/** Returns the index terms for a word. Results are cached, because most words recur. */
 export function toSearchTerms(word: string): readonly string[] {
   let terms = known.get(word);
   if (terms !== undefined) return terms;
@@ -110,12 +112,13 @@ export function toSearchTerms(word: string): readonly string[] {
   return terms;
 }
 
-/** Finds the terms that a text has, each time it has one. */
+/** Returns every occurrence of the search terms in a text. */
 export type TermFinder = (text: string) => readonly string[];
 
-/** Only words that may match are stemmed. */
+/** Creates a {@link TermFinder} that stems only the words that could match. */
 export function createTermFinder(terms: readonly string[]): TermFinder {
-  // A stem is the beginning of its word, except perhaps for its last letter. A long question must not make a long pattern.
+  // A stem is a prefix of its word, except possibly for its last letter. Use shorter prefixes for long queries to keep
+  // the pattern small.
   const limit = terms.length > 100 ? 1 : 8;
   const starts = new Set(terms.map((term) => term.slice(0, Math.min(limit, term.length - 1 || 1))));
   const letter = String.raw`[^\0-/:-@[-\x60{-\x7F${SIGNS}]`;
@@ -135,7 +138,7 @@ export function createTermFinder(terms: readonly string[]): TermFinder {
   };
 }
 
-/** Cuts a text into parts: every second one is a word that the terms search for. */
+/** Splits text into alternating plain and matching parts. */
 export function highlightTerms(text: string, terms: ReadonlySet<string>): readonly string[] {
   const normal = text.normalize('NFC');
   const parts: string[] = [];
@@ -148,7 +151,7 @@ export function highlightTerms(text: string, terms: ReadonlySet<string>): readon
   return [...parts, normal.slice(end)];
 }
 
-/** Words that say how a question is asked, and not what it is about. */
+/** Common words that say nothing about a query's topic. */
 const STOP_WORDS: ReadonlySet<string> = new Set(
   `a about after again all also always an and another any anybody anyone anything are aren as at be because been before
   being between both but by can cannot could couldn did didn do does doesn doing don done during each either else ever every
@@ -164,30 +167,30 @@ const STOP_WORDS: ReadonlySet<string> = new Set(
 
 const isStopWord = (word: string): boolean => STOP_WORDS.has(word.toLowerCase());
 
-/** A question in any words: the terms that it searches for, and the phrases that an entry must contain as written. */
+/** A parsed query: search terms, and phrases that must match exactly. */
 export interface Query {
-  /** One of them is enough to make an entry a hit. No duplicates. */
+  /** Unique terms. An entry needs to match only one. */
   readonly terms: readonly string[];
-  /** All of them must match. */
+  /** Phrases that must all match. */
   readonly phrases: readonly RegExp[];
 }
 
-/** Letter case and line breaks make no difference. */
+/** Builds a phrase pattern that ignores case and line breaks. */
 function phrasePattern(phrase: string): RegExp {
   const parts = phrase.split(/\s+/).map((part) => part.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`));
   return new RegExp(parts.join(String.raw`\s+`), 'iu');
 }
 
-/** For a text that is not a question; more terms would add nothing. */
+/** The maximum number of terms extracted from a text. More don't improve results. */
 const TOPIC_TERMS = 30;
-/** A word in a name counts as much as this many words in the text. */
+/** The weight of a word in a name, relative to a word in the text. */
 const NAME_FACTOR = 10;
 
 function ask(text: string, phrases: readonly string[]): Query {
   const words = splitWords(text);
   const telling = words.filter((word) => !isStopWord(word));
   return {
-    // "to be or not to be" has only common words, so they count.
+    // Keep stop words if the query has nothing else, as in "to be or not to be".
     terms: [...new Set((telling.length === 0 ? words : telling).flatMap(askedTerms))],
     phrases: phrases
       .map((phrase) => phrase.trim())
@@ -198,16 +201,19 @@ function ask(text: string, phrases: readonly string[]): Query {
 
 const QUOTED = /"[^"]*"|[“„][^“”„]*[“”]|«[^«»]*»|»[^«»]*«/g;
 
-/** @param text such as `how do we store dates "in UTC"`; the quoted part must occur as written */
+/** Parses a query such as `how do we store dates "in UTC"`. Quoted text must match exactly. */
 export function parseQuery(text: string): Query {
   const phrases = (text.match(QUOTED) ?? []).map((quoted) => quoted.slice(1, -1));
   return ask(text, phrases);
 }
 
-/** Every word must occur, even if only as a part of another one. */
+/** Parses a query in which every word must occur, possibly as a substring. */
 export const parseAllWordsQuery = (text: string): Query => ask(text, text.split(/\s+/));
 
-/** The terms that occur most in a text, such as a change to code. @param names for example of the changed files */
+/**
+ * Builds a query from the most frequent terms in a text, such as a diff.
+ * @param names heavily weighted names, such as those of the changed files
+ */
 export function extractTopic(names: readonly string[], text: string): Query {
   const counts = new Map<string, number>();
   const count = (words: readonly string[], times: number): void => {

@@ -1,48 +1,51 @@
-/** Turns scores into an answer: which entries are shown, and in what order. Loads only as many entries as it needs. */
+/** Scores entries with BM25, then selects and orders the results. Loads only as many entries as needed. */
 import { type EntryType, type Flag, getTitle } from '../entry/entry';
 import { type EntryStatus, getEntryStatus } from '../entry/status';
 import { type Query, type TermFinder, splitWords } from './query';
 
-/** The members of an entry that a search uses. */
+/** The entry fields that search uses. */
 export interface Searchable {
   readonly id: string;
   readonly type: EntryType;
   /** The first line is the title. */
   readonly content: string;
-  /** The other project that the entry comes from; own entries have none. */
+  /** The source project. Absent for local entries. */
   readonly origin?: string | undefined;
-  /** `YYYY-MM-DD`, or longer. */
+  /** A date or timestamp that starts with `YYYY-MM-DD`. */
   readonly date?: string | undefined;
   readonly section?: string | undefined;
   readonly tags?: readonly string[];
-  /** Id of its newest version. */
+  /** The ID of the newest version. */
   readonly superseded_by?: string | undefined;
-  /** If it is known; see `getEntryStatus`. */
+  /** The cached status, if known. See `getEntryStatus`. */
   readonly standing?: EntryStatus | undefined;
-  /** Present when somebody says that the entry is outdated or wrong. */
+  /** Set if a user flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
 }
 
 export interface SearchFilter {
   readonly types?: readonly EntryType[] | undefined;
   readonly project?: string | undefined;
-  /** Only entries of these projects. */
+  /** Limits results to these projects. */
   readonly origins?: ReadonlySet<string> | undefined;
-  /** `YYYY-MM-DD`: only entries of that day or later. */
+  /** Limits results to this date (`YYYY-MM-DD`) or later. */
   readonly since?: string | undefined;
   readonly until?: string | undefined;
   /** Include superseded versions, which rank lower. */
   readonly superseded?: boolean | undefined;
   readonly limit?: number | undefined;
-  /** The part of the question's weight that an entry must have, from 0 to 1. The default is for plain questions. */
+  /**
+   * The minimum fraction of the query's weight that an entry must match, from 0 to 1. The default suits ordinary
+   * queries.
+   */
   readonly floor?: number | undefined;
 }
 
 export interface Hit<E> {
   readonly entry: E;
-  /** Comparable only within one answer. */
+  /** Comparable only within one result set. */
   readonly score: number;
-  /** The line that matches the question best. */
+  /** The line that best matches the query. */
   readonly line: string;
 }
 
@@ -51,16 +54,16 @@ export interface Candidate {
   readonly score: number;
 }
 
-/** In each turn of this many hits … */
+/** The number of hits per round. */
 const TURN = 10;
-/** … a project gets at most this many, so that a busy one does not crowd out the others. */
+/** The maximum hits per project in each round, so that a busy project doesn't crowd out the rest. */
 const MAX_PER_PROJECT = 4;
-/** Each further hit of a project counts a little less, so that equal hits come from all projects. */
+/** Discounts each additional hit from a project, so that equally good hits are spread across projects. */
 const FURTHER_FACTOR = 0.95;
-/** Entries that no longer apply are still useful, but come after those that do. */
+/** Discounts obsolete entries, which are still useful but should rank below current ones. */
 const PAST_FACTOR = 0.5;
 
-/** The texts, besides its content, that find an entry. */
+/** Returns the searchable text outside an entry's content: its project, section and tags. */
 export const getSearchLabels = ({ origin = '', section = '', tags = [] }: Searchable): string =>
   [origin, section, ...tags].join(' ');
 
@@ -81,11 +84,11 @@ interface Loaded<E> {
   readonly score: number;
 }
 
-/** Entries of one project, best first: either those that apply, or those that no longer do. */
+/** A queue of one project's current or obsolete entries, highest score first. */
 interface Line<E> {
   readonly origin: string | undefined;
   readonly loaded: Loaded<E>[];
-  /** How many of them have been returned. */
+  /** The number of entries already returned. */
   gone: number;
 }
 
@@ -93,7 +96,7 @@ interface Next<E> extends Loaded<E> {
   readonly line: Line<E>;
 }
 
-/** The best entry that may come next. `before` has the number of hits that each project has had in this turn. */
+/** Returns the best eligible entry. `before` holds each project's hit count in the current round. */
 function nextOf<E>(lines: Iterable<Line<E>>, before: ReadonlyMap<string | undefined, number>): Next<E> | undefined {
   let found: Next<E> | undefined;
   for (const line of lines) {
@@ -107,8 +110,8 @@ function nextOf<E>(lines: Iterable<Line<E>>, before: ReadonlyMap<string | undefi
 }
 
 /**
- * Best first. Entries are loaded one by one, and queue with others of their project. So a flood of entries from one
- * project costs no more than loading them.
+ * Yields entries in rank order. Entries are loaded lazily and queued per project, so a flood from one project costs no
+ * more than loading it.
  */
 function* inOrder<E extends Searchable>(
   candidates: readonly Candidate[],
@@ -136,13 +139,13 @@ function* inOrder<E extends Searchable>(
       before.set(next.line.origin, (before.get(next.line.origin) ?? 0) + 1);
       if (++count % TURN === 0) before.clear();
     } else if (before.size > 0) {
-      // Only projects that have had their share are left, so start the next turn.
+      // All remaining projects have reached their quota, so start the next round.
       before.clear();
     } else return;
   }
 }
 
-/** @param load called for as many candidates as it takes to fill the answer */
+/** Returns the ranked hits. @param load called for only as many candidates as are needed to fill the results */
 export function rank<E extends Searchable>(
   question: Query,
   candidates: readonly Candidate[],
@@ -161,7 +164,7 @@ export function rank<E extends Searchable>(
     hits.push({
       entry,
       score,
-      // Found only when needed, because most answers with many hits show only titles.
+      // Computed lazily, because most long result lists show only titles.
       get line() {
         return matchingLine(entry.content, question, termsIn);
       },
@@ -171,18 +174,18 @@ export function rank<E extends Searchable>(
   return hits;
 }
 
-/** How quickly repeated words stop adding to a score. */
+/** BM25 term frequency saturation: how quickly repeated words stop adding to a score. */
 const K1 = 1.2;
-/** How much the length of a text lowers its score. */
+/** BM25 length normalization: how much a text's length lowers its score. */
 const B = 0.75;
-/** A few entries say little about which words are rare, so the weights assume at least this many. */
+/** The minimum corpus size assumed for term weights, because a small corpus says little about which words are rare. */
 const MIN_ENTRIES = 1_000;
-/** Each word of an entry's telling part counts twice. */
+/** Words in an entry's title and search questions count twice. */
 export const HEADLINE_BOOST = 2;
 
 const QUESTIONS = /^\*\*Questions\*\*:.*$/m;
 
-/** What says the most about an entry, its title and the questions that it answers; and the rest of its content. */
+/** Splits content into its boosted part (the title and search questions) and the rest. */
 export function splitSearchFields(content: string): readonly [telling: string, rest: string] {
   const title = getTitle(content);
   const rest = content.slice(title.length);
@@ -190,34 +193,34 @@ export function splitSearchFields(content: string): readonly [telling: string, r
   return questions === undefined ? [title, rest] : [`${title}\n${questions}`, rest.replace(questions, '')];
 }
 /**
- * The minimum part of a question's weight that an entry must have. Below it, the entry shares only a common word with
- * the question. In that case, no hit is a better answer.
+ * The minimum fraction of a query's weight that an entry must match. Below this, the entry shares only a common word
+ * with the query, and returning nothing is more useful.
  */
 const FLOOR = 0.2;
 
-/** For one term: the place of each entry that has it, followed by how often it does. */
+/** A term's postings, as flat pairs of entry index and term frequency. */
 export type Postings = readonly number[];
 
-/** Entries that are not scored, but say how rare a term is. */
+/** Statistics that determine how rare a term is, including entries that aren't being scored. */
 export interface CorpusStats {
   readonly entries: number;
-  /** Number of characters. */
+  /** The total length in characters. */
   readonly length: number;
-  /** For each term: how many entries have it, including the scored ones among them. */
+  /** The document frequency of each term, including scored entries. */
   readonly holding: readonly number[];
 }
 
 export const EMPTY_CORPUS_STATS: CorpusStats = { entries: 0, length: 0, holding: [] };
 
-/** How much a term says that this many of all entries have. */
+/** Returns a term's inverse document frequency, given that `holding` of `entries` contain it. */
 export function computeTermWeight(holding: number, entries: number): number {
   const all = Math.max(entries, MIN_ENTRIES);
   return Math.log(1 + (all - holding + 0.5) / (holding + 0.5));
 }
 
 /**
- * The score of every entry, by place, that has at least `floor` of the weight of all terms.
- * @param lengths of the entries, by place
+ * Returns the scores, by index, of the entries that match at least `floor` of the total term weight.
+ * @param lengths the length of each entry, by index
  */
 export function scoreEntries(
   terms: readonly Postings[],
@@ -234,7 +237,7 @@ export function scoreEntries(
   for (const [term, postings] of terms.entries()) {
     const holding = Math.max(postings.length / 2, others.holding[term] ?? 0);
     const weight = computeTermWeight(holding, entries);
-    // An agent adds synonyms that nobody here uses. They say nothing about what is known, so they do not count.
+    // Ignore terms that no entry contains. Agents often add synonyms that the team doesn't use.
     if (holding > 0) asked += weight;
     for (let at = 0; at < postings.length; at += 2) {
       const place = postings[at] ?? 0;
@@ -252,18 +255,18 @@ export function scoreEntries(
   return found;
 }
 
-/** Entries can be long, and an answer may list many of them. */
+/** The maximum number of lines to scan per entry, because entries can be long and results numerous. */
 const LINES_READ = 200;
 
-/** The line below the title that has the most of the terms, and the first such line. The title is shown anyway. */
+/** Returns the first line with the most matching terms. Skips the title, which is always shown. */
 function matchingLine(content: string, { terms, phrases }: Query, termsIn: TermFinder): string {
   let best = '';
   let limit = -1;
   for (const line of content.split('\n', LINES_READ).slice(1)) {
-    // Questions find an entry, but tell nothing about it.
+    // Search questions help with matching but make poor snippets.
     if (line.startsWith('**Questions')) continue;
     const held = new Set(termsIn(line)).size;
-    // A phrase counts more than all terms together.
+    // A phrase match outweighs all term matches combined.
     const written = phrases.filter((phrase) => phrase.test(line)).length;
     const score = held + written * (terms.length + 1);
     if (score > limit && splitWords(line).length > 0) [best, limit] = [line.trim(), score];

@@ -1,15 +1,13 @@
 /**
- * One ranking for everything that searches entries: `ctx search`, the texts for agents, their search tool, the editor.
- * Pure.
+ * The search API. `ctx search`, agent context, the MCP search tool and the extension all share this ranking. No I/O.
  *
- *     const hits = searchAmong(parseQuestion('how do we store dates'), entries, { types: ['decision'], limit: 8 });
- *     hits[0]?.entry, .score, .line                     best first; no hits = nothing is known about it
+ *     const hits = searchInMemory(parseQuery('how do we store dates'), entries, { types: ['decision'], limit: 8 });
  *
- * For thousands of entries, `core/machine/cache-db` finds the few hundred that are worth scoring.
+ * For large collections, the local cache database first narrows the candidates to a few hundred.
  *
- * Any word of the question makes an entry a hit, but a "quoted phrase" must occur. Words are compared without their
- * English endings, and rare ones count more (BM25). One project has at most 4 of the first 10 hits. Superseded versions
- * are left out, and decisions that say that they no longer apply rank lower.
+ * An entry matches if it contains any query term and every "quoted phrase". Words are stemmed, and rare words score
+ * higher (BM25). A project gets at most 4 of the first 10 hits. Superseded versions are omitted, and obsolete decisions
+ * rank lower.
  */
 export {
   parseAllWordsQuery,
