@@ -45,25 +45,25 @@ const TEMPLATES: Readonly<Record<EntryType, string>> = {
   decision: `# Decisions
 
 <!--
-What was decided and why, newest first. Write with "ctx add decision" or by hand in this form, with --- between entries:
+Decisions and their rationale, newest first. Run "ctx add decision", or use this format with --- between entries:
 
 ## [YYYY-MM-DD-HHMMSS] Title
 
 **Status**: Accepted
 
-**Context**: what made a decision necessary
+**Context**: why a decision was needed
 
 **Decision**: what was decided
 
-**Rationale**: why this and not something else
+**Rationale**: why this option was chosen
 
-**Consequence**: what follows from it, good and bad
+**Consequence**: the resulting benefits and drawbacks
 -->
 `,
   learning: `# Learnings
 
 <!--
-What turned out differently than expected, newest first. Write with "ctx add learning" or by hand:
+Lessons learned, newest first. Run "ctx add learning", or use this format:
 
 ## [YYYY-MM-DD-HHMMSS] Title
 
@@ -77,14 +77,14 @@ What turned out differently than expected, newest first. Write with "ctx add lea
   convention: `# Conventions
 
 <!--
-What everyone here does the same way: one list item each, below a "## Section". Write with "ctx add convention".
+Project conventions, one list item each, under a "## Section" heading. Run "ctx add convention" to add one.
 -->
 `,
   task: `# Tasks
 
 <!--
-What to do: one list item each, below a "### Section". Write with "ctx add task".
-[ ] open, [x] done, [-] skipped; #priority:high and other tags stay in this file when a task is shared.
+Tasks, one list item each, under a "### Section" heading. Run "ctx add task" to add one.
+[ ] open, [x] done, [-] skipped. Tags such as #priority:high are not included when a task is shared.
 -->
 `,
 };
