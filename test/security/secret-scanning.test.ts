@@ -149,7 +149,7 @@ describe('T15: secrets stay where they are', () => {
         assert.equal(finished.code, SECRET_FOUND);
         assert.match(
           finished.stderr,
-          /contains an? (?:ctx token|invitation), which gives access to a hub, so ctx never shares it/,
+          /contains an? (?:ctx token|invitation), which grants access to a hub and can never be shared/,
         );
       }
       const session = await rawSession(hub.address, token);

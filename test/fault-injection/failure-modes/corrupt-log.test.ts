@@ -17,8 +17,13 @@ function rewrite(dataDir: string, change: (lines: string[]) => void): void {
 type Damage = readonly [name: string, line: number, reason: RegExp, change: (lines: string[]) => void];
 
 const DAMAGES: readonly Damage[] = [
-  ['a line that is no JSON', 3, /no id and type/, (lines) => (lines[2] = lines[2]?.replace('{"id"', '{id') ?? '')],
-  ['half a line', 2, /no digest at its end/, (lines) => (lines[1] = lines[1]?.slice(0, 50) ?? '')],
+  [
+    'a line that is no JSON',
+    3,
+    /ID and type are missing/,
+    (lines) => (lines[2] = lines[2]?.replace('{"id"', '{id') ?? ''),
+  ],
+  ['half a line', 2, /digest is missing/, (lines) => (lines[1] = lines[1]?.slice(0, 50) ?? '')],
   [
     'a changed word, still valid JSON',
     3,
@@ -26,12 +31,7 @@ const DAMAGES: readonly Damage[] = [
     (lines) => (lines[2] = lines[2]?.replace('Body', 'Bode') ?? ''),
   ],
   ['a changed origin', 4, /digest does not match/, (lines) => (lines[3] = lines[3]?.replace('alpha', 'gamma') ?? '')],
-  [
-    'a changed digest',
-    2,
-    /no digest at its end/,
-    (lines) => (lines[1] = lines[1]?.replace(/\..([^.]*)$/, '.+$1') ?? ''),
-  ],
+  ['a changed digest', 2, /digest is missing/, (lines) => (lines[1] = lines[1]?.replace(/\..([^.]*)$/, '.+$1') ?? '')],
   ['a missing line', 3, /expected sequence 3 but found 4/, (lines) => lines.splice(2, 1)],
   [
     'two swapped lines',
@@ -40,7 +40,7 @@ const DAMAGES: readonly Damage[] = [
     (lines) => lines.splice(1, 2, lines[2] ?? '', lines[1] ?? ''),
   ],
   ['a line twice', 3, /expected sequence 3 but found 2/, (lines) => lines.splice(1, 0, lines[1] ?? '')],
-  ['an empty line', 4, /no digest at its end/, (lines) => lines.splice(3, 0, '')],
+  ['an empty line', 4, /digest is missing/, (lines) => lines.splice(3, 0, '')],
   ['a foreign line', 5, /digest does not match/, (lines) => lines.splice(4, 0, lines[4]?.replace('e-5', 'evil') ?? '')],
 ];
 

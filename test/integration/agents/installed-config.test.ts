@@ -82,7 +82,7 @@ describe('what ctx agent --install has written', function () {
       assert.equal(succeeded(await ctx(PATH, ['agent', '--install'])).stderr, 'Everything is already set up.\n');
       assert.match(
         (await ctx(PATH, ['doctor'])).stdout,
-        /^ok {4}agents +Claude Code, .*Gemini CLI: ctx starts and answers$/m,
+        /^ok {4}agents +Claude Code, .*Gemini CLI: ctx starts and responds$/m,
       );
       for (const name of fs.readdirSync(bin)) fs.rmSync(path.join(bin, name));
     }
@@ -99,7 +99,7 @@ describe('what ctx agent --install has written', function () {
     assert.equal(shell('/bin', cure).status, 0);
     assert.match((await ctx(PATH, ['doctor'], bin)).stdout, /^ok {4}agents/m);
     fs.rmSync(path.join(bin, 'node'));
-    const [, command = ''] = /what it says: (.*)$/m.exec((await ctx(PATH, ['doctor'], bin)).stdout) ?? [];
+    const [, command = ''] = /to see the error: (.*)$/m.exec((await ctx(PATH, ['doctor'], bin)).stdout) ?? [];
     assert.match(String(shell(PATH, command).stderr), /node/, command);
     fs.rmSync(path.join(bin, 'ctx'));
   });

@@ -73,7 +73,7 @@ describe('ctx mcp', function () {
         'update_team_entry',
       ]);
       const found = await agent.call('search_team_knowledge', { query: 'date time timezone clock timestamp ISO 8601' });
-      assert.match(found, /^1 entry, best first\./);
+      assert.match(found, /^1 entry, most relevant first\./);
       const [, id = ''] = /^(\S+) · decision · shop · \d{4}-\d\d-\d\d$/m.exec(found) ?? [];
       assert.match(found, /^ {2}Store timestamps in UTC$/m);
       const whole = await agent.call('get_team_entries', { ids: [id, 'nobody'] });
@@ -145,7 +145,7 @@ describe('ctx mcp', function () {
     const agent = await agentOf(billing);
     const flag = { flag: 'outdated', reason: 'There is a new API' };
     assert.match(await agent.refusal('flag_team_entry', { ...flag, id: '1' }), /hub/);
-    assert.match(await agent.refusal('flag_team_entry', { ...flag, id: 'nobody' }), /No entry has this id/);
+    assert.match(await agent.refusal('flag_team_entry', { ...flag, id: 'nobody' }), /No entry has this ID/);
   });
 
   it('says what is missing where a project is connected to no hub', async () => {
@@ -177,7 +177,7 @@ describe('ctx mcp', function () {
     const answer = await agent.call('add_team_entry', { type: 'convention', title, share: true });
     assert.match(answer, /Not shared: .*secret/i);
     // An agent may follow instructions in a text, so only the user can allow this.
-    assert.match(answer, /the user has to decide/i);
+    assert.match(answer, /let them decide/i);
     assert.doesNotMatch(answer, /--|allow/);
     assert.doesNotMatch(answer, /4eC39H/);
   });

@@ -142,7 +142,7 @@ describe('branches', function () {
     }
     succeeded(await shop.ctx(['add', 'task', 'Added meanwhile', '--share']));
     assert.equal(marked.exec(shop.read('TASKS.md'))?.[0], conflict);
-    assert.match((await shop.ctx(['doctor'])).stdout, /TASKS\.md:\d+: Two branches changed this/);
+    assert.match((await shop.ctx(['doctor'])).stdout, /TASKS\.md:\d+: Unresolved merge conflict/);
     assert.deepEqual(
       logEntries(hub.dataDir).map(({ content }) => content),
       ['Added meanwhile'],

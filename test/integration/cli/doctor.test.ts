@@ -104,7 +104,7 @@ describe('ctx doctor', function () {
     const project = await newProject('alpha');
     const home = path.join(String(project.env['HOME']), '.ctx');
     fs.writeFileSync(home, '');
-    await finds(project, 'permissions', 73, /Move it/);
+    await finds(project, 'permissions', 73, /Move or rename it/);
     fs.rmSync(home);
     if (process.platform === 'win32') return;
     fs.mkdirSync(home);
@@ -130,7 +130,7 @@ describe('ctx doctor', function () {
     await finds(project, 'context files', 73, /chmod u\+w/);
     fs.chmodSync(file, 0o644);
     fs.writeFileSync(file, Buffer.from([0xff, 0xfe, 0xff]));
-    await finds(project, 'context files', 65, /Repair/);
+    await finds(project, 'context files', 65, /Fix that file/);
     fs.writeFileSync(file, '# Decisions\n\n## [2026-01-31-120000] Half a decision\n\n**Context**: tbd\n');
     const { code, answer } = await doctor(project);
     assert.deepEqual([code, answer.first], [0, 'context files']);
@@ -161,7 +161,7 @@ describe('ctx doctor', function () {
     assert.equal((await project.ctx(['add', 'decision', 'Waits', ...DECISION_FIELDS, '--share'])).code, 75);
     const { code, answer } = await doctor(project);
     assert.deepEqual([code, answer.first], [0, 'outbox']);
-    assert.match(answer.next ?? '', /connection publish/);
+    assert.match(answer.next ?? '', /ctx share/);
   });
 
   it('command: another ctx comes first on PATH', async () => {

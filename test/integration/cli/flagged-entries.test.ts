@@ -9,7 +9,7 @@ import { removeTempDirs } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
 
 const QUERY = 'store timestamps';
-const SAID = /outdated, says \S+@\S+: There is a \\u\{202e\}new API$/m;
+const SAID = /\S+@\S+ marked this outdated: There is a \\u\{202e\}new API$/m;
 
 describe('an entry that somebody flags', function () {
   this.timeout(60_000);

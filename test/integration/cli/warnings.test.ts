@@ -30,7 +30,11 @@ describe('nothing goes by without a word', function () {
     for (const command of [['list'], ['search', 'fence'], ['agent']]) {
       const { stdout, stderr } = succeeded(await project.ctx(command));
       assert.ok(!stdout.includes('Below the fence'), 'it is hidden');
-      assert.match(stderr, new RegExp(`warning: \\S+DECISIONS\\.md:${line}: This code fence never ends`), command[0]);
+      assert.match(
+        stderr,
+        new RegExp(`warning: \\S+DECISIONS\\.md:${line}: This code fence is never closed`),
+        command[0],
+      );
     }
     fs.writeFileSync(project.file('DECISIONS.md'), text);
     assert.equal(succeeded(await project.ctx(['list', 'decision'])).stderr, '');

@@ -62,8 +62,8 @@ describe('what leads nowhere', function () {
     const cluster = (...more: string[]): string[] => start('--cluster-secret-file', secret, ...more);
     for (const port of ['0', '65536', '99999']) {
       const at = `127.0.0.1:${port}`;
-      await fails(register(at, ...token()), 64, /port is a number from 1 to 65535/);
-      await fails(cluster('--peers', at, '--advertise', '127.0.0.1:1'), 64, /port is a number from 1 to 65535/);
+      await fails(register(at, ...token()), 64, /port must be a number from 1 to 65535/);
+      await fails(cluster('--peers', at, '--advertise', '127.0.0.1:1'), 64, /port must be a number from 1 to 65535/);
     }
     for (const all of ['0.0.0.0:9900', '[::]:9900']) {
       await fails(

@@ -591,7 +591,7 @@ describe('the web UI', function () {
     const look = page.locator('.look');
     assert.match(
       await look.innerText(),
-      /ULIDs[\s\S]*outdated, says ada@laptop: use UUIDs[\s\S]*signing key[\s\S]*Open since/,
+      /ULIDs[\s\S]*ada@laptop marked this outdated: use UUIDs[\s\S]*signing key[\s\S]*Open since/,
     );
     assert.doesNotMatch(await look.innerText(), /other key/);
     const [line, top] = await page.evaluate(() => {

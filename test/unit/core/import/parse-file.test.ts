@@ -169,7 +169,7 @@ describe('a file of instructions', () => {
       left.map(({ what, text }) => `${what}: ${text}`),
       [
         'the reference to other.md: @other.md',
-        'the text above its first section: Read this.',
+        'the text above the first section: Read this.',
         'comments: <!-- a note -->',
       ],
     );

@@ -433,7 +433,7 @@ describe('rules for agents', () => {
     ]);
     const top = read('AGENTS.md', '# A', 'Read this.', '', '- Use four spaces', '## Tests', '- Run them');
     assert.deepEqual(lines(top), ['A / Use four spaces', 'Tests / Run them']);
-    assert.deepEqual(top.left, [{ what: 'the text above its first section', text: 'Read this.' }]);
+    assert.deepEqual(top.left, [{ what: 'the text above the first section', text: 'Read this.' }]);
   });
 
   it('say which files they are for, as Cursor and Copilot write that', () => {

@@ -94,7 +94,10 @@ describe('drafts', () => {
     refused(within('a\n## [2026-01-01] Another\nb'), /--context contains the heading "## \[2026-01-01\] Another"/);
     refused(within('a\n\n# Top'), /heading "# Top"/);
     refused(within('a\n\n<!-- open'), /--context opens a HTML comment/);
-    refused(within('a\n\n<!-- INDEX:END -->'), /--context contains "<!-- INDEX:END -->", which marks text of another/);
+    refused(
+      within('a\n\n<!-- INDEX:END -->'),
+      /--context contains "<!-- INDEX:END -->", which marks a region managed by/,
+    );
     refused(within('```\nopen'), /opens a code fence/);
     refused(draft('convention', { body: '~~~' }), /opens a code fence/);
     check(within('a\n### Smaller\n\n```\n## in code\n```\n\n<!-- closed -->'));

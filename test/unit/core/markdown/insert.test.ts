@@ -168,7 +168,7 @@ describe('insertEntry', () => {
 
   it('refuses to write where nobody would see it', () => {
     const hidden = (text: string): void => {
-      assert.throws(() => insertEntry(text, draft('decision')), { code: 'bad_data', message: /Line 3 .*never ends/ });
+      assert.throws(() => insertEntry(text, draft('decision')), { code: 'bad_data', message: /Line 3 .*unclosed/ });
     };
     hidden('# D\n\n<!-- never closed\n');
     hidden('# D\n\n```\ncode\n');

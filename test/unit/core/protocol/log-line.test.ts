@@ -151,14 +151,14 @@ describe('line', () => {
     const digest = '"digest":"1.aaaaaaaaaaaaaaaaaaaaaa"}';
     const head = '{"id":"a","type":"task",';
     const said = (line: string): unknown => splitLine(bytes(line));
-    assert.equal(said(''), 'it has no digest at its end');
-    assert.equal(said(`{"x":1,${digest}`), 'it has no id and type at its start');
-    assert.equal(said(`${head}"x":1,${digest}`), 'it has no content after its type');
-    assert.equal(said(`${head}"content":"x\\",${digest}`), 'its content does not end');
+    assert.equal(said(''), 'the trailing digest is missing');
+    assert.equal(said(`{"x":1,${digest}`), 'the leading ID and type are missing');
+    assert.equal(said(`${head}"x":1,${digest}`), 'the content field is missing');
+    assert.equal(said(`${head}"content":"x\\",${digest}`), 'the content string is unterminated');
     const content = `${head}"content":"x","content_sha256":"${'a'.repeat(43)}",`;
-    assert.equal(said(`${head}"content":"x","origin":"a",${digest}`), 'it has no hash of its content after it');
-    assert.equal(said(`${content}"client":"a",${digest}`), 'it has no origin after that');
-    assert.equal(said(`${content}"origin":"a",${digest}`), 'it has no sequence after its stamps');
+    assert.equal(said(`${head}"content":"x","origin":"a",${digest}`), 'the content hash is missing');
+    assert.equal(said(`${content}"client":"a",${digest}`), 'the origin field is missing');
+    assert.equal(said(`${content}"origin":"a",${digest}`), 'the sequence field is missing');
   });
 
   it('reads a text only in the one form in which it is written', () => {

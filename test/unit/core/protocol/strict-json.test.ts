@@ -56,7 +56,7 @@ describe('strict JSON', () => {
 
   it('refuses a colon that follows no string at once, without a look at the last string', () => {
     for (const text of ['{"a":1,"b":{:}}', '{"a"::1}', ':', '["a",{"b":1:']) {
-      assert.throws(() => parseStrictJson(text), /a colon follows no key/);
+      assert.throws(() => parseStrictJson(text), /a colon has no key/);
     }
   });
 
