@@ -88,8 +88,8 @@ project files, Git, connection, address, DNS, TCP, TLS, HTTP, authentication,
 protocol, role, history, clock, outbox, AI agents, and which ctx is first on
 your PATH. Makes no changes.
 
-Exits with 0 if no check failed, even if there are warnings. Otherwise, exits
-with the code of the first failure, for example:
+Exit codes (set by the first failed check):
+  0   No check failed, although there may be warnings
   69  Hub unreachable
   73  Permission problem
   74  Disk problem

@@ -93,7 +93,7 @@ describe('drafts', () => {
       draft('decision', { fields: { ...draft('decision').fields, context: value } });
     refused(within('a\n## [2026-01-01] Another\nb'), /--context contains the heading "## \[2026-01-01\] Another"/);
     refused(within('a\n\n# Top'), /heading "# Top"/);
-    refused(within('a\n\n<!-- open'), /--context opens a HTML comment/);
+    refused(within('a\n\n<!-- open'), /--context has an unclosed HTML comment/);
     refused(
       within('a\n\n<!-- INDEX:END -->'),
       /--context contains "<!-- INDEX:END -->", which marks a region managed by/,

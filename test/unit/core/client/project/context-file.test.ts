@@ -114,7 +114,7 @@ describe('context file', () => {
   it('with a comment that never ends is refused, by line', async () => {
     const paths = project();
     fs.writeFileSync(paths.files.learning, '# L\n\n<!-- open\n');
-    await refusesUntouched(paths, draft('learning'), 'bad_data', /Line 3 opens a HTML comment/);
+    await refusesUntouched(paths, draft('learning'), 'bad_data', /Line 3 has an unclosed HTML comment/);
   });
 
   it('takes no entry that is larger than a hub takes, or that reads as structure', async () => {
