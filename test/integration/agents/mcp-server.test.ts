@@ -137,7 +137,7 @@ describe('ctx mcp', function () {
       assert.match(found, /learning · this project/);
     }
     const convention = { type: 'convention', title: 'Money is kept in cents', share: true };
-    assert.match(await agent.call('add_team_entry', convention), /ctx shares it later/);
+    assert.match(await agent.call('add_team_entry', convention), /ctx will share it later/);
     assert.ok(!logOf(hub).some(({ content }) => content.includes('Webhooks')));
   });
 
@@ -218,7 +218,10 @@ describe('ctx mcp', function () {
   it('says that the folder of --project is not there', async () => {
     const agent = await startAgent(billing, undefined, { args: ['--project', path.join(billing.dir, 'biling')] });
     agents.push(agent);
-    assert.match(await agent.refusal('search_team_knowledge', { query: 'timestamps' }), /no folder .*biling/);
+    assert.match(
+      await agent.refusal('search_team_knowledge', { query: 'timestamps' }),
+      /Folder .*biling does not exist/,
+    );
   });
 
   it('speaks the bare protocol, one message a line, and ends with its client, also with one that is killed', async () => {

@@ -47,11 +47,11 @@ describe('an agent', function () {
     const done = await update(RENEW, { state: 'done' });
     assert.match(done, /^Updated: \S+TASKS\.md:5, id \S+\.\n\n````diff\n(?: {2}\+ .*\n)+````$/);
     assert.equal(shop.read('TASKS.md'), TASKS.replace('[ ]', '[x]'));
-    assert.match(await update(RENEW, { state: 'done' }), /TASKS\.md:5 says so already\.$/);
+    assert.match(await update(RENEW, { state: 'done' }), /TASKS\.md:5 is already up to date\.$/);
     await update(RENEW, { state: 'open' });
     assert.equal(shop.read('TASKS.md'), TASKS);
     const id = await idOf('Money is in cents');
-    assert.match(await agent.refusal('update_team_entry', { id, state: 'done' }), /Only a task has a state/);
+    assert.match(await agent.refusal('update_team_entry', { id, state: 'done' }), /Only tasks have a state/);
   });
 
   it('corrects a part of a text, whatever its line breaks, and nothing else', async () => {
@@ -81,7 +81,7 @@ describe('an agent', function () {
       assert.match(await agent.refusal('update_team_entry', two), /would end the entry early or merge it/);
     }
     const change = { old_text: 'UTC has no clock changes', new_text: 'UTC never changes its clock', holds: true };
-    assert.match(await update('Store timestamps in UTC', change), /Its readers get the change\./);
+    assert.match(await update('Store timestamps in UTC', change), /Readers will receive the change\./);
     assert.match(logOf(hub).at(-1)?.content ?? '', /never changes its clock[\s\S]*\*\*Confirmed\*\*: 20/);
   });
 
@@ -89,7 +89,7 @@ describe('an agent', function () {
     succeeded(await shop.ctx(['add', 'convention', 'Ports start at 7000', '--share']));
     const old = logOf(hub).at(-1)?.id;
     const change = { old_text: 'Ports start at 7000', new_text: 'Every service listens above 8000' };
-    assert.match(await update('Ports start at 7000', change), /Its readers get the change\./);
+    assert.match(await update('Ports start at 7000', change), /Readers will receive the change\./);
     const newest = logOf(hub).at(-1);
     assert.deepEqual([newest?.content, newest?.supersedes], ['Every service listens above 8000', old]);
     const said = succeeded(await shop.ctx(['status'])).stdout;
@@ -112,6 +112,9 @@ describe('an agent', function () {
       /^Marked as wrong for everybody/,
     );
     succeeded(await shop.ctx(['connection', 'sync']));
-    assert.match(await agent.call('get_team_entries', { ids: [id] }), /wrong, says \S+: harmful: It sends the token/);
+    assert.match(
+      await agent.call('get_team_entries', { ids: [id] }),
+      /\S+ marked this wrong: harmful: It sends the token/,
+    );
   });
 });

@@ -140,7 +140,7 @@ describe('what ctx import writes', () => {
     put('docs/adr/0001-x.md', record('X', ...NYGARD));
     put('AGENTS.md', '# A\n\nThis is for agents.\n\n## Style\n\n- Four spaces\n');
     const first = succeeded(await project.ctx(['import', '--yes'])).stdout;
-    assert.match(first, /Needs review:\n {2}AGENTS\.md: Not imported: the text above its first section/);
+    assert.match(first, /Needs review:\n {2}AGENTS\.md: Not imported: the text above the first section/);
     assert.doesNotMatch(first, /README/);
     const [, id = ''] = /ctx:id=(\S+)/.exec(project.read('DECISIONS.md')) ?? [];
     const fields = ['--context', 'a new need', '--rationale', 'it fits', '--consequence', 'some work'];

@@ -62,7 +62,7 @@ describe('ctx import', () => {
       /Added decision to \.context\/DECISIONS\.md: Use UTC \(from docs\/adr\/0001-use-utc\.md\)/,
     );
     assert.match(first.stdout, /^Added 3 entries\.$/m);
-    assert.match(first.stderr, /note: docs\/adr\/README\.md: It contains no decision record/);
+    assert.match(first.stderr, /note: docs\/adr\/README\.md: No decision records/);
     const [today = ''] = titles()[1]?.split(' ') ?? [];
     assert.deepEqual(titles(), [
       '2999-01-01 Use Go',
@@ -139,7 +139,7 @@ describe('ctx import', () => {
   it('an empty file is no decision', async () => {
     put('docs/adr/0003-later.md', '\n');
     const finished = succeeded(await project.ctx(['import', 'docs/adr']));
-    assert.match(finished.stderr, /note: docs\/adr\/0003-later\.md: It contains no decision record/);
+    assert.match(finished.stderr, /note: docs\/adr\/0003-later\.md: No decision records/);
     assert.equal(titles().length, 2);
   });
 
@@ -153,10 +153,10 @@ describe('ctx import', () => {
     assert.deepEqual([kind, entries.length], ['imported', 2]);
     const reasons = Object.fromEntries(left.map(({ source, reason }) => [path.basename(source), reason]));
     assert.match(reasons['0003-latin.md'] ?? '', /not UTF-8/);
-    assert.match(reasons['0004-open.md'] ?? '', /code fence that never ends/);
+    assert.match(reasons['0004-open.md'] ?? '', /unclosed code fence/);
     assert.match(reasons['0005-yaml.md'] ?? '', /not valid YAML/);
     assert.equal(titles().length, 2);
-    assert.match((await project.ctx(['import', 'docs/adr/README.md'])).stderr, /contains no decision record/);
+    assert.match((await project.ctx(['import', 'docs/adr/README.md'])).stderr, /No decision records/);
     const missing = await project.ctx(['import', 'docs/nothing']);
     assert.deepEqual([missing.code, missing.stdout], [74, '']);
     assert.match(withSlashes(missing.stderr), /docs\/nothing: no such file or folder/);
@@ -237,11 +237,11 @@ describe('ctx import', () => {
     const changed = project.read('DECISIONS.md').replace('We do.', 'We do not.');
     fs.writeFileSync(project.file('DECISIONS.md'), changed);
     const again = succeeded(await project.ctx(['import', 'docs/adr']));
-    assert.match(again.stderr, /note: docs\/adr\/\S+: Already imported; it or its entry \S+ has changed since/);
+    assert.match(again.stderr, /note: docs\/adr\/\S+: Already imported as \S+, but .* has changed since/);
     assert.equal(project.read('DECISIONS.md'), changed);
     put('docs/adr/0002-use-tabs.md', record(2, 'Use tabs', '2021-01-01', 'New reasons.'));
     const third = succeeded(await project.ctx(['import', 'docs/adr']));
-    assert.doesNotMatch(third.stderr, /is gone from it/);
+    assert.doesNotMatch(third.stderr, /was removed from this file/);
     assert.equal(project.read('DECISIONS.md'), changed);
   });
 
@@ -269,7 +269,10 @@ describe('ctx import', () => {
     put('AGENTS.md', '# A\n\n## Style\n\n- Spaces\n');
     const again = succeeded(await project.ctx(['import', 'docs/adr', 'AGENTS.md']));
     assert.match(again.stdout, /^Added 1 entry, 2 updated\.$/m);
-    assert.match(again.stderr, /note: AGENTS\.md: "Tabs" is gone from it, but still in \.context\/CONVENTIONS\.md:\d+/);
+    assert.match(
+      again.stderr,
+      /note: AGENTS\.md: "Tabs" was removed from this file but is still in \.context\/CONVENTIONS\.md:\d+/,
+    );
     assert.equal(titles().length, 2);
     assert.match(project.read('DECISIONS.md'), /\*\*Status\*\*: Superseded by 2/);
     assert.match(project.read('DECISIONS.md'), /\*\*Source\*\*: docs\/adr\/0005-use-tabs\.md/);
@@ -282,7 +285,7 @@ describe('ctx import', () => {
     for (let time = 0; time < 2; time++) {
       const again = succeeded(await project.ctx(['import', 'docs/adr']));
       assert.match(again.stdout, /^Added 0 entries, 1 already imported\.$/m);
-      assert.match(again.stderr, /note: docs\/adr\/0001-use-utc\.md: "Use UTC" was deleted here, so it stays out/);
+      assert.match(again.stderr, /note: docs\/adr\/0001-use-utc\.md: Skipped "Use UTC" because it was deleted locally/);
     }
     assert.deepEqual(titles(), ['2021-01-01 Use tabs']);
     succeeded(await project.ctx(['import', 'docs/adr/0001-use-utc.md']));

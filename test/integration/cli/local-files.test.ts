@@ -180,7 +180,7 @@ describe('ctx on local files', function () {
     fails(await run(['add', 'task', '-', '--file', 'y']), 64, /standard input/);
     fs.writeFileSync(path.join(dir, 'latin1.md'), Buffer.from([0x61, 0xe9]));
     fails(await run(['add', 'task', '--file', 'latin1.md']), 65, /not UTF-8/);
-    fails(await run(['add', 'task', 'Hides the rest', '--file', '-'], '<!-- open'), 65, /never ends/);
+    fails(await run(['add', 'task', 'Hides the rest', '--file', '-'], '<!-- open'), 65, /unclosed/);
   });
 
   it('answers add --json with one line, and the same id again with the same place', async () => {

@@ -117,8 +117,8 @@ describe('ctx review', function () {
     assert.deepEqual(
       found.map(({ title, why }) => [title, why]),
       [
-        ['Payments are retried in one place', ['The code it names is gone since 2026-04-01: src/http/retry.ts.']],
-        ['Dates are written by `src/dates.ts`', ['The code it names has moved: src/dates.ts, now src/time.ts.']],
+        ['Payments are retried in one place', ['Referenced file deleted on 2026-04-01: src/http/retry.ts.']],
+        ['Dates are written by `src/dates.ts`', ['Referenced file moved: src/dates.ts, now src/time.ts.']],
       ],
     );
   });
@@ -150,7 +150,7 @@ describe('ctx review', function () {
     succeeded(await shop.ctx(['connection', 'publish', '--id', own.id]));
     commit('2026-06-01', () => fs.rmSync(path.join(shop.dir, 'src/pool.ts')));
     const publish = ['connection', 'publish', '--changed'];
-    const doubt = 'The code it names is gone since 2026-06-01: src/pool.ts.';
+    const doubt = 'Referenced file deleted on 2026-06-01: src/pool.ts.';
     assert.ok(succeeded(await shop.ctx([...publish, '--dry-run'])).stderr.includes(doubt));
     assert.match(succeeded(await shop.ctx(publish)).stdout, /pool\.ts` \(not confirmed: mentions deleted code\)$/m);
     const read = async (): Promise<Listed | undefined> => {
@@ -220,7 +220,7 @@ describe('ctx review', function () {
     );
     assert.deepEqual([moment?.standing, moment?.replaced_for?.map(({ project }) => project)], ['holds', ['web']]);
     const [doubt] = await answer(shop, 'review');
-    assert.match(doubt?.why?.join() ?? '', /^web has replaced it for itself on 20\d\d-\d\d-\d\d: "Use date-fns"\.$/);
+    assert.match(doubt?.why?.join() ?? '', /^web switched to a different entry on 20\d\d-\d\d-\d\d: "Use date-fns"\.$/);
   });
 
   it('a flag on an entry that was edited reaches its owner, who can settle it', async () => {
@@ -237,7 +237,7 @@ describe('ctx review', function () {
     succeeded(await shop.ctx(['connection', 'sync']));
     const [doubt] = await answer(shop, 'review');
     assert.deepEqual([doubt?.id, doubt?.why?.length], [first.id, 1]);
-    assert.match(doubt?.why?.[0] ?? '', /^Flagged: wrong, says .*: They are text\.$/);
+    assert.match(doubt?.why?.[0] ?? '', /^Flagged: \S+ marked this wrong: They are text\.$/);
     succeeded(await shop.ctx(['review', 'confirm', first.id]));
     assert.equal(await flagOf(shop), undefined);
     succeeded(await web.ctx(['connection', 'sync']));
@@ -263,10 +263,10 @@ describe('ctx review', function () {
   it('an agent checks the entries, and changes only those that it names', async () => {
     const agent = await startAgent(shop);
     const text = await agent.call('review_team_knowledge', {});
-    assert.match(text, /^Entries 1 to \d of \d\. 1 have a reason for doubt/);
+    assert.match(text, /^Entries 1 to \d of \d\. 1 may be stale/);
     const errors = (await answer(shop, 'list', 'decision')).find(({ title }) => title === 'Errors have codes');
     assert.ok(errors !== undefined && text.includes(errors.id));
-    assert.match(text, /\n\nAlready marked as past:\n[^]*Payments are retried/);
+    assert.match(text, /\n\nAlready marked as obsolete:\n[^]*Payments are retried/);
     const before = shop.read('DECISIONS.md');
     await agent.call('update_team_entry', {
       id: errors.id,
@@ -275,7 +275,7 @@ describe('ctx review', function () {
     const added = '\n\n**Questions**: How do I name a failure? Numbers for faults?';
     const at = before.indexOf('\n\n---', before.indexOf('Errors have codes'));
     assert.equal(shop.read('DECISIONS.md'), before.slice(0, at) + added + before.slice(at));
-    assert.match(await agent.refusal('update_team_entry', { id: errors.id }), /Say whether the entry holds/);
+    assert.match(await agent.refusal('update_team_entry', { id: errors.id }), /Nothing to update/);
     await agent.close();
   });
 
@@ -324,14 +324,14 @@ describe('ctx review', function () {
     succeeded(await web.ctx([...other, '--share']));
     succeeded(await shop.ctx(['connection', 'sync']));
     const doubts = (await answer(shop, 'review')).filter(({ title }) => title === 'Amounts are integers');
-    assert.match(doubts[0]?.why?.join() ?? '', /^web has replaced it for itself/);
+    assert.match(doubts[0]?.why?.join() ?? '', /^web switched to a different entry/);
     for (const [project, id] of [
       [shop, first],
       [web, foreign?.id ?? ''],
     ] as const) {
       const { stdout } = succeeded(await project.ctx(['list', 'decision']));
       assert.match(stdout, /\[replaced by web\] Amounts are integers/);
-      assert.match(succeeded(await project.ctx(['show', id])).stdout, /^note: +web has replaced this for itself on/m);
+      assert.match(succeeded(await project.ctx(['show', id])).stdout, /^note: +web switched to a different entry on/m);
     }
     succeeded(await shop.ctx(['review', 'confirm', first]));
     assert.ok(!titlesOf(await answer(shop, 'review')).includes('Amounts are integers'), 'its owner has answered');
@@ -380,9 +380,9 @@ describe('ctx review', function () {
     assert.deepEqual(
       found.flatMap(({ why }) => why),
       [
-        'The code it names is gone since 2026-08-03: src/moved.ts.',
-        'The code it names is gone since 2026-08-03: src/fixtures/order.json.',
-        'The code it names has moved: src/twice.ts, now src/twice-3.ts.',
+        'Referenced file deleted on 2026-08-03: src/moved.ts.',
+        'Referenced file deleted on 2026-08-03: src/fixtures/order.json.',
+        'Referenced file moved: src/twice.ts, now src/twice-3.ts.',
       ],
     );
   });
