@@ -224,7 +224,7 @@ export class EntryIndex {
     return this.read((sql) => {
       const found = search(sql, parseQuery(query), reader, { ...limits, from, after: 0 }, limit);
       const hits = found.map(({ entry, line }) => ({ entry: forAgent(sql, entry, reader), line }));
-      const text = hits.length === 0 ? NOTHING_FOUND : formatHitList(hits, 'best first', TELL_USER);
+      const text = hits.length === 0 ? NOTHING_FOUND : formatHitList(hits, 'most relevant first', TELL_USER);
       return { text, sequences: hits.map(({ entry }) => entry.sequence) };
     });
   }

@@ -50,7 +50,10 @@ describe('/mcp on a hub', function () {
   it('searches and shows entries in both protocol revisions', async () => {
     assert.match(invited.url, /^https:\/\/.*:\d+\/mcp$/);
     for (const revision of ['2025-11-25', '2026-07-28'] as const) {
-      assert.match(await search('dates', revision), /^1 entry, best first[^]*decision · shop[^]*Dates are in UTC/);
+      assert.match(
+        await search('dates', revision),
+        /^1 entry, most relevant first[^]*decision · shop[^]*Dates are in UTC/,
+      );
     }
     const agent = await connectAgent(hub.address, tokenOf(invited));
     assert.deepEqual(
@@ -67,7 +70,7 @@ describe('/mcp on a hub', function () {
   it("shows other users' marks, and omits hidden entries", async () => {
     const [dates, money] = logOf(hub);
     succeeded(await shop.ctx(['flag', dates?.id ?? '', 'outdated', 'Now local time']));
-    assert.match(await search('dates UTC'), /outdated, says .*Now local time/);
+    assert.match(await search('dates UTC'), /marked this outdated: Now local time/);
     await operator('hide', `shop/${money?.id ?? ''}`);
     assert.match(await search('money cents'), /^Nothing found/);
     await operator('show', `shop/${money?.id ?? ''}`);
