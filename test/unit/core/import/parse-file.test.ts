@@ -12,7 +12,7 @@ function only(file: string, lines: readonly string[]): ParsedEntry {
 }
 
 describe('a decision record', () => {
-  it('of adr-tools comes over with date, status and its three sections', () => {
+  it('in adr-tools format is imported with its date, status and three sections', () => {
     const { title, date, fields, body } = only('doc/adr/0012-store-times-in-utc.md', [
       ...['# 12. Store times in UTC', '', 'Date: 2021-03-04', '', '## Status', '', 'Accepted', ''],
       ...['Superseded by [14. Use epochs](0014-use-epochs.md)', '', '## Context', '', 'Two services disagreed.', ''],
@@ -27,7 +27,7 @@ describe('a decision record', () => {
     });
   });
 
-  it('of MADR 4 does too: front matter, reason, consequences below the outcome, and what we have no field for', () => {
+  it('in MADR 4 format is imported with front matter, rationale, nested consequences and extra sections', () => {
     const { title, date, fields } = only('docs/decisions/0003-cache.md', [
       ...[
         '---',
@@ -58,7 +58,7 @@ describe('a decision record', () => {
     });
   });
 
-  it('of MADR 2 does too: a list above the sections, consequences by their sign', () => {
+  it('in MADR 2 format is imported with its metadata list and positive and negative consequences', () => {
     const { fields, date } = only('docs/adr/0001-x.md', [
       ...['# Use X', '', '* Status: accepted', '* Deciders: Ada', '* Date: 2019-01-02', '', 'Technical Story: #12', ''],
       ...[
@@ -85,7 +85,7 @@ describe('a decision record', () => {
     });
   });
 
-  it('in other clothes is known all the same', () => {
+  it('is recognized in other layouts', () => {
     const underlined = only('adr/use-y.md', ['ADR-0007: Use Y', '=======', '', 'Context', '-------', '', 'Why not.']);
     assert.deepEqual([underlined.title, underlined.fields], ['Use Y', { context: 'Why not.' }]);
     const top = only('adr/2023-02-01-use-z.md', [
@@ -124,7 +124,7 @@ describe('a decision record', () => {
     assert.deepEqual([table.date?.day, table.fields['status']], ['2020-02-03', 'Draft']);
   });
 
-  it('is no README and no template; one whose front matter is broken says so', () => {
+  it('is not a README or a template, and invalid front matter is reported', () => {
     assert.deepEqual(parseImportFile('docs/adr/README.md', '# Decisions\n\nSee [1](0001.md).').entries, []);
     assert.deepEqual(parseImportFile('docs/adr/adr-template.md', '# {title}\n\n## Context\n\n{why}').entries, []);
     assert.throws(
@@ -135,8 +135,8 @@ describe('a decision record', () => {
   });
 });
 
-describe('a file of instructions', () => {
-  it('gives each item of a list, and each section that says more as a whole', () => {
+describe('an instructions file', () => {
+  it('yields an entry for each list item, and one for each longer section', () => {
     const { entries, left } = parseImportFile(
       'AGENTS.md',
       [
@@ -177,7 +177,7 @@ describe('a file of instructions', () => {
 });
 
 describe('a theme file', () => {
-  it('keeps dates and ids, and is of the type that its folder says', () => {
+  it('keeps dates and IDs, and takes its entry type from its folder', () => {
     const text =
       '# Hooks\n\n## [2026-01-02-030405] Hooks run twice <!-- ctx:id=abc -->\n\n**Context**: c\n\n**Lesson**: l\n';
     const entry = only('.context/learnings/hooks.md', [text]);

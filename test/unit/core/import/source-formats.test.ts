@@ -1,4 +1,4 @@
-/** What teams have written, in the forms that they use. */
+/** Tests importing the formats that teams use in practice. */
 import assert from 'node:assert/strict';
 import { findDate } from '../../../../core/markdown/dates';
 import { isDefaultLocation } from '../../../../core/import/source-locations';
@@ -7,7 +7,7 @@ import { parseImportFile } from '../../../../core/import/parse-file';
 const read = (file: string, ...lines: string[]): ReturnType<typeof parseImportFile> =>
   parseImportFile(file, lines.join('\n'));
 
-/** `day title | field: text | …` */
+/** Formats each entry as `day title | field: text | …`. */
 const lines = (found: ReturnType<typeof parseImportFile>): string[] =>
   found.entries.map(({ date, title, section, fields, body }) =>
     [
@@ -39,7 +39,7 @@ describe('a date', () => {
   for (const [text, day] of Object.entries(days)) {
     it(`"${text}" is ${day}`, () => assert.equal(findDate(text)?.day, day));
   }
-  it('may have two readings, or be none', () => {
+  it('may be ambiguous or invalid', () => {
     assert.deepEqual(findDate('05/02/2018'), { day: '2018-02-05', other: '2018-05-02', text: '05/02/2018' });
     assert.deepEqual(
       [findDate('30/02/2018'), findDate('version 1.2.2024.5'), findDate('')],
@@ -49,7 +49,7 @@ describe('a date', () => {
 });
 
 describe('one file with many decisions', () => {
-  it('has them below headings with labels', () => {
+  it('is split at labeled headings', () => {
     const found = read(
       'DECISIONS.md',
       ...[
@@ -70,7 +70,7 @@ describe('one file with many decisions', () => {
     ]);
   });
 
-  it('has them in a table, but an index is none', () => {
+  it('is read from a table, unless the table is an index', () => {
     const table = [
       '| Date | Decision | Rationale |',
       '|---|---|---|',
@@ -86,7 +86,7 @@ describe('one file with many decisions', () => {
     assert.deepEqual(lines(read('docs/adr/README.md', '# Log', '', '- [2024-03-04 Pino](0001-pino.md)')), []);
   });
 
-  it('has them as chapter 9 of arc42, in German', () => {
+  it('is read from chapter 9 of a German arc42 document', () => {
     const found = read(
       'docs/09_architecture_decisions.md',
       ...[
@@ -106,7 +106,7 @@ describe('one file with many decisions', () => {
     ]);
   });
 
-  it('has them in a chapter of a longer text', () => {
+  it('is read from a chapter of a longer document', () => {
     const found = read(
       'docs/arc42.md',
       ...['# Shop', '', '# 8. Concepts', '', 'Logs in JSON.', '', '# 9. Architecture decisions', ''],
@@ -126,7 +126,7 @@ describe('one file with many decisions', () => {
     assert.match(found.left.map(({ text }) => text).join('\n'), /Logs in JSON[^]*10\. Risks/);
   });
 
-  it('has them with and without labels, below years', () => {
+  it('is read from labeled and unlabeled headings grouped by year', () => {
     const found = read(
       'docs/decisions.md',
       ...['# Decisions', '', '## 2024', '', '### 2024-02-01: Use pnpm', '', 'Faster.', ''],
@@ -139,7 +139,7 @@ describe('one file with many decisions', () => {
     ]);
   });
 
-  it('has only their parts as headings, again and again', () => {
+  it('is split at repeating section headings', () => {
     const one = (what: string): string[] => ['## Decision', '', `* ${what}.`, '', '## Rationale', '', '* Because.', ''];
     const found = read('memory-bank/decisionLog.md', '# Decision Log', '', ...one('Use SQLite'), ...one('Use tabs'));
     assert.deepEqual(
@@ -149,8 +149,8 @@ describe('one file with many decisions', () => {
   });
 });
 
-describe('a log whose lines have dates', () => {
-  it('has a decision in each, as lines, items and paragraphs', () => {
+describe('a log with dated lines', () => {
+  it('yields one decision per line, list item or paragraph', () => {
     const roo = read(
       'memory-bank/decisionLog.md',
       ...[
@@ -179,7 +179,7 @@ describe('a log whose lines have dates', () => {
     ]);
   });
 
-  it('may give each decision its parts', () => {
+  it('may have fields for each decision', () => {
     const one = (day: string, what: string): string[] => [
       ...['---', '### Decision', `[2025-08-${day} 10:49:40] - ${what}.`, '', '**Rationale:**', 'Because.', ''],
       ...['**Implications/Details:**', '- some', ''],
@@ -193,7 +193,7 @@ describe('a log whose lines have dates', () => {
     );
   });
 
-  it('is none if the dates are those of one decision', () => {
+  it('is not split if the dates belong to a single decision', () => {
     const record = [
       '# Use Go',
       '',
@@ -210,8 +210,8 @@ describe('a log whose lines have dates', () => {
   });
 });
 
-describe('what other programs write', () => {
-  it('Notion: an id behind each name, and labels below the title', () => {
+describe('formats of other tools', () => {
+  it('Notion: an ID after each name, and labels below the title', () => {
     const file = 'Decisions 0a1b2c3d4e5f60718293a4b5c6d7e8f9/Use Redis 9f8e7d6c5b4a39281706f5e4d3c2b1a0.md';
     assert.deepEqual(
       lines(read(file, '# Use Redis', '', 'Status: Accepted', 'Date: March 4, 2024', '', '## Why', '', 'x')),
@@ -219,7 +219,7 @@ describe('what other programs write', () => {
     );
   });
 
-  it('Obsidian: properties, no title, and links in brackets', () => {
+  it('Obsidian: properties, no title, and wiki links', () => {
     const note = [
       '---',
       'status: accepted',
@@ -236,7 +236,7 @@ describe('what other programs write', () => {
     ]);
   });
 
-  it('a folder of RFCs: the first section is no title', () => {
+  it('an RFC folder: the first section is not the title', () => {
     const rfc = [
       '- Feature Name: flags',
       '- Start Date: 2024-03-18',
@@ -253,7 +253,7 @@ describe('what other programs write', () => {
     assert.ok(isDefaultLocation('rfcs/0001-feature-flags.md') && !isDefaultLocation('rfcs/README.md'));
   });
 
-  it('lines that only name a part', () => {
+  it('plain lines used as section headings', () => {
     const one = (number: number, what: string): string[] => [
       ...[`# ADR-00${number}`, '', 'Title', '', what, '', 'Status', '', 'Accepted', '', 'Reason', '', '- Fast', ''],
     ];
@@ -263,7 +263,7 @@ describe('what other programs write', () => {
     ]);
   });
 
-  it('other languages: what stands below each decision has the same names', () => {
+  it('other languages: the same section names repeat under each decision', () => {
     const one = (what: string): string[] => [
       `## Решение: ${what}`,
       '',
@@ -283,8 +283,8 @@ describe('what other programs write', () => {
   });
 });
 
-describe('the usual places', () => {
-  it('are told by the names of folders and files', () => {
+describe('conventional locations', () => {
+  it('are recognized by folder and file names', () => {
     const known = [
       'adr-007-use-go.md',
       'doc/arch/ADR-12.md',
@@ -299,7 +299,7 @@ describe('the usual places', () => {
 });
 
 describe('a decision record', () => {
-  it('has sections in other languages, and other markup', () => {
+  it('may have sections in other languages and other markup', () => {
     const french = [
       '# 1. Redis',
       '',
@@ -326,7 +326,7 @@ describe('a decision record', () => {
     ]);
   });
 
-  it('has a title without its number, and labels with a wide colon', () => {
+  it('has the number stripped from its title, and may use full-width colons in labels', () => {
     const title = (text: string): string | undefined =>
       read('adr/0001-x.md', `# ${text}`, '## Decision', 'y').entries[0]?.title;
     for (const label of ['Besluit 2:', 'ADR 7 :', 'TEP-0001:', 'Entscheidung 5 –', 'Décision n° 3 :', '決定 4:'])
@@ -338,14 +338,14 @@ describe('a decision record', () => {
     assert.deepEqual(lines(japanese), ['2023-04-05 Redis | decision: y']);
   });
 
-  it('may have its title in front matter only, and a template too', () => {
+  it('may have its title only in front matter, as may a template', () => {
     const record = (title: string): string[] =>
       lines(read('docs/adr/adr-038.md', '---', 'id: 038', `title: ${title}`, '---', '', '## Decision', 'y'));
     assert.match(record('ADR-038: Rodauth Gating')[0] ?? '', /^Rodauth Gating \|/);
     assert.deepEqual(record('ADR-000: [Short Title]'), []);
   });
 
-  it('takes its day from a line below the title, but not from a sentence', () => {
+  it('takes its date from a line below the title, but not from a sentence', () => {
     const day = (text: string): string | undefined =>
       read('adr/0001-x.adoc', '= X', text, '', '== Decision', 'y').entries[0]?.date?.day;
     assert.equal(day('Jane Doe <jane@example.org>\n2021-07-08'), '2021-07-08');
@@ -353,7 +353,7 @@ describe('a decision record', () => {
     assert.equal(day('Since the outage of 2019-01-01 we have had two regions, which cost a lot.'), undefined);
   });
 
-  it('takes its day from front matter, a list of steps, or the folder', () => {
+  it('takes its date from front matter, a status history, or the folder name', () => {
     const day = (file: string, ...text: string[]): string | undefined => read(file, ...text).entries[0]?.date?.day;
     assert.equal(
       day('teps/0001-x.md', '---', "creation-date: '2020-10-20'", 'last-updated: 2021-01-01', '---', '# X'),
@@ -366,7 +366,7 @@ describe('a decision record', () => {
     assert.equal(day('adr/2022-09-01-x/README.md', '# X', '## Decision', 'y'), '2022-09-01');
   });
 
-  it('may be one sentence, and keeps what is above its title', () => {
+  it('may be a single sentence, and keeps text above its title', () => {
     const sentence = 'In the context of logins, facing lost sessions, we decided for Redis, to achieve one place.';
     const [entry] = read('adr/0001-x.md', '*Replaced.*', '', '# X', '', '## Y-statement', '', sentence).entries;
     assert.deepEqual([entry?.fields['decision'], entry?.body], [sentence, '*Replaced.*']);
@@ -374,7 +374,7 @@ describe('a decision record', () => {
 });
 
 describe('rules for agents', () => {
-  it('are read without headings, below top ones, and below repeated ones', () => {
+  it('are read with no headings, top-level headings, or repeated headings', () => {
     assert.deepEqual(lines(read('.cursorrules', '- a', '- b')), ['a', 'b']);
     assert.deepEqual(lines(read('.cursorrules', 'Naming', '- a', '', 'Tests:', '- b')), ['Naming / a', 'Tests / b']);
     assert.deepEqual(lines(read('CLAUDE.md', '# Commands', '- a', '# Style', '- b')), ['Commands / a', 'Style / b']);
@@ -394,7 +394,7 @@ describe('rules for agents', () => {
     assert.equal(new Set(twice.entries.map(({ key }) => key)).size, 3);
   });
 
-  it('may be short paragraphs or lines; longer texts stay whole', () => {
+  it('may be short paragraphs or lines, while longer text is not split', () => {
     assert.deepEqual(lines(read('CONVENTIONS.md', '# Conventions', '', 'Use four spaces.', '', 'Names say\nunits.')), [
       'Conventions / Use four spaces.',
       'Conventions / Names say units.',
@@ -408,7 +408,7 @@ describe('rules for agents', () => {
     ]);
   });
 
-  it('are their own beside a paragraph, and keep what leads into them', () => {
+  it('are separate from an adjacent paragraph, and keep their lead-in text', () => {
     const style = ['We care for readable code.', '', '- Use four spaces', '- Names say units', '  - such as `ms`'];
     assert.deepEqual(lines(read('AGENTS.md', '# A', '## Style', ...style, '## Tests', '- Run them')), [
       'Style: We care for readable code.',
@@ -436,7 +436,7 @@ describe('rules for agents', () => {
     assert.deepEqual(top.left, [{ what: 'the text above the first section', text: 'Read this.' }]);
   });
 
-  it('say which files they are for, as Cursor and Copilot write that', () => {
+  it('keep their file scope from Cursor and Copilot front matter', () => {
     const cursor = read(
       '.cursor/rules/ts.mdc',
       '---',
@@ -459,7 +459,7 @@ describe('rules for agents', () => {
     assert.deepEqual(lines(read('hub/AGENTS.md', '# Hub', '- a')), ['Hub / a | Applies to: `hub/**`']);
   });
 
-  it('keep code as it is', () => {
+  it('preserve code verbatim', () => {
     const code = ['Put `<!-- a -->`:', '', '```html', '<!-- b -->', '# c', '@d.md', '```'];
     assert.deepEqual(lines(read('AGENTS.md', '# A', '## Marks', ...code)), [
       `Marks: Put \`<!-- a -->\` | ${code.join('\n')}`,

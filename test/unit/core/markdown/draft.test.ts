@@ -27,7 +27,7 @@ const refused = (wanted: Draft, message: RegExp): void => {
 };
 
 describe('drafts', () => {
-  it('need every required field, named as the caller names it', () => {
+  it("must have every required field, and errors use the caller's field names", () => {
     for (const type of ENTRY_TYPES) check(draft(type));
     for (const type of ['decision', 'learning'] as const) {
       for (const field of getTypeInfo(type).required) {
@@ -39,7 +39,7 @@ describe('drafts', () => {
     refused(draft('decision', { fields: {} }), /--context, --rationale, --consequence/);
   });
 
-  it('take no placeholder for an answer', () => {
+  it('reject placeholder values', () => {
     const empty = [
       'TBD',
       'tbd.',
@@ -88,7 +88,7 @@ describe('drafts', () => {
     for (const value of meant) assert.ok(!isPlaceholder(value), value);
   });
 
-  it('cannot end their entry or hide what follows', () => {
+  it('cannot break out of their entry or hide the following text', () => {
     const within = (value: string): Draft =>
       draft('decision', { fields: { ...draft('decision').fields, context: value } });
     refused(within('a\n## [2026-01-01] Another\nb'), /--context contains the heading "## \[2026-01-01\] Another"/);
@@ -103,14 +103,14 @@ describe('drafts', () => {
     check(within('a\n### Smaller\n\n```\n## in code\n```\n\n<!-- closed -->'));
   });
 
-  it('hold only what their type has', () => {
+  it('accept only the fields of their type', () => {
     refused(draft('task', { fields: { context: 'why' } }), /no --context/);
     refused(draft('task', { priority: 'very high' }), /--priority/);
     refused(draft('task', { section: 'TBD' }), /--section/);
     check(draft('decision', { fields: { ...draft('decision').fields, 'alternatives considered': 'none was better' } }));
   });
 
-  it('are cleaned: one-line titles, LF, no controls, no blank lines around', () => {
+  it('are normalized: one-line titles, LF, no control characters, no surrounding blank lines', () => {
     const cleaned = cleanDraft(
       draft('learning', {
         title: '  a\n b\u0007\u202Bc ',
@@ -123,7 +123,7 @@ describe('drafts', () => {
     assert.equal(cleaned.body, undefined);
   });
 
-  it('come back as they were written, whatever the words', () => {
+  it('round-trip with any text', () => {
     const words = fc
       .array(
         fc.oneof(
@@ -190,7 +190,7 @@ describe('drafts', () => {
         }
         const text = applySplice(around[wanted.type], insertEntry(around[wanted.type], wanted));
         const found = parseContext(wanted.type, text).entries.filter(({ id }) => id === wanted.id);
-        // The writer (context-file.ts) refuses text that reads as structure, with the same comparison.
+        // The writer (context-file.ts) uses the same comparison to reject text that would be parsed as structure.
         if (found.length !== 1 || found[0]?.title !== getParsedTitle(wanted)) return;
         written++;
         const [entry] = found;
@@ -208,7 +208,7 @@ describe('drafts', () => {
     assert.ok(written > 500, `${written} of 1500 were written`);
   });
 
-  it('are read from the form in which entries are shared', () => {
+  it('can be parsed from the shared entry format', () => {
     const content =
       'Title\n\nfirst words\n\n**Context**: a\nb\n\n**Lessons**:\n- c\n\n```\n**Application**: code\n```\n\n**Application**: d';
     assert.deepEqual(parseContent('learning', content), {

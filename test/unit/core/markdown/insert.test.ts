@@ -87,7 +87,7 @@ function checkAll(files: readonly SampleFile[]): void {
 }
 
 describe('insertEntry', () => {
-  it('changes only the place of insertion, in every fixture and every variant of it', () => checkAll(fixtures()));
+  it('changes nothing but the insertion point, in every fixture and variant', () => checkAll(fixtures()));
 
   withSamples('changes only the place of insertion, in every variant', (files) => {
     // Testing all sections of a long file would take minutes and find nothing new.
@@ -99,7 +99,7 @@ describe('insertEntry', () => {
     }
   });
 
-  it('puts decisions and learnings first, with a rule between', () => {
+  it('puts decisions and learnings first, separated by a horizontal rule', () => {
     const before = '# Decisions\n\n## [2026-01-01] Old\n\ntext\n';
     assert.equal(
       add(before, draft('learning')),
@@ -108,7 +108,7 @@ describe('insertEntry', () => {
     );
   });
 
-  it('fills in what a decision decided and its status', () => {
+  it("fills in a decision's outcome and status", () => {
     assert.equal(
       add('', draft('decision')),
       '## [2026-06-01-120000] A new entry\n\n<!-- ctx:id=0197-new -->\n\n**Status**: Accepted\n\n**Context**: Why now\n\n' +
@@ -116,7 +116,7 @@ describe('insertEntry', () => {
     );
   });
 
-  it('goes above the first section when there is no entry yet, and after the template when there is nothing', () => {
+  it('inserts above the first section if there are no entries, or after the template if there are no sections', () => {
     const themes = '# Decisions\n\n## Themes\n\n- a\n';
     assert.match(add(themes, draft('decision')), /^# Decisions\n\n## \[2026[^]*- two\n\n---\n\n## Themes\n\n- a\n$/);
     for (const type of ENTRY_TYPES) {
@@ -126,7 +126,7 @@ describe('insertEntry', () => {
     }
   });
 
-  it('puts list items after the last one of their section, in its style', () => {
+  it('appends a list item to its section, matching the existing style', () => {
     const conventions = '# C\n\n## A\n\n- a1\n- a2\n  - nested\n\n### Sub\n\n- s1\n\n## B\n\n* b1\n\n* b2\n\nprose\n';
     const id = ' <!-- ctx:id=0197-new -->';
     assert.ok(
@@ -139,7 +139,7 @@ describe('insertEntry', () => {
     );
   });
 
-  it('makes a missing section: above the themes, else at the end', () => {
+  it('creates a missing section above the themes, or else at the end', () => {
     const id = ' <!-- ctx:id=0197-new -->';
     assert.equal(
       add('# C\n\n## Themes\n\n- x\n', draft('convention', { section: 'New' })),
@@ -166,7 +166,7 @@ describe('insertEntry', () => {
     assert.equal(parseContext('convention', text).entries[0]?.content, 'A new entry\n\nMore.\n\n```\ncode\n```');
   });
 
-  it('refuses to write where nobody would see it', () => {
+  it('rejects an insertion that would not be visible', () => {
     const hidden = (text: string): void => {
       assert.throws(() => insertEntry(text, draft('decision')), { code: 'bad_data', message: /Line 3 .*unclosed/ });
     };
@@ -175,7 +175,7 @@ describe('insertEntry', () => {
     assert.throws(() => insertEntry('# T\n', draft('task', { section: 'themes' })), { code: 'invalid' });
   });
 
-  it('never lands inside a comment, code or a managed block, whatever the document', () => {
+  it('never inserts inside a comment, code or a managed block, in any document', () => {
     const LINES = [
       '',
       '',
@@ -209,7 +209,7 @@ describe('insertEntry', () => {
         try {
           checkSplice(text, draft(type, bullets ? { section: where } : {}), JSON.stringify(text));
         } catch (error) {
-          // A refusal is correct if the file ends within an unclosed block.
+          // A rejection is correct if the file ends inside an unclosed block.
           if ((error as { code?: string }).code !== 'bad_data') throw error;
         }
       }),

@@ -67,8 +67,8 @@ const anyEntry = fc.record({
   meta: fc.option(fc.record({ display_name: fc.string({ maxLength: 40 }) }), { nil: undefined }),
 }) as fc.Arbitrary<Undigested>;
 
-describe('line', () => {
-  it('is the golden file, byte for byte', () => {
+describe('log line', () => {
+  it('matches the golden file byte for byte', () => {
     const golden = fs.readFileSync('test/support/fixtures/golden/entries.jsonl', 'utf8').trimEnd().split('\n');
     const inputs: [TextFields, number][] = [
       [entry(), 1],
@@ -94,7 +94,7 @@ describe('line', () => {
     assert.deepEqual(lines, golden);
   });
 
-  it('keeps the documented member order', () => {
+  it('uses the documented field order', () => {
     const line = lineText(sha256, entry({ meta: { host: 'h' }, supersedes: 'e-0' }), '0.x', 1).text;
     assert.deepEqual(
       Object.keys(JSON.parse(line) as object).join(' '),
@@ -118,7 +118,7 @@ describe('line', () => {
     );
   });
 
-  it('every single changed byte of a line is found: by its digest, by the hash of its content, or by its shape', () => {
+  it('detects any changed byte through the digest, the content hash or the format', () => {
     const checked = (line: Uint8Array): unknown =>
       new ChainChecker({ sequence: 0, digest: computeEmptyLogDigest(HUB_ID, sha256) }, []).check(line, 0, line.length);
     const fields = entry({ meta: { display_name: 'Ada' }, supersedes: 'e-0' });
@@ -133,7 +133,7 @@ describe('line', () => {
     }
   });
 
-  it('a text that was taken back leaves the chain whole: spaces stand in its place, and nothing else may', () => {
+  it('keeps the hash chain intact when retracted text is replaced with spaces, and only spaces', () => {
     const previous = computeEmptyLogDigest(HUB_ID, sha256);
     const line = bytes(lineText(sha256, entry(), previous, 1).text);
     const parts = splitLine(line);
@@ -147,7 +147,7 @@ describe('line', () => {
     assert.equal(check(), 'its content does not match its hash');
   });
 
-  it('names what a line lacks', () => {
+  it('reports missing fields', () => {
     const digest = '"digest":"1.aaaaaaaaaaaaaaaaaaaaaa"}';
     const head = '{"id":"a","type":"task",';
     const said = (line: string): unknown => splitLine(bytes(line));
@@ -161,14 +161,14 @@ describe('line', () => {
     assert.equal(said(`${content}"origin":"a",${digest}`), 'the sequence field is missing');
   });
 
-  it('reads a text only in the one form in which it is written', () => {
+  it('accepts only the canonical encoding of content', () => {
     for (const each of ['', 'Use UTC', '"quoted" \\ Grüße\n\u0001 \ufeff', '\ufeff'])
       assert.equal(decodeJsonString(encodeJsonString(each)), each);
     for (const other of ['"', '\n', '\\u0041', '\\/', '\\u000A', '\\ud800', '\\x'])
       assert.equal(decodeJsonString(bytes(other)), undefined);
   });
 
-  it('writes content and meta just as JSON does, whatever they hold', () => {
+  it('serializes any content and meta as standard JSON', () => {
     const any = fc.string({ unit: 'binary', maxLength: 30 });
     fc.assert(
       fc.property(any, fc.option(any), (text, tool) => {

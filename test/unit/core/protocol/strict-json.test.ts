@@ -15,7 +15,7 @@ function refused(text: string): boolean {
   }
 }
 
-/** [what, text]. First the texts that JSON.parse would accept. */
+/** Invalid inputs as [description, text], starting with those that JSON.parse would accept. */
 const BAD: readonly (readonly [string, string])[] = [
   ['__proto__', '{"__proto__":{"x":1}}'],
   ['__proto__, escaped', '{"\\u005f_proto__":{"x":1}}'],
@@ -52,20 +52,20 @@ const BAD: readonly (readonly [string, string])[] = [
 ];
 
 describe('strict JSON', () => {
-  for (const [what, text] of BAD) it(`refuses ${what}`, () => assert.ok(refused(text)));
+  for (const [what, text] of BAD) it(`rejects ${what}`, () => assert.ok(refused(text)));
 
-  it('refuses a colon that follows no string at once, without a look at the last string', () => {
+  it('immediately rejects a colon that does not follow a string, without rescanning the last string', () => {
     for (const text of ['{"a":1,"b":{:}}', '{"a"::1}', ':', '["a",{"b":1:']) {
       assert.throws(() => parseStrictJson(text), /a colon has no key/);
     }
   });
 
-  it('leaves the prototype of objects alone', () => {
+  it('prevents prototype pollution', () => {
     for (const [, text] of BAD) refused(text);
     assert.equal(({} as Record<string, unknown>)['x'], undefined);
   });
 
-  it('lets in eight levels, 64 keys, and pairs of surrogates', () => {
+  it('accepts eight nesting levels, 64 keys and surrogate pairs', () => {
     assert.ok(!refused(nested(8)));
     assert.ok(!refused(`{${Array.from({ length: 64 }, (_, i) => `"k${i}":0`).join(',')}}`));
     assert.equal(parseStrictJson('"\\ud83d\\ude00"'), '\u{1f600}');
@@ -73,7 +73,7 @@ describe('strict JSON', () => {
     assert.deepEqual(parseStrictJson('{"a":"a\\"b:{,\\\\"}'), { a: 'a"b:{,\\' });
   });
 
-  it('reads what JSON.parse reads, when no rule is broken', () => {
+  it('agrees with JSON.parse on valid input', () => {
     const json = fc
       .json({ maxDepth: 6, noUnicodeString: false })
       .filter((text) => !/__proto__|constructor|prototype/.test(text));
@@ -86,7 +86,7 @@ describe('strict JSON', () => {
     );
   });
 
-  it('never throws anything but its own refusal', () => {
+  it('throws only its own error type', () => {
     const piece = fc.constantFrom('{', '}', '[', ']', ':', ',', '"', '\\', 'a', '0', ' ', '\\u', 'd800', 'null');
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => void refused(pieces.join(''))),

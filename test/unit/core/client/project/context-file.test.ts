@@ -45,7 +45,7 @@ async function refusesUntouched(paths: ProjectPaths, entry: Draft, code: string,
 describe('context file', () => {
   after(removeTempDirs);
 
-  it('is created from its template with the first entry, and the answer says where that is', async () => {
+  it('is created from its template with the first entry, whose location is returned', async () => {
     const paths = project();
     const added = await addEntry(paths, draft('learning', { id: 'l1' }));
     const text = fs.readFileSync(paths.files.learning, 'utf8');
@@ -57,7 +57,7 @@ describe('context file', () => {
     assert.equal(await readContextFile(paths, 'decision'), undefined);
   });
 
-  it('says the right line in files with CRLF and with lone CR', async () => {
+  it('reports the correct line with CRLF and CR line endings', async () => {
     for (const eol of ['\r\n', '\r', '\n']) {
       const paths = project();
       fs.writeFileSync(paths.files.task, ['# T', '', '## A', '', '- [ ] x', '', ''].join(eol));
@@ -66,7 +66,7 @@ describe('context file', () => {
     }
   });
 
-  it('adds the same entry under the same id once, and nothing else under it', async () => {
+  it('adds an entry only once, and rejects different content with the same ID', async () => {
     const paths = project();
     const entry = draft('task', { id: 'same', section: 'S' });
     const first = await addEntry(paths, entry);
@@ -81,7 +81,7 @@ describe('context file', () => {
     assert.deepEqual(fs.readFileSync(paths.files.task), text);
   });
 
-  it('that is not UTF-8 is refused and not a byte of it changes', async () => {
+  it('is rejected and left unchanged if it is not UTF-8', async () => {
     for (const bytes of [
       [0x23, 0x20, 0x54, 0xe9, 0x0a],
       [0xff, 0xfe, 0x23, 0x00],
@@ -95,7 +95,7 @@ describe('context file', () => {
     }
   });
 
-  it('that is a folder, read-only, or a link is refused', async function () {
+  it('is rejected if it is a folder, read-only, or a symlink', async function () {
     const folder = project();
     fs.mkdirSync(folder.files.task);
     await refusesUntouched(folder, draft('task'), 'cannot_create', /it is a folder/);
@@ -111,13 +111,13 @@ describe('context file', () => {
     assert.equal(fs.readFileSync(target, 'utf8'), '# T\n');
   });
 
-  it('with a comment that never ends is refused, by line', async () => {
+  it('is rejected with a line number if it has an unclosed comment', async () => {
     const paths = project();
     fs.writeFileSync(paths.files.learning, '# L\n\n<!-- open\n');
     await refusesUntouched(paths, draft('learning'), 'bad_data', /Line 3 has an unclosed HTML comment/);
   });
 
-  it('takes no entry that is larger than a hub takes, or that reads as structure', async () => {
+  it("rejects an entry that exceeds the hub's size limit or would be parsed as file structure", async () => {
     const paths = project();
     fs.writeFileSync(paths.files.task, '# T\n');
     const title = 'Large';
@@ -136,7 +136,7 @@ describe('context file', () => {
     assert.equal(fs.readFileSync(paths.files.task, 'utf8').lastIndexOf('\uFEFF'), 0);
   });
 
-  it('has one entry more with the title as given, or nothing changed, whatever the title', async () => {
+  it('either gains one entry with the exact title or stays unchanged, for any title', async () => {
     const piece = fc.constantFrom(
       'a',
       ' ',
@@ -177,7 +177,7 @@ describe('context file', () => {
     );
   });
 
-  it('a signal that comes while the next text is made is heard before that is written', async () => {
+  it('handles a signal that arrives while preparing the new text before writing it', async () => {
     const paths = project();
     const stop = new AbortController();
     const changed = updateContextFile(paths, 'task', { signal: stop.signal }, () => {
@@ -188,10 +188,10 @@ describe('context file', () => {
     assert.deepEqual([fs.existsSync(paths.files.task), fs.existsSync(paths.filesLock)], [false, false]);
   });
 
-  it('keeps what an editor saved at the same moment', async () => {
+  it('preserves changes that an editor saves concurrently', async () => {
     const paths = project();
     await addEntry(paths, draft('task', { title: 'First' }));
-    // An editor that saves continuously while entries are added, and stops before all attempts are used.
+    // Simulate an editor that saves continuously while entries are added, but stops before the retries run out.
     const mostSaves = 40;
     let saves = 0;
     const stop = new AbortController();
