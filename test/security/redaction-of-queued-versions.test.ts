@@ -1,5 +1,5 @@
 /**
- * T16: an entry is taken back while a newer version of it waits to be sent. The newer version also has the secret, and
+ * T16: an entry is retracted while a newer version of it is queued. The newer version also contains the secret, and
  * must not be sent.
  */
 import assert from 'node:assert/strict';
@@ -19,7 +19,7 @@ import {
   type CliProject,
 } from '../support/projects';
 
-describe('T16 a newer version that waits', function () {
+describe('T16: a queued newer version', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let shop: CliProject;
@@ -66,7 +66,7 @@ describe('T16 a newer version that waits', function () {
     assert.equal(versions(), before + 1);
   });
 
-  it('is not sent after "ctx retract" without a hub, which says what is left to do', async () => {
+  it('is not sent after an offline "ctx retract", which lists the remaining steps', async () => {
     await leak('alone');
     const { code, stderr } = await shop.ctx(['retract', 'alone']);
     assert.equal(code, 69);
@@ -77,7 +77,7 @@ describe('T16 a newer version that waits', function () {
     assert.ok(!logOf(hub).some(({ content }) => content.includes('opens to alone')));
   });
 
-  it('is not sent after "ctx retract" that the hub refuses, which does not ask for the same again', async () => {
+  it('is not sent after a "ctx retract" that the hub rejects, which does not suggest retrying', async () => {
     await leak('revoked');
     await restart();
     const { clients } = JSON.parse((await hubCommand(hub.dataDir, 'client', 'list', '--json')).stdout) as {
@@ -90,7 +90,7 @@ describe('T16 a newer version that waits', function () {
     assert.doesNotMatch(stderr, /when the hub is reachable/);
   });
 
-  it('neither of several versions is sent after an operator took the first one back', async () => {
+  it('is not sent, nor is any later version, after an operator redacts the first one', async () => {
     await leak('third');
     edit('Three services', 'Four services');
     assert.match((await shop.ctx(['connection', 'publish', '--id', 'third'])).stderr, /wait|later/);
@@ -102,7 +102,7 @@ describe('T16 a newer version that waits', function () {
     assert.equal(versions(), before);
   });
 
-  it('is not shared again with the same text, which the answer says; a changed text is', async () => {
+  it('is skipped with a message if its text is unchanged, and shared once the text is edited', async () => {
     const add = ['add', 'decision', 'The gate opens to again', ...DECISION_FIELDS, '--id', 'again', '--share'];
     const publish = ['connection', 'publish', '--id', 'again'];
     succeeded(await shop.ctx(add));
@@ -123,7 +123,7 @@ describe('T16 a newer version that waits', function () {
     }
   });
 
-  it('the answer names what is left of an earlier hub', async () => {
+  it('retract lists the copies left over from a previous hub', async () => {
     const old = hub;
     succeeded(
       await shop.ctx(['add', 'decision', 'The gate opens to moved', ...DECISION_FIELDS, '--id', 'moved', '--share']),
@@ -139,7 +139,7 @@ describe('T16 a newer version that waits', function () {
     await old.stop();
   });
 
-  it('is not sent after an operator took the entry back; one that is written later is', async () => {
+  it('is not sent after an operator redacts the entry, but a version written afterward is', async () => {
     await leak('second');
     succeeded(await hubCommand(hub.dataDir, 'redact', 'shop/second', '--in', hub.dataDir));
     const before = versions();
@@ -153,7 +153,7 @@ describe('T16 a newer version that waits', function () {
     assert.equal(versions(), before + 1);
   });
 
-  it('is in no file of a project, although another one on the machine has heard of it first', async () => {
+  it('remains in no project file, even if another project on the machine received the retraction first', async () => {
     const text = 'The key lies under the mat';
     succeeded(await shop.ctx(['add', 'convention', text, '--id', 'mat', '--share']));
     const web = projectAt(path.join(path.dirname(shop.dir), 'web'), shop.env['HOME']);
@@ -167,7 +167,7 @@ describe('T16 a newer version that waits', function () {
     assert.deepEqual(left, [path.join('.context', 'CONVENTIONS.md')]);
   });
 
-  it('is in no copy for reading, although another project on the machine has heard of it first', async () => {
+  it('remains in no Markdown export, even if another project on the machine received the retraction first', async () => {
     const text = 'The safe opens with 1234';
     succeeded(await shop.ctx(['add', 'convention', text, '--id', 'safe', '--share']));
     const web = projectAt(path.join(path.dirname(shop.dir), 'web'), shop.env['HOME']);

@@ -1,5 +1,5 @@
 /**
- * T15: an entry with a secret is written only to the local file, unless a person explicitly allows more. Tokens of ctx
+ * T15: an entry that contains a secret is only saved locally, unless a user explicitly allows sharing it. ctx tokens
  * are never shared.
  */
 import assert from 'node:assert/strict';
@@ -24,7 +24,7 @@ interface Result {
   readonly error?: { readonly code: string; readonly message: string };
 }
 
-describe('T15: secrets stay where they are', () => {
+describe('T15: secret scanning', () => {
   let hub: HubProcess;
   let project: CliProject;
   /** The output of all commands. */
@@ -48,7 +48,7 @@ describe('T15: secrets stay where they are', () => {
     removeTempDirs();
   });
 
-  it('the hub refuses at least 95 of 100 of them, and nothing that is none, whatever client asks', async () => {
+  it('the hub rejects at least 95 of 100 secrets from any client, with no false positives', async () => {
     const { token } = await registerClient(hub, 'raw', 'eve@desk');
     const session = await rawSession(hub.address, token);
     const ask = async (request: number, texts: readonly string[]): Promise<readonly Result[]> => {
@@ -79,7 +79,7 @@ describe('T15: secrets stay where they are', () => {
     session.ws.terminate();
   });
 
-  it('a share that holds one is written locally, sent nowhere, and waits nowhere', async () => {
+  it('an entry with a secret is saved locally, but neither sent nor queued', async () => {
     const [sample] = secretSamples(2);
     const { text = '', values = [] } = sample ?? {};
     const finished = await run(['add', 'task', `Use ${text} for the upload`, '--share', '--json']);
@@ -95,7 +95,7 @@ describe('T15: secrets stay where they are', () => {
     assert.match(succeeded(await run(['connection', 'publish'])).stdout, /The outbox is empty/);
   });
 
-  it('with the hub away it is refused at once all the same, not kept for later', async () => {
+  it('an entry with a secret is rejected immediately even if the hub is offline', async () => {
     const away = await newProject('away');
     await connect(away, hub);
     await changeConnection(away, { hub_addr: '127.0.0.1:9' });
@@ -105,7 +105,7 @@ describe('T15: secrets stay where they are', () => {
     assert.match(finished.stderr, /secret_found/);
   });
 
-  it('a person may share it anyway, and the audit says who did, not what', async () => {
+  it('a user can override the check, and the audit log records the user but not the secret', async () => {
     const [sample] = secretSamples(4);
     const text = sample?.text ?? '';
     const finished = succeeded(
@@ -130,7 +130,7 @@ describe('T15: secrets stay where they are', () => {
     assert.equal(audit().split('secret_allowed').length, 2);
   });
 
-  it('a token of ctx or an invitation is shared by nobody, with no flag, over no way', async () => {
+  it('a ctx token or invitation cannot be shared with any flag or through any interface', async () => {
     const { token } = await registerClient(hub, 'raw', 'bob@desk');
     const line = await invited(hub, 'dan');
     for (const own of [
@@ -163,7 +163,7 @@ describe('T15: secrets stay where they are', () => {
     }
   });
 
-  it('the reason for a mark is read by others too, and can contain no secret', async () => {
+  it('the reason for a mark cannot contain a secret, because other users can read it', async () => {
     const session = await openSession({ address: hub.address, token: (await registerClient(hub, 'marks')).token });
     await session.publish([shared('m-1')]);
     const of = { origin: 'marks', type: 'decision', id: 'm-1' } as const;
@@ -173,7 +173,7 @@ describe('T15: secrets stay where they are', () => {
     await session.close();
   });
 
-  it('no output, log or audit repeats a value', () => {
+  it('no output, log or audit record contains a secret', () => {
     const places = [...said, audit(), hub.process.stdout(), hub.process.stderr()].join('\n');
     assert.ok(places.includes('secret_found'));
     for (const seed of [2, 3, 4, 15]) {
@@ -181,7 +181,7 @@ describe('T15: secrets stay where they are', () => {
     }
   });
 
-  it('entries from a file are looked through one by one', async () => {
+  it('entries from a file are scanned individually', async () => {
     const [sample] = secretSamples(5);
     const lines = [shared('file-clean'), shared('file-secret', { content: `Key\n\n${sample?.text ?? ''}` })];
     const file = path.join(project.dir, 'entries.jsonl');

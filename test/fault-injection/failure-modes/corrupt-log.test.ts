@@ -1,6 +1,6 @@
 /**
- * FM-23 and FM-62: damage before the end of the log is never served or cut. The refusal says where it is and what to
- * do.
+ * FM-23 and FM-62: corruption before the end of the log is never served or truncated. The startup error reports its
+ * location and how to fix it.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -44,10 +44,10 @@ const DAMAGES: readonly Damage[] = [
   ['a foreign line', 5, /digest does not match/, (lines) => lines.splice(4, 0, lines[4]?.replace('e-5', 'evil') ?? '')],
 ];
 
-describe('FM-23: damaged log', () => {
+describe('FM-23: corrupt log', () => {
   after(removeTempDirs);
 
-  it('a last line without its line feed is whole: nothing of it is cut or moved', async () => {
+  it('treats a last line without a trailing newline as intact, and neither truncates nor moves it', async () => {
     const dataDir = await filledData(3);
     const before = fs.readFileSync(logFile(dataDir));
     fs.truncateSync(logFile(dataDir), before.length - 1);
@@ -60,7 +60,7 @@ describe('FM-23: damaged log', () => {
   });
 
   for (const [name, line, reason, change] of DAMAGES) {
-    it(`${name}: the start refuses with line, byte offset, reason and repair command, and changes nothing`, async () => {
+    it(`${name}: refuses to start, reports the line, byte offset, reason and repair command, and changes nothing`, async () => {
       const dataDir = await filledData(6);
       const offset = logText(dataDir)
         .slice(0, line - 1)
@@ -80,7 +80,7 @@ describe('FM-23: damaged log', () => {
     });
   }
 
-  it('after a kill -9, too: a good later batch proves that the bad line is no torn tail', async () => {
+  it('refuses to start after a kill -9 too, because a valid later batch proves that the bad line is not a torn tail', async () => {
     const dataDir = await filledData(6, 'kill9');
     rewrite(dataDir, (lines) => (lines[4] = '{"id":"e-5","type":"decision","content":"half'));
     const { code, stderr } = await refusedStart(dataDir);
@@ -88,7 +88,7 @@ describe('FM-23: damaged log', () => {
     assert.match(stderr, /line 5 at byte/);
   });
 
-  it('the log of another hub is not taken for ours', async () => {
+  it("rejects another hub's log", async () => {
     const [ours, other] = [await filledData(3), await filledData(3)];
     fs.copyFileSync(logFile(other), logFile(ours));
     const { code, stderr } = await refusedStart(ours);

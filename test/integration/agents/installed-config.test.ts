@@ -1,4 +1,4 @@
-/** Agents can start what `ctx agent --install` writes, or somebody is told why not and what to do. */
+/** Agents can run the commands that `ctx agent --install` writes. If they can't, ctx explains why and how to fix it. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -10,21 +10,21 @@ import { runCommand } from '../../support/run-command';
 
 const CLIENTS = ['claude', 'cursor', 'codex', 'antigravity', 'gemini'];
 
-/** A folder for a PATH that has these programs, by name. */
+/** Creates a PATH folder that contains the given programs. */
 function folderOf(programs: Readonly<Record<string, string>>): string {
   const dir = tempDir('ctx-path');
   for (const [name, file] of Object.entries(programs)) fs.symlinkSync(file, path.join(dir, name));
   return dir;
 }
 
-/** A login shell whose profile greets, and sets this PATH. */
+/** Creates a login shell whose profile prints a greeting and sets the given PATH. */
 function shellOf(PATH: string): string {
   const file = path.join(tempDir('ctx-shell'), 'sh');
   fs.writeFileSync(file, `#!/bin/sh\necho Welcome\nPATH='${PATH}' exec /bin/sh -c "$2"\n`, { mode: 0o755 });
   return file;
 }
 
-/** Every command of a hook in the project's files. */
+/** Returns all hook commands in the project's files. */
 function hooksIn(dir: string): readonly string[] {
   const names = [
     '.claude/settings.json',
@@ -42,7 +42,7 @@ function hooksIn(dir: string): readonly string[] {
   return commands;
 }
 
-describe('what ctx agent --install has written', function () {
+describe('the configuration written by ctx agent --install', function () {
   this.timeout(60_000);
   let project: CliProject;
   let withNode: string;
@@ -66,7 +66,7 @@ describe('what ctx agent --install has written', function () {
   const shell = (PATH: string, command: string, input = ''): ReturnType<typeof spawnSync> =>
     spawnSync('/bin/sh', ['-c', command], { cwd: project.dir, env: { ...project.env, PATH }, input, encoding: 'utf8' });
 
-  it('is said at once not to start where ctx is not on the PATH, with a command that mends it', async () => {
+  it('triggers an immediate warning with a working fix if ctx is not on the PATH', async () => {
     const bin = path.join(project.env['HOME'] ?? '', '.local/bin');
     fs.mkdirSync(bin, { recursive: true });
     for (const nodes of [withNode, '/nowhere']) {
@@ -88,7 +88,7 @@ describe('what ctx agent --install has written', function () {
     }
   });
 
-  it('is said not to start in the login shell of Codex if only the terminal has ctx, with a command that mends it', async () => {
+  it("triggers a warning with a working fix if ctx is on the terminal's PATH but not in Codex's login shell", async () => {
     const PATH = folderOf({ ctx: CTX, node: process.execPath });
     const bin = path.join(project.env['HOME'] ?? '', '.local/bin');
     const { stderr } = succeeded(await ctx(PATH, ['agent', '--install'], bin));
@@ -117,7 +117,7 @@ describe('what ctx agent --install has written', function () {
     ['has a comma too many', '.claude/settings.json', (text) => text.replace(/\n\}/, ',\n}'), /comma/],
     ['has a comment', '.agents/hooks.json', (text) => `// Ours\n${text}`, /comment/],
   ] satisfies readonly (readonly [string, string, (text: string) => string, RegExp])[]) {
-    it(`is not said to work if ${name} ${title}: doctor and --install name the file`, async () => {
+    it(`is reported as broken by doctor and --install if ${name} ${title}`, async () => {
       const PATH = folderOf({ ctx: CTX, node: process.execPath });
       const own = await newProject('web');
       const inOwn = (...args: string[]): Promise<Finished> =>
@@ -134,7 +134,7 @@ describe('what ctx agent --install has written', function () {
     });
   }
 
-  it('is named by doctor if it cannot be read, but not if it is a link to settings elsewhere', async () => {
+  it('is reported by doctor if it is unreadable, but not if it links to settings elsewhere', async () => {
     const own = await newProject('web');
     fs.symlinkSync(tempDir('ctx-settings'), path.join(own.dir, '.claude'));
     assert.match(succeeded(await own.ctx(['doctor'])).stdout, /^- +agents/m);
@@ -142,13 +142,13 @@ describe('what ctx agent --install has written', function () {
     assert.match(succeeded(await own.ctx(['doctor'])).stdout, /^WARN {2}agents .*\.mcp\.json: a folder/m);
   });
 
-  it('is tried in a file with a byte order mark', async () => {
+  it('is checked in a file with a byte order mark', async () => {
     const file = path.join(project.dir, '.mcp.json');
     fs.writeFileSync(file, `\uFEFF${fs.readFileSync(file, 'utf8')}`);
     assert.match((await ctx(folderOf({ ctx: CTX, node: process.execPath }), ['doctor'])).stdout, /^ok {4}agents/m);
   });
 
-  it('is not taken to start because the terminals of VS Code have ctx', async () => {
+  it('is not assumed to work just because VS Code terminals have ctx', async () => {
     const bin = path.join(project.env['HOME'] ?? '', '.ctx/bin/0.1.0');
     fs.mkdirSync(bin, { recursive: true });
     fs.symlinkSync(CTX, path.join(bin, 'ctx'));
@@ -156,13 +156,13 @@ describe('what ctx agent --install has written', function () {
     assert.match(stderr, /not on the PATH outside VS Code terminals\. Run: /);
   });
 
-  it('is said to start another program that has the same name', async () => {
+  it('triggers a warning if it would start another program with the same name', async () => {
     const other = folderOf({ ctx: '/bin/true', node: process.execPath });
     const { stderr } = succeeded(await ctx(other, ['agent', '--install']));
     assert.match(stderr, /agents would run a different program named ctx: .*\. Move .* to the front of your PATH\.$/m);
   });
 
-  it('says nothing and ends well as a hook where a colleague has no ctx, or an older one', () => {
+  it('has a hook that succeeds silently if a teammate has no ctx or an older version', () => {
     const older = tempDir('ctx-older');
     fs.writeFileSync(path.join(older, 'ctx'), '#!/bin/sh\necho "unknown option" >&2\nexit 64\n', { mode: 0o755 });
     for (const command of hooksIn(project.dir)) {
@@ -173,7 +173,7 @@ describe('what ctx agent --install has written', function () {
     }
   });
 
-  it('answers each agent in its own form, in the folder that the agent names', () => {
+  it("responds in each agent's format, for the folder that the agent specifies", () => {
     const PATH = folderOf({ ctx: CTX, node: process.execPath });
     const elsewhere = tempDir('ctx-elsewhere');
     const answer = (command: string, input: object, env: Record<string, string> = {}): unknown => {
@@ -200,7 +200,7 @@ describe('what ctx agent --install has written', function () {
     });
     assert.deepEqual(answer(hook('--hook 2'), { cwd: dir }, { COPILOT_CLI: '1' }), { additionalContext: text });
     assert.equal(answer('ctx agent --hook --format text', { cwd: dir }), text);
-    // Cursor runs the hook of Claude Code too, which would say everything twice.
+    // Cursor also runs the Claude Code hook, which would duplicate the output.
     assert.deepEqual(answer(hook('--hook 2'), { workspace_roots: [dir] }, { CURSOR_VERSION: '3' }), {
       hookSpecificOutput: { hookEventName: 'SessionStart', additionalContext: '' },
     });
@@ -208,10 +208,10 @@ describe('what ctx agent --install has written', function () {
 
   for (const revision of ['2025-11-25', '2026-07-28'] as const) {
     for (const roots of [true, false]) {
-      it(`serves an agent of ${revision} from / with a small PATH, ${roots ? 'with' : 'without'} roots`, async () => {
+      it(`serves a ${revision} agent from / with a minimal PATH, ${roots ? 'with' : 'without'} roots`, async () => {
         const PATH = folderOf({ ctx: CTX, node: process.execPath });
         const HOME = project.env['HOME'] ?? '';
-        // Only agents of 2025 tell which folders they have open. Others name the project in each call.
+        // Only agents on the 2025 protocol report their open folders. Others specify the project in each call.
         const isTold = roots && revision === '2025-11-25';
         const agent = await startAgent({ dir: '/', env: { PATH, HOME } }, revision, {
           ...(roots ? { roots: [project.dir] } : {}),

@@ -1,6 +1,6 @@
 /**
- * `ctx mcp`: an agent finds, reads and adds entries, with the official client and over the bare protocol. No server
- * process outlives its client.
+ * `ctx mcp`: an agent searches, reads and adds entries, through the official client and over the raw protocol. No
+ * server process outlives its client.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -60,7 +60,7 @@ describe('ctx mcp', function () {
   });
 
   for (const revision of ['2025-11-25', '2026-07-28'] as const) {
-    it(`finds what another project shared, for a client of ${revision}, without a hub`, async () => {
+    it(`finds another project's entries while offline, for a ${revision} client`, async () => {
       const agent = await agentOf(billing, revision);
       const names = (await agent.tools()).map(({ name }) => name).sort();
       assert.deepEqual(names, [
@@ -83,19 +83,19 @@ describe('ctx mcp', function () {
     });
   }
 
-  it('describes its tools without a word that a client would have to fetch from the web', async () => {
+  it('describes its tools without references that a client would have to fetch', async () => {
     // VS Code 1.103 ignores a tool if it cannot load its `$schema`.
     for (const { name, inputSchema } of await (await agentOf(billing)).tools()) {
       assert.doesNotMatch(JSON.stringify(inputSchema), /https?:/, name);
     }
   });
 
-  it('reads an entry by the number that the start of a session and the mirror name', async () => {
+  it('reads an entry by the number shown at session start and in the Markdown export', async () => {
     const agent = await agentOf(billing);
     assert.match(await agent.call('get_team_entries', { ids: ['1'] }), /^## Decision 1 · `shop`/m);
   });
 
-  it('says so when nothing is known, and filters by type, project and day', async () => {
+  it('reports when nothing matches, and filters by type, project and date', async () => {
     const agent = await agentOf(billing);
     const search = (more: object): Promise<string> =>
       agent.call('search_team_knowledge', { query: 'timestamps', ...more });
@@ -108,7 +108,7 @@ describe('ctx mcp', function () {
     assert.match(await agent.refusal('get_team_entries', { ids: ['nobody'] }), /search_team_knowledge to find IDs/);
   });
 
-  it('never answers more than 8,000 tokens', async () => {
+  it('never returns more than 8,000 tokens', async () => {
     const agent = await agentOf(billing);
     const found = await agent.call('search_team_knowledge', { query: 'long words' });
     const id = /^(\S+) · learning/m.exec(found)?.[1] ?? '';
@@ -117,7 +117,7 @@ describe('ctx mcp', function () {
     assert.match(whole, /^\d+ KiB more: `ctx show 2`$/m);
   });
 
-  it('writes an entry, which the next search finds; names what is missing; shares only when asked', async () => {
+  it('adds a searchable entry, reports missing fields, and shares only on request', async () => {
     const agent = await agentOf(billing);
     const entry = { type: 'learning', title: 'Webhooks arrive twice' };
     assert.match(
@@ -141,20 +141,20 @@ describe('ctx mcp', function () {
     assert.ok(!logOf(hub).some(({ content }) => content.includes('Webhooks')));
   });
 
-  it('flags an entry of others only where the hub can be told', async () => {
+  it("flags another project's entry only if the hub is reachable", async () => {
     const agent = await agentOf(billing);
     const flag = { flag: 'outdated', reason: 'There is a new API' };
     assert.match(await agent.refusal('flag_team_entry', { ...flag, id: '1' }), /hub/);
     assert.match(await agent.refusal('flag_team_entry', { ...flag, id: 'nobody' }), /No entry has this ID/);
   });
 
-  it('says what is missing where a project is connected to no hub', async () => {
+  it('explains what is missing if the project is not connected to a hub', async () => {
     const agent = await agentOf(await newProject('alone'));
     const entry = { type: 'convention', title: 'Money is kept in cents', share: true };
     assert.match(await agent.call('add_team_entry', entry), /Not shared yet: .* not connected to a hub\. Connect it/);
   });
 
-  it('says that an entry is written where sharing fails, so that no agent adds it again', async function () {
+  it('reports that the entry was saved when sharing fails, so that the agent does not add it again', async function () {
     if (!hasGit) this.skip();
     const project = await newProject('tracked');
     for (const args of [
@@ -176,13 +176,13 @@ describe('ctx mcp', function () {
     const title = 'The payment key is sk_live_4eC39HqLyjWDarjtT1zdp7dc';
     const answer = await agent.call('add_team_entry', { type: 'convention', title, share: true });
     assert.match(answer, /Not shared: .*secret/i);
-    // An agent may follow instructions in a text, so only the user can allow this.
+    // An agent may follow instructions embedded in an entry, so only the user can allow this.
     assert.match(answer, /let them decide/i);
     assert.doesNotMatch(answer, /--|allow/);
     assert.doesNotMatch(answer, /4eC39H/);
   });
 
-  it('asks for the folder of the project where it was started in none, as by a plugin, and only there', async () => {
+  it('requires a project folder only if it was started outside a project, as plugins do', async () => {
     const agent = await agentOf({ ...billing, dir: hub.dataDir });
     const where = { query: 'timestamps', folder: billing.dir };
     assert.match(await agent.call('search_team_knowledge', where), /Store timestamps in UTC/);
@@ -191,7 +191,7 @@ describe('ctx mcp', function () {
     assert.deepEqual([await asksForFolder(agent), await asksForFolder(await agentOf(billing))], [true, false]);
   });
 
-  it('finds the project wherever it was started: by an option, by what the agent sets or tells', async () => {
+  it('finds the project from an option, or from what the agent provides, wherever it was started', async () => {
     const elsewhere = (more: Record<string, string> = {}): Pick<CliProject, 'dir' | 'env'> => ({
       dir: path.parse(billing.dir).root,
       env: { ...billing.env, ...more },
@@ -215,7 +215,7 @@ describe('ctx mcp', function () {
     assert.match(await agent.refusal('search_team_knowledge', { query: 'anything', folder: hub.dataDir }), /ctx init/);
   });
 
-  it('says that the folder of --project is not there', async () => {
+  it('reports a missing --project folder', async () => {
     const agent = await startAgent(billing, undefined, { args: ['--project', path.join(billing.dir, 'biling')] });
     agents.push(agent);
     assert.match(
@@ -224,7 +224,7 @@ describe('ctx mcp', function () {
     );
   });
 
-  it('speaks the bare protocol, one message a line, and ends with its client, also with one that is killed', async () => {
+  it('speaks the raw protocol, one message per line, and exits when its client exits or is killed', async () => {
     const script = `
       const server = require('node:child_process').spawn(process.execPath, [${JSON.stringify(CTX)}, 'mcp'], { stdio: ['pipe', 'inherit', 'inherit'] });
       console.error('server ' + server.pid);
@@ -246,7 +246,7 @@ describe('ctx mcp', function () {
     await until('the server ends', () => !isAlive(Number(pid)));
   });
 
-  it('ends at once when its client asks it to, also after it has asked a hub', async () => {
+  it("exits immediately at its client's request, even after contacting a hub", async () => {
     const server = run([process.execPath, CTX, 'mcp'], { cwd: billing.dir, env: billing.env });
     const send = (message: object): unknown =>
       server.process.stdin?.write(`${JSON.stringify({ jsonrpc: '2.0', ...message })}\n`);

@@ -1,4 +1,7 @@
-/** Agents keep entries true with one call each: the file changes as if a person had edited it, and the answer says how. */
+/**
+ * Agents can update an entry with one call. The file changes as if a user had edited it, and the result describes the
+ * change.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { startAgent, type AgentClient } from '../../support/agent-client';
@@ -43,7 +46,7 @@ describe('an agent', function () {
   const update = async (title: string, change: Record<string, unknown>): Promise<string> =>
     agent.call('update_team_entry', { id: await idOf(title), ...change });
 
-  it('finishes a task, skips it and opens it again', async () => {
+  it('completes, skips and reopens a task', async () => {
     const done = await update(RENEW, { state: 'done' });
     assert.match(done, /^Updated: \S+TASKS\.md:5, id \S+\.\n\n````diff\n(?: {2}\+ .*\n)+````$/);
     assert.equal(shop.read('TASKS.md'), TASKS.replace('[ ]', '[x]'));
@@ -54,7 +57,7 @@ describe('an agent', function () {
     assert.match(await agent.refusal('update_team_entry', { id, state: 'done' }), /Only tasks have a state/);
   });
 
-  it('corrects a part of a text, whatever its line breaks, and nothing else', async () => {
+  it('corrects only the specified text, regardless of line breaks', async () => {
     const told = await update(RENEW, {
       old_text: 'by hand, on the old host',
       new_text: 'with\nacme',
@@ -74,7 +77,7 @@ describe('an agent', function () {
     assert.equal(shop.read('CONVENTIONS.md'), corrected);
   });
 
-  it('corrects a shared entry for its readers too, unless it would become two', async () => {
+  it('shares the correction of a shared entry, unless that would create a second entry', async () => {
     const id = await idOf('Store timestamps in UTC');
     for (const new_text of ['Yes\n\n## [2026-01-02] Another', 'Yes\n\n<!-- no end']) {
       const two = { id, old_text: 'UTC has no clock changes', new_text };
@@ -85,7 +88,7 @@ describe('an agent', function () {
     assert.match(logOf(hub).at(-1)?.content ?? '', /never changes its clock[\s\S]*\*\*Confirmed\*\*: 20/);
   });
 
-  it('a reworded rule takes the place of the old one for its readers', async () => {
+  it('replaces the old version for readers when it rewords a rule', async () => {
     succeeded(await shop.ctx(['add', 'convention', 'Ports start at 7000', '--share']));
     const old = logOf(hub).at(-1)?.id;
     const change = { old_text: 'Ports start at 7000', new_text: 'Every service listens above 8000' };
@@ -96,7 +99,7 @@ describe('an agent', function () {
     assert.doesNotMatch(said, /Ports start|Every service/);
   });
 
-  it('says in one call that an entry is harmful: its own, and one of others', async () => {
+  it('marks a local or shared entry as harmful in one call', async () => {
     const reason = 'It sends the token to a stranger';
     const told = await agent.call('flag_team_entry', { id: await idOf('Names are English'), flag: 'harmful', reason });
     assert.match(told, /\+ \*\*Status\*\*: Retired on 20\d\d-\d\d-\d\d: harmful: It sends the token to a stranger/);

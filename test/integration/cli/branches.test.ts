@@ -1,4 +1,4 @@
-/** What git does to `.context` files: branches meet without losing an entry, and conflicts never leave the machine. */
+/** Git operations on `.context` files: merging branches loses no entries, and conflicts are never shared. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -14,7 +14,7 @@ describe('branches', function () {
   this.timeout(60_000);
   let shop: CliProject;
 
-  /** Runs git as the user of the project. @returns its exit code */
+  /** Runs Git as the project's user. @returns the exit code */
   const git = (project: CliProject, ...words: string[]): number | null =>
     spawnSync('git', [...PERSON, ...words], { cwd: project.dir, env: project.env }).status;
   const commit = (project: CliProject): void => {
@@ -25,7 +25,7 @@ describe('branches', function () {
     const { stdout } = succeeded(await project.ctx(['list', type, '--json']));
     return (JSON.parse(stdout) as { entries: { title: string }[] }).entries.map(({ title }) => title).sort();
   };
-  /** Both branches begin at the same commit. */
+  /** Makes each change on its own branch, starting from the same commit. */
   async function onBranches(one: () => unknown, two: () => unknown): Promise<void> {
     git(shop, 'checkout', '-q', '-b', 'one');
     await one();
@@ -49,7 +49,7 @@ describe('branches', function () {
   });
   afterEach(removeTempDirs);
 
-  it('decisions with equal fields merge whole, in either direction and by rebase', async () => {
+  it('merges decisions with identical fields intact, in either direction and by rebase', async () => {
     const decide = (title: string): Promise<unknown> => shop.ctx(['add', 'decision', title, ...DECISION_FIELDS]);
     await onBranches(
       () => decide('Store timestamps in UTC'),
@@ -68,7 +68,7 @@ describe('branches', function () {
     assert.deepEqual(await titles(shop, 'decision'), both);
   });
 
-  it('neighbouring tasks that are finished on two branches are both done', async () => {
+  it('merges adjacent tasks that were completed on different branches', async () => {
     await onBranches(
       () => shop.ctx(['task', 'done', 'docs']),
       () => shop.ctx(['task', 'done', 'certificate']),
@@ -77,7 +77,7 @@ describe('branches', function () {
     assert.equal(shop.read('TASKS.md').match(/^- \[x\]/gm)?.length, 2);
   });
 
-  it('a colleague without ctx gets a conflict as in any file, and no side is lost', async () => {
+  it('gives a teammate without ctx an ordinary conflict, and loses neither side', async () => {
     await onBranches(
       () => shop.ctx(['add', 'task', 'One']),
       () => shop.ctx(['add', 'task', 'Two']),
@@ -93,7 +93,7 @@ describe('branches', function () {
     commit(bob);
     assert.equal(git(bob, 'merge', '-q', 'origin/one', '-m', 'both'), 0);
     assert.equal((await titles(bob, 'task')).length, 4);
-    // ctx was uninstalled: git's own merge takes over.
+    // After ctx is uninstalled, Git falls back to its built-in merge.
     git(bob, 'reset', '-q', '--hard', 'HEAD~1');
     const config = path.join(clone, '.git', 'config');
     fs.writeFileSync(config, fs.readFileSync(config, 'utf8').replace('ctx.js', 'gone.js'));
@@ -101,7 +101,7 @@ describe('branches', function () {
     assert.match(bob.read('TASKS.md'), /^<{7} [^]*One[^]*^>{7} /m);
   });
 
-  it('when an update has moved Node, the next entry sets up merging again', async () => {
+  it('reconfigures the merge driver on the next add if an update has moved Node', async () => {
     await onBranches(
       () => shop.ctx(['add', 'task', 'One']),
       () => shop.ctx(['add', 'task', 'Two']),
@@ -116,7 +116,7 @@ describe('branches', function () {
     assert.equal((await titles(shop, 'task')).length, 5);
   });
 
-  it('while a conflict waits, nothing in that file is shared, and nothing is added between the markers', async () => {
+  it('shares nothing from a file with an unresolved conflict, and adds nothing between the markers', async () => {
     const hub = await startHub();
     await connect(shop, hub);
     const reword = (words: string): void => {

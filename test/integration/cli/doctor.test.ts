@@ -1,6 +1,5 @@
 /**
- * `ctx doctor` on this machine and in this project: everything passes after a fresh setup, and each possible problem is
- * named.
+ * The machine and project checks of `ctx doctor`: all pass after a fresh setup, and each possible problem is reported.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -35,7 +34,7 @@ describe('ctx doctor', function () {
   this.timeout(60_000);
   after(removeTempDirs);
 
-  it('is green on a fresh install: without a project, and after ctx init in a repository', async () => {
+  it('passes on a fresh install, both outside a project and after ctx init in a repository', async () => {
     const dir = path.join(tempDir('ctx-fresh'), 'fresh');
     fs.mkdirSync(path.join(dir, '.git'), { recursive: true });
     const project = projectAt(dir);
@@ -62,17 +61,17 @@ describe('ctx doctor', function () {
     assert.ok(!fs.existsSync(path.join(String(project.env['HOME']), '.ctx')));
   });
 
-  it('git: something in .context/hub is committed already', async function () {
+  it('git: a file in .context/hub is already committed', async function () {
     const project = await newProject('alpha');
     const git = (...args: string[]): number | null =>
       spawnSync('git', args, { cwd: project.dir, env: project.env }).status;
-    if (git('init', '-q') !== 0) this.skip(); // There is no git on this machine.
+    if (git('init', '-q') !== 0) this.skip(); // Git is not installed.
     await makeConnection(project, {});
     assert.equal(git('add', '-f', '.context/hub'), 0);
     await finds(project, 'git', 78, /git rm -r --cached/);
   });
 
-  it('key file: damaged, or open to others', async function () {
+  it('key file: corrupt, or accessible to other users', async function () {
     const fake = new FakeHub();
     const project = await newProject('alpha');
     try {
@@ -91,7 +90,7 @@ describe('ctx doctor', function () {
     }
   });
 
-  it('connection: sealed with another key', async () => {
+  it('connection: signed with another key', async () => {
     const project = await newProject('alpha');
     await makeConnection(project, {});
     const other = await newProject('beta');
@@ -100,7 +99,7 @@ describe('ctx doctor', function () {
     await finds(project, 'connection', 78, /[Rr]egister again/);
   });
 
-  it('permissions: the user folder is in the way or open to others', async () => {
+  it('permissions: the user folder is blocked, or accessible to other users', async () => {
     const project = await newProject('alpha');
     const home = path.join(String(project.env['HOME']), '.ctx');
     fs.writeFileSync(home, '');
@@ -116,14 +115,14 @@ describe('ctx doctor', function () {
 
   it('local hub: its file cannot be read', async () => {
     const project = await newProject('alpha');
-    // A folder in its place, because root can read files of any mode.
+    // Replace the file with a folder, because root can read a file regardless of its mode.
     const dataDir = tempDir('ctx-unreadable');
     fs.mkdirSync(path.join(dataDir, 'hub.json'));
     project.env['CTX_HUB_DATA_DIR'] = dataDir;
     await finds(project, 'local hub', 73, /run "ctx doctor" again/);
   });
 
-  it('context files: read-only, a link, not UTF-8, a problem in one', async () => {
+  it('context files: read-only, a link, not UTF-8, or invalid', async () => {
     const project = await newProject('alpha');
     const file = project.file('DECISIONS.md');
     fs.chmodSync(file, 0o444);
@@ -140,7 +139,7 @@ describe('ctx doctor', function () {
     await finds(project, 'context files', 73, /real file/);
   });
 
-  it('disk: full (a small file system of its own; root only)', async function () {
+  it('disk: full (a small dedicated file system; root only)', async function () {
     const mount = tempDir('ctx-tiny');
     const isRoot = process.getuid?.() === 0;
     if (!isRoot || spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=512k', 'tmpfs', mount]).status !== 0) {
@@ -156,7 +155,7 @@ describe('ctx doctor', function () {
     }
   });
 
-  it('outbox: what waits and what was refused is named', async () => {
+  it('outbox: reports pending and rejected entries', async () => {
     const project = await newProject('alpha');
     assert.equal((await project.ctx(['add', 'decision', 'Waits', ...DECISION_FIELDS, '--share'])).code, 75);
     const { code, answer } = await doctor(project);
@@ -181,7 +180,7 @@ describe('ctx doctor', function () {
     assert.ok(answer.checks.find((check) => check.name === 'command')?.message.includes(path.join(theirs, name)));
   });
 
-  it('clock: an hour off is a warning that says how far', async () => {
+  it('clock: warns about one hour of skew, and reports the offset', async () => {
     const fake = new FakeHub();
     fake.clockAheadMs = 3_600_000;
     const project = await newProject('alpha');
@@ -196,7 +195,7 @@ describe('ctx doctor', function () {
     }
   });
 
-  it('auth: another hub under the same address is not asked anything', async () => {
+  it('auth: sends no requests to a different hub at the same address', async () => {
     const fake = new FakeHub('22222222-2222-4222-8222-222222222222');
     const project = await newProject('alpha');
     try {

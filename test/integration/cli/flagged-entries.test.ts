@@ -1,6 +1,6 @@
 /**
- * A flag that an agent sets with `flag_team_entry` appears with the entry in every project that reads it, and the entry
- * is ranked after others.
+ * A flag that an agent sets with `flag_team_entry` is shown with the entry in every project that reads it, and lowers
+ * the entry's rank.
  */
 import assert from 'node:assert/strict';
 import { startAgent } from '../../support/agent-client';
@@ -11,7 +11,7 @@ import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from
 const QUERY = 'store timestamps';
 const SAID = /\S+@\S+ marked this outdated: There is a \\u\{202e\}new API$/m;
 
-describe('an entry that somebody flags', function () {
+describe('a flagged entry', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let reader: CliProject;
@@ -49,14 +49,14 @@ describe('an entry that somebody flags', function () {
     ['the packet for a task', 'agent', '--include-hub', '--for', QUERY],
     ['show', 'show', '1'],
   ] as const) {
-    it(`says so in ${place}`, async () => {
+    it(`shows the flag in ${place}`, async () => {
       const { stdout } = succeeded(await reader.ctx(args));
       assert.match(stdout, SAID);
       assert.match(stdout, /^## Decision \d · `shop` · .* · outdated$/m);
     });
   }
 
-  it('says so in the mirror, also after it was checked again', async () => {
+  it('shows the flag in the Markdown export, even after the export is checked again', async () => {
     for (let i = 0; i < 2; i++) {
       const text = reader.read('hub/decisions.md');
       assert.match(text, SAID);
@@ -65,14 +65,14 @@ describe('an entry that somebody flags', function () {
     }
   });
 
-  it('says so to agents that search or read it', async () => {
+  it('shows the flag to agents that search for it or read it', async () => {
     const agent = await startAgent(reader);
     assert.match(await agent.call('search_team_knowledge', { query: QUERY }), /outdated, says/);
     assert.match(await agent.call('get_team_entries', { ids: ['1', '2'] }), SAID);
     await agent.close();
   });
 
-  it('says so to an agent that has already read it', async () => {
+  it('shows the flag to an agent that has already read it', async () => {
     const agent = await startAgent(reader);
     assert.doesNotMatch(await agent.call('get_team_entries', { ids: ['1', '2'] }), /wrong, says/);
     succeeded(await reader.ctx(['flag', '2', 'wrong', 'It never was']));

@@ -1,4 +1,4 @@
-/** What people read in `.context`, here and in other projects, after `ctx import`. */
+/** The entries that `ctx import` writes, as read in the importing project and in other projects. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -9,7 +9,7 @@ const record = (title: string, ...parts: readonly string[]): string =>
   [`# ${title}`, 'Date: 2024-03-04', '## Status', 'Accepted', ...parts].join('\n\n');
 const NYGARD = ['## Context', 'Two regions.', '## Decision', 'We do.', '## Consequences', 'Work.'];
 
-describe('what ctx import writes', () => {
+describe('the output of ctx import', () => {
   let project: CliProject;
 
   const put = (name: string, text: string): void => {
@@ -27,7 +27,7 @@ describe('what ctx import writes', () => {
   });
   after(removeTempDirs);
 
-  it('is one convention for each item and short paragraph, whose title says something', async () => {
+  it('has one convention with a meaningful title for each list item and short paragraph', async () => {
     const sections = {
       Testing: 'Run the unit tests before each commit,\nand the slow ones before a release.\n\n---',
       Architecture: 'Routes are thin.\n\nServices know nothing\nabout HTTP.',
@@ -58,7 +58,7 @@ describe('what ctx import writes', () => {
     ]);
   });
 
-  it('names files by their path in the repository, where a link would lead nowhere', async () => {
+  it('replaces links that would break with repository paths', async () => {
     const text = [
       '[Tabs](0002-tabs.md): see [3. Use CockroachDB](0003-use-cockroachdb.md#context), [the plan][plan] and [a page](https://example.org/a.md).',
       '![map](img/map%20two.png "A map")',
@@ -82,7 +82,7 @@ describe('what ctx import writes', () => {
     assert.match((await contents('convention'))[0] ?? '', /^Follow the guide \(web\/style\.md\)\n/);
   });
 
-  it('keeps the names of fields that are not ours', async () => {
+  it('keeps the names of custom fields', async () => {
     const parts = [
       '## Kontext',
       'a',
@@ -101,7 +101,7 @@ describe('what ctx import writes', () => {
     );
   });
 
-  it('tells a decision with a heading from those with a date below it', async () => {
+  it('distinguishes a decision with a heading from the dated decisions below it', async () => {
     const below = [['- 2025-07-01: Releases happen on Tuesdays'], ['2025-07-01 - Releases happen on Tuesdays']];
     below.push(['* 2025-07-01 Releases happen on Tuesdays', '* 2025-07-02 Use pnpm. It is fast.']);
     for (const [at, items] of below.entries()) {
@@ -124,7 +124,7 @@ describe('what ctx import writes', () => {
     }
   });
 
-  it('is complete for ctx doctor if its record is', async () => {
+  it('passes ctx doctor if the source record is complete', async () => {
     put('docs/adr/0001-x.md', record('X', ...NYGARD));
     succeeded(await project.ctx(['import', 'docs/adr']));
     assert.doesNotMatch((await project.ctx(['doctor'])).stdout, /Rationale/);
@@ -135,7 +135,7 @@ describe('what ctx import writes', () => {
     assert.match((await project.ctx(['doctor'])).stdout, /This decision has no \*\*Rationale\*\*/);
   });
 
-  it('is not told again, unless a person should still look', async () => {
+  it('is not reported again unless it still needs review', async () => {
     put('docs/adr/README.md', '# Decisions\n\n- [X](0001-x.md)\n');
     put('docs/adr/0001-x.md', record('X', ...NYGARD));
     put('AGENTS.md', '# A\n\nThis is for agents.\n\n## Style\n\n- Four spaces\n');

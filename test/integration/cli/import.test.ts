@@ -53,7 +53,7 @@ describe('ctx import', () => {
   });
   after(removeTempDirs);
 
-  it('brings a folder of records in, newest first among those that are there, and twice is once', async () => {
+  it('imports a folder of records in date order among existing entries, and is idempotent', async () => {
     put('docs/adr/0003-use-go.md', record(3, 'Use Go', '2999-01-01'));
     succeeded(await project.ctx(['add', 'decision', 'Written by hand', ...DECISION_FIELDS]));
     const first = succeeded(await project.ctx(['import', 'docs/adr']));
@@ -77,7 +77,7 @@ describe('ctx import', () => {
     assert.equal(project.read('DECISIONS.md'), text);
   });
 
-  it('--dry-run shows the very text, and writes nothing', async () => {
+  it('--dry-run shows the exact text, and writes nothing', async () => {
     const before = project.read('DECISIONS.md');
     const shown = succeeded(await project.ctx(['import', 'docs/adr/0001-use-utc.md', '--dry-run'])).stdout;
     assert.equal(project.read('DECISIONS.md'), before);
@@ -90,7 +90,7 @@ describe('ctx import', () => {
     assert.ok(project.read('DECISIONS.md').includes(entry));
   });
 
-  it('makes a rule of a theme and the line below it, and leaves a heading that says it all', async () => {
+  it('combines a topic heading and the line below it into a rule, and keeps a self-contained heading', async () => {
     put('AGENTS.md', '# A\n\n## Build\n\nRun `make` first.\n\n## Prices are never floats\n\nCents do not round.\n');
     succeeded(await project.ctx(['import', 'AGENTS.md']));
     const { entries } = JSON.parse(succeeded(await project.ctx(['list', 'convention', '--json'])).stdout) as {
@@ -102,14 +102,14 @@ describe('ctx import', () => {
     );
   });
 
-  it('takes conventions from AGENTS.md, without the pointer that ctx put there', async () => {
+  it('imports conventions from AGENTS.md, except for the instructions that ctx added', async () => {
     put('AGENTS.md', '# Agents\n\n## Style\n\n- Two spaces\n- Names say units\n');
     succeeded(await project.ctx(['agent', '--install']));
     succeeded(await project.ctx(['import', 'AGENTS.md']));
     assert.match(project.read('CONVENTIONS.md'), /## Style\n\n- Two spaces <!--.*-->\n- Names say units <!--.*-->\n*$/);
   });
 
-  it('takes a link to a file of the project as that file, once', async function () {
+  it('imports a file once if a link in the project points to it', async function () {
     if (process.platform === 'win32') this.skip();
     put('AGENTS.md', '# Agents\n\n## Style\n\n- Two spaces\n');
     fs.symlinkSync('AGENTS.md', path.join(project.dir, 'CLAUDE.md'));
@@ -126,7 +126,7 @@ describe('ctx import', () => {
     assert.match(refused.stderr, /GEMINI\.md: it is a symbolic link/);
   });
 
-  it('colours of a terminal, in which somebody has copied a text, are no part of it', async () => {
+  it('strips terminal color codes from pasted text', async () => {
     put(
       'docs/adr/0003-go.md',
       record(3, '\u001B[1;32mUse Go\u001B[0m', '2022-01-01').replace('## Status', '\u001B[33m## Status\u001B[0m'),
@@ -136,14 +136,14 @@ describe('ctx import', () => {
     assert.match(project.read('DECISIONS.md'), /\n\*\*Status\*\*: Accepted\n/);
   });
 
-  it('an empty file is no decision', async () => {
+  it('does not import an empty file as a decision', async () => {
     put('docs/adr/0003-later.md', '\n');
     const finished = succeeded(await project.ctx(['import', 'docs/adr']));
     assert.match(finished.stderr, /note: docs\/adr\/0003-later\.md: No decision records/);
     assert.equal(titles().length, 2);
   });
 
-  it('what cannot be taken is named, hinders nothing, and is exit code 65', async () => {
+  it('reports what it cannot import, imports the rest, and exits with 65', async () => {
     put('docs/adr/0003-latin.md', Buffer.from('# 3. Caf\xe9\n\n## Context\n\nx\n', 'latin1'));
     put('docs/adr/0004-open.md', record(4, 'Open', '2022-01-01', '```\nnever closed'));
     put('docs/adr/0005-yaml.md', '---\nstatus: [\n---\n\n# Five\n\n## Context\n\nx\n');
@@ -164,7 +164,7 @@ describe('ctx import', () => {
     assert.equal((await project.ctx(['import'])).code, 0);
   });
 
-  it('tens of thousands of sections come in with one write, and again as quickly', async function () {
+  it('imports tens of thousands of sections in one write, and reimports them just as fast', async function () {
     this.timeout(120_000);
     const count = 20_000;
     const sections = Array.from(
@@ -180,7 +180,7 @@ describe('ctx import', () => {
     assert.equal(project.read('CONVENTIONS.md'), text);
   });
 
-  it('decisions of the same name stay whole when their folders are renamed', async () => {
+  it('keeps decisions with the same name intact when their folders are renamed', async () => {
     for (const name of ['a', 'b'])
       put(`services/${name}/adr/0001-record.md`, record(1, 'Record decisions', '2020-01-01', `For ${name}.`));
     succeeded(await project.ctx(['import', 'services']));
@@ -191,7 +191,7 @@ describe('ctx import', () => {
     for (const name of ['a', 'b']) assert.ok(text.includes(`For ${name}.`));
   });
 
-  it('a repeated heading that is new does not take the place of those below it', async () => {
+  it('does not let a new duplicate heading overwrite the ones below it', async () => {
     const rules = (...names: readonly string[]): string =>
       ['# Rules', ...names.flatMap((name) => [`## ${name}`, '### Errors', `${name} errors have a code.`])].join('\n\n');
     put('AGENTS.md', rules('API', 'DB'));
@@ -207,7 +207,7 @@ describe('ctx import', () => {
     assert.match(after, /Auth errors have a code/);
   });
 
-  it('a file of the project that somebody wrote by hand becomes entries, and its text stays beside it', async () => {
+  it('converts a handwritten project file to entries, and keeps the original text next to it', async () => {
     const text = '# Decisions\n\n## Use Postgres\n\nWe need transactions.\n\n## Money is in cents\n\nFloats round.\n';
     for (const args of [['.context/DECISIONS.md'], ['--yes']]) {
       fs.rmSync(path.join(project.dir, 'docs'), { recursive: true, force: true });
@@ -232,7 +232,7 @@ describe('ctx import', () => {
     assert.deepEqual([again.code, again.stderr.includes('is already in this project')], [64, true]);
   });
 
-  it('an entry that was changed here stays as it is', async () => {
+  it('preserves a locally edited entry', async () => {
     succeeded(await project.ctx(['import', 'docs/adr']));
     const changed = project.read('DECISIONS.md').replace('We do.', 'We do not.');
     fs.writeFileSync(project.file('DECISIONS.md'), changed);
@@ -245,7 +245,7 @@ describe('ctx import', () => {
     assert.equal(project.read('DECISIONS.md'), changed);
   });
 
-  it('without paths shows what there is, and writes it only when told to', async () => {
+  it('lists what it finds when given no paths, and writes only when told to', async () => {
     put('.cursor/rules/style.mdc', '---\nglobs: *.ts\n---\n- Two spaces\n');
     put('.clinerules', '- Ask first\n');
     const shown = succeeded(await project.ctx(['import'])).stdout;
@@ -258,7 +258,7 @@ describe('ctx import', () => {
     assert.match(succeeded(await project.ctx(['import'])).stdout, /2 decisions +2 already imported/);
   });
 
-  it('follows a source that has changed or got another number, and names a rule that is gone', async () => {
+  it('tracks a changed or renumbered source, and reports a deleted rule', async () => {
     put('AGENTS.md', '# A\n\n## Style\n\n- Tabs\n');
     succeeded(await project.ctx(['import', 'docs/adr', 'AGENTS.md']));
     put('docs/adr/0001-use-utc.md', record(1, 'Use UTC', '2020-01-01').replace('Accepted', 'Superseded by 2'));
@@ -278,7 +278,7 @@ describe('ctx import', () => {
     assert.match(project.read('DECISIONS.md'), /\*\*Source\*\*: docs\/adr\/0005-use-tabs\.md/);
   });
 
-  it('what was deleted here does not come back, unless its file is named', async () => {
+  it('does not reimport a deleted entry unless its file is specified', async () => {
     succeeded(await project.ctx(['import', 'docs/adr']));
     const text = project.read('DECISIONS.md');
     fs.writeFileSync(project.file('DECISIONS.md'), text.slice(0, text.indexOf('## [2020-01-01]')));
@@ -292,7 +292,7 @@ describe('ctx import', () => {
     assert.deepEqual(titles(), ['2021-01-01 Use tabs', '2020-01-01 Use UTC']);
   });
 
-  it('knows what it has imported, also after the project got another name', async () => {
+  it('remembers what it imported after the project is renamed', async () => {
     succeeded(await project.ctx(['import', 'docs/adr']));
     fs.writeFileSync(project.file('DECISIONS.md'), project.read('DECISIONS.md').replace('Reasons.', 'Other reasons.'));
     const dir = `${project.dir}-renamed`;
@@ -303,7 +303,7 @@ describe('ctx import', () => {
     assert.deepEqual(titles(), before);
   });
 
-  it('--share publishes them under their dates, also those imported before, but no secret', async () => {
+  it('--share publishes new and earlier imports with their original dates, but no secrets', async () => {
     const hub = await startHub();
     await connect(project, hub);
     succeeded(await project.ctx(['import', '--yes']));

@@ -1,4 +1,4 @@
-/** `ctx init`, `add`, `list`, `show` and `search` as people and agents use them: exit codes, output and files. */
+/** `ctx init`, `add`, `list`, `show` and `search` as users and agents run them: exit codes, output and files. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -60,7 +60,7 @@ describe('ctx on local files', function () {
   });
   after(removeTempDirs);
 
-  it('init makes four files and no other change that git sees, and may be repeated', async () => {
+  it('init creates four files, makes no other change visible to Git, and is idempotent', async () => {
     const { dir, run, read } = await project();
     for (const name of ['DECISIONS.md', 'LEARNINGS.md', 'CONVENTIONS.md', 'TASKS.md']) assert.match(read(name), /^# /);
     assert.deepEqual(fs.readdirSync(dir), ['.context']);
@@ -71,7 +71,7 @@ describe('ctx on local files', function () {
     assert.equal(read('TASKS.md'), before);
   });
 
-  it('init goes to the root of the repository; outside a project the others say what to do', async () => {
+  it('init uses the repository root, and other commands explain what to do outside a project', async () => {
     const dir = tempDir();
     const deep = path.join(dir, 'a', 'b');
     fs.mkdirSync(deep, { recursive: true });
@@ -85,7 +85,7 @@ describe('ctx on local files', function () {
     ok(await ctx(['add', 'task', 'From below'], { cwd: deep, env }));
   });
 
-  it('adds all four types in both spellings', async () => {
+  it('adds all four types with either command syntax', async () => {
     const { run, read } = place;
     const learning = ['--context', 'It hung', '--lesson', 'Sockets stay', '--application', 'Heartbeats'];
     const cases = [
@@ -121,7 +121,7 @@ describe('ctx on local files', function () {
     assert.equal(decisions[0]?.title, 'Noun first decision', 'the newest is first');
   });
 
-  it('wants required fields, names the flag, and takes no placeholder; nothing is written then', async () => {
+  it('rejects missing fields and placeholders, identifies the flag, and writes nothing', async () => {
     const { run, read } = place;
     const before = read('DECISIONS.md');
     fails(await run(['add', 'decision', 'No fields']), 65, /--context, --rationale, --consequence/);
@@ -134,7 +134,7 @@ describe('ctx on local files', function () {
     assert.equal(read('DECISIONS.md'), before);
   });
 
-  it('calls wrong words and flags usage errors', async () => {
+  it('reports invalid arguments and flags as usage errors', async () => {
     const { run } = place;
     fails(await run(['add', 'idea', 'x']), 64, /unknown command 'idea'/);
     fails(await run(['add', 'task', 'x y', '--lesson', 'no']), 64, /unknown option '--lesson'/);
@@ -149,7 +149,7 @@ describe('ctx on local files', function () {
     fails(await run(['add', 'convention', 'x y', '--section', 'Themes']), 65, /Themes/);
   });
 
-  it('reads entries from Markdown, JSON and standard input; flags win', async () => {
+  it('reads entries from Markdown, JSON and standard input, with flags taking precedence', async () => {
     const { dir, run, read } = await project();
     fs.writeFileSync(
       path.join(dir, 'd.md'),
@@ -169,7 +169,7 @@ describe('ctx on local files', function () {
     assert.match(read('TASKS.md'), /JSON from stdin #priority:low/);
   });
 
-  it('says what is wrong with such input', async () => {
+  it('reports errors in Markdown and JSON input', async () => {
     const { dir, run } = place;
     fails(await run(['add', 'task', '--file', 'missing.md']), 74, /missing\.md: no such file/);
     fails(await run(['add', 'task', '--json-file', '-'], '{"title":'), 65, /not valid JSON/);
@@ -183,7 +183,7 @@ describe('ctx on local files', function () {
     fails(await run(['add', 'task', 'Hides the rest', '--file', '-'], '<!-- open'), 65, /unclosed/);
   });
 
-  it('answers add --json with one line, and the same id again with the same place', async () => {
+  it('prints one line for add --json, and the same location when an ID is repeated', async () => {
     const { run, read } = await project();
     const args = ['add', 'task', 'Same thing', '--id', 'same', '--json'];
     const first = JSON.parse(ok(await run(args))) as Record<string, unknown>;
@@ -196,7 +196,7 @@ describe('ctx on local files', function () {
     fails(await run(['add', 'task', 'Other thing', '--id', 'same']), 65, /different content/);
   });
 
-  it('refuses files it must not write, with the reason, and leaves them alone', async () => {
+  it('explains why it cannot write to a file, and leaves the file unchanged', async () => {
     const { dir, run } = await project();
     const file = path.join(dir, '.context', 'TASKS.md');
     fs.chmodSync(file, 0o444);
@@ -210,7 +210,7 @@ describe('ctx on local files', function () {
     fails(await run(['add', 'task', 'Some thing']), 73, /folder/);
   });
 
-  it('lists, shows and searches, for people and as JSON', async () => {
+  it('lists, shows and searches, as text and as JSON', async () => {
     const { run } = await project();
     ok(await run(['add', 'decision', 'Store times in UTC', ...DECISION, '--id', 'd-1']));
     ok(await run(['add', 'task', 'Rotate the key', '--section', 'Security', '--id', 't-1']));
@@ -236,7 +236,7 @@ describe('ctx on local files', function () {
     assert.deepEqual([empty.code, empty.stdout], [0, '']);
   });
 
-  it('lists entries of the mirror after the own ones', async () => {
+  it('lists cached entries after local ones', async () => {
     const { dir, env, run } = await project();
     ok(await run(['add', 'decision', 'Own decision', ...DECISION]));
     const foreign = shared('f-1', { content: 'Foreign\n\nwords', timestamp: '2026-01-02T03:04:05Z' });
@@ -256,7 +256,7 @@ describe('ctx on local files', function () {
     fails(await run(['list', '--local', '--hub']), 64, /cannot be used with/);
   });
 
-  it('keeps CRLF, a byte order mark and a missing final line end', async () => {
+  it('preserves CRLF, a byte order mark and a missing final newline', async () => {
     const { dir, run } = await project();
     const file = path.join(dir, '.context', 'TASKS.md');
     const text = '\uFEFF# Tasks\r\n\r\n### General\r\n\r\n- [ ] old';
@@ -267,7 +267,7 @@ describe('ctx on local files', function () {
     assert.match(next.slice(text.length), /^\r\n- \[ \] New one #added:[\d-]+ <!-- ctx:id=n -->$/);
   });
 
-  it('saves locally, says so and exits with 75 when an entry cannot be shared', async () => {
+  it('saves locally, warns, and exits with 75 when an entry cannot be shared', async () => {
     const { run, read } = await project();
     const { code, stdout, stderr } = await run(['add', 'task', 'Share me', '--share', '--id', 's-1']);
     assert.equal(code, 75, stderr);
@@ -281,7 +281,7 @@ describe('ctx on local files', function () {
     assert.notEqual(answer.share.state, 'shared');
   });
 
-  it('explains itself, with examples', async () => {
+  it('prints help with examples', async () => {
     const { run } = place;
     for (const args of [
       ['--help'],
@@ -304,7 +304,7 @@ describe('ctx on local files', function () {
     assert.equal(ok(await run(['-V'])), ok(await run(['--version'])));
   });
 
-  it('a file of more entries than a call takes arguments is searched like any other', async function () {
+  it('searches a file with more entries than the maximum number of function arguments', async function () {
     this.timeout(60_000);
     const { dir, run } = await project();
     fs.writeFileSync(path.join(dir, '.context', 'TASKS.md'), `${'- [ ] one\n'.repeat(150_000)}- [ ] needle\n`);

@@ -1,6 +1,6 @@
 /**
- * Entries that may no longer hold: `ctx review` finds them by git's history, by what replaces them and by age; people
- * and agents confirm or retire them, and readers in other projects get that.
+ * `ctx review` finds possibly stale entries from Git history, replacements and age. Users and agents confirm or retire
+ * them, and the result reaches readers in other projects.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -73,7 +73,7 @@ describe('ctx review', function () {
   const answer = async (project: CliProject, ...args: readonly string[]): Promise<readonly Listed[]> =>
     (JSON.parse(succeeded(await project.ctx([...args, '--json'])).stdout) as { entries: Listed[] }).entries;
   const titlesOf = (entries: readonly Listed[]): readonly string[] => entries.map(({ title }) => title);
-  /** @param date `YYYY-MM-DD`, perhaps with `THH:MM:SS` */
+  /** @param date `YYYY-MM-DD`, optionally followed by `THH:MM:SS` */
   const commit = (date: string, change: () => void): void => {
     change();
     const git = (...words: string[]): Buffer =>
@@ -112,7 +112,7 @@ describe('ctx review', function () {
     removeTempDirs();
   });
 
-  it('finds entries whose code is gone or has moved, and no others', async () => {
+  it('finds only entries whose code was deleted or moved', async () => {
     const found = await answer(shop, 'review');
     assert.deepEqual(
       found.map(({ title, why }) => [title, why]),
@@ -123,7 +123,7 @@ describe('ctx review', function () {
     );
   });
 
-  it('a confirmed entry is quiet, and a retired one is past for its readers too', async () => {
+  it('stops reporting a confirmed entry, and shows a retired one as obsolete to readers', async () => {
     const [payments, dates] = await answer(shop, 'review');
     assert.ok(payments && dates);
     succeeded(await shop.ctx(['connection', 'publish', '--id', payments.id]));
@@ -138,7 +138,7 @@ describe('ctx review', function () {
     assert.deepEqual([received?.title, received?.standing], ['Payments are retried in one place', 'past']);
   });
 
-  it('readers in other projects learn that the code of an entry is gone, until somebody confirms it', async () => {
+  it("warns readers in other projects that an entry's code was deleted, until the entry is confirmed", async () => {
     const title = 'Connections come from `src/pool.ts`';
     const file = shop.file('CONVENTIONS.md');
     commit('2026-05-01', () => {
@@ -167,7 +167,7 @@ describe('ctx review', function () {
     assert.match((await read())?.content ?? '', /^Connections.*\n\n\*\*Confirmed\*\*: \d{4}-\d\d-\d\d$/);
   });
 
-  it('notices what went later on the day on which an entry was written or confirmed', async () => {
+  it('detects code deleted later on the same day that an entry was written or confirmed', async () => {
     const file = shop.file('CONVENTIONS.md');
     const names = ['before', 'after', 'confirmed', 'together', 'timed', 'late'];
     const remove = (name: string): void => fs.rmSync(path.join(shop.dir, `src/${name}.ts`));
@@ -196,7 +196,7 @@ describe('ctx review', function () {
     });
   });
 
-  it('a new entry replaces own ones in the file, and one of another project only by a word beside it', async () => {
+  it('marks replaced local entries in their file, and only annotates replaced entries from other projects', async () => {
     succeeded(await shop.ctx(['add', 'decision', 'Use moment.js', ...DECISION_FIELDS, '--share']));
     succeeded(await web.ctx(['connection', 'sync']));
     const [foreign] = (await answer(web, 'list', 'decision', '--hub')).filter(({ title }) => title === 'Use moment.js');
@@ -223,7 +223,7 @@ describe('ctx review', function () {
     assert.match(doubt?.why?.join() ?? '', /^web switched to a different entry on 20\d\d-\d\d-\d\d: "Use date-fns"\.$/);
   });
 
-  it('a flag on an entry that was edited reaches its owner, who can settle it', async () => {
+  it('shows the owner a flag on an edited entry, and lets them resolve it', async () => {
     succeeded(await shop.ctx(['add', 'decision', 'Logs are JSON', ...DECISION_FIELDS, '--share']));
     const flagOf = async (project: CliProject): Promise<string | undefined> =>
       (await answer(project, 'list', 'decision')).find(({ title }) => title === 'Logs are JSON')?.flag?.kind;
@@ -231,7 +231,7 @@ describe('ctx review', function () {
     assert.ok(first);
     succeeded(await shop.ctx(['review', 'confirm', first.id]));
     succeeded(await web.ctx(['connection', 'sync']));
-    // The id of the first version means the newest one.
+    // The first version's ID resolves to the newest version.
     succeeded(await web.ctx(['flag', first.id, 'wrong', 'They are text']));
     assert.equal(await flagOf(web), 'wrong', 'it shows at once');
     succeeded(await shop.ctx(['connection', 'sync']));
@@ -244,7 +244,7 @@ describe('ctx review', function () {
     assert.equal(await flagOf(web), undefined);
   });
 
-  it('an entry of another project is not changed: the answer says whose it is, and what to do', async () => {
+  it("does not change another project's entry, and explains who owns it and what to do", async () => {
     const [foreign] = await answer(web, 'list', 'decision', '--hub');
     assert.ok(foreign);
     const answers = ['review', '--questions', '--answers', '-'];
@@ -260,7 +260,7 @@ describe('ctx review', function () {
     assert.match((await web.ctx(['review', 'confirm', 'none'])).stderr, /No entry has the ID "none"/);
   });
 
-  it('an agent checks the entries, and changes only those that it names', async () => {
+  it('lets an agent review entries, and changes only the ones it specifies', async () => {
     const agent = await startAgent(shop);
     const text = await agent.call('review_team_knowledge', {});
     assert.match(text, /^Entries 1 to \d of \d\. 1 may be stale/);
@@ -279,7 +279,7 @@ describe('ctx review', function () {
     await agent.close();
   });
 
-  it('questions find an entry, are written in batches, and are not shown to agents', async () => {
+  it('search questions match an entry, can be added in batches, and are hidden from agents', async () => {
     const missing = await answer(shop, 'review', '--questions');
     const names = missing.find(({ title }) => title === 'Names are in English');
     assert.ok(names && !titlesOf(missing).includes('Errors have codes'));
@@ -296,7 +296,7 @@ describe('ctx review', function () {
     assert.match(wrong.stderr, /line 1, has no question/);
   });
 
-  it('ctx add writes questions, files and what is replaced into entries of every type', async () => {
+  it('ctx add writes questions, files and replacements to entries of every type', async () => {
     const notes = ['--question', 'Who calls?', '--question', 'Which client?', '--about', 'src/errors.ts'];
     for (const type of ['task', 'convention', 'learning']) {
       const fields =
@@ -310,7 +310,7 @@ describe('ctx review', function () {
     }
   });
 
-  it('the owner and readers learn that another project has replaced an entry, also one that was edited', async () => {
+  it('shows the owner and readers that another project replaced an entry, even an edited one', async () => {
     succeeded(await shop.ctx(['add', 'decision', 'Amounts are integers', ...DECISION_FIELDS, '--share']));
     const owned = await answer(shop, 'list', 'decision', '--local');
     const first = owned.find(({ title }) => title === 'Amounts are integers')?.id ?? '';
@@ -337,7 +337,7 @@ describe('ctx review', function () {
     assert.ok(!titlesOf(await answer(shop, 'review')).includes('Amounts are integers'), 'its owner has answered');
   });
 
-  it('a confirmation takes a retirement back, and is refused for an entry that is past in other words', async () => {
+  it('confirming undoes a retirement, but is rejected for an entry that is obsolete for another reason', async () => {
     const project = await newProject('alone');
     succeeded(await project.ctx(['add', 'decision', 'Use UTC', ...DECISION_FIELDS, '--id', 'utc']));
     succeeded(await project.ctx(['add', 'convention', 'Use tabs', '--id', 'tabs']));
@@ -355,14 +355,14 @@ describe('ctx review', function () {
     assert.match(stderr, /"Use UTC" is marked as obsolete/);
   });
 
-  it('a file of questions with a wrong line changes nothing', async () => {
+  it('changes nothing if a questions file has an invalid line', async () => {
     const [entry] = await answer(shop, 'review', '--questions');
     const { code } = await shop.ctx(['review', '--questions', '--answers', '-'], `${entry?.id}\tWhy?\nnone\tHow?\n`);
     assert.equal(code, 65);
     assert.equal((await answer(shop, 'review', '--questions'))[0]?.id, entry?.id);
   });
 
-  it('follows a file to its end, and is quiet about test data and files that git now ignores', async () => {
+  it('follows a file through its history, and ignores test data and files that Git now ignores', async () => {
     const named = ['src/twice.ts', 'src/moved.ts', 'settings.xml', 'src/fixtures/order.json', 'src/local.json'];
     const move = (from: string, to: string): void => void git(shop, 'mv', `src/${from}.ts`, `src/${to}.ts`);
     commit('2026-08-01', () => {
@@ -387,7 +387,7 @@ describe('ctx review', function () {
     );
   });
 
-  it('knows what is gone in a clone without the contents of old files', async () => {
+  it('detects deleted code in a partial clone without old file contents', async () => {
     commit('2026-09-01', () => {
       write('src/queue.ts', 'export const queue = [];\n');
       fs.appendFileSync(shop.file('DECISIONS.md'), '\n## [2026-09-01] Jobs wait in `src/queue.ts`\n\nIn order.\n');

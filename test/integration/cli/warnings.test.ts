@@ -1,6 +1,6 @@
 /**
- * Events that must not pass silently: entries hidden below a fence, a colleague's replaced token, two priorities, and
- * the contents of the archive.
+ * Cases that must not pass silently: entries hidden by an unclosed fence, a teammate's replaced token, conflicting
+ * priorities, and entries that are too old for the Markdown export.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -9,7 +9,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('nothing goes by without a word', function () {
+describe('warnings', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   before(async () => {
@@ -20,7 +20,7 @@ describe('nothing goes by without a word', function () {
     removeTempDirs();
   });
 
-  it('entries below a fence that never ends: list, search and agent name file and line', async () => {
+  it('list, search and agent report the file and line of an unclosed fence that hides entries', async () => {
     const project = await newProject('fenced');
     succeeded(await project.ctx(['add', 'decision', 'Below the fence', ...DECISION_FIELDS]));
     const text = project.read('DECISIONS.md');
@@ -40,7 +40,7 @@ describe('nothing goes by without a word', function () {
     assert.equal(succeeded(await project.ctx(['list', 'decision'])).stderr, '');
   });
 
-  it("registering under a name that is taken says that the other one's token is dead; one's own again does not", async () => {
+  it("registering under another client's name warns that its token is revoked, but re-registering does not", async () => {
     const first = await newProject('taken');
     await connect(first, hub, ['--client', 'ada@laptop']);
     const tokenFile = `${hub.dataDir}/admin.token`;
@@ -55,7 +55,7 @@ describe('nothing goes by without a word', function () {
     assert.doesNotMatch(succeeded(await register(second, '--client', 'bob@laptop')).stderr, /already registered/);
   });
 
-  it('a task with a priority in its title and another one beside it is refused, and nothing is written', async () => {
+  it('a task with conflicting priorities in its title and a flag is rejected, and nothing is written', async () => {
     const project = await newProject('tagged');
     const before = project.read('TASKS.md');
     const both = await project.ctx(['add', 'task', 'Rotate the key #priority:low', '--priority', 'high']);
@@ -66,7 +66,7 @@ describe('nothing goes by without a word', function () {
     assert.match(project.read('TASKS.md'), /Rotate the key #priority:low #added:\S+ </);
   });
 
-  it('what is too old for the readable copies is found by show and search, and listed with --all', async () => {
+  it('entries too old for the Markdown export are found by show and search, and listed with --all', async () => {
     const count = 1_600;
     const reader = await newProject('reader');
     await connect(reader, hub);

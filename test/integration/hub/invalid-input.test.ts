@@ -1,6 +1,4 @@
-/**
- * Invalid arguments of the hub's commands: each gets a clear message and its exit code, and no command waits forever.
- */
+/** Invalid arguments to hub commands: each gets a clear message and the right exit code, and no command hangs. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -10,7 +8,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 import { connect, newProject, type CliProject } from '../../support/projects';
 
-describe('what leads nowhere', function () {
+describe('invalid input to hub commands', function () {
   this.timeout(60_000);
   let hub: HubProcess;
   let project: CliProject;
@@ -39,7 +37,7 @@ describe('what leads nowhere', function () {
     assert.doesNotMatch(stderr, /\n {4}at |SSL routines|[0-9a-f]{8}:error/i);
   }
 
-  it('a pipe, a device or a huge file where a token, a secret or a certificate is named is refused, and nobody waits', async function () {
+  it('rejects a pipe, device or huge file as a token, secret or certificate, without hanging', async function () {
     if (process.platform === 'win32') this.skip();
     const huge = path.join(project.dir, 'huge');
     fs.writeFileSync(huge, '');
@@ -57,7 +55,7 @@ describe('what leads nowhere', function () {
     }
   });
 
-  it('a port that nobody has, and all addresses of a machine as those of a node, are mistakes of typing', async () => {
+  it('treats an invalid port, or a wildcard address for a node, as a usage error', async () => {
     const secret = secretFileIn(project.dir);
     const cluster = (...more: string[]): string[] => start('--cluster-secret-file', secret, ...more);
     for (const port of ['0', '65536', '99999']) {
@@ -75,7 +73,7 @@ describe('what leads nowhere', function () {
     }
   });
 
-  it('a command for a cluster at a hub of another kind says which kind it is', async () => {
+  it("reports the hub's kind when a cluster command is run on another kind of hub", async () => {
     for (const args of [['peer', 'list'], ['peer', 'add', '127.0.0.1:1'], ['peer', 'remove', '2'], ['stepdown']]) {
       await fails(['hub', ...args, '--data-dir', hub.dataDir], 65, /not part of a cluster.*--peers/);
       await fails(['hub', ...args, '--data-dir', hub.dataDir, '--json'], 65, /not part of a cluster/);
@@ -96,7 +94,7 @@ describe('what leads nowhere', function () {
     }
   });
 
-  it('too many sessions of one token: named, with the time to wait, and no fault of the hub', async () => {
+  it('reports too many sessions for a token with a retry delay, and not as a hub error', async () => {
     const listener = project.start(['connection', 'listen']);
     await listener.says(/Listening|live|#0|up to date/i).catch(() => undefined);
     await until('the session is refused', async () => (await project.ctx(['connection', 'status'])).code !== 0);
