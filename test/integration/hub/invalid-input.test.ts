@@ -64,12 +64,8 @@ describe('invalid input to hub commands', function () {
       await fails(cluster('--peers', at, '--advertise', '127.0.0.1:1'), 64, /port must be a number from 1 to 65535/);
     }
     for (const all of ['0.0.0.0:9900', '[::]:9900']) {
-      await fails(
-        cluster('--peers', all, '--advertise', '127.0.0.1:1'),
-        64,
-        /not an address that other nodes can reach/,
-      );
-      await fails(cluster('--advertise', all), 64, /not an address that other nodes can reach/);
+      await fails(cluster('--peers', all, '--advertise', '127.0.0.1:1'), 64, /Other nodes cannot connect to/);
+      await fails(cluster('--advertise', all), 64, /Other nodes cannot connect to/);
     }
   });
 
