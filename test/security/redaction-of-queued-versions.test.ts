@@ -102,7 +102,7 @@ describe('T16: a queued newer version', function () {
     assert.equal(versions(), before);
   });
 
-  it('is skipped with a message if its text is unchanged, and shared once the text is edited', async () => {
+  it('is rejected if it repeats the retracted text, and shared once the text is edited', async () => {
     const add = ['add', 'decision', 'The gate opens to again', ...DECISION_FIELDS, '--id', 'again', '--share'];
     const publish = ['connection', 'publish', '--id', 'again'];
     succeeded(await shop.ctx(add));

@@ -184,7 +184,7 @@ describe('user management on one node', function () {
     assert.equal((await held.answer).statusCode, 401);
   });
 
-  it('T08: from other machines, a person takes back at most 20 entries per hour', async () => {
+  it('T08: a remote user can retract at most 20 entries per hour', async () => {
     const machine = await joined(hub, 'pia');
     assert.equal((await machine.run('kiln', 'connection', 'register')).code, 0);
     const session = await projectSession(machine, 'kiln');

@@ -231,7 +231,7 @@ onEachLayout('people', (layout) => {
     }
   });
 
-  it('T08: a person takes back at most 20 entries per hour, on all nodes together', async () => {
+  it('T08: a user can retract at most 20 entries per hour across all nodes', async () => {
     const machine = await joined(first(), 'pia');
     assert.equal((await machine.run('kiln', 'connection', 'register')).code, 0);
     const { token, trust } = await requireConnection(

@@ -123,7 +123,7 @@ function chosen() {
       : [];
   if (picked.length > 0) return { picked };
   console.error(
-    'Usage: npm run test:mutants [-- --changed [--minutes N] | --only WORD], a word from the name or the file of a bug',
+    'Usage: npm run test:mutants [-- --changed [--minutes N] | --only WORD], where WORD is part of a mutant name or file',
   );
   process.exit(64);
 }

@@ -76,10 +76,10 @@ async function committedElsewhere(lab: Lab): Promise<void> {
 }
 
 export const discards: readonly Scenario[] = [
-  { title: '3 nodes: a leader that was cut off discards what nobody else has', nodes: 3, run: healed },
-  { title: '3 nodes: a leader that was cut off is killed twice before it is rid of that', nodes: 3, run: restarted },
+  { title: '3 nodes: a partitioned leader discards its unreplicated entries', nodes: 3, run: healed },
+  { title: '3 nodes: a partitioned leader is killed twice before it finishes discarding', nodes: 3, run: restarted },
   {
-    title: '5 nodes: what a leader discards was committed by others, but for a part',
+    title: '5 nodes: some of a leader’s discarded entries were committed elsewhere',
     nodes: 5,
     run: committedElsewhere,
   },

@@ -157,8 +157,8 @@ function wrongClocks(): ReturnType<EquippedScenario['equip']> {
 }
 
 export const disks: readonly (Scenario | EquippedScenario)[] = [
-  { title: '3 nodes: the disk of the leader is full', nodes: 3, equip: fullLeader },
-  { title: '3 nodes: wall clocks jump by an hour, ahead and back', nodes: 3, equip: wrongClocks },
+  { title: '3 nodes: the leader has a full disk', nodes: 3, equip: fullLeader },
+  { title: '3 nodes: wall clocks jump an hour forward and back', nodes: 3, equip: wrongClocks },
   { title: '3 nodes: a follower lost its disk', nodes: 3, run: wiped },
   {
     title: '3 nodes: a flipped bit in the Raft log of a stopped node',
@@ -180,5 +180,5 @@ export const disks: readonly (Scenario | EquippedScenario)[] = [
     nodes: 3,
     run: (lab) => damaged(lab, halve, /lost acknowledged data/, 'kill'),
   },
-  { title: '3 nodes: half of the Raft log of a killed node is missing, and nothing tells', nodes: 3, run: shortened },
+  { title: '3 nodes: half of the Raft log of a killed node is missing without a trace', nodes: 3, run: shortened },
 ];

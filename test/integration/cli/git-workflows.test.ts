@@ -280,7 +280,7 @@ describe('everyday Git workflows', function () {
     git(shop, 'pull', '-q', '--ff-only', bob.dir, 'login');
     assert.deepEqual(await learnings(), ['local: Cookies need SameSite']);
     await settled(shop);
-    // A deliberately deleted entry does not come back, and ctx still tracks that readers have it.
+    // A deliberately deleted entry does not come back, and status reports that it is still shared.
     fs.writeFileSync(shop.file('LEARNINGS.md'), '# Learnings\n');
     commit(shop);
     assert.deepEqual(await learnings(), []);

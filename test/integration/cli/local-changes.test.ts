@@ -1,4 +1,4 @@
-/** An entry follows its file: `ctx status` says what others have of it, and `ctx share --changed` sends new versions. */
+/** Edits to shared entries: `ctx status` lists unshared changes, and `ctx share --changed` sends new versions. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

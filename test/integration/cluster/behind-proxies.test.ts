@@ -10,7 +10,7 @@ import { Tally } from '../../fault-injection/real-clusters/scenario';
 
 const CHOSEN: readonly string[] = [
   '3 nodes: the leader is isolated',
-  '3 nodes: nothing arrives that the leader sends',
+  '3 nodes: all packets from the leader are dropped',
   '3 nodes: kill -9 of the leader',
 ];
 

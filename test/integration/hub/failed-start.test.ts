@@ -1,3 +1,4 @@
+/** A hub that cannot start must exit rather than hang. */
 import assert from 'node:assert/strict';
 import net from 'node:net';
 import path from 'node:path';

@@ -1,3 +1,4 @@
+/** Property test on PostgreSQL-backed hubs: no token gains permissions from a restore. */
 import { onLayout, OVER_POSTGRES } from '../../support/deployments';
 import { restoreProperty } from '../../support/restore-property';
 
