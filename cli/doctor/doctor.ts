@@ -103,6 +103,6 @@ Examples:
 export function addTo(program: Command, context: Context): void {
   const about = 'Diagnose setup problems';
   addCommand(program, 'doctor', about, HELP)
-    .option('--json', 'Output JSON')
+    .option('--json', 'Print the result as JSON')
     .action((flags: JsonFlag) => doctor(flags, context));
 }

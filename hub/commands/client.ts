@@ -1,4 +1,4 @@
-/** `ctx hub client`: lists, revokes and approves clients, and sets their read limits. Tokens are never printed. */
+/** `ctx hub client …`: lists, revokes and approves clients, and sets their read limits. Tokens are never printed. */
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { formatReadLimits } from '../../core/protocol/read-access';

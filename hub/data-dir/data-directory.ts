@@ -82,7 +82,7 @@ export async function assertNotOriginalHub(disk: Disk, files: DataFiles): Promis
     if (!beginning.test((await readWholeFile(disk, files[name]))?.toString() ?? '')) continue;
     throw new HubError(
       'config',
-      `${files.folder} belongs to the original ctx hub and was not changed. Choose another --data-dir, or move ` +
+      `${files.folder} belongs to the original ctx hub (no files were changed). Choose another --data-dir, or move ` +
         `that directory first. Then import its entries: ctx hub import ${files.entries}`,
     );
   }

@@ -68,7 +68,7 @@ describe('T26: access restrictions cannot be bypassed', function () {
   it("a project's users and the operator are notified when another client starts sharing as that project", async () => {
     const stranger = await joined(hub, 'carl');
     const registered = await stranger.run('shop', 'connection', 'register');
-    assert.match(registered.stderr, /ada .*shares? as shop, and will hear that you do too/);
+    assert.match(registered.stderr, /ada .*shares? as shop and will be notified that you do too/);
     const told = await founder.run('shop', 'connection', 'sync');
     assert.match(told.stderr, /carl.* now shares? as shop too/);
     assert.doesNotMatch((await founder.run('shop', 'connection', 'sync')).stderr, /now shares?/, 'once');

@@ -27,12 +27,12 @@ describe('onboarding', function () {
     succeeded(await inFolder('shop', 'init'));
     const { code, stderr } = await inFolder('shop', 'connection', 'register');
     assert.equal(code, 64);
-    assert.match(stderr, /ctx join <line>.*ctx hub start --daemon/);
+    assert.match(stderr, /ctx join <invitation>.*ctx hub start --daemon/);
   });
 
   it('a project connects to the local hub without an address or a token', async () => {
     succeeded(await inFolder('.', 'hub', 'start', '--daemon', '--port', String(port)));
-    assert.match((await inFolder('.', 'hub', 'people')).stdout, /Invite somebody/);
+    assert.match((await inFolder('.', 'hub', 'people')).stdout, /no users yet/);
     const { stdout } = succeeded(await inFolder('shop', 'connection', 'register'));
     assert.match(stdout, new RegExp(`^Registered project shop .* at 127\\.0\\.0\\.1:${port}$`, 'm'));
     succeeded(await inFolder('shop', 'connection', 'register', `localhost:${port}`));
@@ -52,7 +52,7 @@ describe('onboarding', function () {
   });
 
   it('an empty list of inactive users explains why it is empty', async () => {
-    assert.match((await inFolder('.', 'hub', 'people', '--unused', '90d')).stdout, /^Nobody .* 90d/);
+    assert.match((await inFolder('.', 'hub', 'people', '--unused', '90d')).stdout, /^No users .* 90d/);
   });
 
   it('in a small project, one shared word does not make entries similar', async () => {
@@ -67,7 +67,7 @@ describe('onboarding', function () {
     fs.mkdirSync(folder, { recursive: true });
     const { stdout, stderr } = succeeded(await ctx(['init', '--share'], { cwd: folder, env }));
     assert.match(stdout, /^Registered project shop /m);
-    assert.doesNotMatch(stderr, /already|another project/);
+    assert.doesNotMatch(stderr, /already|different (project|repository)/);
   });
 
   it('ctx suggests starting a stopped local hub, and the suggestion works', async () => {

@@ -24,6 +24,7 @@ const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ],
   ['is for a cluster', /^hub peer/],
   ['needs the machine of the hub or an invitation', /^connection register$/],
+  ['needs a Git repository', /^check --(?:base|staged)/],
   ['is prose', /^cannot /],
   ['ends the connection', /^connection (?:unregister|move)/],
 ];
@@ -94,7 +95,10 @@ describe('suggested commands', () => {
       const onHub = command.startsWith('hub ') ? ['--data-dir', hub.dataDir] : [];
       const { code, stderr } = await project.ctx([...command.split(' '), ...onHub]);
       // A missing argument is fine: the text only mentioned the command's name.
-      if (code !== 0 && !/missing required argument|needs a title|: (?:Give|Name) |^Usage:/.test(stderr))
+      if (
+        code !== 0 &&
+        !/missing required argument|needs a title|: Specify |An invitation is required|^Usage:/.test(stderr)
+      )
         failed.push(`ctx ${command}: ${code}: ${stderr}`);
     }
     await hub.stop();
