@@ -813,4 +813,27 @@ export const mutants = [
     grep: 'subscription',
     edits: [['carryOver', 'target.file === source.file', 'true']],
   },
+  ...[
+    ['reports old violations as new', 'findAddedFindings', 'previousByKey.get(key) ?? []', '[]'],
+    ['blames the wrong one of two identical lines', 'CONTEXTS', '[32, 16, 8, 4, 2, 1]', '[0]'],
+    ['accepts an ignore comment without a reason', 'applyIgnores', "reason !== ''", 'true'],
+    ['applies an expired exception', 'createRuleSet', 'exception.until < today', 'false'],
+    ['applies a shadowed rule', 'createRuleSet', 'by === undefined', 'true'],
+    ['applies an on-demand rule everywhere', 'resolveScope', '!isOnDemandByDefault(file)', 'true'],
+    ['ignores excluding globs', 'compileGlobs', '!isExcluded(path)', 'true'],
+    ['compiles huge repetitions', 'estimateSize', 'lastSize * (count - 1)', '0'],
+    ['confuses combined patterns', 'createPatternFilter', 'simple[index]', 'simple[index + 1]'],
+  ].map(([name, ...edit]) => ({ name: `rules: ${name}`, tests: ['test/unit/core/rules'], edits: [edit] })),
+  ...[
+    ['treats an unstaged move as a new file', 'diffAgainst', 'moves?.get(file)', 'undefined'],
+    ['reads the working tree for --staged', 'diffAgainst', 'isStaged ? record.newBlob : undefined', 'undefined'],
+    ['ignores the index of a pre-commit hook', 'streamGit', 'GIT_DIR: undefined', 'GIT_INDEX_FILE: undefined'],
+    ['passes when Git fails', 'streamGit', 'reason !== undefined', 'false'],
+    ['passes with an invalid rule', 'runCheck', '...rules.problems, ', ''],
+    ['lets a file name forge a workflow command', 'formatCheckAnnotations', '/[%\\n]/g', '/%/g'],
+  ].map(([name, ...edit]) => ({
+    name: `rules: check ${name}`,
+    tests: ['test/integration/cli/check.test.ts'],
+    edits: [edit],
+  })),
 ];
