@@ -8,8 +8,7 @@ export const RULES_DIR = '.context/rules';
 export const RULES_CONFIG_FILE = '.context/rules.yml';
 export const FOLLOWED_RULES_DIR = '.context/followed';
 
-export const RULE_SEVERITIES = ['warning', 'error'] as const;
-export type RuleSeverity = (typeof RULE_SEVERITIES)[number];
+export type RuleSeverity = 'warning' | 'error';
 
 /** An `on-demand` rule applies to no file: an agent loads it when its description seems relevant. */
 export type RuleScope = 'always' | 'globs' | 'on-demand';

@@ -89,7 +89,7 @@ const quotePath = (file: string): string =>
 
 function formatSummary(report: CheckReport, rebase: CheckReportStyle['rebase']): string {
   const { errors, warnings } = countCheckFindings(report);
-  const { ruleCount, checkedFiles, isWholeFiles, uncheckedRules } = report;
+  const { ruleCount, selectedFiles, checkedFiles, isWholeFiles, uncheckedRules } = report;
   const counts = [
     ...(errors > 0 ? [pluralize(errors, 'error')] : []),
     ...(warnings > 0 ? [pluralize(warnings, 'warning')] : []),
@@ -97,6 +97,8 @@ function formatSummary(report: CheckReport, rebase: CheckReportStyle['rebase']):
   let result: string;
   if (counts.length > 0) result = `${counts.join(', ')}.`;
   else if (ruleCount === 0) result = 'This project has no rules. Add one with "ctx add rule".';
+  else if (checkedFiles === 0 && selectedFiles > 0)
+    result = `No checks apply to the ${pluralize(selectedFiles, 'selected file')}.`;
   else if (isWholeFiles) result = `No violations in ${pluralize(checkedFiles, 'file')}.`;
   else if (checkedFiles > 0) result = `No new violations in ${pluralize(checkedFiles, 'changed file')}.`;
   else result = 'No changes to check. Use --base to check commits, or --all to check whole files.';

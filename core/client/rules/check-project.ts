@@ -31,6 +31,8 @@ export interface ProjectCheckOptions extends ChangeSelection {
 export interface ProjectCheck {
   /** True for `all`, and outside Git. */
   readonly isWholeFiles: boolean;
+  /** The files that were selected, whether or not a rule applies to them. */
+  readonly selectedFiles: number;
   /** The text files that at least one pattern was run on. */
   readonly checkedFiles: number;
   /** New violations and new ignore comments, ordered by file and line. Paths are relative to the project. */
@@ -105,8 +107,9 @@ export async function checkProject(
   const { repository, files } = await selectFiles(root, options);
   const isSelected = createPathFilter(options.paths ?? []);
   const uncheckedRules = new Map<Rule, string>();
-  const targets = files
-    .filter((file) => isSelected(file.path) && !isRuleFile(file.path) && !GENERATED_FILE.test(file.path))
+  const selected = files.filter((file) => isSelected(file.path));
+  const targets = selected
+    .filter((file) => !isRuleFile(file.path) && !GENERATED_FILE.test(file.path))
     .sort((a, b) => (a.path < b.path ? -1 : 1))
     .flatMap((file, index, all) => {
       options.onProgress?.(index, 4 * all.length);
@@ -159,5 +162,5 @@ export async function checkProject(
     await blobs.return();
   }
   const isWholeFiles = options.all === true || repository === undefined;
-  return { isWholeFiles, checkedFiles, violations, ignores, problems, uncheckedRules };
+  return { isWholeFiles, selectedFiles: selected.length, checkedFiles, violations, ignores, problems, uncheckedRules };
 }

@@ -230,6 +230,16 @@ describe('ctx check', () => {
     );
   });
 
+  it('distinguishes a clean change from one that nothing checked', async () => {
+    const project = createRepository();
+    const summarize = async (): Promise<string> => (await project.ctx(['check'])).stdout;
+    assert.match(await summarize(), /^No changes/);
+    writeFiles(project, { 'a.txt': 'bad' });
+    assert.match(await summarize(), /^No checks apply/);
+    writeFiles(project, { 'a.sql': 'fine' });
+    assert.match(await summarize(), /^No new violations in 1 /);
+  });
+
   it('still fails when the reader of its output has exited', async () => {
     const project = createRuleProject({ ...RULES, 'a.sql': 'bad\n' });
     const running = project.start(['check']);
