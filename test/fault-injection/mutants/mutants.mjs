@@ -1,9 +1,9 @@
-// Bugs that the tests must find, one for each promise. `npm run test:mutants` builds the software with one of them at a time.
-//   name   what the software does wrong
-//   tests  the files or folders that must find it; `grep` selects tests in them by title
-//   edits  [function or Class.method, text in it, replacement]: the function is found by its name, in any file
+// Mutants: bugs that the tests must catch, one per guarantee. `npm run test:mutants` builds with one at a time.
+//   name   what the mutated code does wrong
+//   tests  the files or folders that must catch it; `grep` selects tests in them by title
+//   edits  [function or Class.method, text to find, replacement]; the function is looked up by name in all files
 
-/** The simulation's canaries use these too. */
+/** The Raft unit tests. Exported so that canaries.mjs can select the Raft mutants. */
 export const RAFT = ['test/unit/hub/cluster/raft'];
 const ENGINE = ['test/unit/hub/cluster/raft-engine.test.ts'];
 const FILES = [
@@ -18,7 +18,7 @@ const EXTENSION = ['feed/feed-model', 'project/connection-status'].map((name) =>
 
 export const mutants = [
   {
-    name: 'commits an entry of an older term by counting',
+    name: 'commits an entry from an older term by counting replicas',
     tests: RAFT,
     edits: [['advanceCommit', '.termAt(index) !== state.term) return', '.termAt(index) === undefined) return']],
   },
@@ -28,12 +28,12 @@ export const mutants = [
     edits: [['handleVoteRequest', 'const maySupport = state.vote === from ||', 'const maySupport = true ||']],
   },
   {
-    name: 'counts one too few for a majority',
+    name: 'requires one vote too few for a majority',
     tests: RAFT,
     edits: [['majorityOf', 'Math.floor(size / 2) + 1', 'Math.ceil(size / 2)']],
   },
   {
-    name: 'takes a second configuration change while one is pending',
+    name: 'accepts a second configuration change while one is pending',
     tests: RAFT,
     edits: [['admit', 'state.pendingConfigurationIndex > state.log.applied', 'false']],
   },
@@ -54,17 +54,17 @@ export const mutants = [
     ],
   },
   {
-    name: 'begins a term without a no-op',
+    name: 'starts a term without a no-op',
     tests: RAFT,
     edits: [['becomeLeader', "appendAsLeader(state, { kind: 'no-op' });", '']],
   },
   {
-    name: 'stays candidate although its term has a leader',
+    name: 'remains a candidate although its term has a leader',
     tests: RAFT,
     edits: [['follow', "if (state.role !== 'follower') becomeFollower(state, message.term, message.from);", '']],
   },
   {
-    name: 'takes a stale snapshot',
+    name: 'accepts a stale snapshot',
     tests: RAFT,
     edits: [
       ['restore', 'if (snapshot.index <= log.committed) return false;', ''],
@@ -72,7 +72,7 @@ export const mutants = [
     ],
   },
   {
-    name: 'answers reads before an entry of its own term is committed',
+    name: 'serves reads before committing an entry in its own term',
     tests: RAFT,
     edits: [['handleReadIndex', 'log.termAt(log.committed) === state.term ?', 'true ?']],
   },
@@ -82,32 +82,32 @@ export const mutants = [
     edits: [['RaftLog.append', "sync ? undefined : 'lazily'", "'lazily'"]],
   },
   {
-    name: 'takes damage for a torn end',
+    name: 'mistakes corruption for a torn tail',
     tests: ['test/unit/hub/cluster/raft-log'],
     edits: [['cutTorn', 'if (next.durable > end) throwCorrupt(file, end);', '']],
   },
   {
-    name: 'I2 commits by a torn write what that write was to replace',
+    name: 'I2 a torn write commits the entries that it should have replaced',
     tests: ['test/unit/hub/cluster/raft-log'],
     edits: [['recordsOf', 'const commit = Math.min(hardState.commit, kept);', 'const commit = hardState.commit;']],
   },
   {
-    name: 'takes a log for whole that ends before what is committed',
+    name: 'accepts a log that ends before the commit index',
     tests: ['test/unit/hub/cluster/raft-log'],
     edits: [['Replay.result', 'Math.max(commit, this.lastIndex)', 'this.lastIndex']],
   },
   {
-    name: 'P5 says that nothing was stored while the leader has the command',
+    name: 'P5 reports that nothing was stored although the leader has the command',
     tests: ENGINE,
     edits: [['RaftEngine.forward', 'for (const pending of batch) pending.tries++;', '']],
   },
   {
-    name: 'P5 forgets that an earlier try was lost',
+    name: 'P5 forgets that an earlier attempt was lost',
     tests: ENGINE,
     edits: [['RaftEngine.forwardFailed', "if (outcome === 'refused') pending.tries--;", 'pending.tries = 0;']],
   },
   {
-    name: 'FM-30 a publish that meets the end of a leadership is given up',
+    name: 'FM-30 abandons a publish during a leadership change',
     tests: ENGINE,
     edits: [
       [
@@ -118,12 +118,12 @@ export const mutants = [
     ],
   },
   {
-    name: 'P10 stands only once when the votes were split',
+    name: 'P10 does not retry an election after a split vote',
     tests: ['test/unit/hub/cluster/election-timeout.test.ts'],
     edits: [['LeaderlessElection.wait', 'if (tries + 1 < CLOSED_LEADER_TRIES) this.wait(tries + 1);', '']],
   },
   {
-    name: 'FM-23 votes without entries that it has applied lines of',
+    name: 'FM-23 votes although applied entries are missing from its log',
     tests: ['test/unit/hub/cluster/lost-log.test.ts'],
     edits: [['openNodeData', 'await requireLines(disk, folder, raft, watermark.index);', '']],
   },
@@ -133,66 +133,66 @@ export const mutants = [
     edits: [['LogFile.flush', 'await this.file.sync();', '']],
   },
   {
-    name: 'P2 goes on at a sequence that was taken',
+    name: 'P2 reuses a sequence number',
     tests: ['test/integration/conformance/engine/file-engine.test.ts'],
     edits: [['HubState.plan', 'this.nextSequence = head.sequence + 1;', 'this.nextSequence = before.sequence + 1;']],
   },
   {
-    name: 'takes contents into the log in a form that JSON.stringify does not write',
+    name: 'logs content in an encoding that JSON.stringify does not produce',
     tests: ['test/unit/core/protocol/log-line.test.ts'],
     edits: [['decodeJsonString', ' && JSON.stringify(text) === quoted', '']],
   },
   {
-    name: 'P3 stores the same id twice in one batch',
+    name: 'P3 stores the same ID twice in one batch',
     tests: ['test/integration/conformance/engine/file-engine.test.ts'],
     edits: [['Draft.find', 'return this.fresh.get(key) ?? this.known(key);', 'return this.known(key);']],
   },
   {
-    name: 'T16 a text that was taken back stays in the files beside the log',
+    name: 'T16 redacted text remains in the files next to the log',
     tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
     edits: [['Store.redact', 'this.files, all, (', 'this.files, [], (']],
   },
   {
-    name: 'T16 a start does not finish a text that is half blank',
+    name: 'T16 startup does not finish a partial redaction',
     tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
     edits: [['resumeRedaction', 'await blankTexts(log, there);', 'void there;']],
   },
   {
-    name: 'T16 a start leaves a text that only a mark takes back',
+    name: 'T16 startup does not erase text that is only marked as redacted',
     tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
     edits: [['Store.redactMarked', 'if (left.length > 0) await this.redact(left);', 'void left;']],
   },
   {
-    name: 'T16 the Raft log keeps a text that was taken back',
+    name: 'T16 the Raft log keeps redacted text',
     tests: ['test/security/redaction-crash-recovery.test.ts'],
     grep: 'follower is killed when all is done',
     edits: [['ApplyQueue.purge', 'this.compact(machine.durableIndex)', 'Promise.resolve(0)']],
   },
   {
-    name: 'T16 a backup copies a text that is taken back meanwhile',
+    name: 'T16 a backup copies text that is redacted while it runs',
     tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
     grep: 'backup: omits',
     edits: [['redactCopy', 'if (taken.size === 0) return;', 'if (taken.size >= 0) return;']],
   },
   {
-    name: 'T16 hidden entries are still sent to those who read from the start',
+    name: 'T16 sends hidden entries to clients that read from the start',
     tests: ['test/integration/hub/publish-listen.test.ts'],
     grep: 'hidden entries',
     edits: [['filterLines', 'hidden.size === 0 ? lines', 'hidden.size >= 0 ? lines']],
   },
   {
-    name: 'T16 a newer version that waited is stored after its entry was taken back',
+    name: 'T16 stores a queued version after its entry was redacted',
     tests: ['test/security/redaction-of-queued-versions.test.ts'],
-    grep: 'an operator took',
+    grep: 'an operator redacts',
     edits: [['handlePublish', 'hidden.checkVersion(stamped);', 'void hidden;']],
   },
   {
-    name: 'T08 a client takes back what others wrote',
+    name: "T08 a client can retract other users' entries",
     tests: ['test/unit/hub/engine/mark-entries.test.ts'],
     edits: [['markEntries', 'const mine = found.filter(mayMark);', 'const mine = found;']],
   },
   {
-    name: 'P4 tells listeners of a batch out of order',
+    name: 'P4 delivers a batch to listeners out of order',
     tests: ['test/integration/conformance/engine/file-engine.test.ts'],
     edits: [
       ['FileEngine.runBatch', "this.loop.emit('lines', lines);", "this.loop.emit('lines', [...lines].reverse());"],
@@ -210,7 +210,7 @@ export const mutants = [
     ],
   },
   {
-    name: 'P6 cuts a torn tail without saving it',
+    name: 'P6 truncates a torn tail without saving it',
     tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
     edits: [['cutTail', '(copy) => copyRange(file, from, found.fileBytes, copy, 0)', '() => Promise.resolve()']],
   },
@@ -222,17 +222,17 @@ export const mutants = [
     ],
   },
   {
-    name: 'P7 serves what changed after it was verified',
+    name: 'P7 serves data that changed after it was verified',
     tests: ['test/unit/hub/store/corruption-while-running.test.ts'],
     edits: [['LogRanges.faultIn', 'if (crc32(block.bytes) !== block.crc)', 'if (block.crc < 0)']],
   },
   {
-    name: 'P8/FM-20 leaves half a line behind when the disk is full',
+    name: 'P8/FM-20 leaves a partial line when the disk is full',
     tests: ['test/integration/conformance/engine/file-engine.test.ts'],
     edits: [['LogFile.append', 'await this.rollBack(error);', '']],
   },
   {
-    name: 'FM-21 tries a failed fsync again',
+    name: 'FM-21 retries a failed fsync',
     tests: ['test/integration/conformance/engine/file-engine.test.ts'],
     edits: [
       [
@@ -243,28 +243,28 @@ export const mutants = [
     ],
   },
   {
-    name: 'FM-23 cuts at the first bad line whatever follows it',
+    name: 'FM-23 truncates at the first bad line regardless of what follows',
     tests: ['test/fault-injection/simulation/mutations.test.ts'],
     edits: [['Surveyor.line', 'this.overtaken = true;', 'this.overtaken = false;']],
   },
   {
-    name: 'FM-26 takes a log that is too short for a crash',
+    name: 'FM-26 mistakes a truncated log for a crash',
     tests: ['test/fault-injection/simulation/mutations.test.ts'],
     edits: [['stateOf', 'if (cutShort)', 'if (fileBytes < 0)']],
   },
   {
-    name: 'FM-29 a backup is complete before its log is',
+    name: 'FM-29 completes a backup before its log is synced',
     tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
     edits: [['createFile', 'await created.sync();', '']],
   },
   {
-    name: 'the packet for an agent goes over its budget',
+    name: "an agent's context packet exceeds its budget",
     tests: ['test/unit/core/agent/context-packet.test.ts'],
     grep: 'a little over the budget',
     edits: [['fill', 'if (bytes > left) continue;', 'if (bytes > left + 400) continue;']],
   },
   {
-    name: 'one project hides what another one wrote',
+    name: "one project can hide another project's entry",
     tests: ['test/integration/cli/changed-entries.test.ts'],
     grep: 'claims to supersede',
     edits: [
@@ -274,12 +274,12 @@ export const mutants = [
     ],
   },
   {
-    name: 'a changed entry is sent under its old id',
+    name: 'sends an edited entry under its old ID',
     tests: ['test/integration/cli/changed-entries.test.ts'],
     edits: [['toVersionedEntry', 'if (newest === undefined) return entry;', 'if (newest !== null) return entry;']],
   },
   {
-    name: 'a restored hub is not given back what it lost',
+    name: 'does not resend lost entries to a restored hub',
     tests: ['test/fault-injection/failure-modes/restored-hub.test.ts'],
     edits: [['Outbox.refillFromLedger', 'await this.folder.outbox.append(back);', '']],
   },
@@ -296,29 +296,29 @@ export const mutants = [
     edits: [['failClosed', 'disableUnverified(table, verified)', 'table']],
   },
   {
-    name: 'keeps what a killed transaction has written',
+    name: 'keeps the writes of a killed transaction',
     tests: ['test/unit/core/machine/database/database.test.ts'],
     grep: 'before any one of its writes',
     edits: [['wasmBuild', 'fs.mkdirSync = () => undefined;', '']],
   },
   {
-    name: 'what is shown again is told again, and everything else with it',
+    name: 'reports all entries again when one is unhidden',
     tests: ['test/unit/core/client/cache/sync-client.test.ts'],
     grep: 'reports no entry twice',
     edits: [['CacheWriter.apply', 'sequence > this.told', 'sequence > 0']],
   },
   {
-    name: 'what comes again is told again',
+    name: 'reports a resent entry twice',
     tests: ['test/fault-injection/failure-modes/no-duplicates.test.ts'],
     edits: [['CacheWriter.apply', 'sequence > this.told', 'sequence > 0']],
   },
   {
-    name: 'what comes again is stored again',
+    name: 'stores a resent entry twice',
     tests: ['test/unit/core/client/cache/project-cache.test.ts'],
     edits: [['add', "sql.all('select 1 from entries where sequence = ?', sequence).length > 0", 'false']],
   },
   {
-    name: 'a node that lags is taken for another history',
+    name: 'mistakes a lagging node for a diverged history',
     tests: ['test/unit/core/client/cache/sync-client.test.ts'],
     grep: 'that lags behind a local entry',
     edits: [
@@ -326,53 +326,53 @@ export const mutants = [
     ],
   },
   {
-    name: 'FM-44 what was read under other access stays',
+    name: 'FM-44 keeps entries cached under previous permissions',
     tests: ['test/fault-injection/failure-modes/cache-respects-read-access.test.ts'],
     edits: [['CacheWriter.readUnder', 'accessKey(connection.access) !== accessKey(access)', 'false']],
   },
   {
-    name: 'what is in the archive is not found',
+    name: 'does not find entries that are too old for the Markdown export',
     tests: ['test/integration/cli/warnings.test.ts'],
-    grep: 'too old for the readable copies',
+    grep: 'too old for the Markdown export',
     edits: [['selectNewestEntries', "isAll ? 'entries' : COPIED", 'COPIED']],
   },
   {
-    name: 'a seal of somebody else is as good as ours',
+    name: "accepts another user's signature",
     tests: ['test/security/untrusted-working-tree.test.ts'],
     edits: [['Signer.verify', '!== `${BEGIN}${this.of(file, members)}",`', "=== ''"]],
   },
   {
-    name: 'text of others is written beside what git tracks',
+    name: 'writes shared entries next to files that Git tracks',
     tests: ['test/security/cache-ignored-by-git.test.ts'],
     edits: [['assertNotTracked', 'if (tracked === undefined) return;', 'return;']],
   },
   {
-    name: 'T13 the newest entries of all take the whole room',
+    name: 'T13 the newest entries crowd out other projects',
     tests: ['test/unit/core/entry/fair-share.test.ts'],
     edits: [['selectFairShare', '.toSorted((a, b) => a.turn - b.turn)', '']],
   },
   {
-    name: 'T20 text of others can end its fence',
+    name: 'T20 untrusted text can close its fence',
     tests: ['test/unit/core/entry/untrusted-text.test.ts'],
     edits: [['chooseFence', 'run.length + 1', 'run.length']],
   },
   {
-    name: 'T21 a comment in a comment is copied',
+    name: 'T21 copies a nested comment',
     tests: ['test/security/copied-entry.test.ts'],
     edits: [['asPlain', ".replaceAll('<!--', '<! --')", '']],
   },
   {
-    name: 'splice: swallows the byte behind the place',
+    name: 'splice: drops the byte after the insertion point',
     tests: FILES,
     edits: [['applySplices', 'text.slice(at);', 'text.slice(at + 1);']],
   },
   {
-    name: 'splice: the text is not read back before it is written',
+    name: 'splice: does not reparse the text before writing it',
     tests: FILES,
     edits: [['changed', 'if (odd === undefined) return after;', 'if (odd !== null) return after;']],
   },
   {
-    name: 'file: replaces what an editor saved meanwhile',
+    name: "file: overwrites an editor's concurrent save",
     tests: FILES,
     edits: [['checkExpected', 'if (isSame(now, options.expected.stats)) return;', 'return;']],
   },
@@ -382,51 +382,51 @@ export const mutants = [
     edits: [['writeTemporary', 'await handle.sync();', '']],
   },
   {
-    name: 'lock: taken from a holder that lives',
+    name: 'lock: steals the lock from a live holder',
     tests: FILES,
     edits: [['isDead', 'if (!isProcessAlive(holder.pid)) return true;', 'return true;']],
   },
   {
-    name: 'lock: removes whatever lock stands there by then',
+    name: 'lock: removes a lock that another process has since acquired',
     tests: FILES,
     edits: [['removeDead', 'if (now?.nonce === dead.nonce) await', 'await']],
   },
   {
-    name: 'answers a network in clear',
+    name: 'serves plain HTTP to remote clients',
     tests: ['test/security/plain-http.test.ts'],
     edits: [['findGuardViolation', "remoteAddress ?? ''))) return 'plain'", "remoteAddress ?? ''))) return undefined"]],
   },
   {
-    name: 'T01 takes any key for that of the hub',
+    name: 'T01 accepts any key as the hub key',
     tests: ['test/security/hub-identity.test.ts'],
     edits: [['proofOfHub', 'getPeerKeyPin(socket) === trust', 'trust.length > 0']],
   },
   {
-    name: 'T03 an invitation lets a second machine in',
+    name: 'T03 an invitation admits a second machine',
     tests: PEOPLE,
     grep: 'one node T03',
     edits: [['withJoined', 'if (used !== undefined) {', 'if (used?.at === "") {']],
   },
   {
-    name: 'T03 a machine joins with the id of another one',
+    name: "T03 a machine joins with another machine's ID",
     tests: ['test/security/user-management-single-node.test.ts'],
     grep: 'T03',
     edits: [['withJoined', '({ id }) => id === machine.id)', '() => false)']],
   },
   {
-    name: 'T09 a person who was removed keeps an open connection',
+    name: 'T09 a removed user keeps an open connection',
     tests: PEOPLE,
     grep: 'one node T09',
     edits: [['RunningHub.constructor', 'engine.onClients(() => sessions.recheck());', '']],
   },
   {
-    name: 'T09 somebody who was invited stays when everybody is to go',
+    name: 'T09 invitees remain when they should be removed with their inviter',
     tests: PEOPLE,
     grep: 'one node T09',
     edits: [['findInvitees', 'removed_at === undefined && isBy(each, invited_by)', 'false']],
   },
   {
-    name: 'lets every web page in',
+    name: 'accepts requests from any web origin',
     tests: ['test/security/cross-origin-requests.test.ts'],
     edits: [
       [
@@ -437,12 +437,12 @@ export const mutants = [
     ],
   },
   {
-    name: 'takes any secret of a known token',
+    name: 'accepts any secret for a known token',
     tests: ['test/security/authentication.test.ts'],
     edits: [['Authenticator.authenticate', 'parsed !== undefined && matches', 'parsed !== undefined']],
   },
   {
-    name: 'believes the origin that an entry claims',
+    name: 'trusts the origin that an entry claims',
     tests: ['test/security/roles.test.ts'],
     edits: [
       ['stamp', 'if (entry.origin !== undefined && entry.origin !== identity.project) {', 'if (false) {'],
@@ -454,44 +454,44 @@ export const mutants = [
     ],
   },
   {
-    name: 'a revoked token goes on in open sessions',
+    name: 'a revoked token keeps working in open sessions',
     tests: ['test/integration/hub/lifecycle.test.ts'],
     edits: [['Authenticator.isCurrent', 'this.ownerOf(identity)?.digest === identity.digest', 'true']],
   },
   {
-    name: 'a listener that lags is served from a queue without end',
+    name: 'buffers without limit for a lagging listener',
     tests: ['test/unit/hub/server/feed.test.ts'],
     edits: [['Feed.deliver', 'socket.offer(frame, MAX_UNSENT_FEED_BYTES)', 'socket.offer(frame, Infinity)']],
   },
   {
-    name: 'origins are not looked at',
+    name: 'ignores read limits on origins',
     tests: ['test/security/read-access.test.ts'],
     edits: [['canRead', 'origins?.has(entry.origin) !== false', 'true']],
   },
   {
-    name: "a project's name opens its entries to somebody with limits",
+    name: 'a user with read limits can read a project by registering under its name',
     tests: ['test/integration/conformance/permissions/one-node.test.ts'],
     edits: [['Authenticator.readable', 'record.is_guest === true', 'record.id === undefined']],
   },
   {
-    name: 'git runs the filters of a repository',
+    name: "Git runs a repository's filters",
     tests: ['test/security/git-config-execution.test.ts'],
     edits: [['withoutFilters', '(settingsOf)', '(() => [])']],
   },
   {
-    name: 'a guest reads more than the operator who invited',
+    name: 'a guest can read more than the operator who invited them',
     tests: ['test/security/access-bypass.test.ts'],
     edits: [['PeopleAdmin.limitsFor', 'isWithin(each, own)', 'isWithin(own, own)']],
   },
   {
-    name: 'FM-41 who registers an approved name again is approved',
+    name: 'FM-41 approves a client that re-registers an approved name',
     tests: ['test/fault-injection/failure-modes/stolen-admin-token.test.ts'],
     edits: [
       ['withRegistered', '{ ...before, ...record.access }', '{ ...record.access, ...before, pending: undefined }'],
     ],
   },
   {
-    name: 'FM-30 ends sessions while answers are under way',
+    name: 'FM-30 closes sessions with responses still in flight',
     tests: ['test/integration/hub/lifecycle.test.ts'],
     edits: [
       [
@@ -502,7 +502,7 @@ export const mutants = [
     ],
   },
   {
-    name: 'FM-32 discards before what is discarded was kept',
+    name: 'FM-32 discards entries before saving them',
     tests: ['test/unit/hub/cluster/replica-reject.test.ts'],
     edits: [
       [
@@ -513,17 +513,17 @@ export const mutants = [
     ],
   },
   {
-    name: 'a proof may be used again',
+    name: 'accepts a replayed proof',
     tests: ['test/security/peer-authentication.test.ts'],
     edits: [['computeProof', 'const nonces = [dialNonce, acceptNonce];', 'const nonces = [dialNonce];']],
   },
   {
-    name: 'FM-36 sessions at other nodes outlive a revocation',
+    name: 'FM-36 sessions on other nodes survive a revocation',
     tests: ['test/integration/cluster/three-nodes.test.ts'],
     edits: [['StateMachine.applyBatch', "this.emit('clients');", '']],
   },
   {
-    name: 'FM-31 a leader that was killed is never replaced',
+    name: 'FM-31 never replaces a killed leader',
     tests: ['test/integration/cluster/three-nodes.test.ts'],
     grep: 'kill -9',
     edits: [
@@ -536,17 +536,17 @@ export const mutants = [
     ],
   },
   {
-    name: 'feed: rows move while somebody works in the list',
+    name: 'feed: rows move while the user is working in the list',
     tests: EXTENSION,
     edits: [['FeedModel.arrive', 'if (this.holding) source.held', 'if (false) source.held']],
   },
   {
-    name: 'feed: grows without end',
+    name: 'feed: grows without limit',
     tests: EXTENSION,
     edits: [['Source.show', 'all.length <= MAX_FEED_ENTRIES', 'true']],
   },
   {
-    name: 'state: a refusal looks like an outage',
+    name: 'state: a rejection looks like an outage',
     tests: EXTENSION,
     edits: [['stateOf', "sync.lastError === undefined ? offline : 'refused'", 'offline']],
   },
@@ -556,7 +556,7 @@ export const mutants = [
     edits: [['lensTitle', 'state.sha256 === sha256', 'true']],
   },
   {
-    name: 'takes an append for done that came second in a shared log',
+    name: 'treats an append that lost a race in a shared log as successful',
     tests: SHARED,
     edits: [
       [
@@ -572,12 +572,12 @@ export const mutants = [
     edits: [['SharedEngine.applyRemoteChanges', '!isSameHistory || head.sequence < state.head.sequence ||', '']],
   },
   {
-    name: 'says of what a lost connection may have written that it was refused',
+    name: 'reports a rejection when a lost connection may have completed the write',
     tests: SHARED,
     edits: [['SharedEngine.refuse', "isMaybeDone ? 'unknown' : error.outcome", 'error.outcome']],
   },
   {
-    name: 'trusts an old primary of PostgreSQL that came back alone',
+    name: 'trusts an old PostgreSQL primary that came back alone',
     tests: ['test/integration/postgres/failover.test.ts'],
     edits: [['NodeRegistry.note', 'if (own !== undefined)', 'if (own === undefined)']],
   },
@@ -608,12 +608,12 @@ export const mutants = [
     edits: [['clientSince', 'record.is_guest === true', 'false']],
   },
   {
-    name: 'leaves a person behind when an agent token is rejected',
+    name: 'leaves a user record behind when an agent token is rejected',
     tests: ['test/compat/mixed-cluster.test.ts'],
     edits: [['PeopleAdmin.invite', 'request.machine && RESTRICTED_TOKEN_VERSION', 'undefined']],
   },
   {
-    name: 'lets an old node approve all clients of a person',
+    name: "lets an old node approve all of a user's clients",
     tests: ['test/compat/mixed-cluster.test.ts'],
     edits: [['ClientAdmin.grant', 'this.leavesPending(clientId, change)', 'false']],
   },
@@ -638,44 +638,44 @@ export const mutants = [
     edits: [['agentsOf', 'is_agent === true', 'false']],
   },
   {
-    name: 'writes over PostgreSQL what an older hub does not understand',
+    name: 'writes data to PostgreSQL that an older hub cannot read',
     tests: ['test/integration/postgres/database-outages.test.ts'],
     edits: [['rejectUnsupported', 'commandVersion < getCommandVersion(command)', 'false']],
   },
   {
-    name: 'a newcomer that asks for recent entries reads years',
+    name: 'sends the full history to a new client that requests recent entries',
     tests: ['test/integration/hub/publish-listen.test.ts'],
     edits: [['findLastBefore', 'found === undefined ?', 'true ?']],
   },
   {
-    name: 'a new node counts the entries of earlier days against the limit of today',
+    name: "a new node counts earlier days' entries toward today's quota",
     tests: ['test/unit/hub/server/admission-rules.test.ts'],
     edits: [['DailyQuota.count', 'if (!received_at.startsWith(this.day)) continue;', '']],
   },
   {
-    name: 'a word with an accent is only found by those who type it',
+    name: 'finds an accented word only if the query has the accent',
     tests: ['test/unit/core/search/search.test.ts'],
     edits: [['stem', 'withoutAccents(', '(']],
   },
   {
-    name: 'a command forgets the addresses that a hub names',
+    name: 'a command forgets the addresses that a hub advertises',
     tests: ['test/fault-injection/failure-modes/advertised-addresses.test.ts'],
     edits: [['saveAdvertisedAddresses', 'filterUsableAddresses(hello.cluster)', '[]']],
   },
   {
-    name: 'a trouble without a line in the log',
+    name: 'does not log an alert',
     tests: ['test/fault-injection/failure-modes/alerts.test.ts'],
     grep: 'certificate',
     edits: [['Alerts.list', 'this.log.warn(', 'void (']],
   },
   {
-    name: 'a full disk that has space again is not noticed',
+    name: 'does not notice that a full disk has space again',
     tests: ['test/fault-injection/failure-modes/alerts.test.ts'],
     grep: 'disk_full$',
     edits: [['openFileEngine', '!loop.isClosing', 'false']],
   },
   {
-    name: 'a lost key is replaced without a word',
+    name: 'silently replaces a lost hub key',
     tests: ['test/fault-injection/failure-modes/lost-hub-key.test.ts'],
     edits: [['refuseNewKey', 'connected === 0', 'connected >= 0']],
   },
@@ -742,9 +742,9 @@ export const mutants = [
     edits: [['OutdatedVersions.check', 'of gaps)', 'of gaps.slice(0, 0))']],
   },
   {
-    name: 'cuts a whole last line that has lost its line feed',
+    name: 'truncates an intact last line that lacks a trailing newline',
     tests: ['test/fault-injection/failure-modes/corrupt-log.test.ts'],
-    grep: 'without its line feed',
+    grep: 'without a trailing newline',
     edits: [
       [
         'appendMissingNewline',
