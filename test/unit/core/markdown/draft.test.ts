@@ -98,8 +98,8 @@ describe('drafts', () => {
       within('a\n\n<!-- INDEX:END -->'),
       /--context contains "<!-- INDEX:END -->", which marks a region managed by/,
     );
-    refused(within('```\nopen'), /opens a code fence/);
-    refused(draft('convention', { body: '~~~' }), /opens a code fence/);
+    refused(within('```\nopen'), /has an unclosed code fence/);
+    refused(draft('convention', { body: '~~~' }), /has an unclosed code fence/);
     check(within('a\n### Smaller\n\n```\n## in code\n```\n\n<!-- closed -->'));
   });
 
