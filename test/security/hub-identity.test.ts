@@ -83,7 +83,7 @@ const IMPOSTORS: Readonly<Record<string, (answer: Buffer) => (port: number) => P
   'that repeat an answer of the hub': withBytes,
 };
 
-onEachLayout('T01: nothing is sent before the hub has proved itself', (layout) => {
+onEachLayout('T01: nothing is sent before the hub proves its identity', (layout) => {
   let project: CliProject;
   let ports: readonly number[];
   let answer: Buffer;

@@ -78,7 +78,7 @@ describe('a connected project', function () {
     await hub.stop();
   });
 
-  it('sends pending entries when given nothing else to share, as "Send Queued Entries" does', async () => {
+  it('sends pending entries when given nothing else to share, as "Send Pending Entries" does', async () => {
     await restart();
     await shareEntries(project.dir, [], { env: project.env });
     assert.deepEqual(titles(), ['Waits']);
