@@ -1,0 +1,54 @@
+// Rejects paraphrases that have a standard term, in docs, help, messages and comments. Readers search for the standard
+// term, so text that avoids it can't be found. Part of `npm run lint`; arguments limit the check to those paths.
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { root } from './prepare.mjs';
+
+/** Each phrase, and what to write instead. */
+const PHRASES = [
+  [/\b(?:takes?|taken|taking|took) back\b/, 'retract, redact or clear'],
+  [/\b(?:some|every|any)body\b/, 'a user, anyone or all users'],
+  [/\bwhat (?:waits|waited)\b/, 'pending or queued entries'],
+  [/\bhub (?:is|was) away\b/, 'offline or unreachable'],
+  [/\bhub's page\b/, 'web UI'],
+  [/\bgo(?:es)? on by (?:itself|themselves)\b/, 'resumes automatically'],
+  [/\bsecond look\b/, 'review'],
+  [/\ban own\b/, 'a local'],
+  [/\breadable cop(?:y|ies)\b/, 'Markdown export'],
+  [/\bforeign text\b/, 'untrusted text'],
+  [/\bprocessor time\b/, 'CPU time'],
+  [/\bplanted (?:bug|fault)s?\b/, 'mutant'],
+  [/\bhindrances?\b/, 'error or blocker'],
+];
+
+/** Sample data is never edited, and the other two files list such words as data. */
+const EXCLUDED = ['test/support/fixtures/', 'core/search/query.ts', 'scripts/lint-wording.mjs'];
+const TEXT_FILE = /\.(?:md|tsx?|[cm]js|json|css|html|ya?ml)$/;
+
+function findPhrases(file) {
+  // Tests may need any text as input, so only their comments are checked.
+  const isChecked = (line) => !file.startsWith('test/') || /^\s*(?:\/\/|\/?\*)/.test(line);
+  const lines = fs.readFileSync(path.join(root, file), 'utf8').split('\n');
+  return lines.flatMap((line, index) => {
+    if (!isChecked(line)) return [];
+    const text = line.toLowerCase();
+    return PHRASES.flatMap(([pattern, replacement]) => {
+      const [phrase] = pattern.exec(text) ?? [];
+      return phrase === undefined ? [] : [`${file}:${index + 1}: instead of "${phrase}", write ${replacement}`];
+    });
+  });
+}
+
+const listing = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', ...process.argv.slice(2)];
+const findings = execFileSync('git', listing, { cwd: root, encoding: 'utf8' })
+  .split('\0')
+  .filter(
+    (file) =>
+      TEXT_FILE.test(file) &&
+      !EXCLUDED.some((prefix) => file.startsWith(prefix)) &&
+      fs.existsSync(path.join(root, file)),
+  )
+  .flatMap(findPhrases);
+for (const finding of findings) console.log(finding);
+process.exitCode = findings.length === 0 ? 0 : 1;
