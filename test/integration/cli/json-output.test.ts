@@ -127,10 +127,10 @@ const ROWS: Readonly<Record<string, Row>> = {
   'review confirm': { kind: 'reviewed', run: inProject('review', 'confirm', 'of-their-own'), wrong: ['nothing'] },
   'review retire': { kind: 'reviewed', run: inProject('review', 'retire', 'of-their-own'), wrong: ['nothing'] },
   agent: { kind: 'agent_packet', run: inProject('agent', '--include-hub') },
+  doctor: { kind: 'doctor', run: inProject('doctor'), reportsFailure: true },
   'agent install': { kind: 'agent_setup', run: inProject('agent', 'install', '--client', 'cursor') },
   // Its output is checked in help-and-completion.test.ts.
   'agent uninstall': {},
-  doctor: { kind: 'doctor', run: inProject('doctor'), reportsFailure: true },
   'connection register': {
     kind: 'registered',
     run: (place) => {

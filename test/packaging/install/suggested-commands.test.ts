@@ -25,7 +25,7 @@ const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ['is for a cluster', /^hub peer/],
   ['needs the machine of the hub or an invitation', /^connection register$/],
   ['needs a Git repository', /^check --(?:base|staged)/],
-  ['is prose', /^cannot /],
+  ['is prose', /^(?:cannot|won't) /],
   ['ends the connection', /^connection (?:unregister|move)/],
 ];
 
