@@ -6,6 +6,8 @@ export const MAX_FRAME_BYTES = 8 * 1024 * 1024;
 export const MAX_BATCH_ENTRIES = 64;
 /** The maximum number of entries in one mark. */
 export const MAX_MARK_IDS = 256;
+/** The maximum number of IDs in the `versions_and` filter of a `sync` request. */
+export const MAX_SYNC_IDS = 256;
 /** The maximum length of a mark's reason, in characters. */
 export const MAX_REASON_LENGTH = 1_000;
 export const MAX_ID_LENGTH = 128;

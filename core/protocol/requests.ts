@@ -2,7 +2,13 @@
 import * as z from 'zod';
 import { cursorSchema, parseWithSchema, projectSchema } from './schemas';
 import { ENTRY_TYPES, isTimestamp, MARK_KINDS, type META_KEYS } from '../entry/entry';
-import { MAX_BATCH_ENTRIES, MAX_MARK_IDS, MAX_REASON_LENGTH, MAX_SUBSCRIBED_PROJECTS } from '../base/limits';
+import {
+  MAX_BATCH_ENTRIES,
+  MAX_MARK_IDS,
+  MAX_REASON_LENGTH,
+  MAX_SUBSCRIBED_PROJECTS,
+  MAX_SYNC_IDS,
+} from '../base/limits';
 import { ROLES } from './roles';
 import { envelopeFields, type DeepReadonly } from './responses';
 
@@ -97,7 +103,13 @@ const requests = [
   /** Streams everything after the cursor, then new entries as they arrive. One listen per session. */
   z.object({ ...envelopeFields('listen'), ...readMembers }),
   /** Returns one page of entries after `cursor`, stopping at `to`. */
-  z.object({ ...envelopeFields('sync'), ...readMembers, to: cursorSchema.optional() }),
+  z.object({
+    ...envelopeFields('sync'),
+    ...readMembers,
+    to: cursorSchema.optional(),
+    /** Omits entries that supersede nothing, except those with these IDs. Version 0.1 ignores this field. */
+    versions_and: z.array(z.string()).max(MAX_SYNC_IDS).optional(),
+  }),
   /** Retracts, hides, unhides or flags entries. */
   z.object({ ...envelopeFields('mark'), ...markRequestFields }),
   z.object(envelopeFields('status')),

@@ -60,6 +60,10 @@ export function matchesLine({ wanted, granted }: LineFilter, line: LogLine): boo
   return line.type === 'mark' ? canRead(granted, parseMark(line)) : canRead(wanted, line);
 }
 
+/** Whether a line is a mark, a new version of an entry, or an entry with one of these IDs. */
+export const isVersionOrListed = (line: LogLine, ids: ReadonlySet<string>): boolean =>
+  line.type === 'mark' || ids.has(line.id) || parseLineTail(line).supersedes !== undefined;
+
 /** The sequences withheld from all readers. */
 export type HiddenSequences = ReadonlySet<number>;
 

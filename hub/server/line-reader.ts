@@ -6,6 +6,7 @@ import type { LogLine, LogReader } from '../store/log-reader';
 import {
   filterLines,
   type HiddenSequences,
+  isVersionOrListed,
   type LineFilter,
   getPartialFilter,
   toReaderCursor,
@@ -20,6 +21,13 @@ const PAGE_BYTES = 512 * 1024;
 const SCAN_BYTES = 4 * 1024 * 1024;
 
 const bytesOf = (lines: readonly LogLine[]): number => lines.reduce((sum, line) => sum + line.bytes.length, 0);
+
+interface PageOptions {
+  /** The last line to read. Defaults to the end of the log. */
+  readonly to?: Cursor | undefined;
+  /** If set, entries that supersede nothing are sent only if their ID is listed. */
+  readonly versions_and?: readonly string[] | undefined;
+}
 
 export class LineReader {
   private readonly turns = new PerUserQueue();
@@ -72,10 +80,10 @@ export class LineReader {
 
   /**
    * Handles a `sync` request. Both the bytes sent and the bytes scanned are limited.
-   * @param to the last line to read (default: the end of the log)
    * @throws HubError see {@link startingAt}
    */
-  async page(requested: LineFilter, owner: string, cursor: Cursor | undefined, to: Cursor | undefined) {
+  async page(requested: LineFilter, owner: string, cursor: Cursor | undefined, { to, versions_and }: PageOptions) {
+    const ids = versions_and && new Set(versions_and);
     let { position, filter } = await this.startingAt(cursor, requested);
     const last = to === undefined ? this.log.head().sequence : (await this.startingAt(to, requested)).position;
     let end = cursor;
@@ -87,7 +95,7 @@ export class LineReader {
       if (range.last === position) break;
       const read = range.lines.filter((line) => line.sequence <= last);
       if (!range.isWhole) filter = getPartialFilter(filter);
-      const matching = this.visible(filter, read);
+      const matching = this.visible(filter, read).filter((line) => ids === undefined || isVersionOrListed(line, ids));
       lines.push(...matching);
       scanned += bytesOf(read);
       kept += bytesOf(matching);

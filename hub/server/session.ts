@@ -304,7 +304,7 @@ export class Session {
         this.filter(request),
         getAuditName(this.identity),
         await this.startOf(request),
-        request.to,
+        request,
       );
       this.socket.send(encodePageFrame(request.request, page.lines, page.cursor, page.more));
     } catch (error) {

@@ -5,6 +5,7 @@
 import { deriveRevisionId } from '../../markdown/model';
 import { isEntryType, type PublishedEntry } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
+import { MAX_SYNC_IDS } from '../../base/limits';
 import type { Cursor } from '../../protocol/log-line';
 import { sha256 } from '../../machine/files/sha256';
 import { DAY_MS } from '../../base/units';
@@ -38,6 +39,8 @@ export class OutdatedVersions {
   private readonly onHub = new Map<string, HubVersion>();
   /** The IDs of entries that the hub has but withholds, because they are redacted or hidden. */
   private readonly withheld = new Set<string>();
+  /** The queued entries and their bases. Apart from these, only marks and new versions are fetched. */
+  private ids: ReadonlySet<string> = new Set();
   private cursor: Cursor | undefined;
   private hasWholeLog = false;
 
@@ -60,6 +63,7 @@ export class OutdatedVersions {
     const queued = new Set(waiting.map(({ id }) => id));
     const bases = waiting.flatMap(({ supersedes: id }) => (id === undefined || queued.has(id) ? [] : id));
     if (!isBackFill && bases.length === 0) return [];
+    this.track([...queued, ...bases]);
     // A client that is awaiting approval can publish but can't read.
     await this.catchUp(bases, isBackFill ? undefined : startOf(bases, ledger)).catch(
       onHubError(() => undefined, 'forbidden'),
@@ -83,11 +87,20 @@ export class OutdatedVersions {
    * @param cursor a position before the entry @throws HubError if the hub can't be read
    */
   async isLostAndOutdated(entry: PublishedEntry, ledger: Ledger, cursor: Cursor | undefined): Promise<boolean> {
+    this.track([entry.id, entry.supersedes ?? entry.id]);
     this.cursor = cursor;
     await this.read(startOf([entry.id], ledger));
     // Ignore the ledger: its sequence numbers may refer to a log that no longer exists.
     const { outdated, gaps } = this.compare([entry], new Map());
     return outdated.length + gaps.length > 0;
+  }
+
+  /** Sets the IDs to fetch, and starts over if earlier reads may have skipped one of them. */
+  private track(ids: readonly string[]): void {
+    if (this.ids.size > MAX_SYNC_IDS || ids.every((id) => this.ids.has(id))) return;
+    this.ids = new Set(ids);
+    this.cursor = undefined;
+    this.hasWholeLog = false;
   }
 
   private compare(entries: readonly PublishedEntry[], ledger: Ledger): VersionConflict {
@@ -107,9 +120,10 @@ export class OutdatedVersions {
   private async read(since: string | undefined): Promise<void> {
     const { project, env } = this.outbox.folder;
     const origin = await readProjectName(project, env, () => undefined);
+    const filter = { origins: [origin], versions_and: this.ids.size > MAX_SYNC_IDS ? undefined : [...this.ids] };
     for (let more = true; more;) {
       const { cursor } = this;
-      const page = await this.session.syncPage({ origins: [origin], ...(cursor ? { cursor } : { since }) });
+      const page = await this.session.syncPage({ ...filter, ...(cursor ? { cursor } : { since }) });
       if (page.more && page.cursor.sequence <= (cursor?.sequence ?? 0))
         throw new HubError('internal', 'The hub keeps returning the same page of entries.');
       for (const entry of page.entries) {

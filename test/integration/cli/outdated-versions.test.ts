@@ -2,11 +2,13 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { openSession, withSession } from '../../../core/client/transport/hub-session';
 import { startAgent } from '../../support/agent-client';
 import { clone, commit, edit, git } from '../../support/git';
-import { type HubProcess, startHub } from '../../support/hub-process';
+import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { type CliProject, connect, logOf, newProject, projectAt, succeeded } from '../../support/projects';
+import { TcpProxy } from '../../support/tcp-proxy';
 
 const FILE = 'CONVENTIONS.md';
 const NOT_SHARED = /isn't based on it\. Your text is saved locally but wasn't shared\. Merge or rebase .* --replace/;
@@ -237,6 +239,25 @@ describe('outdated versions', function () {
       assert.match(await run(bob, 'status'), /up to date/);
     } finally {
       await running.kill9();
+    }
+  });
+
+  it("checks an edit without downloading the project's other entries", async () => {
+    const { token } = await registerClient(hub, path.basename(shop.dir));
+    const timestamp = new Date().toISOString();
+    const content = 'Unrelated text.'.repeat(1_000);
+    const entries = Array.from({ length: 20 }, (_, n) => ({ id: `n${n}`, type: 'task' as const, content, timestamp }));
+    await withSession(openSession({ address: hub.address, token }), (session) => session.publish(entries));
+    const proxy = await TcpProxy.listen(Number(hub.address.split(':').at(-1)));
+    try {
+      await connect(shop, { ...hub, address: proxy.address }, ['--client', `ada@${number}`]);
+      edit(shop, FILE, '5 MB', '80 MB');
+      const accepted = proxy.accepted;
+      proxy.cuts = [50_000];
+      await run(shop, 'publish', '--id', 'size');
+      assert.deepEqual([proxy.accepted - accepted, proxy.faults, newest()], [1, 0, CORRECTED]);
+    } finally {
+      await proxy.close();
     }
   });
 
