@@ -41,6 +41,15 @@ export async function pruneCaches(env: Env, current?: Connection): Promise<void>
   }
 }
 
+/** Deletes a database that a project is leaving, unless another project on this machine still reads from it. */
+export async function releaseCache(env: Env, { connection: { token }, entries }: ProjectCache): Promise<void> {
+  const isShared = (await listConnectedProjects(env)).some(
+    ({ connection, folder }) =>
+      folder !== undefined && connection.token !== token && cacheFilePath(env, connection) === entries.file,
+  );
+  if (!isShared) await entries.remove();
+}
+
 /** Copies the entries that the new subscription includes, so that they can be searched before the next sync. */
 async function carryOver(source: EntryCache, env: Env, connection: Connection): Promise<void> {
   const target = createProjectCache(env, connection, ignore).entries;

@@ -21,7 +21,7 @@ import {
   selectSyncProgress,
   selectRetractions,
 } from '../../machine/cache-db/entry-cache';
-import { freezeCache, unfreezeCache } from './cache-lifecycle';
+import { freezeCache, releaseCache, unfreezeCache } from './cache-lifecycle';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { HubSession, FeedFilter } from '../transport/hub-session';
@@ -135,8 +135,8 @@ export class CacheWriter {
     if (journal !== undefined && accessKey(journal.access) !== accessKey(access)) await journal.reset(access);
     if (accessKey(connection.access) !== accessKey(access)) {
       const hadRead = this.reading?.cursor !== undefined;
-      // The cache may hold entries that this client can no longer read. Other projects will resync theirs.
-      await this.received.entries.remove();
+      // The cache may hold entries that this client can no longer read.
+      await releaseCache(env, this.received);
       this.received = createProjectCache(env, { ...connection, access }, log);
       await this.startedOver(hadRead);
       if (hadRead) log("An operator changed this client's read limits. Resyncing all entries.");

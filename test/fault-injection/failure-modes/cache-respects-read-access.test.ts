@@ -16,9 +16,11 @@ import {
   logOf,
   mirroredIds,
   newProject,
+  projectAt,
   succeeded,
   type CliProject,
 } from '../../support/projects';
+import { filesContaining } from '../../support/scan-files';
 import { shared } from '../../support/shared-entry';
 
 describe('FM-44: the local cache and the journal respect read limits', function () {
@@ -116,7 +118,7 @@ describe('FM-44: the local cache and the journal respect read limits', function 
     await grant('--types', 'task');
     await mirrors(wanted((_project, type) => type === 'task'));
     await ended(listener);
-    assert.match((await listener.finished).stderr, /operator changed this client's permissions/);
+    assert.match((await listener.finished).stderr, /operator changed this client's read limits/);
   });
 
   it('the next sync detects a change made while no client was running, and status reports it', async () => {
@@ -150,5 +152,28 @@ describe('FM-44: the local cache and the journal respect read limits', function 
     await until('the journal is the log', () => kept().length >= logOf(hub).length, 60_000);
     await ended(listener);
     assert.equal(new Set(kept()).size, kept().length);
+  });
+
+  it('a limit on one project keeps the cache that another project uses, until that one is limited too', async () => {
+    const home = tempDir('ctx-user');
+    const connected = async (name: string) => {
+      const project = projectAt((await newProject(name)).dir, home);
+      await connect(project, hub);
+      const id = (await listedClients(hub)).find((client) => client.project === name)?.client_id ?? '';
+      await changeAccess(hub, 'approve', id);
+      succeeded(await project.ctx(['sync']));
+      return { project, id };
+    };
+    const limit = async ({ project, id }: Awaited<ReturnType<typeof connected>>): Promise<void> => {
+      await changeAccess(hub, 'grant', id, '--origins', 'alpha');
+      succeeded(await project.ctx(['sync']));
+    };
+    const [first, second] = [await connected('first'), await connected('second')];
+    await limit(first);
+    assert.equal(filesContaining('beta.task.1', home).length, 1);
+    const { stdout } = succeeded(await first.project.ctx(['list', '--hub', '--json']));
+    assert.deepEqual([stdout.includes('alpha.task.1'), stdout.includes('beta.task.1')], [true, false]);
+    await limit(second);
+    assert.deepEqual(filesContaining('beta.task.1', home), []);
   });
 });
