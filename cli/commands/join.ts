@@ -40,7 +40,7 @@ export async function runJoin(words: readonly string[], flags: Flags, io: Progra
     : `Joined the hub at ${sanitizeLine(address)} as ${sanitizeLine(client)}\n`;
   printResult(flags, io, 'joined', { address, client, hub: hub_id }, message);
   if (flags.json === true || hasMoved || access !== undefined) return;
-  io.stderr('To connect a project, run this in its directory: ctx connection register\n');
+  io.stderr('You can now use "ctx search". To share from a project, run this in its directory: ctx init --share\n');
 }
 
 const HELP = `

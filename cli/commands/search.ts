@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { requireReadableProject } from '../../core/client/query/reader-project';
 import { searchEntries } from '../../core/client/query/entry-search';
 import { formatLocalDate } from '../../core/markdown/draft';
-import { ENTRY_TYPES, isCalendarDay } from '../../core/entry/entry';
+import { ENTRY_TYPES, getTitle, isCalendarDay } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { parseAllWordsQuery, parseQuery } from '../../core/search/search';
@@ -36,6 +36,11 @@ function parseSince(text: string): string {
   if (/^\d{4}-\d{2}-\d{2}$/.test(text) && isCalendarDay(text)) return text;
   const form = 'a date such as 2026-01-31, or 30d for the last 30 days';
   throw new HubError('usage', `--since must be ${form}, not "${sanitizeLine(text)}".`);
+}
+
+/** Formats the matching line, unless it only repeats the title, as a decision's `**Decision**` field does by default. */
+function formatMatch(line: string, content: string): string {
+  return line === '' || line === `**Decision**: ${getTitle(content)}` ? '' : `    ${toSingleLine(line)}\n`;
 }
 
 async function search(text: string, options: SearchOptions, context: CommandContext): Promise<void> {
@@ -76,9 +81,7 @@ async function search(text: string, options: SearchOptions, context: CommandCont
   }
   const all = hits.map(({ entry }) => entry);
   const lines = formatEntryLines(all, types.length > 1);
-  io.stdout(
-    hits.map(({ line }, at) => `${lines[at] ?? ''}${line === '' ? '' : `    ${toSingleLine(line)}\n`}`).join(''),
-  );
+  io.stdout(hits.map(({ entry, line }, index) => `${lines[index] ?? ''}${formatMatch(line, entry.content)}`).join(''));
   const where = wanted === undefined ? '' : ` in the project "${sanitizeLine(wanted)}"`;
   if (hits.length === 0) io.stderr(`Nothing found${where}. Try synonyms or technology names.\n`);
   else if (found.length > limit)

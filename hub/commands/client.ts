@@ -57,11 +57,12 @@ async function change(
   parameters: object,
 ): Promise<void> {
   const { client_id, access = {} } = accessAnswer.parse(await requestLocalHub(dataDir, action, parameters));
+  const limits = formatReadLimits(access);
   const reads =
     access.pending === true
-      ? "can't read until it is approved (ctx hub client approve)"
-      : `can read ${formatReadLimits(access) || 'everything'}`;
-  const text = `Client ${client_id} ${done}: it ${reads}. Its open sessions will reconnect.\n`;
+      ? "can't read until approved (ctx hub client approve)"
+      : `can read ${limits === '' ? 'all entries' : `only some entries (${limits})`}`;
+  const text = `${done} ${client_id}: ${reads}. Open sessions will reconnect.\n`;
   answer('client_access', { client_id, access }, text);
 }
 
@@ -81,7 +82,7 @@ function grant(run: CommandRun<CommandFlags<'types' | 'origins', 'all'>>, client
     throw new HubError('usage', 'Specify what the client can read with --types, --origins or --all.');
   }
   const all = flags.all === true ? true : undefined;
-  return change(run, 'client_grant', 'was updated', { client_id, types, origins, all });
+  return change(run, 'client_grant', 'Updated access for', { client_id, types, origins, all });
 }
 
 const ON_THIS_MACHINE = "\nThis command works only on the hub's machine.\n";
@@ -114,7 +115,7 @@ export function addClientCommands(hub: Command, context: HubCommandContext): voi
     ),
   );
   addHubCommand(client, context, 'approve <id>', 'Allow a pending client to read', HELP.approve, (run, client_id) =>
-    change(run, 'client_approve', 'is approved', { client_id }),
+    change(run, 'client_approve', 'Approved', { client_id }),
   );
   addHubCommand(client, context, 'grant <id>', 'Limit what a client can read', HELP.grant, grant)
     .option('--types <types>', 'Allow only these comma-separated entry types')

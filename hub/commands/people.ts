@@ -252,7 +252,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
       throw new HubError('usage', '--repository cannot be combined with a name, --from, --role, --expires or --agent.');
     }
     if ((name === undefined) === (from === undefined))
-      throw new HubError('usage', 'Specify either a name or --from <file>.');
+      throw new HubError('usage', 'Specify either a name, as in "ctx hub invite ada", or --from <file>.');
     if (agent === true) {
       if (name !== undefined && (role ?? expires) === undefined) return inviteAgent(run, name);
       throw new HubError('usage', '--agent requires a name, and cannot be combined with --from, --role or --expires.');

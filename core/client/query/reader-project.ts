@@ -1,9 +1,10 @@
 /** Lets a user who has joined a hub read it from any folder, through a read-only project in `~/.ctx`. */
 import fs from 'node:fs';
+import { HubError } from '../../base/errors';
 import { ctxHome, type Env, PRIVATE_DIR_MODE, userHome } from '../../machine/files/platform';
 import { readConnection, writeConnection } from '../state/connection-file';
 import { readJoinedHubs } from '../state/joined-hubs';
-import { findProject, projectPaths, type ProjectPaths, requireProject } from '../project/project-directory';
+import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
 
 async function machineProject(env: Env): Promise<ProjectPaths | undefined> {
   // Commands that need the joined hubs file report its errors themselves.
@@ -33,5 +34,9 @@ export async function resolveReaderProject(paths: ProjectPaths, env: Env): Promi
 /** Like `requireProject`, but for reading. Outside a project, only received entries are available. */
 export async function requireReadableProject(cwd: string, env: Env): Promise<ProjectPaths> {
   const home = userHome(env);
-  return findProject(cwd, home) ?? (await machineProject(env)) ?? requireProject(cwd, home);
+  const project = findProject(cwd, home) ?? (await machineProject(env));
+  if (project !== undefined) return project;
+  const next =
+    'Run "ctx init" in your project, or join a hub to read its entries from any folder: ctx join <invitation>';
+  throw new HubError('config', `No .context folder in ${cwd} or its parents. ${next}`);
 }

@@ -106,9 +106,10 @@ async function eraseLocally(folder: HubFolder, env: MarkOptions['env'], ids: rea
 /** Lists the copies that a retraction or redaction doesn't erase. Printed by every command that does either. */
 export const REMAINING_COPIES_NOTICE = `If the text contained a secret, rotate it first: it may already have been read.
 Copies may remain in:
-  .context files and their Git history, journals, AI agent notes, and clients that never reconnect
-  Hub backups: run ctx hub redact PROJECT/ID --in DIR
-  "before-…" folders left in the hub's data directory by a restore or recovery: delete them
-  PostgreSQL: dead rows (until "vacuum full"), the write-ahead log, backups, and files from before "ctx hub move"
-For details, see docs/secret-shared.md
+  - .context files, Git history, journals and AI agent notes
+  - Machines that haven't synced yet
+  - Hub backups. An operator can run: ctx hub redact <project>/<id> --in <backup>
+  - The hub's "before-…" folders, after a restore or recovery
+  - PostgreSQL's old rows, log and backups, and files left by "ctx hub move"
+To remove them, see "Removing a leaked secret" in the manual (docs/secret-shared.md).
 `;

@@ -84,7 +84,14 @@ export async function joinWithToken(
   { addresses, token, trust }: AccessString,
   { env, signal, cwd }: JoinContext & { readonly cwd: string },
 ): Promise<JoinedHub> {
-  const opening = openFirstReachable(addresses, { token, trust }, REQUEST_TIMEOUT_MS, signal);
+  const opening = openFirstReachable(addresses, { token, trust }, REQUEST_TIMEOUT_MS, signal).catch(
+    (error: unknown) => {
+      if (!(error instanceof HubError) || error.code !== 'unauthenticated') throw error;
+      // The usual advice is to register again, which a CI job can't do.
+      const advice = 'It may have been revoked or replaced. Ask a hub operator for a new token.';
+      throw new HubError(error.code, error.fact, { cause: error, step: 'auth', advice });
+    },
+  );
   const { hub: hub_id, identity } = await withSession(opening, ({ hello }) => Promise.resolve(hello));
   const client = 'client' in identity ? identity.client : '';
   const joined = { invitation: '', addresses: [...addresses], trust, token, hub_id, client };

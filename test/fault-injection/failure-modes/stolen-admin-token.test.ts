@@ -100,7 +100,7 @@ describe('FM-41: a stolen admin token', function () {
     const open = await rawSession(hub.address, thief.token);
     assert.equal(errorOf(await open.ask({ kind: 'listen', request: 1 })).code, 'forbidden');
     const said = await changeAccess(hub, 'approve', thief.clientId);
-    assert.match(said, /is approved: it reads everything/);
+    assert.match(said, /^Approved \S+: can read all entries/);
     assert.equal(await closeCode(open), 1001);
     const listener = await listening(hub.address, thief.token);
     await listener.next(() => pushedIds(listener).length === 2);
