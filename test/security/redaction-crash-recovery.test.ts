@@ -87,7 +87,7 @@ async function killAt({ fault, left }: Step, target: Target, asked: string, id: 
 
 /** Checks that offline commands treat the unfinished redaction as finished. */
 async function isSoundAsItIs({ dataDir }: Target): Promise<void> {
-  assert.match(succeeded(await hubCommand(dataDir, 'verify')).stdout, /sound/);
+  assert.match(succeeded(await hubCommand(dataDir, 'verify')).stdout, /: intact, /);
   const target = backupTarget();
   succeeded(await hubCommand(dataDir, 'backup', target));
   assert.deepEqual(filesWith(target, SECRET), []);
@@ -108,7 +108,7 @@ async function isFinished(target: Target, id: string): Promise<void> {
   );
   assert.match(succeeded(again).stdout, /^Redacted 1 /);
   await target.hub.stop();
-  assert.match(succeeded(await hubCommand(target.dataDir, 'verify')).stdout, /sound/);
+  assert.match(succeeded(await hubCommand(target.dataDir, 'verify')).stdout, /: intact, /);
 }
 
 describe('T16: a hub killed during a redaction', function () {

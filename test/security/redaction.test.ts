@@ -131,7 +131,7 @@ describe('T16: retracted text', function () {
     assert.deepEqual(all(), [file]);
     for (const { hub, dataDir: folder } of cluster.nodes) {
       await hub.stop();
-      assert.match(succeeded(await hubCommand(folder, 'verify')).stdout, /sound/);
+      assert.match(succeeded(await hubCommand(folder, 'verify')).stdout, /: intact, /);
     }
   });
 });

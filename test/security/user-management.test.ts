@@ -146,7 +146,7 @@ onEachLayout('people', (layout) => {
     assert.equal(restored.code, 0, restored.stderr);
     assert.doesNotMatch(restored.stderr, /kim/);
     assert.deepEqual(filesWith(dataDir, 'SESAME'), []);
-    assert.match((await hubCommand(dataDir, 'verify')).stdout, /sound/);
+    assert.match((await hubCommand(dataDir, 'verify')).stdout, /: intact, /);
   });
 
   it('T09: a removed user loses access everywhere within a second, along with their machines, guests and invitations', async () => {
