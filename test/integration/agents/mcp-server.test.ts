@@ -211,7 +211,7 @@ describe('ctx mcp', function () {
 
   it('tells an agent outside a project what to do', async () => {
     const agent = await agentOf({ ...billing, dir: hub.dataDir });
-    assert.match(await agent.refusal('search_team_knowledge', { query: 'anything' }), /argument "folder"/);
+    assert.match(await agent.refusal('search_team_knowledge', { query: 'anything' }), /"folder" argument/);
     assert.match(await agent.refusal('search_team_knowledge', { query: 'anything', folder: hub.dataDir }), /ctx init/);
   });
 
