@@ -43,7 +43,8 @@ async function getHelp(words) {
 /** Returns the subcommands that a help screen lists, in order. */
 function findSubcommands(help) {
   if (!/^Usage: .*\[command\]/.test(help)) return [];
-  return [...help.matchAll(/^ {2}([a-z][a-z-]*) {2,}[A-Z]/gm)].map(([, name]) => name);
+  const withoutArguments = help.replace(/^Arguments:\n(?:.+\n)+/m, '');
+  return [...withoutArguments.matchAll(/^ {2}([a-z][a-z-]*) {2,}[A-Z]/gm)].map(([, name]) => name);
 }
 
 /** Renders a command's section, followed by those of its subcommands. */

@@ -1,5 +1,6 @@
 /** Implements `ctx agent install`, `uninstall` and `config`: selects the agents and reports which files change. */
 import path from 'node:path';
+import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import type { Env } from '../../core/machine/files/platform';
 import { type AgentName, AGENTS, CLIENT_NAMES, type AgentConfigFile } from '../agent-setup/agent-configs';
 import { findPathProblem } from '../agent-setup/path-check';
@@ -69,22 +70,29 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
     : await targetsToUndo(clients, root, io.env);
   const { files, problems } = await applyAgentEdits(targets, { root, env: io.env, install, dryRun });
   const changes = files.filter(({ before, after }) => before !== after);
+  const indexed =
+    install && !dryRun && hasRuleFiles(root)
+      ? await (await import('../agent-setup/rule-index')).refreshRuleIndex(root, io)
+      : [];
   for (const { message } of problems) io.stderr(`ctx: ${sanitizeLine(message)}\n`);
   for (const { doubt } of files) if (doubt !== undefined) io.stderr(`ctx: warning: ${sanitizeLine(doubt)}\n`);
   context.exit.code = problems[0]?.codeInfo.exit ?? 0;
   const atLogin = clients.map((name) => AGENTS[name]).find(({ hasLoginShell }) => hasLoginShell);
   const blocker = install && clients.length > 0 ? findPathProblem(io.env, atLogin) : undefined;
   if (options.json === true) {
-    const changed = changes.map(({ target }) => target.file);
+    const changed = [
+      ...new Set([...changes.map(({ target }) => target.file), ...indexed.map((file) => path.join(root, file))]),
+    ];
     const next = blocker?.next ?? null;
     io.stdout(formatJsonOutput('agent_setup', { installed: install, dry_run: dryRun, clients, changed, next }));
     return;
   }
   for (const change of changes) io.stdout(describe(change, dryRun, io.cwd));
+  if (indexed.length > 0) io.stdout(`Updated the rule index in ${indexed.join(', ')}\n`);
   if (clients.length === 0)
     io.stderr(`No agents were detected. Choose one with --client: ${CLIENT_NAMES.join(', ')}.\n`);
   if (blocker !== undefined) io.stderr(`ctx: warning: ${sanitizeLine(blocker.what)}. ${sanitizeLine(blocker.next)}\n`);
-  if (changes.length > 0 || problems.length > 0) return;
+  if (changes.length + indexed.length > 0 || problems.length > 0) return;
   io.stderr(install ? 'Everything is already set up.\n' : 'There was nothing to remove.\n');
 }
 

@@ -7,6 +7,10 @@ import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { REMAINING_COPIES_NOTICE, retractEntry } from '../../core/client/retract/flag-and-retract';
 import { readVersions } from '../../core/client/publish/entry-versions';
 import { ENTRY_TYPES, isFlagKind } from '../../core/entry/entry';
+import { getRuleEntryId, toRuleEntryId } from '../../core/entry/rule-id';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { isRuleName } from '../../core/rules/model';
 import { HubError, onHubError } from '../../core/base/errors';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -46,16 +50,32 @@ export async function resolveLocalId(
   throw new HubError('bad_data', `This entry belongs to ${origin}. ${how}`);
 }
 
+const FOLLOWERS_NOTICE =
+  'Projects that follow this rule keep a copy until they run "ctx rules update", and it stays in their Git history.';
+
+async function findRuleFile(paths: ProjectPaths, ruleId: string, io: ProgramIo): Promise<string | undefined> {
+  const { readRuleVersions } = await import('../../core/client/changes/rule-versions');
+  const file = (await readRuleVersions(ensureHubFolder(paths, io.env))).local.get(ruleId)?.rule.file;
+  return file === undefined ? undefined : path.join(paths.root, file);
+}
+
 async function retract(wanted: string, flags: JsonFlag, io: ProgramIo): Promise<void> {
   const paths = requireCurrentProject({ io });
   const project = await resolveProjectName(paths, { io });
   const read = ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, project, createNoticePrinter(io)));
   const own = (await Promise.all(read)).flat();
   const ids = own.map((entry) => entry.id);
-  const id = await resolveLocalId(stripProjectPrefix(wanted, project), ids, project, io);
+  const named = stripProjectPrefix(wanted, project);
+  const name = named.replace(/^rule:/, '');
+  const reference = name !== named && isRuleName(name) ? toRuleEntryId(name, sha256Hex) : named;
+  const id = await resolveLocalId(reference, ids, project, io);
+  const ruleId = getRuleEntryId(id);
+  const ruleFile = ruleId === undefined ? undefined : await findRuleFile(paths, ruleId, io);
   const versions = (await readVersions(ensureHubFolder(paths, io.env))).get(id)?.map((version) => version.id) ?? [id];
-  const placesOf = (ids: readonly string[]): string[] =>
-    own.flatMap((entry) => (ids.includes(entry.id) ? [`${path.relative(io.cwd, entry.file)}:${entry.line}`] : []));
+  const placesOf = (ids: readonly string[]): string[] => [
+    ...own.flatMap((entry) => (ids.includes(entry.id) ? [`${path.relative(io.cwd, entry.file)}:${entry.line}`] : [])),
+    ...(ruleFile === undefined ? [] : [`${path.relative(io.cwd, ruleFile)}:1`]),
+  ];
   const [place] = placesOf(versions);
   if (place !== undefined && io.stdinIsTty && io.stderrIsTty && flags.json !== true) {
     const question = `The entry is still in your file: ${sanitizeLine(place)}. Retract it from all readers? [y/N] `;
@@ -79,6 +99,7 @@ async function retract(wanted: string, flags: JsonFlag, io: ProgramIo): Promise<
     ...files.map(
       (file) => `Still in ${sanitizeLine(path.relative(io.cwd, file))}, which ctx didn't erase. Remove it manually.`,
     ),
+    ...(ruleId === undefined || count === 0 ? [] : [FOLLOWERS_NOTICE]),
     describeQuotingEntries(copies) + REMAINING_COPIES_NOTICE,
   ];
   printResult(flags, io, 'retracted', { id, count, entries, others, waited, local, files, copies }, lines.join('\n'));

@@ -1,4 +1,5 @@
 /** Finds the rules that a text breaks. The CLI, agent hooks and the language server all use this module. */
+import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from './agent-block';
 import { groupBy } from '../base/group-by';
 import { toSingleLine } from '../entry/untrusted-text';
 import { normalizeNewlines } from './decode';
@@ -47,9 +48,6 @@ export interface TextCheck {
 }
 
 type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean };
-
-const AGENT_BLOCK_BEGIN = '<!-- ctx:agent begin -->';
-const AGENT_BLOCK_END = '<!-- ctx:agent end -->';
 
 /** Our block in `AGENTS.md` quotes rules, so it would break them. Returns its one-based line range. */
 function findGeneratedLines(path: string, lines: readonly string[]): readonly [first: number, last: number] {

@@ -1,4 +1,5 @@
 /** Writes a rule in our own file format, which `parseRuleFile` reads back unchanged. */
+import { escapeLine } from '../entry/untrusted-text';
 import type { Rule, RuleExamples, RuleScope, RuleSeverity } from './model';
 
 /** A rule as plain data. */
@@ -29,9 +30,13 @@ export function toRuleDefinition(rule: Rule): RuleDefinition {
   };
 }
 
-/** Prefers single quotes, in which backslashes need no escaping. */
+const escapeCodeUnit = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
+
+/** Prefers single quotes, in which backslashes need no escaping. Invisible characters are written as escapes. */
 const quote = (text: string): string =>
-  /\p{Cc}/u.test(text) ? JSON.stringify(text) : `'${text.replaceAll("'", "''")}'`;
+  escapeLine(text) === text && text.isWellFormed()
+    ? `'${text.replaceAll("'", "''")}'`
+    : JSON.stringify(text).replaceAll(/[^ -~]/g, escapeCodeUnit);
 
 const formatList = (items: readonly string[]): string => `[${items.map(quote).join(', ')}]`;
 
@@ -40,11 +45,12 @@ function formatPatterns(key: string, patterns: readonly string[]): string[] {
   return [`${key}:`, ...patterns.map((pattern) => `  - ${quote(pattern)}`)];
 }
 
-export function formatRuleFile(rule: RuleDefinition): string {
+/** Returns the lines of the front matter. */
+export function formatRuleSettings(rule: RuleDefinition): string[] {
   const examples = (['pass', 'fail'] as const)
     .filter((kind) => rule.examples[kind].length > 0)
     .map((kind) => `  ${kind}: ${formatList(rule.examples[kind])}`);
-  const settings = [
+  return [
     ...(rule.scope === 'on-demand' ? ['alwaysApply: false'] : []),
     ...(rule.globs.length > 0 ? [`globs: ${formatList(rule.globs)}`] : []),
     ...formatPatterns('forbid', rule.forbid),
@@ -52,6 +58,10 @@ export function formatRuleFile(rule: RuleDefinition): string {
     ...(rule.severity === 'error' ? ['severity: error'] : []),
     ...(examples.length > 0 ? ['examples:', ...examples] : []),
   ];
+}
+
+export function formatRuleFile(rule: RuleDefinition): string {
+  const settings = formatRuleSettings(rule);
   const frontMatter = settings.length > 0 ? [['---', ...settings, '---'].join('\n')] : [];
   return `${[...frontMatter, `# ${rule.title}`, ...(rule.body === '' ? [] : [rule.body])].join('\n\n')}\n`;
 }

@@ -23,6 +23,9 @@ export const MAX_TOTAL_GLOB_LENGTH = 5000;
 /** The size of all patterns and globs in a project's rule folders, or in one source. It bounds the time to load them. */
 export const MAX_TOTAL_RULE_SIZE = 200_000;
 
+/** For the pinned rules of one source. */
+export const MAX_FOLLOWED_FILE_BYTES = 8 * 1024 * 1024;
+
 export const MAX_RULE_SOURCES = 50;
 export const MAX_RULE_FOLDERS = 50;
 /** Files and subfolders in one rule folder, whether or not they are rules. */

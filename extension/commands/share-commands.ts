@@ -5,6 +5,7 @@ import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { findSimilarEntries } from '../../core/client/query/entry-search';
 import { findLocalChanges } from '../../core/client/changes/local-changes';
+import { addRuleChanges } from '../../core/client/changes/project-changes';
 import { createContextFiles } from '../../core/client/project/context-file';
 import { readLocalEntries, setLocalMetadata } from '../../core/client/project/local-entries';
 import { checkDraftStructure, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
@@ -198,7 +199,8 @@ async function withReplaced(project: Project, entry: PublishedEntry, sharing: Sh
 
 /** Lets the user choose which edited entries to share. Edits are never sent automatically: they may be private. */
 export async function shareChanges({ sharing }: App, project: Project): Promise<void> {
-  const { changed, contested } = await findLocalChanges(project.folder, project.origin, new Date());
+  const entryChanges = await findLocalChanges(project.folder, project.origin, new Date());
+  const { changed, contested } = await addRuleChanges(project.folder, entryChanges);
   if (contested.length > 0) {
     const titles = contested.map(({ title }) => `"${toPlainTitle(title)}"`).join(', ');
     void showWarning(

@@ -12,6 +12,8 @@ import { openProjectSession } from '../../../core/client/transport/address-failo
 import { Outbox } from '../../../core/client/publish/outbox';
 import { drainOutbox } from '../../../core/client/publish/outbox-sender';
 import { type NamedEntry, findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
+import { addRuleChanges, usesRules } from '../../../core/client/changes/project-changes';
+import { isRuleEntryId } from '../../../core/entry/rule-id';
 import { toPublishedEntry, readLocalEntries, setLocalMetadata } from '../../../core/client/project/local-entries';
 import { reviewProject } from '../../../core/client/query/review';
 import { addToOutbox, shareEntries } from '../../../core/client/publish/share';
@@ -54,6 +56,7 @@ import { formatChangeLines, changesToJson, formatEntryList, formatEntryState } f
 interface Flags extends JsonFlag {
   readonly pending?: boolean;
   readonly changed?: boolean;
+  readonly rules?: boolean;
   readonly merged?: boolean;
   readonly id?: string;
   readonly replace?: boolean;
@@ -156,19 +159,35 @@ function reportLeft(left: Partial<LocalChanges>, io: ProgramIo): void {
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 
+/** Finds the changes to rules, and counts a rule that was never shared as changed. */
+async function findRulesToShare({ paths, io }: Place): Promise<LocalChanges> {
+  const { readRuleVersions } = await import('../../../core/client/changes/rule-versions');
+  const { findRuleChanges } = await import('../../../core/client/changes/rule-changes');
+  const changes = await findRuleChanges(await readRuleVersions(ensureHubFolder(paths, io.env)));
+  const added = changes.unshared.flatMap(({ merged: next, ...rule }) =>
+    next ? [{ ...rule, state: undefined, next }] : [],
+  );
+  return { ...changes, changed: [...changes.changed, ...added], unshared: [] };
+}
+
 /**
- * Shares edited entries. Syncs first, because another machine may have shared a newer version. If the hub is
+ * Shares edited entries and rules, or with `--rules` all rules. Syncs first, because another machine may have shared a newer version. If the hub is
  * unreachable, the edits are queued.
  */
 async function publishChanged(flags: Flags, place: Place): Promise<number> {
   const { io } = place;
   await trySync(place.paths.root, io);
-  const changes = await findChangesWithWarnings(flags, place);
+  const folder = ensureHubFolder(place.paths, io.env);
+  const changes =
+    flags.rules === true
+      ? await findRulesToShare(place)
+      : await addRuleChanges(folder, await findChangesWithWarnings(flags, place));
   const lines = `${formatEntryList(changes.changed).join('\n')}\n`;
   const isDone = flags.dryRun === true || changes.changed.length === 0;
   const members = { changes: changesToJson(changes) };
   if (isDone) {
-    const text = changes.changed.length === 0 ? 'No shared entries have changed\n' : `Would share:\n${lines}`;
+    const unchanged = flags.rules === true ? 'No rules to share\n' : 'No shared entries have changed\n';
+    const text = changes.changed.length === 0 ? unchanged : `Would share:\n${lines}`;
     printResult(flags, io, 'shared', { entries: [], ...members }, text);
   }
   reportLeft({ ...changes, changed: [], behind: [], unshared: [] }, io);
@@ -199,10 +218,15 @@ async function publishMerged(flags: Flags, place: Place): Promise<number> {
     removed: removed.filter(isHeld),
   };
   reportLeft({ ...left, ...held }, place.io);
+  const folder = ensureHubFolder(place.paths, place.io.env);
+  const rules = (await usesRules(folder))
+    ? await (await import('../../../core/client/changes/merged-rules')).planMergedRules(folder, place.io.signal)
+    : undefined;
+  reportLeft(rules?.skipped ?? {}, place.io);
   // Fail the job on conflicts, because the log of a passing job goes unread.
-  const code = left.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
+  const code = [...left.conflicts, ...(rules?.skipped.conflicts ?? [])].length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
   const others = [...contested, ...removed, ...unshared, ...left.behind].flatMap(({ merged }) => merged ?? []);
-  const entries = [...changed.map(({ next }) => next), ...others];
+  const entries = [...changed.map(({ next }) => next), ...others, ...(rules?.entries ?? [])];
   if (flags.dryRun !== true) return (await publishPending(entries, flags, place)) || code;
   const named = entries.map((entry) => ({ id: entry.id, type: entry.type, standing: getEntryStatus(entry) }));
   const lines = entries.map((entry) => `${lineOf(entry)}${formatEntryState(entry)}\n`);
@@ -213,25 +237,28 @@ async function publishMerged(flags: Flags, place: Place): Promise<number> {
 /** @throws HubError `usage` if the options conflict */
 function checkFlags(
   type: string | undefined,
-  { id, from, changed, merged, pending, dryRun, allowSecret }: Flags,
+  { id, from, changed, rules, merged, pending, dryRun, allowSecret }: Flags,
 ): void {
-  if ([type, id, from, changed, merged, pending].filter((each) => each !== undefined).length > 1)
-    throw new HubError('usage', 'Use only one of <type> <content>, --id, --from, --changed, --merged or --pending.');
-  if (dryRun === true && (from ?? changed ?? merged) === undefined)
-    throw new HubError('usage', '--dry-run requires --from, --changed or --merged.');
+  if ([type, id, from, changed, rules, merged, pending].filter((each) => each !== undefined).length > 1)
+    throw new HubError(
+      'usage',
+      'Use only one of <type> <content>, --id, --from, --changed, --rules, --merged or --pending.',
+    );
+  if (dryRun === true && (from ?? changed ?? rules ?? merged) === undefined)
+    throw new HubError('usage', '--dry-run requires --from, --changed, --rules or --merged.');
   if (allowSecret === true && (type ?? id ?? from ?? changed) === undefined)
     throw new HubError('usage', '--allow-secret requires <type> <content>, --id, --from or --changed.');
 }
 
 async function publish(type: string | undefined, content: string | undefined, flags: Flags, context: CommandContext) {
   checkFlags(type, flags);
-  const { id, from, changed, merged, replace = false } = flags;
+  const { id, from, changed, rules, merged, replace = false } = flags;
   const { io } = context;
   const paths = requireCurrentProject(context);
-  if ((type ?? id ?? from ?? changed ?? merged) === undefined) return publishPending([], flags, { paths, io });
+  if ((type ?? id ?? from ?? changed ?? rules ?? merged) === undefined) return publishPending([], flags, { paths, io });
   const { project } = await requireConnection(paths, io.env);
   const place = { paths, project, io };
-  if (changed === true) return publishChanged(flags, place);
+  if (changed === true || rules === true) return publishChanged(flags, place);
   if (merged === true) return publishMerged(flags, place);
   if (from === undefined) {
     // Sync first, so that the overwrite supersedes the latest version.
@@ -270,7 +297,8 @@ async function entryOf(type: string, content: string | undefined, io: ProgramIo)
 /** Finds the entry to send for `--id`. Local files are the source of truth, so an entry that was edited since it was shared becomes a new version. An entry that is in no file may still be pending, rejected or already shared. */
 async function entryById(input: string, replace: boolean, { paths, project, io }: Place): Promise<PublishedEntry> {
   const named = stripProjectPrefix(input, project);
-  if (!isEntryId(named.replace(/^#/, '')))
+  const isRule = named.startsWith('rule:');
+  if (!isRule && !isEntryId(named.replace(/^#/, '')))
     throw new HubError(
       'usage',
       `"${named}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
@@ -278,7 +306,10 @@ async function entryById(input: string, replace: boolean, { paths, project, io }
   const folder = ensureHubFolder(paths, io.env);
   const all = await readLocalEntries(paths, project);
   const ids = all.map((each) => each.id);
-  const id = await resolveLocalId(named, ids, project, io);
+  const id = isRule ? named : await resolveLocalId(named, ids, project, io);
+  if ((isRule || isRuleEntryId(id)) && !ids.includes(id)) {
+    return (await import('../../../core/client/changes/rule-changes')).resolveRuleEntry(folder, id, replace);
+  }
   // The file stores the first version's ID, but the user may pass the ID of any version.
   const versions = (await readVersions(folder)).get(id) ?? [];
   const local = all.find((each) => each.id === id || versions.some((version) => version.id === each.id));
@@ -312,7 +343,8 @@ async function linesOfFile(file: string, { project, io }: Place): Promise<readon
 
 const HELP = `
 Without arguments, sends the pending entries in the outbox. Edits to entries
-that you already shared are sent only with --changed or --id.
+that you already shared are sent only with --changed or --id. The ID of a rule
+is rule:<name>.
 
 Examples:
   $ ctx share
@@ -327,11 +359,12 @@ export function addShareCommand(parent: Command, name: 'share' | 'publish', cont
     .argument('[content]', 'A title or Markdown text (- for standard input)')
     .option('--pending', 'Send the entries in the outbox (default)')
     .option('--changed', 'Share edited entries as new versions')
+    .option('--rules', 'Share all new, edited and deleted rules')
     .option('--merged', 'Share all new, edited and deleted entries (for CI jobs)')
     .option('--id <id>', 'Share the entry with this ID')
     .option('--replace', 'With --id, overwrite a newer version from another branch or machine')
     .option('--from <file>', "Share this project's entries from a JSON Lines file, such as entries.jsonl.rejected")
-    .option('--dry-run', 'With --from, --changed or --merged, only show what would be sent')
+    .option('--dry-run', 'With --from, --changed, --rules or --merged, only show what would be sent')
     .option('--allow-secret', 'Share even if a secret is detected (the hub logs this)')
     .option('--json', 'Print the result as JSON')
     .action(async (type: string | undefined, content: string | undefined, flags: Flags) => {

@@ -10,6 +10,8 @@ import { withSession } from '../../../core/client/transport/hub-session';
 import { openProjectSession } from '../../../core/client/transport/address-failover';
 import { Outbox } from '../../../core/client/publish/outbox';
 import { type NamedEntry, findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
+import { addRuleChanges, usesRules } from '../../../core/client/changes/project-changes';
+import { isRuleEntryId } from '../../../core/entry/rule-id';
 import { readCursor, readProjectCache } from '../../../core/client/cache/project-cache';
 import { findUnreadEntries } from '../../../core/client/query/unread-entries';
 import { ENTRY_TYPES, type PublishedEntry, getTitle } from '../../../core/entry/entry';
@@ -50,7 +52,8 @@ export function formatEntryState(entry: PublishedEntry): string {
 export function formatEntryList(entries: readonly Shown[]): string[] {
   const lines = entries.slice(0, MAX_NAMED).map(({ type, id, title, next }) => {
     const state = next === undefined ? '' : formatEntryState(next);
-    return `  ${type.padEnd(10)}  ${sanitizeLine(id.slice(0, SHORT_ID))}  ${sanitizeLine(title)}${state}`;
+    const [kind, shortId] = isRuleEntryId(id) ? ['rule', id] : [type, id.slice(0, SHORT_ID)];
+    return `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${state}`;
   });
   return entries.length > MAX_NAMED ? [...lines, `  and ${entries.length - MAX_NAMED} more`] : lines;
 }
@@ -109,12 +112,17 @@ async function stateOf({ io }: CommandContext, isBrief: boolean) {
   const asked = await withSession(opening, (session) => probeHub(session, cursor)).catch(onHubError((error) => error));
   const isCut = 'history' in asked && asked.history instanceof HubError && asked.history.code !== 'diverged';
   const hub = isCut ? (asked.history as HubError) : asked;
-  const changesNow = (): Promise<LocalChanges> => findLocalChanges(folder, connection.project, new Date());
+  const changesNow = async (): Promise<LocalChanges> =>
+    addRuleChanges(folder, await findLocalChanges(folder, connection.project, new Date()));
   // A teammate or CI job may already have shared these changes, and a new machine has no sharing history yet.
   const isUnsure = isBrief || (cursor === undefined && (await changesNow()).unshared.length > 0);
   const isBehind = isUnsure && !(hub instanceof HubError) && !isRestored(hub);
   const late = isBehind ? (await trySync(paths.root, io, TIMEOUT_MS, true)).why : undefined;
   if (late !== undefined) createNoticePrinter(io)(late);
+  if (isBrief && !(hub instanceof HubError) && (await usesRules(folder))) {
+    const { fetchWithdrawnRules } = await import('../../../core/client/follow/withdrawn-rules');
+    for (const { message } of await fetchWithdrawnRules({ paths, env, signal })) createNoticePrinter(io)(message);
+  }
   return {
     connection,
     cursor,

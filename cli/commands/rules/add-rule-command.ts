@@ -29,6 +29,7 @@ export function addTo(program: Command, context: CommandContext): void {
     .option('--pass <text>', 'An example that follows the rule', collect)
     .option('--fail <text>', 'An example that breaks the rule', collect)
     .option('--force', 'Replace an existing rule with this name')
+    .option('--share', 'Also share it, so that other projects can follow it')
     .option('--json', 'Print the result as JSON')
     .action(async (name: string, title: string, options: AddRuleOptions) => {
       const { addRule } = await import('./add-rule');

@@ -28,6 +28,8 @@ import { createNoticePrinter, type JsonFlag, printResult, sanitizeLine } from '.
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { defuseLogCommands } from './check-report';
 import { createPathRebaser } from './project-paths';
+import { refreshRuleIndex } from '../../agent-setup/rule-index';
+import { reportShares, shareOutcomeToJson } from '../share-report';
 
 export interface AddRuleOptions extends JsonFlag {
   readonly body?: string;
@@ -38,6 +40,7 @@ export interface AddRuleOptions extends JsonFlag {
   readonly pass?: readonly string[];
   readonly fail?: readonly string[];
   readonly force?: boolean;
+  readonly share?: boolean;
 }
 
 const MAX_SHOWN_MATCHES = 3;
@@ -176,18 +179,23 @@ export async function addRule(
   context: CommandContext,
 ): Promise<void> {
   const { io } = context;
-  const { root } = requireCurrentProject(context);
+  const paths = requireCurrentProject(context);
+  const { root } = paths;
   validateArguments(name, title, options);
   const { rule, text } = buildRule(name, title, options);
   const existing = loadProjectRules(root);
   const added = await writeRule(root, rule, text, existing, options.force);
+  const files = await refreshRuleIndex(root, io);
 
   const found = hasPatterns(rule) ? await findViolations(root, rule, existing, io) : undefined;
   const rebase = createPathRebaser(root, io.cwd);
   const lines = [
     added ? `Added rule ${name} to ${rebase(rule.file)}` : `Rule ${name} is already in ${rebase(rule.file)}`,
     ...(found === undefined ? [] : formatMatches(found, rebase)),
+    ...(files.length === 0 ? [] : [`Updated ${files.map(rebase).join(', ')}`]),
   ];
+  const outcome =
+    options.share === true ? await (await import('./share-rule')).shareAddedRule(paths, name, io) : undefined;
   const json = {
     name,
     title: rule.title,
@@ -195,6 +203,8 @@ export async function addRule(
     added,
     violations: found?.violations.length ?? null,
     checkedFiles: found?.checkedFiles ?? null,
+    files,
+    ...(outcome && { share: shareOutcomeToJson(outcome) }),
   };
   printResult(
     options,
@@ -203,4 +213,5 @@ export async function addRule(
     json,
     lines.map((line) => `${defuseLogCommands(sanitizeLine(line))}\n`).join(''),
   );
+  if (outcome !== undefined) context.exit.code = reportShares([outcome], io, options.json);
 }

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
 import { pluralize } from '../../../core/base/units';
 import { listProjectFiles } from '../../../core/client/rules/check-project';
-import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
+import type { ProjectRules } from '../../../core/client/rules/load-rules';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import type { RuleException } from '../../../core/rules/config';
 import { toRuleDefinition } from '../../../core/rules/format-rule';
@@ -14,6 +14,7 @@ import { formatJsonOutput, type JsonFlag, sanitizeBlock, sanitizeLine } from '..
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { defuseLogCommands, formatRuleProblem } from './check-report';
 import { createPathRebaser, toProjectPath } from './project-paths';
+import { loadRulesWithWarnings } from './load-with-warnings';
 
 interface ListedRule {
   readonly rule: Rule;
@@ -116,7 +117,7 @@ export async function listRules(args: readonly string[], options: JsonFlag, cont
   const { io } = context;
   const { root } = requireCurrentProject(context);
   const paths = args.map((argument) => toProjectPath(root, io.cwd, argument));
-  const rules = loadProjectRules(root);
+  const rules = await loadRulesWithWarnings(root, io.env);
   const { set, problems, skipped } = rules;
   const listed = selectRules(set, paths.length === 0 ? undefined : await expandFolders(root, paths, args));
   // The list is incomplete if a rule couldn't be read.

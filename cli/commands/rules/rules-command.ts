@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { addCommand, type JsonFlag } from '../../common/output';
 import type { CommandContext } from '../command-context';
+import { addFollowCommands } from './follow-commands';
 
 const HELP = `
 Without a path, lists all rules. With paths, prints the full text of the rules
@@ -13,14 +14,16 @@ violations.
 
 Examples:
   $ ctx rules
-  $ ctx rules db/0008_refunds.sql`;
+  $ ctx rules db/0008_refunds.sql
+  $ ctx rules follow platform`;
 
 export function addTo(program: Command, context: CommandContext): void {
-  addCommand(program, 'rules', 'Show the rules for this project or a file', HELP)
+  const rules = addCommand(program, 'rules', 'Show the rules for this project or a file', HELP)
     .argument('[path...]', 'Show the rules for these files or folders')
     .option('--json', 'Print the result as JSON')
     .action(async (paths: string[], options: JsonFlag) => {
       const { listRules } = await import('./list-rules');
       await listRules(paths, options, context);
     });
+  addFollowCommands(rules, context);
 }

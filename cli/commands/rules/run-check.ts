@@ -6,7 +6,6 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { findRepositoryRoot } from '../../../core/client/project/project-directory';
 import { checkProject } from '../../../core/client/rules/check-project';
 import { isKnownToGit } from '../../../core/client/rules/git-changes';
-import { loadProjectRules } from '../../../core/client/rules/load-rules';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { checkRuleExamples } from '../../../core/rules/check';
 import { formatJsonOutput } from '../../common/output';
@@ -19,6 +18,7 @@ import {
   toCheckJson,
 } from './check-report';
 import { createPathRebaser, toProjectPath } from './project-paths';
+import { loadRulesWithWarnings } from './load-with-warnings';
 
 export interface RunCheckOptions {
   readonly base?: string;
@@ -59,7 +59,7 @@ export async function runCheck(
   const { io } = context;
   const { root } = requireCurrentProject(context);
   const paths = await resolvePaths(root, io.cwd, args, options.base);
-  const rules = loadProjectRules(root);
+  const rules = await loadRulesWithWarnings(root, io.env);
   const progress = showProgress(io, 'Checking files');
   const result = await checkProject(root, rules, { ...options, paths, onProgress: progress.update }).finally(
     progress.end,

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import { accessKey } from '../../protocol/read-access';
 import type { Cursor } from '../../protocol/log-line';
+import { isRuleEntryId } from '../../entry/rule-id';
 import { onHubError } from '../../base/errors';
 import { ENTRY_TYPES } from '../../entry/entry';
 import { getSharedContent } from '../../markdown/parse';
@@ -123,11 +124,13 @@ export async function buildCacheView(folder: HubFolder, connection: Connection, 
   const versions = await readVersions(folder);
   const isOurs = (id: string): boolean =>
     texts.has(id) || versions.get(id)?.some((version) => version.entry !== undefined || texts.has(version.id)) === true;
-  const chains = names.flatMap((name) => [...buildVersionChains(found.named.filter(({ origin }) => origin === name))]);
+  // Searches don't read rule files, so they find the project's own rules among the received entries.
+  const named = found.named.filter(({ id }) => !isRuleEntryId(id));
+  const chains = names.flatMap((name) => [...buildVersionChains(named.filter(({ origin }) => origin === name))]);
   /** Returns the entries that have no known version. */
-  const strange = (isKnown: (id: string) => boolean): typeof found.named => {
+  const strange = (isKnown: (id: string) => boolean): typeof named => {
     const known = new Set(chains.flatMap(([id, chain]) => (isKnown(id) ? chain : [])));
-    return found.named.filter((entry) => !known.has(entry));
+    return named.filter((entry) => !known.has(entry));
   };
   const isWanted = origins?.includes(project) !== false && strange(isOurs).length > 0;
   const before = isWanted ? await readBranchIds(folder, names) : undefined;
@@ -135,7 +138,7 @@ export async function buildCacheView(folder: HubFolder, connection: Connection, 
   // IDs are unique only within a project, so compare the text too for entries from other projects.
   const copies = found.others.filter(({ id, content }) => texts.get(id) === content);
   return {
-    own: [...found.named.filter((entry) => !others.has(entry)), ...copies].map(({ sequence }) => sequence),
+    own: [...named.filter((entry) => !others.has(entry)), ...copies].map(({ sequence }) => sequence),
     types,
   };
 }

@@ -2,6 +2,7 @@
 import { isDerivedId } from '../../markdown/model';
 import { withStatus } from '../../markdown/metadata-fields';
 import type { EntryType, PublishedEntry } from '../../entry/entry';
+import { isRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
 import { computeSimilarity } from '../../search/query';
 import { getEntryStatus } from '../../entry/status';
@@ -80,7 +81,9 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
   const present = new Set(found.map(({ id }) => versions.get(id)));
   // Deletions can't be detected in a file with a merge conflict.
   const unclear = new Set(found.filter(({ blocker }) => blocker !== undefined).map(({ entry }) => entry.type));
-  const gone = [...new Set(versions.values())].filter(
+  // Rules have their own files: see `rule-changes.ts`.
+  const entryChains = [...new Set(versions.values())].filter((chain) => !chain.some(({ id }) => isRuleEntryId(id)));
+  const gone = entryChains.filter(
     (chain) => !present.has(chain) && chain.at(-1)?.redacted !== true && !chain.some(({ type }) => unclear.has(type)),
   );
   const differing = local.flatMap((each) => differenceOf(each, versions, now));

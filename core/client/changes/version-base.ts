@@ -44,7 +44,7 @@ export const isCommittedAfter = ({ received_at: shared }: EntryVersion, committe
 const withoutDoubt = (text: string): string => withoutMetadataField(text, 'not confirmed');
 
 /** Whether the commits contain the newest version. @param commits newest first */
-function hasNewest(commits: readonly CommittedText[], chain: readonly EntryVersion[]): boolean {
+export function hasNewest(commits: readonly Pick<CommittedText, 'sha256'>[], chain: readonly EntryVersion[]): boolean {
   const hashes = commits.map(({ sha256 }) => sha256);
   const [newest = '', previous = '', ...older] = chain.map(({ sha256 }) => sha256).toReversed();
   if (!hashes.includes(newest)) return false;

@@ -836,4 +836,52 @@ export const mutants = [
     tests: ['test/integration/cli/check.test.ts'],
     edits: [edit],
   })),
+  {
+    name: 'following: followers get drafts that are not on the main branch',
+    tests: ['test/integration/cli/share-rules.test.ts'],
+    grep: 'count only',
+    edits: [['resolveHubRules', 'reviewedOnly ? versions', 'false ? versions']],
+  },
+  {
+    name: 'following: a source that the token cannot read looks empty',
+    tests: ['test/integration/cli/share-rules.test.ts'],
+    grep: 'loses access',
+    edits: [['readRuleLogs', 'assertReadable(session, project)', 'void 0']],
+  },
+  {
+    name: 'following: an old CI job rolls rules back',
+    tests: ['test/integration/cli/share-rules.test.ts'],
+    grep: 'old job',
+    edits: [['planMergedRules', 'return !isOutdated;', 'return true;']],
+  },
+  {
+    name: 'following: a rule file with a typo is shared as deleted',
+    tests: ['test/integration/cli/share-rules.test.ts'],
+    grep: 'by a typo',
+    edits: [['listDifferences', 'errors.length > 0', 'false']],
+  },
+  {
+    name: 'following: a typo in a Git source deletes the pinned rule',
+    tests: ['test/integration/cli/follow-git-rules.test.ts'],
+    grep: 'because of a typo',
+    edits: [['planSourceUpdate', 'if (kept !== undefined) rules.push', 'if (false) rules.push']],
+  },
+  {
+    name: 'following: any Git transport is accepted',
+    tests: ['test/integration/cli/follow-git-rules.test.ts'],
+    grep: 'other transports',
+    edits: [['classifyGitAddress', 'URL_ADDRESS.test(address)', 'true']],
+  },
+  {
+    name: 'following: an edited followed file is trusted',
+    tests: ['test/unit/core/rules/generated-files.test.ts'],
+    grep: 'damaged',
+    edits: [['parseFollowedFile', "read('checksum') !==", "false && read('checksum') !=="]],
+  },
+  {
+    name: 'following: a glob can end the block in AGENTS.md',
+    tests: ['test/unit/core/rules/generated-files.test.ts'],
+    grep: 'the index fits',
+    edits: [['toCodeSpan', ': defuse(text)', ': text']],
+  },
 ];

@@ -100,6 +100,23 @@ const ROWS: Readonly<Record<string, Row>> = {
   'add rule': { kind: 'rule_added', run: inProject('add', 'rule', 'a', 'A new one'), wrong: ['a', 'A new one'] },
   rules: { kind: 'rules', run: inProject('rules') },
   check: { kind: 'check', run: inProject('check') },
+  'rules follow': {
+    kind: 'rules_followed',
+    run: async (place) => {
+      const source = await newProject('standards');
+      await connect(source, place.hub);
+      succeeded(await source.ctx(['add', 'rule', 'b', 'A shared one', '--share']));
+      return inProject('rules', 'follow', 'standards')(place);
+    },
+  },
+  'rules update': { kind: 'rules_updated', run: inProject('rules', 'update') },
+  'rules off': { kind: 'rule_off', run: inProject('rules', 'off', 'b', 'Not here'), wrong: ['b', 'Not here'] },
+  'rules on': { kind: 'rule_on', run: inProject('rules', 'on', 'b'), wrong: ['b'] },
+  'rules unfollow': {
+    kind: 'rules_unfollowed',
+    run: inProject('rules', 'unfollow', 'standards'),
+    wrong: ['standards'],
+  },
   'decision add': { ...decision, wrong: ['A new one', ...DECISION_FIELDS] },
   'learning add': { ...learning, wrong: ['A new one', ...LEARNING_FIELDS] },
   'convention add': { ...convention, wrong: ['A new one'] },
@@ -255,6 +272,7 @@ const OTHER_ANSWERS: readonly Required<Pick<Row, 'kind' | 'run'>>[] = [
       return inProject('connection', 'publish', 'convention', 'Named here')(place);
     },
   },
+  { kind: 'rule_sources', run: inProject('rules', 'follow') },
   { kind: 'questions', run: inProject('review', '--questions') },
   { kind: 'agent_setup', run: inProject('agent', '--install', '--client', 'cursor') },
 ];

@@ -45,7 +45,7 @@ describe('ctx add rule', () => {
     assert.deepEqual(await add(), [false, 2, 2]);
     assert.equal((await project.ctx([...args, '--forbid', 'x'])).code, 73);
     assert.deepEqual((await readRules(project)).rules[0]?.forbid, ["log\\('"]);
-    assert.deepEqual(await add('--globs', '*.md', '--force'), [true, 3, 3]);
+    assert.deepEqual(await add('--globs', '*.md', '--force'), [true, 3, 4]);
   });
 
   it('writes nothing for invalid input', async () => {

@@ -1,0 +1,82 @@
+/** Writes the rule index into our block of `AGENTS.md`, and imports that file where an agent would otherwise miss it. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../core/base/errors';
+import { loadProjectRules } from '../../core/client/rules/load-rules';
+import type { Env } from '../../core/machine/files/platform';
+import {
+  type AgentBlock,
+  findAgentBlock,
+  MAIN_INSTRUCTION_FILE,
+  RULE_INDEX_MARKER,
+} from '../../core/rules/agent-block';
+import { buildRuleIndex, hasRuleIndex } from '../../core/rules/rule-index';
+import { applyAgentEdits } from './apply-edits';
+import { importsMainFile, replaceAgentBlock, type TargetFile } from './target-files';
+import { createNoticePrinter } from '../common/output';
+import type { ProgramIo } from '../../core/base/program-io';
+
+/** If one of these exists, its agent doesn't read `AGENTS.md`. */
+const IMPORTING_FILES = ['CLAUDE.md', '.claude/CLAUDE.md', 'GEMINI.md'];
+
+/** Files are edited with one character per byte, which preserves the user's encoding. */
+const toBytes = (text: string): string => Buffer.from(text).toString('latin1');
+const fromBytes = (text: string): string => Buffer.from(text, 'latin1').toString();
+
+/** @param build returns the index, or undefined to keep the current one */
+function createIndexTarget(
+  file: string,
+  build: (block: AgentBlock | undefined, text: string) => readonly string[] | undefined,
+): TargetFile {
+  const put = (text: string | undefined): string | undefined => {
+    const block = findAgentBlock(fromBytes(text ?? ''));
+    const index = build(block, text ?? '');
+    if (index === undefined || hasRuleIndex(block, index)) return text;
+    // A repository could link the file to a script or to Git's configuration.
+    if (text !== undefined && !/\.md$/i.test(fs.realpathSync(file))) {
+      throw new HubError('bad_data', "it links to a file that isn't Markdown");
+    }
+    return replaceAgentBlock(text, { index: index.map(toBytes) });
+  };
+  return { readers: [], file, inProject: true, edit: { put, take: (text) => text } };
+}
+
+export interface IndexUpdate {
+  /** Relative to the project. */
+  readonly files: readonly string[];
+  readonly problems: readonly HubError[];
+}
+
+export async function updateRuleIndex(root: string, env: Env, dryRun = false): Promise<IndexUpdate> {
+  const { set, config, problems } = loadProjectRules(root);
+  // The index must not lose a rule because of a typo or a merge conflict.
+  const error = problems.find(({ severity }) => severity === 'error');
+  if (error !== undefined) {
+    const message = `${MAIN_INSTRUCTION_FILE} wasn't updated. ${error.file}:${error.line}: ${error.message}`;
+    return { files: [], problems: [new HubError('bad_data', message)] };
+  }
+  let hasIndex = false;
+  const main = createIndexTarget(path.join(root, MAIN_INSTRUCTION_FILE), (block) => {
+    const index = buildRuleIndex(set, config.indexLines, block?.instructions ?? []);
+    hasIndex = index.length > 0;
+    return index;
+  });
+  const importing = IMPORTING_FILES.filter((name) => fs.existsSync(path.join(root, name))).map((name) =>
+    createIndexTarget(path.join(root, name), (_block, text) => {
+      if (!hasIndex) return [];
+      const target = path.posix.relative(path.posix.dirname(`/${name}`), `/${MAIN_INSTRUCTION_FILE}`);
+      return importsMainFile(text) ? undefined : [RULE_INDEX_MARKER, '', `@${target}`, ''];
+    }),
+  );
+  const result = await applyAgentEdits([main, ...importing], { root, env, install: true, dryRun });
+  const changed = result.files.filter(({ before, after }) => before !== after);
+  const files = changed.map(({ target }) => path.relative(root, target.file).replaceAll(path.sep, '/'));
+  return { files, problems: result.problems };
+}
+
+/** For a command whose own change is already saved, so that a failure is only a warning. @returns the changed files */
+export async function refreshRuleIndex(root: string, io: ProgramIo): Promise<readonly string[]> {
+  const { files, problems } = await updateRuleIndex(root, io.env);
+  for (const { message } of problems) createNoticePrinter(io)(`${message} Then run "ctx rules update --offline".`);
+  return files;
+}

@@ -1,0 +1,91 @@
+/** `ctx rules off` and `ctx rules on`. */
+import { HubError } from '../../../core/base/errors';
+import { pluralize } from '../../../core/base/units';
+import { prepareConfigEdit, requireValidConfig, withRulesLock } from '../../../core/client/follow/update-sources';
+import { loadProjectRules } from '../../../core/client/rules/load-rules';
+import { isCalendarDay } from '../../../core/entry/entry';
+import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { formatLocalDate } from '../../../core/markdown/draft';
+import { splitGlobList } from '../../../core/rules/globs';
+import { refersToRule, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
+import { type JsonFlag, printResult } from '../../common/output';
+import { type CommandContext, requireCurrentProject } from '../command-context';
+import { refreshRuleIndex } from '../../agent-setup/rule-index';
+import { toSafeLines } from './update-report';
+
+export interface OffOptions extends JsonFlag {
+  readonly path?: readonly string[];
+  readonly until?: string;
+}
+
+/** @throws HubError `usage` if the name matches rules of several sources */
+function findRule(root: string, reference: string): Rule | undefined {
+  const matches = loadProjectRules(root).set.rules.filter((rule) => refersToRule(reference, rule));
+  if (matches.length <= 1) return matches[0];
+  throw new HubError('usage', `Several rules have this name. Use one of: ${matches.map(({ id }) => id).join(', ')}.`);
+}
+
+const unknownRule = (reference: string): HubError =>
+  new HubError('bad_data', `No rule "${toSingleLine(reference)}" applies here. Run "ctx rules" to list the rules.`);
+
+function validateException(reason: string, { path = [], until }: OffOptions): void {
+  if (reason.trim() === '') throw new HubError('usage', "Give the reason why the rule doesn't apply here.");
+  if (path.some((glob) => splitGlobList(glob).length === 0)) throw new HubError('usage', "--path can't be empty.");
+  if (until === undefined) return;
+  if (!/^\d{4}-\d\d-\d\d$/.test(until) || !isCalendarDay(until)) {
+    throw new HubError('usage', '--until needs a date such as 2030-01-31.');
+  }
+  if (until < formatLocalDate(new Date()).slice(0, until.length))
+    throw new HubError('usage', `${until} is in the past.`);
+}
+
+export async function turnRuleOff(reference: string, reason: string, options: OffOptions, context: CommandContext) {
+  validateException(reason, options);
+  const project = requireCurrentProject(context);
+  const { root } = project;
+  const { until } = options;
+  const paths = (options.path ?? []).flatMap(splitGlobList);
+  const { rule, files } = await withRulesLock(project, async () => {
+    const { exceptions } = requireValidConfig(root);
+    const found = findRule(root, reference.toLowerCase());
+    if (found === undefined) throw unknownRule(reference);
+    // Repeating the command updates the reason and the date.
+    const remove = exceptions.flatMap((exception, index) =>
+      exception.rule === found.id && exception.paths.join('\n') === paths.join('\n') ? [index] : [],
+    );
+    const add = { rule: found.id, reason: reason.trim().replaceAll(/\s+/g, ' '), paths, until };
+    await prepareConfigEdit(root, { list: 'exceptions', remove, add })();
+    return { rule: found.id, files: [RULES_CONFIG_FILE, ...(await refreshRuleIndex(root, context.io))] };
+  });
+  const scope = `${paths.length === 0 ? '' : ` for ${paths.join(', ')}`}${until === undefined ? '' : ` until ${until}`}`;
+  const lines = [`Turned off ${rule}${scope}`, `Updated ${files.join(', ')}`];
+  printResult(
+    options,
+    context.io,
+    'rule_off',
+    { rule, reason, paths, until: until ?? null, files },
+    toSafeLines(lines),
+  );
+}
+
+export async function turnRuleOn(argument: string, options: JsonFlag, context: CommandContext): Promise<void> {
+  const project = requireCurrentProject(context);
+  const { root } = project;
+  const reference = argument.toLowerCase();
+  const result = await withRulesLock(project, async () => {
+    const { exceptions } = requireValidConfig(root);
+    const found = findRule(root, reference);
+    // The exception may have outlived its rule.
+    const matches = (rule: string): boolean =>
+      found === undefined ? rule === reference || rule.endsWith(`/${reference}`) : refersToRule(rule, found);
+    const remove = exceptions.flatMap(({ rule }, index) => (matches(rule) ? [index] : []));
+    if (found === undefined && remove.length === 0) throw unknownRule(argument);
+    const rule = found?.id ?? reference;
+    if (remove.length === 0) return { rule, removed: 0, files: [] };
+    await prepareConfigEdit(root, { list: 'exceptions', remove })();
+    return { rule, removed: remove.length, files: [RULES_CONFIG_FILE, ...(await refreshRuleIndex(root, context.io))] };
+  });
+  const { rule, removed, files } = result;
+  const lines = [`Removed ${pluralize(removed, 'exception')} for ${rule}`, `Updated ${files.join(', ')}`];
+  printResult(options, context.io, 'rule_on', result, toSafeLines(removed === 0 ? [`${rule} is already on`] : lines));
+}

@@ -1,0 +1,235 @@
+/** `ctx rules follow`, `unfollow` and `update`. */
+import path from 'node:path';
+import { HubError, onHubError } from '../../../core/base/errors';
+import { pluralize } from '../../../core/base/units';
+import { type FetchContext, withReaderSession } from '../../../core/client/follow/hub-source';
+import {
+  prepareConfigEdit,
+  type PreparedUpdate,
+  prepareUpdate,
+  removeFollowedFiles,
+  requireValidConfig,
+  withRulesLock,
+  writeUpdates,
+} from '../../../core/client/follow/update-sources';
+import { listUnfollowedFiles } from '../../../core/client/rules/followed-rules';
+import { loadProjectRules } from '../../../core/client/rules/load-rules';
+import { readRuleLogs } from '../../../core/client/rules/rule-log';
+import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { parseRulesConfig, type RulesConfig, type RuleSource } from '../../../core/rules/config';
+import { editRulesConfig } from '../../../core/rules/edit-config';
+import { describeSourceSettings, getFollowedFile } from '../../../core/rules/followed-file';
+import { classifyGitAddress } from '../../../core/rules/git-address';
+import { resolveHubRules } from '../../../core/rules/hub-rules';
+import { RULES_CONFIG_FILE, toRuleName } from '../../../core/rules/model';
+import type { SourceSettings } from '../../../core/rules/source-update';
+import { refreshRuleIndex, updateRuleIndex } from '../../agent-setup/rule-index';
+import { type JsonFlag, printResult } from '../../common/output';
+import { type CommandContext, requireCurrentProject } from '../command-context';
+import { formatUpdate, listUpdateWarnings, toSafeLines, printWarnings, updateToJson } from './update-report';
+
+export interface FollowOptions extends JsonFlag {
+  readonly name?: string;
+  readonly ref?: string;
+  readonly folder?: string;
+  readonly only?: readonly string[];
+}
+
+export interface UpdateOptions extends JsonFlag {
+  readonly check?: boolean;
+  readonly offline?: boolean;
+}
+
+const CONCURRENT_FETCHES = 4;
+
+const toFetchContext = (context: CommandContext): FetchContext => ({
+  paths: requireCurrentProject(context),
+  env: context.io.env,
+  signal: context.io.signal,
+});
+
+/** An error can quote the source, or the server that hosts it. */
+const fetchSource = (source: SourceSettings, context: FetchContext): Promise<PreparedUpdate> =>
+  prepareUpdate(source, context).catch(
+    onHubError((cause) => {
+      throw new HubError(cause.code, toSafeLines([cause.message]).trimEnd(), { cause });
+    }),
+  );
+
+function requireSource({ sources }: RulesConfig, name: string): RuleSource {
+  const source = sources.find((candidate) => candidate.name === name.toLowerCase());
+  if (source !== undefined) return source;
+  const followed = sources.map((candidate) => candidate.name).join(', ') || 'none';
+  throw new HubError('bad_data', `This project doesn't follow "${toSingleLine(name)}". Its sources: ${followed}.`);
+}
+
+const formatWritten = (files: readonly string[]): string[] =>
+  files.length === 0 ? [] : [`Updated ${files.join(', ')}`];
+
+const listChangedFiles = (updates: readonly PreparedUpdate[]): string[] =>
+  updates.flatMap(({ source, text }) => (text === undefined ? [] : [getFollowedFile(source.name)]));
+
+/** Exceptions whose rule was renamed or removed, and followed rules that a local rule replaces. */
+function listSideEffects(root: string): string[] {
+  const { problems, shadowed } = loadProjectRules(root).set;
+  return [
+    ...problems.map(({ file, line, message }) => `${file}:${line}: ${message}`),
+    ...shadowed.map(({ rule, by }) => `${rule.id} doesn't apply here, because ${by.file} has the same name.`),
+  ];
+}
+
+export async function listOfferedSources(options: FollowOptions, context: CommandContext): Promise<void> {
+  if ((options.name ?? options.ref ?? options.folder ?? options.only) !== undefined) {
+    throw new HubError('usage', 'Name the source to follow: ctx rules follow <source>.');
+  }
+  const fetchContext = toFetchContext(context);
+  const { sources } = requireValidConfig(fetchContext.paths.root);
+  const logs = await withReaderSession(fetchContext, (session) => readRuleLogs(session));
+  const projects = logs
+    .map((log) => ({
+      project: log.project,
+      rules: [...resolveHubRules(log, log.hasRepositoryToken).values()].filter(({ current }) => current).length,
+      reviewed: log.hasRepositoryToken,
+      followed: sources.some(({ project }) => project === log.project),
+    }))
+    .filter(({ rules }) => rules > 0);
+  const width = Math.max(0, ...projects.map(({ project }) => project.length));
+  const rows = projects.map(({ project, rules, reviewed, followed }) => {
+    const notes = [pluralize(rules, 'rule'), ...(reviewed ? ['reviewed'] : []), ...(followed ? ['followed'] : [])];
+    return `${project.padEnd(width)}  ${notes.join(', ')}`;
+  });
+  const none = 'No project on the hub shares rules yet. To share yours, run "ctx share --rules".';
+  printResult(options, context.io, 'rule_sources', { projects }, toSafeLines(rows.length === 0 ? [none] : rows));
+}
+
+/** A relative path is stored relative to the project, so that it works from any folder and in any clone. */
+function resolveGitAddress(argument: string, root: string, cwd: string) {
+  if (classifyGitAddress(argument) === 'remote') {
+    return { git: argument, name: argument.split(/[/:]/).findLast((part) => part !== '') ?? '' };
+  }
+  const folder = path.resolve(cwd, argument);
+  const relative = path.relative(root, folder).replaceAll(path.sep, '/');
+  const git = path.isAbsolute(argument) || path.isAbsolute(relative) ? folder : relative.replace(/^(?!\.\.)/, './');
+  return { git, name: path.basename(folder) };
+}
+
+const toConfigItem = ({ name, git, project, ref, folder, only }: SourceSettings) => ({
+  name,
+  git,
+  project: project === name ? undefined : project,
+  ref,
+  folder,
+  only,
+});
+
+/** Passes the arguments through the parser of `rules.yml`, which validates and normalizes them. */
+function parseSourceArgument(argument: string, options: FollowOptions, root: string, cwd: string): SourceSettings {
+  const isGit = /[/\\:]|^\./.test(argument);
+  const { git, name } = isGit ? resolveGitAddress(argument, root, cwd) : { git: undefined, name: argument };
+  const { ref, folder, only = [] } = options;
+  const project = isGit ? undefined : argument.toLowerCase();
+  const add = { name: options.name ?? toRuleName(name.replace(/\.git$/, '')), git, project, ref, folder, only };
+  const [source] = parseRulesConfig(editRulesConfig('', { list: 'sources', remove: [], add })).config.sources;
+  if (source === undefined) throw new HubError('usage', 'Name the source to follow: ctx rules follow <source>.');
+  return source;
+}
+
+/** @returns the position of the source's current settings, or -1 if it is new */
+function findReplacedSource({ sources }: RulesConfig, source: SourceSettings): number {
+  const index = sources.findIndex(({ name }) => name === source.name);
+  const existing = sources[index];
+  if (existing === undefined || (existing.git === source.git && existing.project === source.project)) return index;
+  const advice = `Choose another name with --name, or run "ctx rules unfollow ${source.name}" first.`;
+  throw new HubError('cannot_create', `Another source is already named "${source.name}".`, { advice });
+}
+
+export async function followSource(argument: string, options: FollowOptions, context: CommandContext): Promise<void> {
+  const { io } = context;
+  const fetchContext = toFetchContext(context);
+  const { root } = fetchContext.paths;
+  const source = parseSourceArgument(argument, options, root, io.cwd);
+  findReplacedSource(requireValidConfig(root), source);
+  const update = await fetchSource(source, fetchContext);
+  const files = await withRulesLock(fetchContext.paths, async () => {
+    const config = requireValidConfig(root);
+    const index = findReplacedSource(config, source);
+    const existing = config.sources[index];
+    const isListed = existing !== undefined && describeSourceSettings(existing) === describeSourceSettings(source);
+    const edit = { list: 'sources', remove: index === -1 ? [] : [index], add: toConfigItem(source) } as const;
+    const saveConfig = isListed ? undefined : prepareConfigEdit(root, edit);
+    await writeUpdates(root, [update]);
+    await saveConfig?.();
+    const written = [...(isListed ? [] : [RULES_CONFIG_FILE]), ...listChangedFiles([update])];
+    return [...written, ...(await refreshRuleIndex(root, io))];
+  });
+  const lines = [...formatUpdate(update), ...formatWritten(files)];
+  printResult(options, io, 'rules_followed', { source: updateToJson(update), files }, toSafeLines(lines));
+  printWarnings(io, [...listUpdateWarnings(update), ...listSideEffects(root)]);
+}
+
+export async function unfollowSource(name: string, options: JsonFlag, context: CommandContext): Promise<void> {
+  const { io } = context;
+  const paths = requireCurrentProject(context);
+  const { root } = paths;
+  const source = requireSource(requireValidConfig(root), name).name;
+  const files = await withRulesLock(paths, async () => {
+    const config = requireValidConfig(root);
+    const position = config.sources.indexOf(requireSource(config, source));
+    await prepareConfigEdit(root, { list: 'sources', remove: [position] })();
+    const unused = config.exceptions.flatMap(({ rule }, index) => (rule.startsWith(`${source}/`) ? [index] : []));
+    if (unused.length > 0) await prepareConfigEdit(root, { list: 'exceptions', remove: unused })();
+    await removeFollowedFiles(root, [getFollowedFile(source)]);
+    return [RULES_CONFIG_FILE, getFollowedFile(source), ...(await refreshRuleIndex(root, io))];
+  });
+  printResult(
+    options,
+    io,
+    'rules_unfollowed',
+    { source, files },
+    toSafeLines([`Stopped following ${source}`, ...formatWritten(files)]),
+  );
+}
+
+/** Fetches a few at a time, and reports every source that failed. */
+async function prepareAll(sources: readonly RuleSource[], context: FetchContext): Promise<PreparedUpdate[]> {
+  const results: (PreparedUpdate | HubError)[] = [];
+  for (let start = 0; start < sources.length; start += CONCURRENT_FETCHES) {
+    const batch = sources.slice(start, start + CONCURRENT_FETCHES);
+    const fetches = batch.map((source) => fetchSource(source, context).catch(onHubError((error) => error)));
+    results.push(...(await Promise.all(fetches)));
+  }
+  const failures = results.filter((result) => result instanceof HubError);
+  const updates = results.flatMap((result) => (result instanceof HubError ? [] : [result]));
+  if (failures[0] === undefined) return updates;
+  const others = updates.map(({ source }) => source.name).join(' ');
+  const advice = others === '' ? [] : [`To update the other sources, run "ctx rules update ${others}".`];
+  throw new HubError(failures[0].code, [...failures.map(({ message }) => message), ...advice].join('\nctx: '));
+}
+
+export async function updateSources(names: readonly string[], options: UpdateOptions, context: CommandContext) {
+  const { io } = context;
+  const { check = false, offline = false } = options;
+  const fetchContext = toFetchContext(context);
+  const { root } = fetchContext.paths;
+  const config = requireValidConfig(root);
+  const selected = names.length === 0 ? config.sources : [...new Set(names.map((name) => requireSource(config, name)))];
+  const updates = offline ? [] : await prepareAll(selected, fetchContext);
+  const pinnedFiles = listChangedFiles(updates);
+  const apply = async () => {
+    const unfollowed = listUnfollowedFiles(root, requireValidConfig(root));
+    if (!check) await writeUpdates(root, updates).then(() => removeFollowedFiles(root, unfollowed));
+    // Until the pinned files are written, their problems say nothing about the index.
+    const index = check && pinnedFiles.length > 0 ? undefined : await updateRuleIndex(root, io.env, check);
+    return { files: [...pinnedFiles, ...unfollowed, ...(index?.files ?? [])], problems: index?.problems ?? [] };
+  };
+  const { files, problems } = await (check ? apply() : withRulesLock(fetchContext.paths, apply));
+
+  const behind = `Out of date: ${files.join(', ')}. Run "ctx rules update${offline ? ' --offline' : ''}".`;
+  const unchanged = problems.length > 0 || updates.length > 0 ? [] : ['Everything is up to date'];
+  const summary = files.length === 0 ? unchanged : check ? [behind] : formatWritten(files);
+  const json = { check, up_to_date: files.length + problems.length === 0, sources: updates.map(updateToJson), files };
+  printResult(options, io, 'rules_updated', json, toSafeLines([...updates.flatMap(formatUpdate), ...summary]));
+  printWarnings(io, [...updates.flatMap(listUpdateWarnings), ...listSideEffects(root)]);
+  if (problems[0] !== undefined) throw problems[0];
+  if (check && files.length > 0) context.exit.code = 1;
+}

@@ -1,0 +1,12 @@
+/** Loads a project's rules for the commands that report on them. */
+import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import type { Env } from '../../../core/machine/files/platform';
+
+/** Also warns about retracted rules. The cache is opened only if the project follows another one on the hub. */
+export async function loadRulesWithWarnings(root: string, env: Env): Promise<ProjectRules> {
+  const rules = loadProjectRules(root);
+  if (rules.config.sources.every(({ project }) => project === undefined)) return rules;
+  const { readRetractedRules } = await import('../../../core/client/follow/withdrawn-rules');
+  return { ...rules, problems: [...rules.problems, ...(await readRetractedRules(projectPaths(root), env))] };
+}

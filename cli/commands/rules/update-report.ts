@@ -1,0 +1,98 @@
+/** Formats what an update changes. Everything that comes from a source is untrusted. */
+import { pluralize } from '../../../core/base/units';
+import type { PreparedUpdate } from '../../../core/client/follow/update-sources';
+import { formatFlag } from '../../../core/entry/untrusted-text';
+import { formatPinnedRule, getFollowedFile, type PinnedSource } from '../../../core/rules/followed-file';
+import { isWithdrawn, type RuleChange } from '../../../core/rules/source-update';
+import type { ProgramIo } from '../../../core/base/program-io';
+import { formatLineDiff, sanitizeLine } from '../../common/output';
+import { defuseLogCommands } from './check-report';
+
+/** A longer change is easier to review with `git diff`. */
+const MAX_DIFF_LINES = 20;
+
+const REMOVAL_NOTES = {
+  deleted: '',
+  deselected: ' (no longer selected)',
+  unreviewed: " (not on the source's main branch)",
+  retracted: ' (retracted)',
+  hidden: ' (hidden by a hub operator)',
+} as const;
+
+export const toSafeLines = (lines: readonly string[]): string =>
+  lines.map((line) => `${defuseLogCommands(sanitizeLine(line))}\n`).join('');
+
+export function printWarnings(io: ProgramIo, messages: readonly string[]): void {
+  if (messages.length > 0) io.stderr(toSafeLines(messages.map((message) => `ctx: warning: ${message}`)));
+}
+
+const shortenVersion = ({ version }: PinnedSource): string => version.slice(0, 12);
+
+function formatDiff({ before, after, reason }: RuleChange): string[] {
+  if (before === undefined || after === undefined || isWithdrawn(reason)) return [];
+  const diff = formatLineDiff(`${formatPinnedRule(before)}\n`, `${formatPinnedRule(after)}\n`);
+  const lines = diff.replaceAll('\t', '    ').split('\n').slice(0, -1);
+  const rest = lines.length > MAX_DIFF_LINES ? [`  … ${pluralize(lines.length - MAX_DIFF_LINES, 'more line')}`] : [];
+  return [...lines.slice(0, MAX_DIFF_LINES), ...rest].map((line) => `  ${line}`.trimEnd());
+}
+
+function getTitle({ before, after, reason }: RuleChange): string | undefined {
+  return after?.title ?? (isWithdrawn(reason) ? undefined : before?.title);
+}
+
+function formatChange(change: RuleChange): string[] {
+  const { kind, before, after, author, reason = 'deleted' } = change;
+  const name = kind === 'renamed' ? `${before?.name ?? ''} -> ${after?.name ?? ''}` : ((after ?? before)?.name ?? '');
+  const title = getTitle(change);
+  const details = `${title === undefined ? '' : `: ${title}`}${REMOVAL_NOTES[reason]}`;
+  return [
+    `  ${kind.padEnd(7)}  ${name}${details}${author === undefined ? '' : ` (by ${author})`}`,
+    ...formatDiff(change),
+  ];
+}
+
+export function formatUpdate({ source: { name }, previous, next, changes, flags, text }: PreparedUpdate): string[] {
+  const count = pluralize(next.rules.length, 'rule');
+  const from = previous === undefined ? '' : `${shortenVersion(previous)} -> `;
+  const isUnreviewed = !next.reviewed && changes.some(({ after }) => after !== undefined);
+  return [
+    text === undefined ? `${name}: up to date (${count})` : `${name}: ${from}${shortenVersion(next)} (${count})`,
+    ...changes.flatMap(formatChange),
+    ...flags.map(({ rule, flag }) => `  flagged  ${rule.name}: ${formatFlag(flag)}`),
+    ...(isUnreviewed ? ['  These rules were shared from a working copy, and may not have been reviewed.'] : []),
+  ];
+}
+
+export function listUpdateWarnings({ source, changes, notices }: PreparedUpdate): string[] {
+  const withdrawn = changes.flatMap(({ before, reason }) =>
+    isWithdrawn(reason)
+      ? [
+          `The pinned text of ${before?.id ?? ''} was ${reason ?? ''}. If you committed it, it stays in your Git history.`,
+        ]
+      : [],
+  );
+  return [...notices.map((notice) => `${source.name}: ${notice}`), ...withdrawn];
+}
+
+export function updateToJson(update: PreparedUpdate): object {
+  const { source, previous, next, changes, flags, text } = update;
+  return {
+    name: source.name,
+    file: getFollowedFile(source.name),
+    changed: text !== undefined,
+    version: next.version,
+    previous_version: previous?.version ?? null,
+    reviewed: next.reviewed,
+    rules: next.rules.length,
+    changes: changes.map((change) => ({
+      kind: change.kind,
+      rule: (change.after ?? change.before)?.id,
+      previous_rule: change.kind === 'renamed' ? change.before?.id : null,
+      title: getTitle(change) ?? null,
+      author: change.author ?? null,
+      reason: change.reason ?? null,
+    })),
+    flags: flags.map(({ rule, flag }) => ({ rule: rule.id, ...flag })),
+    warnings: listUpdateWarnings(update),
+  };
+}

@@ -1,0 +1,100 @@
+/**
+ * Plans the rule versions for `ctx share --merged`. Followers count only what the repository token publishes, so the
+ * job restates a rule of the main branch even if a user has already shared the same text.
+ */
+import { onHubError } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import type { PublishedEntry, StoredEntry } from '../../entry/entry';
+import { groupRuleVersions } from '../../entry/rule-id';
+import { repositoryClientName } from '../../protocol/roles';
+import { isReviewedVersion } from '../../rules/hub-rules';
+import { formatDeletedRuleEntry } from '../../rules/rule-entry';
+import { PLAIN_LOG, queryGit } from '../project/git';
+import { isBehindDefaultBranch } from '../publish/branch-history';
+import { readRuleLog } from '../rules/rule-log';
+import { requireConnection } from '../state/connection-file';
+import type { HubFolder } from '../state/hub-folder';
+import { openProjectSession } from '../transport/address-failover';
+import { withSession } from '../transport/hub-session';
+import type { LocalChanges } from './local-changes';
+import { findRuleChanges } from './rule-changes';
+import { readRuleHistory } from './rule-history';
+import { createRuleVersion, readRuleVersions } from './rule-versions';
+
+interface Commit {
+  readonly hash: string;
+  readonly seconds: number;
+}
+
+function parseCommit(text = ''): Commit | undefined {
+  const [, hash, seconds] = /^commit ([0-9a-f]{40,64}) (\d+)$/.exec(text.trim()) ?? [];
+  return hash === undefined ? undefined : { hash, seconds: Number(seconds) };
+}
+
+/** Rerunning an old job must not roll back the rules of every follower. */
+async function isOutdatedCheckout(root: string, head: Commit, lastPublished: Commit | undefined): Promise<boolean> {
+  if (await isBehindDefaultBranch(root)) return true;
+  // A shallow clone doesn't know the default branch, so compare with the commit that the last job published.
+  if (lastPublished === undefined || lastPublished.seconds <= head.seconds) return false;
+  return queryGit(root, ['merge-base', '--is-ancestor', lastPublished.hash, 'HEAD']).then(
+    () => false,
+    onHubError(() => true),
+  );
+}
+
+export interface MergedRules {
+  readonly entries: readonly PublishedEntry[];
+  /** The rules that are not sent, and why. */
+  readonly skipped: Pick<LocalChanges, 'behind' | 'takenBack' | 'conflicts'>;
+}
+
+/** Call this after a sync, so that the ledger has every version. */
+export async function planMergedRules(folder: HubFolder, signal: AbortSignal): Promise<MergedRules> {
+  const { project: paths, env } = folder;
+  const connection = await requireConnection(paths, env);
+  const opening = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
+  const log = await withSession(opening, (session) => readRuleLog(session, connection.project));
+  const versions = await readRuleVersions(folder);
+  const { root, folders, local, chains, errors } = versions;
+  const onHub = groupRuleVersions(log.versions);
+  const isRepository = connection.client === repositoryClientName(connection.project);
+  const lastCommit = [...PLAIN_LOG, '-1', '--format=commit %H %ct', 'HEAD', '--'];
+  const via = (await queryGit(root, lastCommit).catch(onHubError(() => ''))).trim();
+  const head = parseCommit(via);
+  const lastPublished = parseCommit(log.versions.findLast(isReviewedVersion)?.meta?.via);
+  const isOutdated = head !== undefined && (await isOutdatedCheckout(root, head, lastPublished));
+  const edits = new Set(isRepository ? [] : (await findRuleChanges(versions)).changed.map(({ id }) => id));
+  const mayOverride = (ruleId: string, newest: StoredEntry | undefined): boolean => {
+    if (isRepository) return !isOutdated;
+    if (newest === undefined || edits.has(ruleId)) return true;
+    // A user's clone may lack a teammate's correction without knowing it.
+    const isSuperseded =
+      newest.client === connection.client || Date.parse(newest.received_at) < (head?.seconds ?? 0) * 1000;
+    return !isOutdated && isSuperseded;
+  };
+
+  const missing = new Set(errors.length > 0 ? [] : [...onHub.keys()].filter((ruleId) => !local.has(ruleId)));
+  const history = missing.size === 0 ? undefined : await readRuleHistory({ root, folders, ruleIds: missing }, ['HEAD']);
+  const deleted = [...missing].filter((ruleId) => {
+    const reviewed = onHub.get(ruleId)?.findLast(isReviewedVersion);
+    // A rule that this branch never had is a draft from another branch.
+    if (isRepository && reviewed !== undefined) return reviewed.content !== formatDeletedRuleEntry(ruleId);
+    return history?.has(ruleId) === true || edits.has(ruleId);
+  });
+
+  const entries: PublishedEntry[] = [];
+  const [behind, takenBack]: [LocalChanges['behind'][number][], LocalChanges['behind'][number][]] = [[], []];
+  for (const ruleId of [...local.keys(), ...deleted]) {
+    const { rule, content = formatDeletedRuleEntry(ruleId) } = local.get(ruleId) ?? {};
+    const newest = onHub.get(ruleId)?.at(-1);
+    if (newest?.content === content && (!isRepository || isReviewedVersion(newest))) continue;
+    const chain = chains.get(ruleId) ?? [];
+    const isWithdrawn = chain.length > 0 && chain.every(({ redacted }) => redacted === true);
+    const next = isWithdrawn ? undefined : createRuleVersion(ruleId, content, chain);
+    const named = { type: 'convention', id: ruleId, title: rule?.title ?? ruleId } as const;
+    if (next === undefined) takenBack.push(named);
+    else if (!mayOverride(ruleId, newest)) behind.push(named);
+    else entries.push(head === undefined ? next : { ...next, meta: { via } });
+  }
+  return { entries, skipped: { behind, takenBack, conflicts: errors } };
+}

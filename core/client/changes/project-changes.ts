@@ -1,0 +1,27 @@
+/** Combines the unshared changes to entries and to rules. The rule engine loads only for a project that needs it. */
+import { isRuleEntryId } from '../../entry/rule-id';
+import { readVersions } from '../publish/entry-versions';
+import { hasRuleFiles } from '../rules/has-rule-files';
+import type { HubFolder } from '../state/hub-folder';
+import type { LocalChanges } from './local-changes';
+
+/** Whether the project has rule files, or has shared some. */
+export async function usesRules(folder: HubFolder): Promise<boolean> {
+  if (hasRuleFiles(folder.project.root)) return true;
+  return [...(await readVersions(folder)).keys()].some(isRuleEntryId);
+}
+
+export async function addRuleChanges(folder: HubFolder, entries: LocalChanges): Promise<LocalChanges> {
+  if (!(await usesRules(folder))) return entries;
+  const { readRuleVersions } = await import('./rule-versions');
+  const rules = await (await import('./rule-changes')).findRuleChanges(await readRuleVersions(folder));
+  return {
+    changed: [...entries.changed, ...rules.changed],
+    contested: [...entries.contested, ...rules.contested],
+    removed: [...entries.removed, ...rules.removed],
+    behind: [...entries.behind, ...rules.behind],
+    unshared: [...entries.unshared, ...rules.unshared],
+    takenBack: [...entries.takenBack, ...rules.takenBack],
+    conflicts: [...entries.conflicts, ...rules.conflicts],
+  };
+}

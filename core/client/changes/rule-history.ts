@@ -1,0 +1,71 @@
+/** Reads which texts a project's rules have had in Git. That tells an edit from an outdated checkout. */
+import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import { toRuleEntryId } from '../../entry/rule-id';
+import { sha256Hex } from '../../machine/files/sha256';
+import { MAX_RULE_FILE_BYTES } from '../../rules/limits';
+import type { Rule } from '../../rules/model';
+import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/rule-entry';
+import { getRuleNameFromPath } from '../../rules/rule-file';
+import { parseRuleFolders } from '../../rules/rule-folder';
+import { PLAIN_LOG, queryGit } from '../project/git';
+import { findRepositoryRoot } from '../project/project-directory';
+import { readGitBlobs } from '../rules/git-changes';
+
+const MAX_COMMITS = 200;
+
+export interface CommittedRule {
+  /** Of the entry that this commit would share. */
+  readonly sha256: string;
+  /** Undefined if the commit deleted the rule. */
+  readonly rule: Rule | undefined;
+}
+
+/** By the rule's entry ID, newest first. */
+export type RuleHistory = ReadonlyMap<string, readonly CommittedRule[]>;
+
+export interface RuleHistoryQuery {
+  readonly root: string;
+  readonly folders: readonly string[];
+  readonly ruleIds: ReadonlySet<string>;
+}
+
+async function readHistory(
+  { root, folders, ruleIds }: RuleHistoryQuery,
+  refs: readonly string[],
+): Promise<RuleHistory> {
+  const format = ['--format=', '--raw', '-z', '-m', '--root', '--no-abbrev', '--no-renames', '--relative'];
+  const limits = ['--full-history', '--topo-order', `--max-count=${MAX_COMMITS}`];
+  const pathspecs = folders.map((folder) => `:(literal)${folder}`);
+  const log = await queryGit(root, [...PLAIN_LOG, ...format, ...limits, ...refs, '--', ...pathspecs]);
+  const changes = [...log.matchAll(/:\d+ (?:100\d+|0+) [0-9a-f]+ ([0-9a-f]+) [A-Z]\0([^\0]+)\0/g)].flatMap((match) => {
+    const [, blob = '', file = ''] = match;
+    const folder = folders.find((candidate) => file.startsWith(`${candidate}/`)) ?? '.';
+    const pathInFolder = path.posix.relative(`/${folder}`, `/${file}`);
+    const ruleId = toRuleEntryId(getRuleNameFromPath(pathInFolder) ?? '', sha256Hex);
+    return ruleIds.has(ruleId) ? [{ ruleId, blob, file, pathInFolder }] : [];
+  });
+  const blobs = [...new Set(changes.map(({ blob }) => blob))].filter((blob) => !/^0+$/.test(blob));
+  const contents = new Map<string | undefined, Uint8Array | undefined>();
+  for await (const content of readGitBlobs(root, blobs, MAX_RULE_FILE_BYTES)) {
+    contents.set(blobs[contents.size], content.size > MAX_RULE_FILE_BYTES ? undefined : content.bytes);
+  }
+  const history = new Map<string, CommittedRule[]>();
+  for (const { ruleId, blob, ...location } of changes) {
+    const bytes = contents.get(blob);
+    const [rule] = bytes === undefined ? [] : parseRuleFolders([{ ...location, read: () => bytes }]).rules;
+    if (rule === undefined && contents.has(blob)) continue;
+    const sha256 = sha256Hex(rule === undefined ? formatDeletedRuleEntry(ruleId) : formatRuleEntry(rule));
+    history.set(ruleId, [...(history.get(ruleId) ?? []), { sha256, rule }]);
+  }
+  return history;
+}
+
+/** @param refs as for `git log` @returns undefined without Git, a repository or a commit */
+export async function readRuleHistory(
+  query: RuleHistoryQuery,
+  refs: readonly string[],
+): Promise<RuleHistory | undefined> {
+  if (findRepositoryRoot(query.root) === undefined) return undefined;
+  return readHistory(query, refs).catch(onHubError(() => undefined));
+}

@@ -1,0 +1,67 @@
+/** A project's rule files and their versions on the hub, and how to share the next version. */
+import { HubError } from '../../base/errors';
+import type { PublishedEntry } from '../../entry/entry';
+import { groupRuleVersions, toRuleEntryId, toRuleVersionId } from '../../entry/rule-id';
+import { sha256Hex } from '../../machine/files/sha256';
+import { type Rule, RULES_DIR } from '../../rules/model';
+import { formatRuleEntry } from '../../rules/rule-entry';
+import { type EntryVersion, readVersions, wasRetracted } from '../publish/entry-versions';
+import { loadLocalRules } from '../rules/rule-files';
+import type { HubFolder } from '../state/hub-folder';
+
+export interface ShareableRule {
+  readonly rule: Rule;
+  readonly content: string;
+}
+
+export interface RuleVersions {
+  readonly root: string;
+  readonly folders: readonly string[];
+  /** Both maps are keyed by the rule's entry ID. */
+  readonly local: ReadonlyMap<string, ShareableRule>;
+  /** Oldest first, including queued versions. */
+  readonly chains: ReadonlyMap<string, readonly EntryVersion[]>;
+  /** While there are any, a missing rule may only be unreadable, so none counts as deleted. */
+  readonly errors: readonly string[];
+}
+
+export async function readRuleVersions(folder: HubFolder): Promise<RuleVersions> {
+  const { root } = folder.project;
+  const { config, rules, problems } = loadLocalRules(root);
+  const order = ({ sequence = Number.MAX_SAFE_INTEGER }: EntryVersion): number => sequence;
+  const versions = [...new Set((await readVersions(folder)).values())].flat().sort((a, b) => order(a) - order(b));
+  return {
+    root,
+    folders: [RULES_DIR, ...config.folders.map(({ path }) => path)],
+    local: new Map(
+      rules.map((rule) => [toRuleEntryId(rule.name, sha256Hex), { rule, content: formatRuleEntry(rule) }]),
+    ),
+    chains: groupRuleVersions(versions),
+    errors: problems
+      .filter(({ severity }) => severity === 'error')
+      .map(({ file, line, message }) => `${file}:${line}: ${message} Until it is fixed, no rule is shared as deleted.`),
+  };
+}
+
+/** @returns undefined if this text was retracted: it is never sent again */
+export function createRuleVersion(ruleId: string, content: string, chain: readonly EntryVersion[]) {
+  const entry: PublishedEntry = { id: ruleId, type: 'convention', content, timestamp: new Date().toISOString() };
+  if (chain.length === 0) return entry;
+  const supersedes = chain.findLast(({ redacted }) => redacted !== true)?.id ?? ruleId;
+  const id = toRuleVersionId(ruleId, supersedes, content, sha256Hex);
+  const isWithheld = wasRetracted(chain, sha256Hex(content)) || chain.some((version) => version.id === id);
+  return isWithheld ? undefined : { ...entry, id, supersedes };
+}
+
+/** Like {@link createRuleVersion}, but returns the newest version as it was sent if the text is unchanged. */
+export function requireRuleVersion(ruleId: string, content: string, chain: readonly EntryVersion[]): PublishedEntry {
+  const newest = chain.at(-1);
+  if (newest !== undefined && newest.redacted !== true && newest.sha256 === sha256Hex(content)) {
+    const { id, supersedes, entry } = newest;
+    const timestamp = new Date().toISOString();
+    return entry ?? { id, type: 'convention', content, timestamp, ...(supersedes === undefined ? {} : { supersedes }) };
+  }
+  const next = createRuleVersion(ruleId, content, chain);
+  if (next !== undefined) return next;
+  throw new HubError('invalid', 'This text was retracted.', { advice: 'Change the rule to share it again.' });
+}

@@ -1,0 +1,154 @@
+/** Fetches the rules that a Git repository has committed. */
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { parseRulesConfig } from '../../rules/config';
+import { decodeTextFile } from '../../rules/decode';
+import { MAX_RULE_FOLDER_ENTRIES, MAX_RULES } from '../../rules/limits';
+import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
+import { getRuleNameFromPath } from '../../rules/rule-file';
+import { parseRuleFolders } from '../../rules/rule-folder';
+import {
+  createSourceSizeError,
+  type FetchedSource,
+  type RuleRemoval,
+  type SourceSettings,
+} from '../../rules/source-update';
+import { PLAIN_LOG } from '../project/git';
+import type { FetchContext } from './hub-source';
+import { type SourceRepository, withSourceRepository } from './source-repository';
+
+/** Suggested when a repository has no rules in our own folder. */
+const COMMON_FOLDERS = ['.cursor/rules', '.claude/rules', '.github/instructions', 'rules', 'standards'];
+const MAX_AUTHOR_COMMITS = 200;
+
+/** Follows symbolic links inside the commit only. @returns undefined for a path that leads to no file */
+async function readFiles({ commit, run }: SourceRepository, files: readonly string[]): Promise<(Buffer | undefined)[]> {
+  const prefix = (await run(['rev-parse', '--show-prefix'])).toString().replace(/\n$/, '');
+  const names = files.map((file) => `${commit}:${prefix}${file}\n`);
+  const output = await run(['cat-file', '--batch', '--follow-symlinks'], names.join(''));
+  let offset = 0;
+  return files.map(() => {
+    const start = output.indexOf('\n', offset) + 1;
+    const [, type, size] = /^(?:[0-9a-f]+ )?([a-z]+) (\d+)\n$/.exec(output.toString('utf8', offset, start)) ?? [];
+    offset = size === undefined ? start : start + Number(size) + 1;
+    return type === 'blob' ? output.subarray(start, offset - 1) : undefined;
+  });
+}
+
+async function listFiles({ commit, run }: SourceRepository, folder: string): Promise<string[]> {
+  const output = await run(['ls-tree', '-r', '-z', '--name-only', commit, '--', `${folder}/`]);
+  return output.toString().split('\0').slice(0, -1);
+}
+
+/** The source's own rule folders. The sources that it follows are left out: following is not transitive. */
+async function listRuleFolders(repository: SourceRepository): Promise<string[]> {
+  const [bytes] = await readFiles(repository, [RULES_CONFIG_FILE]);
+  if (bytes === undefined) return [RULES_DIR];
+  const { config, problems } = parseRulesConfig(decodeTextFile(bytes) ?? '\0');
+  const [problem] = problems;
+  if (problem === undefined) return [RULES_DIR, ...config.folders.map((folder) => folder.path)];
+  throw new HubError('bad_data', `Its ${problem.file} is invalid at line ${problem.line}: ${problem.message}`);
+}
+
+/** Returns the name of the rule in a file, by the same conventions as in a local rule folder. */
+function locateRule(folders: readonly string[], file: string) {
+  const folder = folders.find((candidate) => candidate === '.' || file.startsWith(`${candidate}/`));
+  if (folder === undefined) return [];
+  const pathInFolder = path.posix.relative(`/${folder}`, `/${file}`);
+  const name = getRuleNameFromPath(pathInFolder);
+  const isSkipped = /(?:^|\/)(?:\.|node_modules\/)|\p{Cc}/u.test(pathInFolder);
+  return name === undefined || isSkipped ? [] : [{ file, pathInFolder, name }];
+}
+
+/** Finds who last changed or deleted each rule. The oldest fetched commit seems to add every file, so it doesn't count. */
+async function readAuthors(
+  { commit, run }: SourceRepository,
+  folders: readonly string[],
+): Promise<Map<string, string>> {
+  const isShallow = (await run(['rev-parse', '--is-shallow-repository'])).toString().trim() === 'true';
+  const format = ['-z', '--format=%x00%x00%P %an', '--name-only', '--no-renames', '--relative'];
+  const log = await run([...PLAIN_LOG, `--max-count=${MAX_AUTHOR_COMMITS}`, ...format, commit, '--', ...folders]);
+  const authors = new Map<string, string>();
+  for (const record of log.toString().split(/\0{2,}/)) {
+    const [header = '', ...files] = record.split(/\0\n?/);
+    if (isShallow && header.startsWith(' ')) continue;
+    const author = toSingleLine(header.replace(/^(?:[0-9a-f]{40,} )+/, ''), 60);
+    for (const { name } of files.flatMap((file) => locateRule(folders, file))) {
+      if (!authors.has(name)) authors.set(name, author);
+    }
+  }
+  return authors;
+}
+
+/** A moved folder looks the same as one whose rules were all deleted, so an empty result is never accepted. */
+async function failWithoutRules(repository: SourceRepository, folders: readonly string[]): Promise<never> {
+  const found: string[] = [];
+  for (const folder of [RULES_DIR, ...COMMON_FOLDERS].filter((candidate) => !folders.includes(candidate))) {
+    if ((await listFiles(repository, folder)).some((file) => getRuleNameFromPath(file))) found.push(folder);
+  }
+  const advice =
+    found[0] === undefined
+      ? 'Commit them there, select another folder with --folder, or unfollow the source.'
+      : `To follow the rules in ${found.join(' or ')}, use "ctx rules follow" with --folder ${found[0]}.`;
+  throw new HubError('bad_data', `It has no committed rules in ${toSingleLine(folders.join(', '))}.`, { advice });
+}
+
+async function readRules(repository: SourceRepository, source: SourceSettings): Promise<FetchedSource> {
+  const folders = source.folder === undefined ? await listRuleFolders(repository) : [source.folder];
+  const paths = new Set<string>();
+  for (const folder of folders) {
+    const files = await listFiles(repository, folder);
+    if (files.length > MAX_RULE_FOLDER_ENTRIES) {
+      throw new HubError('too_large', `${toSingleLine(folder)} has more than ${MAX_RULE_FOLDER_ENTRIES} files.`);
+    }
+    // The source names this folder, so it was moved or replaced by a link, and its rules weren't deleted on purpose.
+    if (files.length === 0 && folder !== RULES_DIR) return failWithoutRules(repository, [folder]);
+    for (const file of files) paths.add(file);
+  }
+  const all = [...paths].flatMap((file) => locateRule(folders, file));
+  if (all.length === 0) return failWithoutRules(repository, folders);
+  const selected = all.filter(({ name }) => source.only.length === 0 || source.only.includes(name));
+  if (selected.length > MAX_RULES) {
+    throw new HubError('too_large', `It has more than ${MAX_RULES} rule files. Select some with --folder or --only.`);
+  }
+
+  const contents = await readFiles(
+    repository,
+    selected.map(({ file }) => file),
+  );
+  const read = (index: number): Buffer => {
+    const bytes = contents[index];
+    if (bytes === undefined) throw new HubError('bad_data', "The link doesn't lead to a file in the repository.");
+    return bytes;
+  };
+  const files = selected.map((entry, index) => ({ ...entry, read: () => read(index) }));
+  const parsed = parseRuleFolders(files, source.name);
+  // The parser stops at its size limit. The files that it didn't reach must not count as deleted.
+  const reached = new Set([...parsed.rules, ...parsed.skipped, ...parsed.problems].map(({ file }) => file));
+  if (selected.some(({ file }) => !reached.has(file))) throw createSourceSizeError();
+  const invalid = new Map<string, string>();
+  for (const { file, line, severity, message } of parsed.problems) {
+    const name = selected.find((entry) => entry.file === file)?.name ?? '';
+    if (severity === 'error') invalid.set(name, `${toSingleLine(file)}:${line}: ${message}`);
+  }
+  const authors = await readAuthors(repository, folders);
+  const deleted = [...authors].filter(([name]) => !all.some((entry) => entry.name === name));
+  return {
+    version: repository.commit,
+    reviewed: true,
+    rules: parsed.rules
+      .filter(({ name }) => !invalid.has(name))
+      .map((rule) => ({ rule, entryId: undefined, author: authors.get(rule.name) })),
+    invalid,
+    removals: new Map(deleted.map(([name, author]): [string, RuleRemoval] => [name, { reason: 'deleted', author }])),
+    notices: [],
+  };
+}
+
+export const fetchGitSource = (
+  address: string,
+  source: SourceSettings,
+  context: FetchContext,
+): Promise<FetchedSource> =>
+  withSourceRepository(address, source.ref, context, (repository) => readRules(repository, source));

@@ -1,0 +1,121 @@
+/** Fetches the rules of a project on the hub. */
+import { HubError } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { isProjectName } from '../../entry/entry';
+import { toRuleEntryId } from '../../entry/rule-id';
+import { toSingleLine } from '../../entry/untrusted-text';
+import type { Env } from '../../machine/files/platform';
+import { sha256Hex } from '../../machine/files/sha256';
+import { getFollowedFile, type PinnedSource } from '../../rules/followed-file';
+import { type HubRule, isReviewedVersion, type ProjectRuleLog, resolveHubRules } from '../../rules/hub-rules';
+import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/limits';
+import { parseRuleEntry } from '../../rules/rule-entry';
+import { parseRuleFile } from '../../rules/rule-file';
+import {
+  createSourceSizeError,
+  type FetchedSource,
+  type OfferedRule,
+  type RuleRemoval,
+  type SourceSettings,
+} from '../../rules/source-update';
+import type { ProjectPaths } from '../project/project-directory';
+import { resolveReaderProject } from '../query/reader-project';
+import { readRuleLog } from '../rules/rule-log';
+import { readConnection } from '../state/connection-file';
+import { openProjectSession } from '../transport/address-failover';
+import { type HubSession, withSession } from '../transport/hub-session';
+
+export interface FetchContext {
+  readonly paths: ProjectPaths;
+  readonly env: Env;
+  readonly signal: AbortSignal;
+}
+
+/** Uses the project's connection, or else the hub that this user has joined. */
+export async function withReaderSession<T>(
+  { paths: project, env, signal }: FetchContext,
+  work: (session: HubSession) => Promise<T>,
+): Promise<T> {
+  const paths = await resolveReaderProject(project, env);
+  const connection = await readConnection(paths, env);
+  if (connection === undefined) {
+    const advice = 'Run "ctx join" first. To follow a Git repository, give its address or a path such as ../standards.';
+    throw new HubError('config', "This project isn't connected to a hub.", { advice });
+  }
+  return withSession(openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal), work);
+}
+
+/** A hub that was restored or replaced lacks versions that nobody deleted. */
+function assertHasPinnedVersions(log: ProjectRuleLog, source: SourceSettings, previous: PinnedSource | undefined) {
+  const known = new Set([...log.versions.map(({ id }) => id), ...log.withdrawn.keys()]);
+  const lost = previous?.rules.find(({ entryId = '' }) => !known.has(entryId));
+  if (lost === undefined) return;
+  const advice =
+    `If the hub was restored or replaced, run "ctx sync" in ${log.project}. ` +
+    `To accept the hub as it is, delete ${getFollowedFile(source.name)} and update again.`;
+  throw new HubError('diverged', `The hub doesn't have the pinned version of ${lost.rule.id}.`, { advice });
+}
+
+function explainRemovals(
+  log: ProjectRuleLog,
+  hubRules: ReadonlyMap<string, HubRule>,
+  previous: PinnedSource | undefined,
+) {
+  return (previous?.rules ?? []).map(({ rule: { name }, entryId = '' }): [string, RuleRemoval] => {
+    const { current, deletion } = hubRules.get(toRuleEntryId(name, sha256Hex)) ?? {};
+    const reason = deletion !== undefined ? 'deleted' : current === undefined ? 'unreviewed' : 'deselected';
+    return [name, { reason: log.withdrawn.get(entryId) ?? reason, author: deletion?.client }];
+  });
+}
+
+/** @param previous the pinned rules, if they came from the same project */
+export async function fetchHubSource(
+  session: HubSession,
+  source: SourceSettings,
+  previous: PinnedSource | undefined,
+): Promise<FetchedSource> {
+  const { project = source.name, folder = '.', only } = source;
+  if (!isProjectName(project)) throw new HubError('config', `"${toSingleLine(project)}" is not a valid project name.`);
+  const log = await readRuleLog(session, project);
+  assertHasPinnedVersions(log, source, previous);
+  // Once a follower has reviewed rules, it never falls back to drafts.
+  const reviewed = log.hasRepositoryToken || previous?.reviewed === true;
+  if (reviewed && previous?.reviewed !== true && log.versions.length > 0 && !log.versions.some(isReviewedVersion)) {
+    const advice = 'Run "ctx share --merged" in its CI job, with a version of ctx that supports rules.';
+    throw new HubError('bad_data', `The repository token of ${project} hasn't published any rules yet.`, { advice });
+  }
+
+  const hubRules = resolveHubRules(log, reviewed);
+  const rules: OfferedRule[] = [];
+  const invalid = new Map<string, string>();
+  const notices: string[] = [];
+  const selectedIds = new Set(only.map((name) => toRuleEntryId(name, sha256Hex)));
+  const pinnedNames = new Map(previous?.rules.map(({ rule: { name } }) => [toRuleEntryId(name, sha256Hex), name]));
+  const selected = [...hubRules].filter(([ruleId]) => only.length === 0 || selectedIds.has(ruleId));
+  if (selected.filter(([, { current }]) => current !== undefined).length > MAX_RULES) {
+    throw new HubError('too_large', `${project} has more than ${MAX_RULES} rules. Select some with --only.`);
+  }
+  let totalSize = 0;
+  for (const [ruleId, { current, draftBy, flag }] of selected) {
+    const label = pinnedNames.get(ruleId) ?? ruleId.slice('rule:'.length);
+    if (draftBy !== undefined) notices.push(`Ignored a draft of "${label}" by ${draftBy}: it isn't merged yet.`);
+    if (current === undefined) continue;
+    const entry = parseRuleEntry(current.content);
+    if (entry === undefined || toRuleEntryId(entry.name, sha256Hex) !== ruleId) {
+      invalid.set(label, `Entry #${current.sequence} has no valid rule settings.`);
+    } else if (folder === '.' || entry.file.startsWith(`${folder}/`)) {
+      const location = { file: getFollowedFile(source.name), name: entry.name, source: source.name };
+      const { rule, problems, compiledSize } = parseRuleFile(entry.text, location);
+      totalSize += compiledSize;
+      if (totalSize > MAX_TOTAL_RULE_SIZE) throw createSourceSizeError();
+      if (rule === undefined) invalid.set(label, problems.at(-1)?.message ?? 'The rule has no text.');
+      else rules.push({ rule, entryId: current.id, author: current.client, flag });
+    }
+  }
+  if (log.versions.length === 0 && previous === undefined) {
+    notices.push('Run "ctx rules follow" to list the projects that share rules.');
+  }
+  const newest = log.versions.findLast((version) => !reviewed || isReviewedVersion(version));
+  const removals = new Map(explainRemovals(log, hubRules, previous));
+  return { version: `#${newest?.sequence ?? 0}`, reviewed, rules, invalid, removals, notices };
+}

@@ -1,0 +1,122 @@
+/** Plans and writes changes to `rules.yml` and the pinned files. Nothing is written until every source has answered. */
+import fs from 'node:fs';
+import fsp from 'node:fs/promises';
+import path from 'node:path';
+import { HubError, onHubError } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { rethrowFileError } from '../../machine/files/file-errors';
+import { withLock } from '../../machine/files/file-lock';
+import { sha256Hex } from '../../machine/files/sha256';
+import type { RulesConfig } from '../../rules/config';
+import { decodeTextFile } from '../../rules/decode';
+import { type ConfigListEdit, editRulesConfig } from '../../rules/edit-config';
+import { formatFollowedFile, getFollowedFile, isPinnedFrom, parseFollowedFile } from '../../rules/followed-file';
+import { MAX_FOLLOWED_FILE_BYTES, MAX_RULES } from '../../rules/limits';
+import { FOLLOWED_RULES_DIR, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
+import {
+  createSourceSizeError,
+  planSourceUpdate,
+  type SourceSettings,
+  type SourceUpdate,
+} from '../../rules/source-update';
+import { createHubDir } from '../project/git';
+import type { ProjectPaths } from '../project/project-directory';
+import { readFollowedFile } from '../rules/followed-rules';
+import { loadProjectRules } from '../rules/load-rules';
+import { loadRulesConfig, readRuleBytes } from '../rules/rule-files';
+import { fetchGitSource } from './git-source';
+import { type FetchContext, fetchHubSource, withReaderSession } from './hub-source';
+
+/** A source that the parser had to leave out may only be misspelled, so nothing is written over an invalid file. */
+export function requireValidConfig(root: string): RulesConfig {
+  const problems: RuleProblem[] = [];
+  const config = loadRulesConfig(root, problems);
+  const [problem] = problems;
+  if (problem === undefined) return config;
+  throw new HubError('bad_data', `${problem.file}:${problem.line}: ${problem.message}`);
+}
+
+/** Serializes commands that change the project's rules. Don't fetch while holding it. */
+export async function withRulesLock<T>(paths: ProjectPaths, work: () => Promise<T>): Promise<T> {
+  await createHubDir(paths);
+  return withLock(paths.filesLock, { deadlineMs: 2 * REQUEST_TIMEOUT_MS, what: RULES_CONFIG_FILE }, work);
+}
+
+/** @returns a function that saves the edit, so that a caller can validate it before writing other files */
+export function prepareConfigEdit(root: string, edit: ConfigListEdit): () => Promise<void> {
+  const file = path.join(root, RULES_CONFIG_FILE);
+  const stats = fs.lstatSync(file, { throwIfNoEntry: false });
+  const before = stats === undefined ? '' : (decodeTextFile(readRuleBytes(root, RULES_CONFIG_FILE)) ?? '');
+  const after = editRulesConfig(before, edit);
+  return () => writeFileAtomic(file, after, { expected: { stats } });
+}
+
+export interface PreparedUpdate extends SourceUpdate {
+  /** The new text of the pinned file, or undefined if the file is up to date. */
+  readonly text: string | undefined;
+}
+
+function formatAndVerify({ source: { name }, next }: SourceUpdate): string {
+  const text = formatFollowedFile(name, next, sha256Hex);
+  if (Buffer.byteLength(text) > MAX_FOLLOWED_FILE_BYTES) throw createSourceSizeError();
+  // Escaping can push a rule over a limit. Such a file would fail every check in this project.
+  const [problem] = parseFollowedFile(name, text, sha256Hex).problems;
+  if (problem !== undefined) throw new HubError('bad_data', `One of its rules can't be pinned: ${problem.message}`);
+  return text;
+}
+
+export async function prepareUpdate(source: SourceSettings, context: FetchContext): Promise<PreparedUpdate> {
+  const prepare = async (): Promise<PreparedUpdate> => {
+    const { pinned, problems, isNewerFormat } = readFollowedFile(context.paths.root, source.name);
+    if (isNewerFormat) throw new HubError('unsupported_version', problems[0]?.message ?? '');
+    const sameOrigin = pinned !== undefined && isPinnedFrom(pinned, source) ? pinned : undefined;
+    const fetched = await (source.git === undefined
+      ? withReaderSession(context, (session) => fetchHubSource(session, source, sameOrigin))
+      : fetchGitSource(source.git, source, context));
+    const update = planSourceUpdate(source, pinned, fetched);
+    return { ...update, text: update.next === pinned && problems.length === 0 ? undefined : formatAndVerify(update) };
+  };
+  return prepare().catch(
+    onHubError((cause) => {
+      context.signal.throwIfAborted();
+      throw new HubError(cause.code, `Couldn't fetch ${source.name}, so nothing was changed. ${cause.message}`, {
+        cause,
+      });
+    }),
+  );
+}
+
+/** @throws HubError `cannot_create` if a link would redirect the write out of `.context` */
+function resolveFollowedFolder(root: string): string {
+  const folder = path.join(root, FOLLOWED_RULES_DIR);
+  if (fs.lstatSync(folder, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return folder;
+  throw new HubError('cannot_create', `${FOLLOWED_RULES_DIR} is a symbolic link. Replace it with a real folder.`);
+}
+
+/** Call this under {@link withRulesLock}. */
+export async function writeUpdates(root: string, updates: readonly PreparedUpdate[]): Promise<void> {
+  const changed = updates.flatMap(({ source, next, text }) => (text === undefined ? [] : [{ source, next, text }]));
+  if (changed.length === 0) return;
+  const names = new Set(changed.map(({ source }) => source.name));
+  const others = loadProjectRules(root).set.rules.filter(({ source = '' }) => !names.has(source));
+  const total = changed.reduce((sum, { next }) => sum + next.rules.length, others.length);
+  if (total > MAX_RULES) {
+    const advice = 'Nothing was changed. Select fewer with --folder or --only.';
+    throw new HubError('too_large', `This project would have ${total} rules, but the limit is ${MAX_RULES}.`, {
+      advice,
+    });
+  }
+  const folder = resolveFollowedFolder(root);
+  await fsp.mkdir(folder, { recursive: true }).catch(rethrowFileError('create', folder));
+  for (const { source, text } of changed) await writeFileAtomic(path.join(root, getFollowedFile(source.name)), text);
+}
+
+/** Call this under {@link withRulesLock}. @param files in `.context/followed`, relative to the project */
+export async function removeFollowedFiles(root: string, files: readonly string[]): Promise<void> {
+  if (files.length === 0) return;
+  const folder = resolveFollowedFolder(root);
+  for (const file of files) await fsp.rm(path.join(root, file), { force: true }).catch(rethrowFileError('write', file));
+  // This fails while other files remain.
+  await fsp.rmdir(folder).catch(() => undefined);
+}

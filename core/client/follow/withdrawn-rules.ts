@@ -1,0 +1,54 @@
+/** Finds pinned rules whose text was retracted or hidden on the hub. ctx can't erase a committed copy, so it warns. */
+import { onHubError } from '../../base/errors';
+import { selectRetractions } from '../../machine/cache-db/entry-cache';
+import type { Env } from '../../machine/files/platform';
+import type { RuleProblem } from '../../rules/model';
+import { findProjectCache } from '../cache/project-cache';
+import type { ProjectPaths } from '../project/project-directory';
+import { readFollowedFile } from '../rules/followed-rules';
+import { loadRulesConfig } from '../rules/rule-files';
+import { readRuleLog } from '../rules/rule-log';
+import { type FetchContext, withReaderSession } from './hub-source';
+
+interface HubSource {
+  readonly name: string;
+  readonly project: string;
+}
+
+const listHubSources = (root: string): HubSource[] =>
+  loadRulesConfig(root, []).sources.flatMap(({ name, project }) => (project === undefined ? [] : [{ name, project }]));
+
+/** @param withdrawn what happened to a version, by its entry ID */
+function listWarnings(root: string, source: string, withdrawn: ReadonlyMap<string, string>): RuleProblem[] {
+  const pinned = withdrawn.size === 0 ? [] : (readFollowedFile(root, source).pinned?.rules ?? []);
+  return pinned.flatMap(({ rule: { id, file, line }, entryId = '' }): RuleProblem[] => {
+    const reason = withdrawn.get(entryId);
+    if (reason === undefined) return [];
+    return [{ file, line, severity: 'warning', message: `${id} was ${reason}. Run "ctx rules update ${source}".` }];
+  });
+}
+
+/** Asks the hub, so it also covers sources outside the subscription. A source that can't be read gives no warning. */
+export async function fetchWithdrawnRules(context: FetchContext): Promise<RuleProblem[]> {
+  const { root } = context.paths;
+  const sources = listHubSources(root);
+  if (sources.length === 0) return [];
+  return withReaderSession(context, async (session) => {
+    const warnings: RuleProblem[] = [];
+    for (const { name, project } of sources) {
+      const log = await readRuleLog(session, project).catch(onHubError(() => undefined));
+      if (log !== undefined) warnings.push(...listWarnings(root, name, log.withdrawn));
+    }
+    return warnings;
+  }).catch(onHubError(() => []));
+}
+
+/** Uses only the retractions that the local cache has received, so it works offline. */
+export async function readRetractedRules(paths: ProjectPaths, env: Env): Promise<RuleProblem[]> {
+  const read = async () => (await findProjectCache(paths, env, () => undefined))?.entries.read(selectRetractions);
+  const retractions = (await read().catch(onHubError(() => undefined))) ?? [];
+  return listHubSources(paths.root).flatMap(({ name, project }) => {
+    const ids = retractions.flatMap(({ origin, ids: retracted }) => (origin === project ? retracted : []));
+    return listWarnings(paths.root, name, new Map(ids.map((id) => [id, 'retracted'])));
+  });
+}

@@ -1,0 +1,82 @@
+/** Reads the pinned rules in `.context/followed`, and checks that the generated files match `rules.yml`. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { listDirectory } from '../../machine/files/regular-file';
+import { sha256Hex } from '../../machine/files/sha256';
+import { findAgentBlock, MAIN_INSTRUCTION_FILE } from '../../rules/agent-block';
+import type { RulesConfig } from '../../rules/config';
+import { decodeTextFile } from '../../rules/decode';
+import {
+  describeSourceSettings,
+  getFollowedFile,
+  type ParsedFollowedFile,
+  parseFollowedFile,
+} from '../../rules/followed-file';
+import { MAX_FOLLOWED_FILE_BYTES } from '../../rules/limits';
+import { FOLLOWED_RULES_DIR, isRuleName, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
+import { buildRuleIndex, hasRuleIndex } from '../../rules/rule-index';
+import type { RuleSet } from '../../rules/rule-set';
+import { readRuleBytes } from './rule-files';
+
+/** @returns undefined if the file doesn't exist */
+function readGeneratedText(root: string, file: string): string | undefined {
+  if (!fs.existsSync(path.join(root, file))) return undefined;
+  return decodeTextFile(readRuleBytes(root, file, MAX_FOLLOWED_FILE_BYTES)) ?? '';
+}
+
+export function readFollowedFile(root: string, source: string): ParsedFollowedFile {
+  const file = getFollowedFile(source);
+  try {
+    const text = readGeneratedText(root, file);
+    if (text !== undefined) return parseFollowedFile(source, text, sha256Hex);
+    throw new HubError('bad_data', `This file is missing. Run "ctx rules update ${source}", and commit it.`);
+  } catch (error) {
+    if (!(error instanceof HubError)) throw error;
+    return { pinned: undefined, problems: [{ file, line: 1, severity: 'error', message: error.message }] };
+  }
+}
+
+/** Lists the generated files of sources that are no longer in `rules.yml`. Files that ctx didn't write are left out. */
+export function listUnfollowedFiles(root: string, { sources }: RulesConfig): string[] {
+  return listDirectory(path.join(root, FOLLOWED_RULES_DIR)).flatMap((entry) => {
+    const name = entry.replace(/\.md$/, '');
+    if (name === entry || !isRuleName(name) || sources.some((source) => source.name === name)) return [];
+    return readFollowedFile(root, name).pinned === undefined ? [] : [getFollowedFile(name)];
+  });
+}
+
+export function loadFollowedRules(root: string, config: RulesConfig, problems: RuleProblem[]): Rule[] {
+  const isConfigValid = !problems.some(({ file }) => file === RULES_CONFIG_FILE);
+  for (const file of isConfigValid ? listUnfollowedFiles(root, config) : []) {
+    const message = `Its source isn't in ${RULES_CONFIG_FILE}. Run "ctx rules update --offline" to remove the file.`;
+    problems.push({ file, line: 1, severity: 'warning', message });
+  }
+  return config.sources.flatMap((source) => {
+    const { pinned, problems: found } = readFollowedFile(root, source.name);
+    problems.push(...found);
+    if (pinned !== undefined && pinned.settings !== describeSourceSettings(source)) {
+      const message = `The rules of ${source.name} were fetched with other settings. Run "ctx rules update ${source.name}".`;
+      problems.push({ file: RULES_CONFIG_FILE, line: source.line, severity: 'error', message });
+    }
+    return pinned?.rules.map(({ rule }) => rule) ?? [];
+  });
+}
+
+/** A project that has only its own rules and no ctx block hasn't asked for an index, so it gets no warning. */
+export function findIndexProblems(root: string, config: RulesConfig, set: RuleSet): RuleProblem[] {
+  const warn = (line: number, message: string): RuleProblem[] => [
+    { file: MAIN_INSTRUCTION_FILE, line, severity: 'warning', message },
+  ];
+  try {
+    const text = readGeneratedText(root, MAIN_INSTRUCTION_FILE) ?? '';
+    const block = findAgentBlock(text);
+    if (block === undefined && config.sources.length === 0) return [];
+    if (hasRuleIndex(block, buildRuleIndex(set, config.indexLines, block?.instructions ?? []))) return [];
+    const line = text.slice(0, block?.start ?? 0).split('\n').length;
+    return warn(line, 'The rule index is out of date. Run "ctx rules update --offline".');
+  } catch (error) {
+    if (!(error instanceof HubError)) throw error;
+    return set.rules.length === 0 ? [] : warn(1, `Can't read the rule index: ${error.message}`);
+  }
+}

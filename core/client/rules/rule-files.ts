@@ -1,0 +1,116 @@
+/** Reads a project's own rule files and its `rules.yml`. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
+import { readChecked } from '../../machine/files/regular-file';
+import { EMPTY_RULES_CONFIG, parseRulesConfig, type RulesConfig } from '../../rules/config';
+import { decodeTextFile } from '../../rules/decode';
+import { MAX_RULE_FILE_BYTES, MAX_RULE_FOLDER_ENTRIES } from '../../rules/limits';
+import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
+import { parseRuleFolders, type RuleFolderFile } from '../../rules/rule-folder';
+import { findRepositoryRoot } from '../project/project-directory';
+
+/** Follows symbolic links, which projects use to share rules between agents, but never out of the repository. */
+function resolveInsideRepository(root: string, file: string): string {
+  const boundary = fs.realpathSync.native(findRepositoryRoot(root) ?? root);
+  const target = withFileErrors('read', file, () => fs.realpathSync.native(path.join(root, file)));
+  if (`${target}${path.sep}`.startsWith(path.join(boundary, path.sep))) return target;
+  throw new HubError('bad_data', `${file} links to a location outside the repository. Replace it with a copy.`);
+}
+
+/** @param file relative to the project @throws HubError if the file is missing, too large or not a regular file */
+export function readRuleBytes(root: string, file: string, maxBytes = MAX_RULE_FILE_BYTES): Buffer {
+  const validate = (stats: fs.Stats): void => {
+    if (!stats.isFile()) throw new HubError('bad_data', 'This is not a regular file.');
+    if (stats.size > maxBytes) throw new HubError('too_large', `The file is larger than ${maxBytes / 1024} KiB.`);
+  };
+  const target = resolveInsideRepository(root, file);
+  // Rules are printed and shared, so a link must not expose a file such as `.env` or `.git/config`.
+  const getKind = (name: string): string =>
+    path
+      .extname(name)
+      .toLowerCase()
+      .replace(/^\.(?:mdc|markdown)$/, '.md');
+  if (getKind(target) !== getKind(file)) throw new HubError('bad_data', `${file} links to another type of file.`);
+  return withFileErrors('read', file, () => readChecked(target, 0, validate).bytes);
+}
+
+function isPresent(root: string, file: string): boolean {
+  try {
+    return fs.lstatSync(path.join(root, file), { throwIfNoEntry: false }) !== undefined;
+  } catch (error) {
+    if (getErrno(error) === 'ENOTDIR') return false;
+    throw toFileError(error, 'read', file);
+  }
+}
+
+export function loadRulesConfig(root: string, problems: RuleProblem[]): RulesConfig {
+  const fail = (file: string, message: string): RulesConfig => {
+    problems.push({ file, line: 1, severity: 'error', message });
+    return EMPTY_RULES_CONFIG;
+  };
+  const misnamed = RULES_CONFIG_FILE.replace(/yml$/, 'yaml');
+  if (isPresent(root, misnamed)) fail(misnamed, `This file is not read. Rename it to ${RULES_CONFIG_FILE}.`);
+  if (!isPresent(root, RULES_CONFIG_FILE)) return EMPTY_RULES_CONFIG;
+  try {
+    const text = decodeTextFile(readRuleBytes(root, RULES_CONFIG_FILE));
+    if (text === undefined) return fail(RULES_CONFIG_FILE, 'The file is not text. Save it as UTF-8.');
+    const parsed = parseRulesConfig(text);
+    problems.push(...parsed.problems);
+    return parsed.config;
+  } catch (error) {
+    if (error instanceof HubError) return fail(RULES_CONFIG_FILE, error.message);
+    throw error;
+  }
+}
+
+/** @param visited the real paths of folders that were already listed, so that links can't cause a loop */
+function listRuleFolder(root: string, folder: string, visited: Set<string>): RuleFolderFile[] {
+  const files: RuleFolderFile[] = [];
+  const pending = [''];
+  let entryCount = 0;
+  for (let subfolder = pending.pop(); subfolder !== undefined; subfolder = pending.pop()) {
+    const relative = path.posix.join(folder, subfolder);
+    const real = resolveInsideRepository(root, relative);
+    if (visited.has(real)) continue;
+    visited.add(real);
+    for (const entry of withFileErrors('read', relative, () => fs.readdirSync(real, { withFileTypes: true }))) {
+      if (++entryCount > MAX_RULE_FOLDER_ENTRIES) {
+        throw new HubError('too_large', `${folder} contains more than ${MAX_RULE_FOLDER_ENTRIES} files and folders.`);
+      }
+      if (entry.name.startsWith('.') || entry.name === 'node_modules') continue;
+      const pathInFolder = path.posix.join(subfolder, entry.name);
+      const file = path.posix.join(folder, pathInFolder);
+      const isLinkedFolder = entry.isSymbolicLink() && fs.existsSync(`${path.join(real, entry.name)}${path.sep}`);
+      if (entry.isDirectory() || isLinkedFolder) pending.push(pathInFolder);
+      else files.push({ file, pathInFolder, read: () => readRuleBytes(root, file) });
+    }
+  }
+  return files.sort((a, b) => (a.file < b.file ? -1 : 1));
+}
+
+function listRuleFiles(root: string, config: RulesConfig, problems: RuleProblem[]): RuleFolderFile[] {
+  const visited = new Set<string>();
+  const folders = [
+    ...(isPresent(root, RULES_DIR) ? [{ folder: RULES_DIR, file: RULES_DIR, line: 1 }] : []),
+    ...config.folders.map(({ path: folder, line }) => ({ folder, file: RULES_CONFIG_FILE, line })),
+  ];
+  return folders.flatMap(({ folder, file, line }) => {
+    try {
+      return listRuleFolder(root, folder, visited);
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+      problems.push({ file, line, severity: 'error', message: error.message });
+      return [];
+    }
+  });
+}
+
+export function loadLocalRules(root: string) {
+  const problems: RuleProblem[] = [];
+  const config = loadRulesConfig(root, problems);
+  const files = listRuleFiles(root, config, problems);
+  const { rules, skipped, problems: inFiles } = parseRuleFolders(files);
+  return { config, files, rules, skipped, problems: [...problems, ...inFiles] };
+}

@@ -1,0 +1,72 @@
+/** Reads shared rules straight from the hub, whatever the project's subscription or cache contains. */
+import { HubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
+import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';
+import { isRuleEntryId } from '../../entry/rule-id';
+import type { Cursor } from '../../protocol/log-line';
+import { canRead, toReadFilter } from '../../protocol/read-access';
+import { isReviewedVersion, type ProjectRuleLog } from '../../rules/hub-rules';
+import { applyMarks } from '../../sync/entry-flags';
+import { classifyIncoming, type SequencedMark } from '../../sync/validate-incoming';
+import type { HubSession } from '../transport/hub-session';
+
+/** The hub silently leaves out what a token can't read, which would look like a project without rules. */
+function assertReadable({ hello: { access, identity } }: HubSession, project: string): void {
+  const filter = toReadFilter(access, identity.kind === 'client' ? identity.project : undefined);
+  if (canRead(filter, { type: 'convention', origin: project })) return;
+  const advice = 'Ask the hub operator for access. In CI, use a read-only token, not a repository token.';
+  throw new HubError('forbidden', `Your token can't read the conventions of ${project}.`, { advice });
+}
+
+function findWithdrawn(marks: readonly SequencedMark[]): ProjectRuleLog['withdrawn'] {
+  const withdrawn = new Map<string, 'retracted' | 'hidden'>();
+  for (const { kind, ids } of marks) {
+    for (const id of ids.filter((candidate) => withdrawn.get(candidate) !== 'retracted')) {
+      if (kind === 'shown') withdrawn.delete(id);
+      else if (kind === 'redacted' || kind === 'hidden') withdrawn.set(id, kind === 'hidden' ? kind : 'retracted');
+    }
+  }
+  return withdrawn;
+}
+
+/** @param project undefined reads every project that has shared a rule @throws HubError `forbidden` */
+export async function readRuleLogs(session: HubSession, project?: string): Promise<ProjectRuleLog[]> {
+  if (project !== undefined) assertReadable(session, project);
+  const filter = project === undefined ? { types: ['convention' as const] } : { origins: [project] };
+  const versions: StoredEntry[] = [];
+  const marks: SequencedMark[] = [];
+  const withToken = new Set<string>();
+  let cursor: Cursor | undefined;
+  for (let more = true; more;) {
+    const page = await session.syncPage({ ...filter, cursor });
+    if (page.more && page.cursor.sequence <= (cursor?.sequence ?? 0)) {
+      throw new HubError('internal', 'The hub keeps sending the same page.');
+    }
+    const batch = classifyIncoming(page.entries, { origin: '', types: ENTRY_TYPES, origins: filter.origins });
+    for (const entry of batch.others) {
+      if (isReviewedVersion(entry)) withToken.add(entry.origin);
+      if (entry.type === 'convention' && [entry.id, entry.supersedes ?? ''].some(isRuleEntryId)) versions.push(entry);
+    }
+    for (const mark of batch.marks) if (mark.type === 'convention') marks.push(mark);
+    ({ cursor, more } = page);
+  }
+  const versionsByProject = groupBy(versions, ({ origin }) => origin);
+  const marksByProject = groupBy(marks, ({ origin }) => origin);
+  return (project === undefined ? [...versionsByProject.keys()].sort() : [project]).map((name) => {
+    const withdrawn = findWithdrawn(marksByProject.get(name) ?? []);
+    return {
+      project: name,
+      // A mark can arrive on a later page than the text that it withdraws.
+      versions: (versionsByProject.get(name) ?? []).filter(({ id }) => !withdrawn.has(id)),
+      withdrawn,
+      flags: applyMarks({}, marksByProject.get(name) ?? []),
+      hasRepositoryToken: withToken.has(name),
+    };
+  });
+}
+
+export async function readRuleLog(session: HubSession, project: string): Promise<ProjectRuleLog> {
+  const [log] = await readRuleLogs(session, project);
+  if (log === undefined) throw new Error('a named project always has a log');
+  return log;
+}

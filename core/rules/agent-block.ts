@@ -1,0 +1,42 @@
+/** The block that ctx owns in an agent's instruction file. It holds general instructions, then the rule index. */
+import { HubError } from '../base/errors';
+
+export const AGENT_BLOCK_BEGIN = '<!-- ctx:agent begin -->';
+export const AGENT_BLOCK_END = '<!-- ctx:agent end -->';
+/** The index runs from this line to the end of the block. */
+export const RULE_INDEX_MARKER = '<!-- ctx:rules -->';
+export const MAIN_INSTRUCTION_FILE = 'AGENTS.md';
+
+export interface AgentBlock {
+  /** Offsets of the block, including its markers. */
+  readonly start: number;
+  readonly end: number;
+  readonly instructions: readonly string[];
+  /** Starts with {@link RULE_INDEX_MARKER}, or is empty. */
+  readonly index: readonly string[];
+}
+
+/** @returns undefined if the text has no block @throws HubError `bad_data` if the text between the markers may not be ours */
+export function findAgentBlock(text: string): AgentBlock | undefined {
+  const [start, end] = [text.indexOf(AGENT_BLOCK_BEGIN), text.indexOf(AGENT_BLOCK_END)];
+  if (start === -1 && end === -1) return undefined;
+  const isUnique = start === text.lastIndexOf(AGENT_BLOCK_BEGIN) && end === text.lastIndexOf(AGENT_BLOCK_END);
+  if (start === -1 || start > end || !isUnique) {
+    const markers = `one "${AGENT_BLOCK_BEGIN}" followed by one "${AGENT_BLOCK_END}", or neither`;
+    throw new HubError('bad_data', `the ctx block is malformed. Edit the file so that it has ${markers}`);
+  }
+  const lines = text.slice(start + AGENT_BLOCK_BEGIN.length, end).split(/\r?\n/);
+  if (lines[0] === '') lines.shift();
+  if (lines.at(-1) === '') lines.pop();
+  const indexStart = lines.includes(RULE_INDEX_MARKER) ? lines.indexOf(RULE_INDEX_MARKER) : lines.length;
+  // A merge conflict in the index can start above its marker.
+  const instructions = lines.slice(0, indexStart).filter((line) => !/^(?:<{7}|={7}|>{7}|\|{7})(?: |$)/.test(line));
+  while (instructions.at(-1) === '') instructions.pop();
+  return { start, end: end + AGENT_BLOCK_END.length, instructions, index: lines.slice(indexStart) };
+}
+
+/** Returns the block's lines, including its markers. */
+export function formatAgentBlock(instructions: readonly string[], index: readonly string[]): string[] {
+  const gap = instructions.length > 0 && index.length > 0 ? [''] : [];
+  return [AGENT_BLOCK_BEGIN, ...instructions, ...gap, ...index, AGENT_BLOCK_END];
+}

@@ -1,0 +1,81 @@
+/** Adds and removes items in `.context/rules.yml`, and keeps the comments and the other items. */
+import { type Document, isMap, isNode, isScalar, isSeq, parseDocument, visit, YAMLSeq } from 'yaml';
+import { HubError } from '../base/errors';
+import { parseRulesConfig } from './config';
+import { expandIndentTabs, normalizeNewlines } from './decode';
+import { RULES_CONFIG_FILE } from './model';
+
+export type ConfigItem = Readonly<Record<string, string | readonly string[] | undefined>>;
+
+export interface ConfigListEdit {
+  readonly list: 'sources' | 'exceptions';
+  /** Positions in the parsed list. */
+  readonly remove: readonly number[];
+  /** Takes the place and the comments of the first removed item, or is appended. */
+  readonly add?: ConfigItem | undefined;
+}
+
+function createItem(document: Document, item: ConfigItem) {
+  const fields = Object.entries(item).filter(([, value]) => value !== undefined && value.length > 0);
+  const node = document.createNode(Object.fromEntries(fields));
+  visit(node, { Seq: (_key, list) => void (list.flow = true) });
+  return node;
+}
+
+/** Returns the list under a key in any letter case. A single value becomes a list with one item. */
+function ensureList(document: Document, key: string): YAMLSeq {
+  if (!isMap(document.contents)) {
+    const empty = document.contents;
+    const comments = [document.commentBefore, empty?.commentBefore, empty?.comment].filter(Boolean);
+    document.commentBefore = comments.length === 0 ? null : comments.join('\n');
+    document.contents = document.createNode({});
+  }
+  const pairs = isMap(document.contents) ? document.contents.items : [];
+  const pair = pairs.find((candidate) => String(candidate.key).toLowerCase() === key);
+  if (isSeq(pair?.value)) return pair.value;
+  const list = new YAMLSeq();
+  const value = pair?.value;
+  if (isScalar(value) && value.value === '') {
+    list.commentBefore = [value.commentBefore, value.comment].filter(Boolean).join('\n') || null;
+  } else if (isNode(value)) list.items.push(value);
+  if (pair === undefined) document.set(key, list);
+  else pair.value = list;
+  return list;
+}
+
+function collectComments(item: unknown): string | null {
+  const comments: string[] = [];
+  if (!isNode(item)) return null;
+  visit(item, { Node: (_key, node) => void comments.push(node.commentBefore ?? '', node.comment ?? '') });
+  return comments.filter((comment) => comment !== '').join('\n') || null;
+}
+
+/**
+ * @param text must parse without problems; empty for a new file
+ * @throws HubError `bad_data` if the result wouldn't parse
+ */
+export function editRulesConfig(text: string, { list: key, remove, add }: ConfigListEdit): string {
+  const source = expandIndentTabs(normalizeNewlines(text));
+  const document: Document = parseDocument(source, { schema: 'failsafe', uniqueKeys: false });
+  // An unquoted glob such as `**/*.sql` parses as an alias.
+  visit(document, {
+    Alias: (_key, { source: name, comment = null, commentBefore = null }) =>
+      Object.assign(document.createNode(`*${name}`), { comment, commentBefore }),
+  });
+  const list = ensureList(document, key);
+  // Like the parser, don't count empty items.
+  const items = list.items.filter((item) => isNode(item) && !(isScalar(item) && item.value === ''));
+  const removed = remove.map((index) => items[index]);
+  if (add !== undefined) {
+    const node = createItem(document, add);
+    node.commentBefore = collectComments(removed[0]);
+    list.items.splice(removed.length === 0 ? list.items.length : list.items.indexOf(removed[0]), 0, node);
+    list.flow = false;
+  }
+  list.items = list.items.filter((item) => !removed.includes(item));
+
+  const edited = document.toString({ lineWidth: 0, flowCollectionPadding: false, singleQuote: true });
+  const [problem] = parseRulesConfig(edited).problems;
+  if (problem !== undefined) throw new HubError('bad_data', `${problem.message} ${RULES_CONFIG_FILE} wasn't changed.`);
+  return text.includes('\r\n') ? edited.replaceAll('\n', '\r\n') : edited;
+}

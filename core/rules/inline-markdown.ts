@@ -1,0 +1,30 @@
+/** Puts untrusted titles, globs and paths on one line of a generated Markdown file that agents read. */
+import { escapeLine } from '../entry/untrusted-text';
+
+/** Tools search for these without parsing Markdown: comment markers delimit our block, and `@path` imports a file. */
+const defuse = (text: string): string =>
+  escapeLine(text)
+    .replaceAll('<!--', '<! --')
+    .replaceAll('-->', '-- >')
+    .replaceAll(/(?<=\s)@/g, '\\@');
+
+export const measureBacktickRun = (text: string): number =>
+  (text.match(/`+/g) ?? []).reduce((longest, run) => Math.max(longest, run.length), 0);
+
+export function toCodeSpan(text: string): string {
+  const delimiter = '`'.repeat(measureBacktickRun(text) + 1);
+  const safe = /^`|`$/.test(text) ? defuse(` ${text} `) : defuse(text);
+  return delimiter + safe + delimiter;
+}
+
+/** Keeps simple code spans. Elsewhere, escapes whatever could start HTML, a link, an import or a block. */
+export function toInlineText(text: string): string {
+  const parts = defuse(text).split(/((?<![`\\])`[^`]+`(?!`))/);
+  const escape = (part: string): string => part.replaceAll(/\\@|[\\`<[@]/g, (match) => `\\${match.slice(-1)}`);
+  return parts
+    .map((part, index) => (index % 2 === 0 ? escape(part) : part))
+    .join('')
+    .replace(/^(\d*)((?<=\d)[.)](?= )|(?<!\d)(?:[#>~+=|-]|[*_](?=[ *_]*$| )))/, '$1\\$2');
+}
+
+export const formatGlobs = (globs: readonly string[]): string => globs.map(toCodeSpan).join(', ');

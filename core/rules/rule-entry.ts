@@ -1,0 +1,39 @@
+/** The text of a rule on the hub: an ordinary convention that ends with a block of settings (PROTOCOL.md, "Rules"). */
+import { normalizeContent } from '../entry/entry';
+import { tryParseJson } from '../base/try-parse-json';
+import { formatRuleSettings, toRuleDefinition } from './format-rule';
+import type { Rule } from './model';
+
+const SETTINGS_START = '\n\n```yaml\nrule: ';
+const SETTINGS_END = '\n```';
+
+export function formatRuleEntry(rule: Rule): string {
+  const text = normalizeContent(`${rule.title}\n\n${rule.body}`.toWellFormed().replaceAll('\0', ''));
+  const settings = [rule.name, `file: ${JSON.stringify(rule.file)}`, ...formatRuleSettings(toRuleDefinition(rule))];
+  return text + SETTINGS_START + settings.join('\n') + SETTINGS_END;
+}
+
+export interface RuleEntry {
+  /** Not validated. */
+  readonly name: string;
+  /** Where the rule is defined in its own project. */
+  readonly file: string;
+  /** The rule in our file format. */
+  readonly text: string;
+}
+
+/** @returns undefined if the content has no settings block */
+export function parseRuleEntry(content: string): RuleEntry | undefined {
+  const start = content.lastIndexOf(SETTINGS_START);
+  const end = content.lastIndexOf(SETTINGS_END);
+  if (start === -1 || end < start + SETTINGS_START.length) return undefined;
+  const [name = '', fileLine = '', ...settings] = content.slice(start + SETTINGS_START.length, end).split('\n');
+  const file = tryParseJson(fileLine.replace(/^file: /, ''));
+  if (typeof file !== 'string') return undefined;
+  const frontMatter = settings.length === 0 ? '' : `---\n${settings.join('\n')}\n---\n`;
+  return { name, file, text: `${frontMatter}# ${content.slice(0, start)}` };
+}
+
+/** The version that tells followers that a rule was deleted. It repeats none of the rule's text. */
+export const formatDeletedRuleEntry = (ruleId: string): string =>
+  `Rule ${ruleId.slice('rule:'.length)}\n\n**Status**: Retired, because its project has removed it`;

@@ -1,0 +1,102 @@
+/** Builds the index in `AGENTS.md`: it lists the rules for every change, and tells agents where to read the others. */
+import { groupBy } from '../base/group-by';
+import { pluralize } from '../base/units';
+import { type AgentBlock, formatAgentBlock, RULE_INDEX_MARKER } from './agent-block';
+import { formatGlobs, toCodeSpan, toInlineText } from './inline-markdown';
+import { type Rule, RULES_CONFIG_FILE } from './model';
+import { findRuleException, type RuleSet } from './rule-set';
+
+/** Limits the width of a line, as the `index.lines` setting limits their number. */
+const MAX_LISTED = 4;
+const MAX_GLOBS_LENGTH = 200;
+
+/** Agents load these by themselves, so the index only points to them. */
+const isLoadedByAgents = ({ file }: Rule): boolean =>
+  /(?:^|\/)(?:\.cursor\/rules|\.claude\/rules|\.github\/instructions)\//.test(file);
+
+function formatShortList(items: readonly string[]): string {
+  const rest = items.length > MAX_LISTED ? ` and ${items.length - MAX_LISTED} more` : '';
+  return items.slice(0, MAX_LISTED).map(toCodeSpan).join(', ') + rest;
+}
+
+/** For example "3 rules in `.context/followed/platform.md`". Many files are summarized by their folders. */
+function formatLocations(rules: readonly Rule[]): string {
+  const files = [...new Set(rules.map(({ file }) => file))];
+  const folders = [...new Set(files.map((file) => file.slice(0, file.lastIndexOf('/') + 1) || './'))];
+  return `${pluralize(rules.length, 'rule')} in ${formatShortList(files.length > MAX_LISTED ? folders : files)}`;
+}
+
+function formatAlwaysItems(rules: readonly Rule[], room: number): string[] {
+  const quotable = rules.filter((rule) => !isLoadedByAgents(rule));
+  const quoted = new Set(quotable.slice(0, rules.length <= room ? room : room - 1));
+  const rest = rules.filter((rule) => !quoted.has(rule));
+  return [
+    ...[...quoted].map(
+      ({ title, body, file }) => `- ${toInlineText(title)}${body === '' ? '' : ` (details in ${toCodeSpan(file)})`}`,
+    ),
+    ...(rest.length === 0 ? [] : [`- Read the rules for every change: ${formatLocations(rest)}`]),
+  ];
+}
+
+function formatGlobItems(groups: readonly (readonly [string, readonly Rule[]])[], room: number): string[] {
+  const short = groups.filter(([globs]) => globs.length <= MAX_GLOBS_LENGTH);
+  const listed = new Set(short.slice(0, groups.length <= room ? room : room - 1));
+  const rest = groups.flatMap((group) => (listed.has(group) ? [] : group[1]));
+  const others = `- ${listed.size === 0 ? 'Any' : 'Any other'} file: run \`ctx rules <path>\`, or check the globs of`;
+  return [
+    ...[...listed].map(([globs, rules]) => `- ${globs}: ${formatLocations(rules)}`),
+    ...(rest.length === 0 ? [] : [`${others} ${formatLocations(rest)}`]),
+  ];
+}
+
+/** The files that the index points to still contain the rules that this project has turned off or replaced. */
+function formatExceptionNote(set: RuleSet): string[] {
+  const ids = [...new Set([...set.exceptions.keys(), ...set.shadowed.map(({ rule }) => rule.id)])];
+  if (ids.length === 0) return [];
+  const where = `see \`ctx rules <path>\` or ${toCodeSpan(RULES_CONFIG_FILE)}`;
+  return [`Turned off or replaced for some or all files (${where}): ${formatShortList(ids)}.`, ''];
+}
+
+/**
+ * @param instructions the block's other lines, which count toward `maxLines`
+ * @returns the lines of the index, or none if no rule applies
+ */
+export function buildRuleIndex(set: RuleSet, maxLines: number, instructions: readonly string[]): string[] {
+  const active = set.rules.filter((rule) => rule.scope !== 'on-demand' && findRuleException(set, rule) === undefined);
+  if (active.length === 0) return [];
+  const always = active.filter(({ scope }) => scope === 'always');
+  const scoped = active.filter(({ scope }) => scope === 'globs');
+  // If not all groups fit, those with the most rules are listed.
+  const groups = [...groupBy(scoped, ({ globs }) => formatGlobs(globs))].sort(
+    ([a, first], [b, second]) => second.length - first.length || (a < b ? -1 : 1),
+  );
+  const section = (heading: string, items: readonly string[]): string[] =>
+    items.length === 0 ? [] : [heading, '', ...items, ''];
+  const render = (alwaysRoom: number, globRoom: number): string[] => [
+    RULE_INDEX_MARKER,
+    '',
+    ...section('For every change:', formatAlwaysItems(always, alwaysRoom)),
+    ...section('Before you create or edit one of these files, read its rules:', formatGlobItems(groups, globRoom)),
+    ...formatExceptionNote(set),
+  ];
+  const spare = maxLines - formatAgentBlock(instructions, render(1, 1)).length;
+  if (spare < 0) {
+    const summary = `Before you create or edit a file, run \`ctx rules <path>\` or read the ${formatLocations(active)}.`;
+    return [RULE_INDEX_MARKER, summary];
+  }
+  // Each section gets half of the spare lines, and whatever the other one doesn't need.
+  const alwaysItems = formatAlwaysItems(always, Infinity).length;
+  const globShare = Math.max(Math.ceil(spare / 2), spare - Math.max(0, alwaysItems - 1));
+  const globExtra = Math.min(Math.max(0, groups.length - 1), globShare);
+  return render(1 + spare - globExtra, 1 + globExtra);
+}
+
+/** Formatters rewrap lines and change escapes and emphasis marks. None of that makes an index stale. */
+const toComparable = (lines: readonly string[]): string =>
+  lines
+    .join('')
+    .replaceAll(/[\s\\]/g, '')
+    .replaceAll('*', '_');
+
+export const hasRuleIndex = (block: AgentBlock | undefined, index: readonly string[]): boolean =>
+  toComparable(block?.index ?? []) === toComparable(index);

@@ -1,0 +1,217 @@
+/** Properties of the formats that carry rules from one project to another, with hostile text in every field. */
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import { format } from 'prettier';
+import { checkPublishedEntry } from '../../../../core/entry/entry';
+import { toRuleEntryId } from '../../../../core/entry/rule-id';
+import { escapeInvisible } from '../../../../core/entry/untrusted-text';
+import { sha256Hex } from '../../../../core/machine/files/sha256';
+import { findAgentBlock, formatAgentBlock } from '../../../../core/rules/agent-block';
+import { parseRulesConfig } from '../../../../core/rules/config';
+import { editRulesConfig } from '../../../../core/rules/edit-config';
+import { formatFollowedFile, formatPinnedRule, parseFollowedFile } from '../../../../core/rules/followed-file';
+import { formatRuleFile, formatRuleSettings, toRuleDefinition } from '../../../../core/rules/format-rule';
+import { classifyGitAddress } from '../../../../core/rules/git-address';
+import type { Rule } from '../../../../core/rules/model';
+import { formatRuleEntry, parseRuleEntry } from '../../../../core/rules/rule-entry';
+import { parseRuleFile } from '../../../../core/rules/rule-file';
+import { buildRuleIndex, hasRuleIndex } from '../../../../core/rules/rule-index';
+import { createRuleSet } from '../../../../core/rules/rule-set';
+import { scaled } from '../../../support/scale';
+
+const FRAGMENTS = [
+  ...[
+    'word',
+    'größe',
+    ' ',
+    '  ',
+    '\t',
+    '\n',
+    '\n\n',
+    '\r\n',
+    '`',
+    '```',
+    '````',
+    '~~~',
+    '---',
+    '# ',
+    '- ',
+    '1. ',
+    '*',
+    '_',
+  ],
+  ...[
+    '<!-- ctx:agent end -->',
+    '<!-- ctx:agent begin -->',
+    '<!-- ctx:rules -->',
+    '<!--',
+    '-->',
+    '<b>',
+    ' @notes.md',
+    '\\',
+  ],
+  ...[
+    '<<<<<<< HEAD',
+    '=======',
+    '>>>>>>> main',
+    '```ctx-rule x',
+    '\n\n```yaml\nrule: x\n',
+    '\u200b',
+    '\u202e',
+    '\u2028',
+    "'",
+    '"',
+    ': ',
+  ],
+];
+const text = fc.array(fc.constantFrom(...FRAGMENTS), { maxLength: 8 }).map((parts) => parts.join(''));
+const line = text.map((value) => value.replaceAll(/[\r\n]/g, ' '));
+const literal = line.map((value) => `x${value.replaceAll(/[\\.*]/g, '\\$&')}x`);
+const globs = fc.array(fc.constantFrom('**/*.sql', 'a`b/*', '`x', '<!-- ctx:agent end -->', 'a @b', 'src/**'), {
+  maxLength: 2,
+});
+const definition = fc.record({
+  title: line,
+  body: text,
+  globs,
+  forbid: fc.array(literal, { maxLength: 2 }),
+  pass: fc.array(text, { maxLength: 1 }),
+});
+
+const rules = (maxLength: number): fc.Arbitrary<Rule[]> =>
+  fc.array(definition, { maxLength, size: 'max' }).map((definitions) =>
+    definitions.flatMap(({ pass, ...fields }, index) => {
+      const source = formatRuleFile({
+        ...fields,
+        scope: 'globs',
+        require: [],
+        severity: 'error',
+        examples: { pass, fail: [] },
+      });
+      const location = { file: '.context/followed/platform.md', name: `größe_${index}`, source: 'platform' };
+      return parseRuleFile(source, location).rule ?? [];
+    }),
+  );
+const pin = (list: readonly Rule[]) => ({
+  settings: '{"project":"platform"}',
+  version: '#7',
+  reviewed: true,
+  rules: list.map((rule) => ({ rule, entryId: toRuleEntryId(rule.name, sha256Hex) })),
+});
+const summarize = (rule: Rule): unknown => [
+  rule.name,
+  formatRuleSettings(toRuleDefinition(rule)),
+  formatPinnedRule(rule),
+];
+const summarizeAll = (list: readonly { rule: Rule }[] = []): string[] =>
+  list.map(({ rule }) => JSON.stringify(summarize(rule))).sort();
+const runs = (few: number) => ({ numRuns: scaled(few, few * 50) });
+const prettify = (markdown: string): Promise<string> =>
+  format(markdown, { parser: 'markdown', proseWrap: 'always', printWidth: 60 });
+
+describe('generated rule formats', function () {
+  this.timeout(scaled(60_000, 1_200_000));
+
+  it('a rule is a valid entry, and reads back the same', () => {
+    const property = fc.property(rules(3), (list) => {
+      for (const rule of list) {
+        const content = formatRuleEntry(rule);
+        checkPublishedEntry({
+          id: toRuleEntryId(rule.name, sha256Hex),
+          type: 'convention',
+          content,
+          timestamp: '2030-01-01T00:00:00Z',
+        });
+        const entry = parseRuleEntry(content);
+        assert.equal(entry?.file, rule.file);
+        const parsed = parseRuleFile(entry.text, entry).rule;
+        assert.deepEqual(parsed && summarize(parsed), summarize(rule));
+      }
+    });
+    fc.assert(property, runs(200));
+  });
+
+  it('a followed file reads back the same, also after Prettier and with CRLF, and hides no character', async () => {
+    const property = fc.asyncProperty(rules(4), async (list) => {
+      const written = formatFollowedFile('platform', pin(list), sha256Hex);
+      assert.equal(escapeInvisible(written), written);
+      for (const variant of [written, written.replaceAll('\n', '\r\n'), await prettify(written)]) {
+        const { pinned, problems } = parseFollowedFile('platform', variant, sha256Hex);
+        assert.deepEqual(problems, []);
+        assert.deepEqual(summarizeAll(pinned?.rules), summarizeAll(pin(list).rules));
+      }
+    });
+    await fc.assert(property, runs(100));
+  });
+
+  it('a damaged followed file is either an error or still has every rule', () => {
+    const property = fc.property(rules(3), fc.nat(), fc.nat(300), text, (list, position, length, inserted) => {
+      const written = formatFollowedFile('platform', pin(list), sha256Hex);
+      const start = position % written.length;
+      const damaged = written.slice(0, start) + inserted + written.slice(start + length);
+      const { pinned, problems } = parseFollowedFile('platform', damaged, sha256Hex);
+      if (problems.length === 0) assert.deepEqual(summarizeAll(pinned?.rules), summarizeAll(pin(list).rules));
+    });
+    fc.assert(property, runs(200));
+  });
+
+  it('the index fits its limit, stays inside the block, imports nothing and is current after Prettier', async () => {
+    const instructions = fc.constantFrom([], ['one', 'two', 'three', 'four']);
+    const property = fc.asyncProperty(
+      rules(25),
+      fc.integer({ min: 10, max: 30 }),
+      instructions,
+      async (list, maxLines, above) => {
+        const index = buildRuleIndex(createRuleSet(list, [], '2030-01-01'), maxLines, above);
+        const block = formatAgentBlock(above, index).join('\n');
+        assert.ok(block.split('\n').length <= maxLines, block);
+        assert.equal(block.match(/<!--/g)?.length, index.length === 0 ? 2 : 3);
+        assert.doesNotMatch(block, /\s@/);
+        assert.deepEqual(findAgentBlock(block)?.index, index);
+        const formatted = await prettify(block);
+        assert.ok(hasRuleIndex(findAgentBlock(formatted), index), `${block}\n${formatted}`);
+      },
+    );
+    await fc.assert(property, runs(60));
+  });
+
+  it('an edit to rules.yml keeps every comment and every other setting', () => {
+    const files = fc.constantFrom(
+      '',
+      '# one\n',
+      '\uFEFF# one\r\nExceptions: # two\r\n',
+      'exceptions: [] # one\nfolders: a # two\n',
+      'exceptions:\n\trule: a # one\n\treason: b\n',
+      '# one\n\nexceptions:\n  # two\n  - rule: a\n    reason: b # three\n    paths: **/*.sql # four\n# five\n',
+    );
+    const property = fc.property(files, line, (before, words) => {
+      const reason = `a${words}z`;
+      const after = editRulesConfig(before, {
+        list: 'exceptions',
+        remove: [],
+        add: { rule: 'new', reason, paths: ['*.md'] },
+      });
+      const read = (yaml: string): unknown[] =>
+        parseRulesConfig(yaml).config.exceptions.map((item) => [item.rule, item.reason, item.paths]);
+      assert.deepEqual(read(after), [...read(before), ['new', reason, ['*.md']]]);
+      const restored = editRulesConfig(after, { list: 'exceptions', remove: [read(before).length] });
+      assert.deepEqual(read(restored), read(before));
+      for (const comment of before.match(/# \w+/g) ?? [])
+        assert.ok(after.includes(comment) && restored.includes(comment), restored);
+    });
+    fc.assert(property, runs(150));
+  });
+
+  it('accepts the usual forms of Git addresses', () => {
+    const remote = [
+      'https://example.org/a/b.git',
+      'https://org@example.org/a%20b/_git/c',
+      'git@example.org:a/b',
+      'ssh://git@[::1]:22/~a',
+    ];
+    for (const address of remote) assert.equal(classifyGitAddress(address), 'remote');
+    for (const address of ['../a b', '/srv/a.git', 'C:\\a']) assert.equal(classifyGitAddress(address), 'path');
+    for (const address of ['\\\\host\\share', 'fd::3', 'host:-x', 'https://example.org/a\nb'])
+      assert.throws(() => classifyGitAddress(address));
+  });
+});
