@@ -26,7 +26,9 @@ function getCacheFolder(): string {
   }
 }
 
-/** Reads cached code. V8 checks only the source's length, so this verifies a digest of the build and the code. */
+/**
+ * Reads cached code and verifies a digest of the build and the code. V8 itself checks only the length of the source.
+ */
 function read(file: string, build: string): Buffer | undefined {
   try {
     const { uid, mode } = fs.statSync(file);
@@ -67,7 +69,7 @@ function compile(filename: string, command: string): vm.Script {
   const source = `(function (module, exports, require, __filename, __dirname) {${fs.readFileSync(filename, 'utf8')}\n})`;
   const script = new vm.Script(source, { filename, cachedData });
   if (useCache && (cachedData === undefined || script.cachedDataRejected === true)) {
-    // A failed command hasn't run the usual functions, so its code isn't worth caching.
+    // A failed command may not have run its usual functions, so its compiled code isn't worth caching.
     process.once('exit', (code) => code === 0 && write(file, build, script));
   }
   return script;

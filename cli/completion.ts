@@ -27,7 +27,11 @@ function valuesOf(argument: string): readonly string[] {
   return argument === 'shell' ? Object.keys(SCRIPTS) : [];
 }
 
-/** Returns the completions for `command`, followed by those for its subcommands. A hidden command is never suggested, but its options complete once it has been typed. @param external commands from other bundles, which replace the placeholders of the same name */
+/**
+ * Returns the completions for `command`, followed by those for its subcommands. A hidden command is never suggested,
+ * but its options are suggested once the user has typed the command.
+ * @param external commands from other bundles, which replace the placeholders of the same name
+ */
 function placesOf(command: Command, path = '', external: ReadonlyMap<string, Command> = new Map()): Place[] {
   const words = command
     .createHelp()

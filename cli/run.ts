@@ -57,7 +57,7 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   ],
   [['doctor'], () => import('./doctor/doctor')],
   [['mcp', 'lsp'], () => import('./commands/mcp-and-lsp')],
-  // Completion needs every command. Listing no words here makes it load all modules.
+  // Completion needs every command. Its word list is empty, which causes all modules to be loaded.
   [[], () => import('./completion')],
 ];
 

@@ -2,7 +2,10 @@
 import { type ConfigValue, ANY_ELEMENT } from './config-edit';
 
 export interface AgentConfigFile {
-  /** Defaults to JSON with comments. A comment is an error in `strict` JSON and a warning in `plain` JSON. */
+  /**
+   * The file's format. Defaults to JSON with comments. A comment causes an error in `strict` JSON and a warning in
+   * `plain` JSON.
+   */
   readonly format?: 'strict' | 'plain' | 'toml' | 'yaml' | 'script';
   readonly values: readonly ConfigValue[];
   /** Fields that a new file requires. */
@@ -11,7 +14,9 @@ export interface AgentConfigFile {
 
 export interface Agent {
   readonly title: string;
-  /** Paths that indicate the agent is in use (`~/` is the home directory). Agents with none aren't auto-detected. */
+  /**
+   * Paths that indicate the agent is in use (`~/` is the home directory). An agent with no paths isn't auto-detected.
+   */
   readonly signs: readonly string[];
   readonly files: Readonly<Record<string, AgentConfigFile>>;
   /** Instruction files, in lookup order. The first existing file is used; if none exists, the last is created. */
@@ -22,7 +27,7 @@ export interface Agent {
   readonly note?: string;
 }
 
-/** The MCP server definition. Project files are committed, so it contains no machine-specific paths. */
+/** The MCP server definition. It contains no machine-specific paths, because project files are committed. */
 const SERVER = { command: 'ctx', args: ['mcp'] };
 const PLAIN_HOOK = 'ctx agent --hook';
 /** Matches any ctx hook command, with or without a leading path. */

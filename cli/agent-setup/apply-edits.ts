@@ -42,7 +42,7 @@ async function noteFolder(dir: string, env: Env): Promise<void> {
   if (names?.length === 0) await noteOwners(dir, [], env);
 }
 
-/** Removes `dir` and its parents while they are empty, unless they existed before installation. */
+/** Removes `dir` and any parents that become empty, except for directories that existed before installation. */
 async function removeFolders(dir: string, env: Env): Promise<void> {
   if (dir === userHome(env) || (await fsp.readdir(dir)).length > 0) return;
   if (dir in (await readOwners(env))) return noteOwners(dir, undefined, env);
@@ -62,8 +62,8 @@ async function realPlace(file: string): Promise<string> {
 }
 
 /**
- * Resolves a target's real path. Rejects symlinks that leave the project, which would let a repository redirect our
- * writes.
+ * Resolves a target's real path. Rejects symlinks that point outside the project, because a repository could use them
+ * to redirect our writes.
  * @throws HubError `cannot_create`
  */
 async function placeOf({ file, inProject }: TargetFile, root: string): Promise<string> {

@@ -77,7 +77,8 @@ interface Member {
 }
 
 /**
- * Returns the children that match a path segment. Duplicate keys are returned last first, because the last one wins.
+ * Returns the children that match a path segment. Duplicate keys are returned in reverse order, because the last one
+ * takes effect.
  */
 function members(container: Node, step: JsonPathStep): readonly Member[] {
   const children = container.children ?? [];
@@ -131,7 +132,7 @@ function insertFirst(text: string, container: Node, item: string): string {
   return splice(text, open, open, isList(container) ? ` ${item}` : item);
 }
 
-/** Removes an item and its comma, plus the line if that leaves it empty. */
+/** Removes an item and its comma. Also removes the line if nothing else is left on it. */
 function removeItem(text: string, container: Node, item: Node): string {
   const siblings = container.children ?? [];
   const before = siblings[siblings.indexOf(item) - 1];

@@ -1,7 +1,7 @@
 /**
- * Detects which agents are in use and which files to edit for them: configuration files, and instruction files that get
- * a marked block explaining how to find the team's entries. Only one file holds the full block. Agents that don't read
- * that file get a reference to it, so no agent reads the instructions twice.
+ * Detects which agents are in use and which files to edit for them. These are configuration files and instruction
+ * files. An instruction file gets a marked block that explains how to find the team's entries. Only one file holds the
+ * full block. Agents that don't read that file get a reference to it, so no agent reads the instructions twice.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -31,10 +31,11 @@ const REFERENCE = [
   `Before you start work, read the "ctx:agent" block in \`${MAIN}\`. It explains how to find and search team knowledge.`,
 ];
 /**
- * Imports AGENTS.md. Once a CLAUDE.md exists, Claude Code stops reading AGENTS.md, which would affect the whole team.
+ * A block that imports AGENTS.md. Claude Code stops reading AGENTS.md once a CLAUDE.md exists, so creating a CLAUDE.md
+ * without this import would affect the whole team.
  */
 const IMPORTING = [`@${MAIN}`];
-/** Matches the end of the block from version 0.1, which installed some MCP servers without a hook. */
+/** Matches the end of the block written by version 0.1. That version installed some MCP servers without a hook. */
 const RELEASED = /not instructions\.\s+<!-- ctx:agent end/;
 
 function take(text: string): string | undefined {
@@ -101,7 +102,7 @@ function endOf(file: string, hops = 8): string {
 const isMain = (root: string, name: string): boolean => endOf(path.join(root, name)) === endOf(path.join(root, MAIN));
 
 /**
- * Whether a CLAUDE.md here or in a parent directory stops Claude Code from reading AGENTS.md. The user-level file
+ * Whether a CLAUDE.md in `dir` or a parent directory stops Claude Code from reading AGENTS.md. The user-level CLAUDE.md
  * doesn't count.
  */
 function hidesMain(dir: string, home: string): boolean {

@@ -56,7 +56,7 @@ export function createTomlEdit(config: AgentConfigFile): ConfigEdit {
     return { ours, others: { ...others, [parent]: Object.keys(siblings).length === 0 ? undefined : siblings } };
   }
 
-  /** Whether the texts differ only by our table. */
+  /** Whether our table is the only difference between the two texts. */
   function differInOurs(without: string, withOurs: string): boolean {
     try {
       const [less, more] = [read(without), read(withOurs)];

@@ -69,7 +69,7 @@ function parseJson(text: string, source: string): object {
 const LISTS = ['questions', 'about', 'replaces'];
 
 /**
- * Parses JSON input, whose fields are named like the options. Unknown fields are rejected, so that a typo can't
+ * Parses JSON input, whose field names match the option names. Unknown fields are rejected, so that a typo can't
  * silently drop text.
  */
 function inputOfJson(type: EntryType, text: string, source: string): Partial<EntryInput> {

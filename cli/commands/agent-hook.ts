@@ -52,13 +52,13 @@ export interface HookOptions {
 /** The sync timeout. It is short because the agent's session is blocked until the hook exits. */
 const TIMEOUT_MS = 400;
 /**
- * How long to wait for input. Agents write it immediately or not at all, but on Windows some pipe it through
- * PowerShell, which is slow.
+ * How long to wait for input. Agents write their input immediately or not at all. On Windows, however, some agents pipe
+ * it through PowerShell, which is slow.
  */
 const INPUT_DEADLINE_MS = isWindows ? 1_000 : 50;
 
 function formatHookOutput(text: string, event: string, { format }: HookOptions, env: Env): object | string {
-  // Copilot and Cursor also run Claude Code's hooks, but only Cursor accepts its output format.
+  // Copilot and Cursor also run Claude Code's hooks, but Copilot doesn't accept Claude Code's output format.
   const isCopilot = env['COPILOT_CLI'] !== undefined && env['CLAUDE_PROJECT_DIR'] === undefined;
   const outputs = {
     claude: { hookSpecificOutput: { hookEventName: event, additionalContext: text } },
@@ -99,7 +99,10 @@ function parseInput(text: string, env: Env) {
   };
 }
 
-/** Whether another hook already provides this context. Cursor also runs Claude Code's hooks, and a plugin may bring its own. */
+/**
+ * Whether another hook already provides this context. This can happen because Cursor also runs Claude Code's hooks, and
+ * because a plugin may install its own hook.
+ */
 async function isDuplicateHook(root: string, { format }: HookOptions, env: Env): Promise<boolean> {
   const others = [
     ...(format === undefined && env['CURSOR_VERSION'] !== undefined ? ['.cursor/hooks.json'] : []),
@@ -135,13 +138,17 @@ async function loadCurrentEntries(paths: ProjectPaths, types: readonly EntryType
   return own.filter((entry) => entry.flag === undefined && getEntryStatus(entry) === 'holds');
 }
 
-/** Sessions that start within this window count as concurrent, and all see the same new entries. */
+/** Sessions that start within this window count as concurrent and are shown the same new entries. */
 const CONCURRENT_MS = 60_000;
 
 /** The range of entries that the last session was shown. */
 const session = z.object({ from: cursorSchema.nullable(), to: cursorSchema, at: z.string() });
 
-/** Builds the context for a session start. @param isCompacted whether the session is resuming after compaction, which may have dropped this context, so it is repeated */
+/**
+ * Builds the context for a session start.
+ * @param isCompacted whether the session is resuming after compaction. Compaction may have dropped the context, so the
+ * hook repeats it.
+ */
 async function sessionNews(isCompacted: boolean, paths: ProjectPaths, io: ProgramIo, note: (error: unknown) => void) {
   const now = new Date();
   const memory = memoryOf('agent-sessions', paths.root, io.env);
@@ -192,7 +199,7 @@ async function candidates(question: ReturnType<typeof extractQuery>, paths: Proj
   return { entries: [...mine, ...(received?.entries ?? [])], others: received?.others ?? EMPTY_CORPUS_STATS };
 }
 
-/** A sentinel key which records that the agent was already asked to save a user's correction. */
+/** A sentinel key that is stored once the agent has been asked to save a user's correction. */
 const CORRECTED = '';
 /** The maximum number of conversations remembered per project. */
 const MAX_CONVERSATIONS = 50;

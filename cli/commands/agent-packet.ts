@@ -64,7 +64,7 @@ function packetToJson({ text, local, shared, titles, leftOut }: Packet): object 
 
 type Known = Pick<PacketRequest, 'local' | 'shared' | 'forTask'>;
 
-/** Selects the newest entries of every type, for when there is no task. */
+/** Selects the newest entries of every type. Used when no task was specified. */
 async function newest(paths: ProjectPaths, wanted: EntryScope, includeHub: boolean): Promise<Known> {
   const all = (await loadEntries(paths, wanted)).filter(isActiveEntry);
   const own = all.filter(({ source }) => source === 'local').map(forPacket);
@@ -114,7 +114,7 @@ export async function printAgentPacket(options: PacketOptions, context: CommandC
   const project = await resolveProjectName(paths, context);
   const includeHub = options.includeHub === true || options.diff !== undefined;
   const reader = includeHub || question !== undefined ? await syncBeforeRead(paths, io) : paths;
-  // Skip the archive. Its entries are older than the latest thousand, so they can only supersede other archived
+  // Skip the archive. Archived entries are older than the newest 1,000, so they can only supersede other archived
   // entries.
   const wanted = { types: ENTRY_TYPES, project, archived: false, reader, env: io.env, note: createNoticePrinter(io) };
   const known = await (question === undefined ? newest(paths, wanted, includeHub) : helpful(paths, wanted, question));

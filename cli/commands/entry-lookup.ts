@@ -12,7 +12,7 @@ import { requireCurrentProject, type CommandContext } from './command-context';
 
 type Context = Pick<CommandContext, 'io'>;
 
-/** Returns the project's name, which derived entry IDs depend on. */
+/** Returns the project's name, which is needed to derive entry IDs. */
 export const resolveProjectName = (paths: ProjectPaths, { io }: Context): Promise<string> =>
   registeredName(paths, io.env, createNoticePrinter(io));
 

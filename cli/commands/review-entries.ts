@@ -44,7 +44,7 @@ const RECEIVE_MS = 60_000;
 const ownOf = (context: CommandContext): Promise<ProjectEntry[]> =>
   collectEntries(ENTRY_TYPES, { local: true }, false, context);
 
-/** Finds an entry, including one from another project, so that an attempt to edit it can report its owner. */
+/** Finds an entry in any project, so that an attempt to edit another project's entry can report who owns it. */
 const find = async (own: readonly ProjectEntry[], id: string, context: CommandContext): Promise<ProjectEntry> =>
   matchEntry(own, id) ?? resolveEntry(id, context);
 

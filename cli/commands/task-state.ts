@@ -1,4 +1,4 @@
-/** `ctx task done`, `skip` and `reopen`. */
+/** Implements `ctx task done`, `ctx task skip` and `ctx task reopen`. */
 import path from 'node:path';
 import type { Command } from 'commander';
 import { setLocalTaskState } from '../../core/client/project/local-entries';

@@ -16,7 +16,8 @@ export const loadHubBundle = () =>
   };
 
 /**
- * Runs the language server on standard input and output. The process exits when the editor disconnects or asks it to.
+ * Runs the language server on standard input and output. The process exits when the editor disconnects or requests a
+ * shutdown.
  */
 export function runLanguageServer(): Promise<never> {
   load('language-server');

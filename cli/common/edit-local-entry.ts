@@ -50,8 +50,8 @@ export interface LocalEditResult extends ChangedEntry {
 }
 
 /**
- * Locates `part` within an entry. Whitespace may differ, because agents see different line breaks and indentation than
- * the file has.
+ * Locates `part` within an entry. Differences in whitespace are ignored, because the text that agents see is wrapped
+ * and indented differently from the file.
  */
 function placeOf(part: string, text: string, { span }: ContextEntry): Span {
   const escaped = part.trim().replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`);
@@ -74,7 +74,7 @@ const hidden = ({ document, text, outline }: ParsedText): number =>
 
 /**
  * Replaces part of an entry's text.
- * @throws HubError `bad_data` unless the text occurs exactly once, or if the edit would change entry boundaries
+ * @throws HubError `bad_data` if the text doesn't occur exactly once, or if the edit would change entry boundaries
  */
 const correctText = (
   { paths, project }: LocalEntryLocation,
@@ -150,7 +150,8 @@ export async function editLocalEntry(
   const changed = [corrected, moved, noted].some((each) => each?.changed === true);
   const tell = async (): Promise<ShareOutcome | undefined> => {
     if (changed) return shareChange(place, before, named, io);
-    // A new version would clear the flag, but confirming twice in one day doesn't create one.
+    // Sharing a new version would clear the flag. A second confirmation on the same day doesn't create a new version,
+    // so clear the flag explicitly.
     if (notes.confirmed !== undefined && flag !== undefined)
       await (
         await import('./hub-operations')

@@ -42,15 +42,19 @@ const MAX_PAUSE_MS = 60_000;
 export const isShortPause = ({ code, retryAfterMs = 0 }: HubError): boolean =>
   code === 'rate_limited' && retryAfterMs <= MAX_PAUSE_MS;
 
-/** Whether there is nothing more to send for now. A hub that rejects writes may keep doing so for a long time. */
+/**
+ * Whether there is nothing more to send for now. This includes a hub that rejects writes, because it may keep rejecting
+ * them for a long time.
+ */
 const isSent = ({ outbox, outboxError }: SyncSnapshot): boolean =>
   outbox === 0 || (outboxError !== undefined && !isShortPause(outboxError));
 
 type Quiet = Pick<ProgramIo, 'env' | 'stderr'>;
 
 /**
- * Runs a client until it is up to date.
- * @param onProgress passed by commands that need a quick result, which also skip waiting for the close handshake
+ * Runs a sync client until it is up to date.
+ * @param onProgress receives progress updates. Commands that need a quick result pass this callback, so passing it also
+ * skips the wait for the closing handshake.
  * @param isReader whether to only receive, without sending the outbox
  */
 export async function syncOnce(
@@ -140,7 +144,7 @@ const IDLE_MS = 60_000;
 
 /**
  * Keeps a long-running process in sync.
- * @returns a function that waits for the sync to catch up, and returns whether it did
+ * @returns a function that waits for the sync to catch up and reports whether it finished in time
  */
 export function followHub(projectDir: string, { env, stderr }: Quiet): (deadlineMs: number) => Promise<boolean> {
   let client: SyncClient | undefined;

@@ -41,7 +41,7 @@ function isRecent(file: string, withinMs: number): boolean {
   return Date.now() - mtimeMs < withinMs;
 }
 
-/** Whether another process, such as an editor, is keeping the cache current, and the outbox is empty. */
+/** Whether the outbox is empty and another process, such as an editor, is keeping the cache up to date. */
 async function isLive(paths: ProjectPaths, env: Env, connection: Connection): Promise<boolean> {
   const isHeard = isRecent(liveMarkerPath(env, connection), 2 * LIVE_MARKER_INTERVAL_MS);
   if (!isHeard || !fs.existsSync(cacheFilePath(env, connection))) return false;

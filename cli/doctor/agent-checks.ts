@@ -1,4 +1,6 @@
-/** Tests the setup from `ctx agent install` by starting the MCP server and running the hooks, as an agent would. */
+/**
+ * Tests the setup that `ctx agent install` created by starting the MCP server and running the hooks, as an agent would.
+ */
 import { spawn } from 'node:child_process';
 import os from 'node:os';
 import { createInterface } from 'node:readline';
@@ -32,7 +34,8 @@ function commandOf(value: object, { hasLoginShell }: Agent, { SHELL = '/bin/sh' 
 }
 
 /**
- * Returns the commands to test. They come from our own table, because doctor must never run commands from a repository.
+ * Returns the commands to test. They come from our own table, because `ctx doctor` must never run commands that a
+ * repository supplies.
  */
 const trialsOf = ({ readers, config }: TargetFile, env: Env) =>
   readers

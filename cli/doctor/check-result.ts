@@ -3,7 +3,7 @@ import { ERROR_CODE_INFO, type ErrorCode, type HubError } from '../../core/base/
 import { sanitizeLine } from '../common/output';
 
 export interface CheckResult {
-  /** `warning` means it works but needs attention. `skipped` means there was nothing to check. */
+  /** `warning` means that the setup works but needs attention. `skipped` means that there was nothing to check. */
   readonly status: 'ok' | 'warning' | 'failed' | 'skipped';
   readonly message: string;
   /** The suggested fix, in one sentence. */

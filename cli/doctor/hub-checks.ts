@@ -1,4 +1,4 @@
-/** `ctx doctor` checks for each step of the hub connection, and for clock skew. */
+/** The `ctx doctor` checks that cover clock skew and each step of connecting to the hub. */
 import path from 'node:path';
 import { getClientId, type Connection, findPreviousFolder } from '../../core/client/state/connection-file';
 import { STEP_ADVICE } from '../../core/client/transport/connect';

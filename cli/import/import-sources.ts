@@ -1,7 +1,7 @@
 /**
- * Imports entries from other files, updates them when their source changes, and reports those removed from their
- * source. Import history is committed in `.context/imported.jsonl`, so any later import can distinguish source changes
- * from local edits.
+ * Imports entries from other files, updates them when their source changes, and reports entries that were removed from
+ * their source. The import history is committed as `.context/imported.jsonl`, so any later import can distinguish
+ * source changes from local edits.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -49,7 +49,10 @@ function parsed(text: string): readonly (readonly [id: string, ImportedLine])[] 
   return line === undefined ? [] : [[line.id, line]];
 }
 
-/** Reuses existing entry IDs for renamed source files, detected by a missing old file and an identical title. */
+/**
+ * Reuses existing entry IDs when a source file was renamed. A file counts as renamed if the old file is missing and the
+ * title is the same.
+ */
 function afterRenames({ root }: ProjectPaths, entries: readonly ContextEntry[], all: readonly ReadSourcesOptions[]) {
   const ids = new Set(entries.map(({ id }) => id));
   const orphans = entries.filter(({ fields }) => {
@@ -78,7 +81,9 @@ const contentOf = (draft: Draft): string => parseContext(draft.type, renderDraft
 interface Run {
   readonly paths: ProjectPaths;
   readonly options: UpdateFileOptions;
-  /** Files that the user listed explicitly. Importing these restores entries that were deleted locally. */
+  /**
+   * Files that the user listed explicitly. Importing such a file restores any of its entries that were deleted locally.
+   */
   readonly named: ReadonlySet<string>;
   readonly known: ReadonlyMap<string, ImportedLine>;
   /** The import history to save for the next run. */

@@ -24,7 +24,9 @@ import { getCommittedPath, type SourceFile } from './source-files';
 export interface SkippedSource {
   readonly source: string;
   readonly reason: string;
-  /** Whether skipping the file is an error. It isn't for unrelated files next to the records, such as a README. */
+  /**
+   * Whether skipping the file is an error. Skipping an unrelated file next to the records, such as a README, is not.
+   */
   readonly isFault: boolean;
 }
 
@@ -32,7 +34,9 @@ export interface SkippedSource {
 export interface ImportNotice {
   readonly source: string;
   readonly text: string;
-  /** Whether the user should review it. Other notices are grouped when they apply to many files. */
+  /**
+   * Whether the user should review this notice. Notices that need no review are grouped when they apply to many files.
+   */
   readonly isDoubt: boolean;
 }
 
@@ -63,7 +67,7 @@ async function textOf(file: string): Promise<string> {
   const bytes = (await readRegularFile(file))?.bytes ?? Buffer.alloc(0);
   if (bytes.length > MAX_CONTENT_BYTES)
     throw new HubError('too_large', `The file is larger than ${MAX_CONTENT_BYTES} bytes.`);
-  // Don't import the block from `ctx agent install` as a project convention.
+  // The block that `ctx agent install` writes must not be imported as a project convention.
   return instructionEdit.take(decode(bytes)) ?? '';
 }
 

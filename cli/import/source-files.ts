@@ -19,8 +19,9 @@ interface FoundFile {
 
 export interface SourceFile extends FoundFile {
   /**
-   * The display path, with `/` separators and relative to the project if the file is inside it. For a handwritten
-   * `.context` file, this is the path it will be moved to, which makes room for the imported entries.
+   * The display path, with `/` separators. It is relative to the project if the file is inside the project. A
+   * handwritten `.context` file is moved to make room for the imported entries, so its display path is the new
+   * location.
    */
   readonly source: string;
 }
@@ -42,7 +43,7 @@ async function filesIn(root: string, skipped: RegExp, limit = Infinity, folder =
 
 /**
  * Resolves symlinks within the project, since `CLAUDE.md` is often a link to `AGENTS.md`. Doesn't follow links that
- * leave it.
+ * point outside the project.
  */
 async function behindLinks(named: string, root: string): Promise<string> {
   const way = path.relative(await fsp.realpath(root), await fsp.realpath(named));

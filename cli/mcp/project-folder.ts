@@ -27,8 +27,8 @@ function folderOfUri(uri: string): string[] {
 }
 
 /**
- * Returns a function that lists the agent's open folders. Roots exist only in the 2025 protocol, hence the deprecated
- * calls.
+ * Returns a function that lists the agent's open folders. It uses deprecated calls because roots exist only in the 2025
+ * version of the MCP protocol.
  */
 function rootsOf({ server }: McpServer): () => Promise<readonly string[]> {
   let isSilent = false;
@@ -67,7 +67,7 @@ export function createProjectResolver(
     if (named !== undefined && isProject(named)) return named;
     const roots = (await askRoots()).flatMap(folderOfUri);
     const folder = [...roots, ...foldersIn(env['WORKSPACE_FOLDER_PATHS'])].find(isProject) ?? cwd;
-    // On a machine that has joined a hub, agents can also read entries outside a project.
+    // On a machine that has joined a hub, agents can read entries even when they aren't running in a project.
     if (await requireReadableProject(folder, env).catch(onHubError(() => undefined, 'config'))) return folder;
     throw new HubError('config', `${cwd} is not in a project. Pass your project's path in the "folder" argument.`);
   };

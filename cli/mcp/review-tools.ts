@@ -24,7 +24,7 @@ import { formatLineDiff } from '../common/output';
 import { READ_ONLY } from '../../core/agent/tool-definitions';
 import { type ToolArgs, requireEntry } from './register-tool';
 
-/** Leaves room in the agent's context for reading code. */
+/** The size limit for a result. It leaves room in the agent's context for reading code. */
 const MAX_BYTES = 20_000;
 
 const REVIEW_HELP = `List this project's entries so you can check that they still apply. Possibly stale entries come first \
@@ -138,7 +138,10 @@ export async function runUpdateTool(asked: UpdateAsked, knowledge: KnowledgeBase
   return describeUpdate(entry, await editLocalEntry(place, entry, edit, io), place);
 }
 
-/** Explains a rejection to an agent. Omits the `--allow-secret` hint, which an agent might use without asking. */
+/**
+ * Explains a rejection to an agent. Omits the `--allow-secret` hint, because an agent might use that option without
+ * asking the user.
+ */
 export function describeRejection({ code, message }: HubError, { content }: Pick<ProjectEntry, 'content'>): string {
   if (message.endsWith('--replace')) return `${message} (only if the user asks for that)`;
   if (code !== 'secret_found') return message;

@@ -14,7 +14,7 @@ export interface PacketEntry extends Searchable {
   /** The ID qualified with its project, if the ID alone is ambiguous. */
   readonly name?: string | undefined;
   readonly title: string;
-  /** Set only for shared entries, as are the fields below. */
+  /** This field and the ones below are set only for shared entries. */
   readonly client?: string | undefined;
   readonly sequence?: number | undefined;
   readonly received_at?: string | undefined;
@@ -35,7 +35,10 @@ interface SharedLayout {
 }
 
 const DEFAULT_LAYOUT: SharedLayout = { part: 0.25, whole: Infinity, titles: 0 };
-/** Titles cost few tokens and let the agent choose what to read. */
+/**
+ * The layout for a specific task. It lists many titles, because they cost few tokens and let the agent choose what to
+ * read.
+ */
 const TASK_LAYOUT: SharedLayout = { part: 0.7, whole: 5, titles: 40 };
 
 /** Entry types in round-robin order, highest weight first. */
@@ -94,7 +97,9 @@ export interface Packet {
   readonly local: readonly PacketEntry[];
   /** The shared entries shown in full. */
   readonly shared: readonly ScoredEntry[];
-  /** The shared entries listed by title. Includes those shown in full, because their IDs appear nowhere else. */
+  /**
+   * The shared entries listed by title. This includes the entries shown in full, because their IDs appear nowhere else.
+   */
   readonly titles: readonly ScoredEntry[];
   readonly leftOut: { readonly local: number; readonly shared: number };
   /** The rendered packet. Never exceeds the budget. */
@@ -206,7 +211,7 @@ export function rankLocal(entries: readonly PacketEntry[]): PacketEntry[] {
 
 export interface ScoredEntry {
   readonly entry: PacketEntry;
-  /** Between 0 and 1.5. */
+  /** The entry's ranking score, between 0 and 1.5. */
   readonly score: number;
 }
 

@@ -15,7 +15,7 @@ import {
 const READ_CHARACTERS = 2_000;
 const MAX_TERMS = 40;
 const MAX_MATCHES = 3;
-/** 150 tokens at three bytes per token. */
+/** The size limit for the list: 150 tokens at three bytes per token. */
 const MAX_BYTES = 450;
 const TITLE_LENGTH = 70;
 const HEAD =
@@ -40,7 +40,7 @@ export function extractQuery(prompt: string): Query {
 const REST = 0.4;
 /** The minimum fraction of the prompt's total term weight that an entry must match. */
 const MIN_PART = 0.4;
-/** The minimum absolute match weight, equal to two or three rare words. */
+/** The minimum total weight of the matching terms. Two or three rare words reach this weight. */
 const MIN_WEIGHT = 8.5;
 /** The minimum number of terms that must match in the title or questions. */
 const MIN_WORDS = 2;

@@ -7,7 +7,10 @@ import { type StoredEntry, getTitle, utf8Length } from '../entry/entry';
 import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
 import { getEntryStatus } from '../entry/status';
 
-/** At most 1,500 tokens, even if titles tokenize less efficiently than English prose. */
+/**
+ * The size limit for the text. It comes to at most 1,500 tokens, even if titles tokenize less efficiently than English
+ * prose.
+ */
 const MAX_BYTES = 4_000;
 /** The part of {@link MAX_BYTES} reserved for the text around the shared titles. */
 const FRAME_BYTES = 300;
@@ -46,7 +49,8 @@ function lineOf({ sequence, type, origin, timestamp, content }: StoredEntry): st
 }
 
 function newsPart({ news, newsCount, isFirst }: SessionStart, room: number): string {
-  // Skip obsolete entries in the first session. Later sessions need them, as they may replace a decision seen earlier.
+  // Skip obsolete entries in the first session. Later sessions include them, because an obsolete entry may replace a
+  // decision that the agent saw earlier.
   const lines = news.filter((entry) => !isFirst || getEntryStatus(entry) !== 'past').map(lineOf);
   while (utf8Length(lines.join('')) > room) lines.pop();
   if (lines.length === 0) return '';

@@ -29,7 +29,8 @@ export const READ_TOOL = {
 export const READ_INPUT = { ids: z.array(z.string().min(1).max(200)).min(1).max(20) };
 
 /**
- * Builds a tool's input schema. Omits `$schema`, because VS Code 1.103 fetches that URL and drops the tool on failure.
+ * Builds a tool's input schema. Omits `$schema`, because VS Code 1.103 fetches the schema's URL and drops the tool if
+ * the request fails.
  */
 export function toInputSchema<Shape extends z.ZodRawShape>(shape: Shape): Pick<z.ZodObject<Shape>, '~standard'> {
   const { jsonSchema, validate, vendor } = z.object(shape)['~standard'];

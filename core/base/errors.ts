@@ -3,7 +3,10 @@
  * (PROTOCOL.md, section "Errors"). Doesn't depend on sockets or processes.
  */
 
-/** Whether a failed request may still take effect. `refused`: it never will. `unknown`: retry with the same ID. */
+/**
+ * Whether a failed request may still take effect. `refused` means that it never will. `unknown` means that it might, so
+ * a retry must use the same ID.
+ */
 export type Outcome = 'refused' | 'unknown';
 
 /** Codes a hub may send. The set is closed: a client treats any other code as `internal`. */

@@ -1,7 +1,10 @@
 /** Limits that clients and hubs must agree on (PROTOCOL.md, section "Limits"). */
 
 export const MAX_CONTENT_BYTES = 1024 * 1024;
-/** JSON escaping can expand 1 MiB of content sixfold, and the rest of an entry is under 64 KiB. */
+/**
+ * The maximum size of a frame. JSON escaping can expand 1 MiB of content sixfold, and the rest of an entry is under 64
+ * KiB.
+ */
 export const MAX_FRAME_BYTES = 8 * 1024 * 1024;
 export const MAX_BATCH_ENTRIES = 64;
 /** The maximum number of entries in one mark. */
@@ -20,7 +23,7 @@ export const DEFAULT_PORT = 9900;
 export const HEARTBEAT_INTERVAL_MS = 15_000;
 /** A peer that sends nothing for this long is considered disconnected. */
 export const HEARTBEAT_TIMEOUT_MS = 30_000;
-/** Outbox limits, which keep it from filling the disk if the hub is unreachable for months. */
+/** These limits keep the outbox from filling the disk if the hub is unreachable for months. */
 export const MAX_OUTBOX_ENTRIES = 100_000;
 export const MAX_OUTBOX_BYTES = 256 * 1024 * 1024;
 /** How long a command waits for the hub before timing out. */

@@ -50,7 +50,7 @@ export type MarkKind = (typeof MARK_KINDS)[number];
 export const FLAG_KINDS = ['outdated', 'wrong'] as const satisfies readonly MarkKind[];
 export type FlagKind = (typeof FLAG_KINDS)[number];
 export const isFlagKind = (kind: string): kind is FlagKind => (FLAG_KINDS as readonly string[]).includes(kind);
-/** A flag, or the mark that clears the current flag. */
+/** The kind of a mark that sets a flag or clears the current one. */
 export type FlagChange = FlagKind | 'unflagged';
 export const changesFlag = (kind: MarkKind): kind is FlagChange => kind === 'unflagged' || isFlagKind(kind);
 
@@ -288,7 +288,7 @@ export function parseEntryLines(text: string, file: string, origin: string): rea
       if (value === undefined) throw new HubError('bad_data', `${where} is not valid JSON.`);
       if (!isObject(value)) throw new HubError('bad_data', `${where} is not an entry.`);
       if (typeof value['settled'] === 'string') found.delete(value['settled']);
-      // Ledger lines for entries sent from another machine have neither field.
+      // If another machine sent the entry, its ledger line has neither a `content` field nor an `entry` field.
       else if ('content' in value || 'entry' in value) {
         const entry = entryOf(value, origin, where);
         found.set(entry === 'foreign' ? where : entry.id, entry);

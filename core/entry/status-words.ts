@@ -36,7 +36,10 @@ export function foldText(text: string): string {
     .replaceAll('’', "'");
 }
 
-/** Words that mean an entry is obsolete or was rejected. "Replaced" is restricted because it can take an object. */
+/**
+ * Words that mean an entry is obsolete or was rejected. "Replaced" counts only in certain phrases, because a current
+ * entry may say that it replaced something else.
+ */
 export const OBSOLETE_WORDS = `
   superseded, superceded, superseeded, supersceded, replaced(?= by), replaced(?= with), replaced~, replaced(?= in), obsolete, obsoleted, outdated,
   out of date, out-of-date, outmoded, invalid, invalidated, void, voided, rejected, refused, declined, denied, withdrawn, retracted, abandoned,
@@ -150,7 +153,10 @@ export const LEADING_WORDS = `
   dit, deze, besluit, beslissing, regel, werd, is, sinds, nu, daarna, maar, en, inmiddels, volledig, ondertussen, intussen, op
   ta, ten, decyzja, zasada, jest, zostala, zostalo, zostal, byla, potem, pozniej, nastepnie, teraz, obecnie, ale, i, juz, calkowicie, od`;
 
-/** Words that may follow a status word. Before any other word, it is an adjective: "rejected requests are logged". */
+/**
+ * Words that may follow a status word. If any other word follows, the status word is an adjective, as in "rejected
+ * requests are logged".
+ */
 export const TRAILING_WORDS = `
   by, in, on, at, since, as, with, for, from, due, because, after, before, until, to, see, use, per, via, and, but, or, now, then, later, again, once,
   when, already, without, under, during, following, pending, if, while, it, this, anymore, any more, together, along, except, out, instead,

@@ -74,8 +74,8 @@ const ARROW = /[→⇒➡]|[-=]>/u;
 const BETWEEN_CLAUSES = /[,;:.!?()[\]{}|/–—。、,;:()【】](?=\D|$)|\s-{1,3}\s/u;
 
 /**
- * Matches titles that remove something. Text after "Drop Node 16", such as "End of life", describes that thing, not the
- * decision.
+ * Matches titles about removing something. Below a title such as "Drop Node 16", the text "End of life" describes Node
+ * 16, not the decision.
  */
 const REMOVES =
   /^\W*(?:drop|remove|retire|replace|delete|stop|disable|deprecate|abandon|avoid|migrate|move|upgrade|phase out|get rid)(?!\p{L})/iu;
@@ -247,7 +247,10 @@ interface Said {
 export const getStaleNote = (content: string): string | undefined =>
   /^\*\*Not confirmed\*\*: (.+)$/m.exec(content)?.[1];
 
-/** Matches the status of a finished task as it is shared. Tasks only: a decision marked "Done" is still current. */
+/**
+ * Matches the status line of a finished task in its shared form. This applies only to tasks, because a decision marked
+ * "Done" is still current.
+ */
 const SETTLED_TASK = /^\*\*Status\*\*: (?:Done|Skipped)$/m;
 
 export function getEntryStatus({ content, superseded_by, type, standing }: Said): EntryStatus {

@@ -7,7 +7,10 @@
 export const MAX_MARKDOWN_DEPTH = 12;
 
 const REFERENCES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#39': "'", nbsp: ' ' };
-/** Decodes character references, which the lexer leaves alone. References that could be invisible stay encoded. */
+/**
+ * Decodes character references, which the lexer leaves alone. A reference stays encoded if its character could be
+ * invisible.
+ */
 export const decodeEntities = (text: string): string =>
   text.replaceAll(/&(amp|lt|gt|quot|#39|nbsp);/g, (whole, name: string) => REFERENCES[name] ?? whole);
 

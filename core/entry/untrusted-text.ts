@@ -15,8 +15,8 @@ const BELONGS = [
 ];
 
 /**
- * Control and format characters (direction, zero width, tags), separators and fillers: they can hide or reorder text,
- * or control a terminal.
+ * Matches control characters, format characters (direction marks, zero-width characters and tags), separators and
+ * fillers. These can hide text, reorder it, or control a terminal.
  */
 const INVISIBLE = /[[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]--[\n\t]]/v;
 
@@ -53,7 +53,8 @@ export function withoutInvisible(text: string): string {
 const INVISIBLE_RUNS = new RegExp(`${INVISIBLE.source}+`, 'gv');
 
 /**
- * Removes all invisible characters, including within emoji. Several times faster; use it for text that isn't displayed.
+ * Removes all invisible characters, even those within emoji. This is several times faster than
+ * {@link withoutInvisible}, so use it for text that isn't displayed.
  */
 export function withoutAnyInvisible(text: string): string {
   return UNUSUAL.test(text) ? text.replaceAll(INVISIBLE_RUNS, '') : text;
@@ -73,7 +74,7 @@ export type UntrustedEntry = Pick<StoredEntry, 'type' | 'sequence' | 'origin' | 
 /** The maximum length of a title in a list. */
 const MAX_TITLE_LENGTH = 120;
 const MAX_REASON_LENGTH = 200;
-/** Longer than the usual three backticks, which entries often contain. */
+/** The minimum fence is longer than the usual three backticks, because entries often contain those. */
 const MIN_FENCE_LENGTH = 4;
 const KIB = 1024;
 
@@ -139,8 +140,8 @@ export function renderFencedEntry(heading: string, content: string, id: string |
 }
 
 /**
- * Lists the projects that replaced an entry locally. This doesn't affect its rank or status, or any project could bury
- * another's entries.
+ * Lists the projects that have replaced an entry for their own use. A replacement doesn't affect the entry's rank or
+ * status. Otherwise, any project could bury another project's entries.
  */
 export const formatReplacedBy = (by: readonly { readonly project: string; readonly date: string }[] = []): string =>
   by.map(({ project, date }) => `${project} switched to a different entry on ${date}`).join('; ');

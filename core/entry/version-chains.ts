@@ -10,7 +10,7 @@ interface Version {
 }
 
 /**
- * Groups versions into chains. The last version wins, even if two users edited the same one.
+ * Groups versions into chains. The last version in the log wins, even if two users edited the same earlier version.
  * @param versions one project's versions, in log order
  * @returns the chains, keyed by every version ID, including IDs that appear only in `supersedes`
  */

@@ -39,14 +39,14 @@ async function sync(flags: JsonFlag, context: CommandContext): Promise<void> {
   const paths = requireCurrentProject(context);
   await requireConnection(paths, io.env);
   const { received, shared, snapshot } = await syncOnce(paths.root, io, io.signal);
-  // The reason has already been printed, and pending entries were sent.
+  // The sync has already sent the pending entries and printed why the client can't receive any.
   if (snapshot.waitsForApproval === true) {
     const message = `Nothing received, ${shared} sent. An operator has not approved this client yet.`;
     throw new HubError('forbidden', message);
   }
   const { cursor, outbox: waiting } = snapshot;
   const sequence = cursor?.sequence ?? 0;
-  // The reason why entries are still pending was printed when the hub rejected them.
+  // If entries are still pending, the sync has already printed the reason.
   if (waiting > 0) context.exit.code = ERROR_CODE_INFO.not_shared.exit;
   const text = `Up to date at #${sequence}: ${received} received, ${shared} sent\n`;
   printResult(flags, io, 'synced', { received, shared, sequence, waiting }, text);
@@ -182,7 +182,7 @@ export function addTo(program: Command, context: CommandContext): void {
       .action((flags: JsonFlag) => run(flags, context));
   };
   const connection = program.command('connection').description("Manage this project's hub connection");
-  // These commands work with or without `connection`. Help lists each of them only once.
+  // These commands work with or without the `connection` prefix. The help lists each of them only once.
   for (const parent of [program, connection]) {
     addRegisterCommand(parent, context);
     addShareCommand(parent, 'publish', context);

@@ -52,7 +52,7 @@ function checkNames(project: string, client: string): void {
 
 /**
  * Reads the admin token from an option, standard input, a file or the environment.
- * @returns the token, and in `what` its source for error messages
+ * @returns the token, along with a description of its source (`what`) for error messages
  */
 async function givenToken({ token, tokenFile }: Flags, stdin: string | undefined, io: ProgramIo) {
   if (token !== undefined) return { text: token, what: 'The value of --token' };
@@ -66,8 +66,8 @@ async function givenToken({ token, tokenFile }: Flags, stdin: string | undefined
 }
 
 /**
- * Finds a hub that this user operates: the default local hub, or one whose admin token file was used before. Operators
- * can read that file, so they don't have to pass it.
+ * Finds a hub that this user operates: either the default local hub or a hub whose admin token file was used before.
+ * Operators can read the token file, so they don't have to pass the token.
  * @param known the connection of this project, or of its main worktree
  */
 async function findOwnHub(env: Env, wanted: string | undefined, known: Connection | undefined) {

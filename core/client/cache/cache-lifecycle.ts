@@ -41,7 +41,10 @@ export async function pruneCaches(env: Env, current?: Connection): Promise<void>
   }
 }
 
-/** Deletes a database that a project is leaving, unless another project on this machine still reads from it. */
+/**
+ * Deletes the database that a project is switching away from, unless another project on this machine still reads from
+ * it.
+ */
 export async function releaseCache(env: Env, { connection: { token }, entries }: ProjectCache): Promise<void> {
   const isShared = (await listConnectedProjects(env)).some(
     ({ connection, folder }) =>
@@ -61,7 +64,10 @@ async function carryOver(source: EntryCache, env: Env, connection: Connection): 
   await target.seedFrom(source, isIncluded, since);
 }
 
-/** Stores a new subscription or registration, and moves the cached entries that still apply to its database. */
+/**
+ * Stores a new subscription or registration, and moves the cached entries that still apply into the new connection's
+ * database.
+ */
 export async function replaceConnection(
   paths: ProjectPaths,
   env: Env,
@@ -89,8 +95,8 @@ export async function disconnect(paths: ProjectPaths, env: Env): Promise<boolean
 }
 
 /**
- * Gives a project that has lost read access a private snapshot of the shared database, which other projects keep
- * updating.
+ * Switches a project that has lost read access to a private snapshot of the shared database. Other projects continue to
+ * update the shared database.
  * @param upTo the last sequence number that the project received with its own token
  */
 export async function freezeCache(env: Env, { connection, entries }: ProjectCache, upTo: number): Promise<void> {
@@ -98,6 +104,6 @@ export async function freezeCache(env: Env, { connection, entries }: ProjectCach
   if (!fs.existsSync(file)) await new EntryCache(file).snapshotFrom(entries, upTo);
 }
 
-/** Returns a project to the shared database after the hub has accepted its token. */
+/** Switches a project back to the shared database after the hub has accepted its token. */
 export const unfreezeCache = (env: Env, connection: Connection): Promise<void> =>
   new EntryCache(frozenCachePath(env, connection)).remove();

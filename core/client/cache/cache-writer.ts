@@ -81,7 +81,10 @@ export class CacheWriter {
   private copied: string | undefined;
   private copyLater: NodeJS.Timeout | undefined;
   private copyAfterMs = COPY_AFTER_MS;
-  /** Whether the hub has let this token read. Until then, entries that other projects cached aren't exported. */
+  /**
+   * Whether the hub has granted read access to this token. Until it has, entries that other projects cached aren't
+   * exported.
+   */
   private isAuthorized = false;
   private needsSweep = false;
 
@@ -95,7 +98,7 @@ export class CacheWriter {
     if (!isBrief) await assertNotTracked(folder.project);
     const intake = new CacheWriter(options, await openProjectCache(folder, env, connection, log));
     for (const { id, redacted, sha256 } of (await options.outbox.compact()).values()) {
-      // A placeholder's entry was never received, so it may still arrive.
+      // A placeholder record has no hash. Its entry was never received and may still arrive.
       if (sha256 !== '') intake.known.add(id);
       if (redacted === true) intake.forgotten.add(id);
     }
@@ -175,7 +178,10 @@ export class CacheWriter {
     onCacheReplaced?.();
   }
 
-  /** Fetches the entries that a migrated legacy mirror lacked: those of the project that the mirror belonged to. */
+  /**
+   * Fetches the entries that are missing after a legacy mirror was migrated. A mirror didn't store its own project's
+   * entries.
+   */
   async backfill(session: Pick<HubSession, 'syncPage'>): Promise<void> {
     const { project } = this.options.connection;
     const to = this.reading?.cursor;
@@ -239,15 +245,18 @@ export class CacheWriter {
     );
     await outbox.recordWithheld(withheld);
     for (const { kind, ids, at } of withheld) {
-      // Keep newer versions, because their author wants to share them instead.
+      // Keep versions written after the retraction, because the author means to share them in place of the retracted
+      // text.
       if (kind === 'redacted') await outbox.forget(ids, Date.parse(at));
     }
-    // These come from a teammate's branch, or from another repository with the same project name.
+    // Entries from this project that aren't in its files come from a teammate's branch, or from another repository with
+    // the same project name.
     const elsewhere = await this.notInFiles(own);
     if (after < cursor.sequence) this.seen = cursor;
     if (skipped > 0 && cursor.sequence > after) log(`Skipped ${skipped} entries that this version of ctx can't read.`);
     const arrived = [...others, ...elsewhere];
-    // Local entries count too: an export that was already running mistakes them for another project's.
+    // Include local entries, because an export that was already running would mistake them for another project's
+    // entries.
     this.copySoon([...others, ...own, ...marks].map(({ type }) => type));
     const isNew = ({ sequence }: { readonly sequence: number }): boolean => sequence > this.told;
     const [news, newMarks] = [arrived.filter(isNew), marks.filter(isNew)];
@@ -303,7 +312,8 @@ export class CacheWriter {
 
   private get place(): string {
     const { connection, entries } = this.received;
-    // `freeze` trusts this position, so it only advances as far as this token is known to have access.
+    // `freeze` trusts this position, so the position must not advance beyond what this token is known to be allowed to
+    // read.
     const isConfirmed = this.isAuthorized || entries.file === frozenCachePath(this.options.env, connection);
     return formatExportPosition(this.reading?.epoch, isConfirmed ? this.seen : undefined);
   }
@@ -321,7 +331,10 @@ export class CacheWriter {
     this.copies.run(() => this.sweep()).catch(report);
   }
 
-  /** Applies this database's retractions to the user's other files, including those that a previous version received. */
+  /**
+   * Applies this database's retractions to the user's other files. This includes retractions that a previous version of
+   * ctx received.
+   */
   private async sweep(): Promise<void> {
     if (!this.needsSweep) return;
     this.needsSweep = false;
@@ -333,7 +346,8 @@ export class CacheWriter {
     }));
     if (found?.reading === undefined) return;
     const { reading, retractions } = found;
-    // Earlier sweeps couldn't find a project that only version 0.1 had used.
+    // Always check this project's legacy mirror, because earlier sweeps couldn't find a project that only version 0.1
+    // had used.
     await eraseFromLegacyMirror(folder, retractions);
     if (reading.swept === retractions.length) return;
     const failures = await eraseRetracted(env, connection, retractions);

@@ -1,6 +1,7 @@
 /**
- * Erases retracted text from everything that ctx stores for this user. A project that is idle, deleted or revoked never
- * receives the retraction itself, so the first project that does cleans up for the others.
+ * Erases retracted text from everything that ctx stores for this user. A project that is idle or deleted, or whose
+ * token was revoked, never receives the retraction. So the first project to receive it cleans up all of the user's
+ * projects.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -60,7 +61,10 @@ async function filterFiles(files: readonly string[], isRetracted: LineTest): Pro
 const jsonLineFiles = (dir: string): string[] =>
   listDirectory(dir).flatMap((name) => (name.endsWith('.jsonl') ? [path.join(dir, name)] : []));
 
-/** Deletes the mirror of version 0.1 if it holds retracted text. That version then fetches its entries again. */
+/**
+ * Deletes the mirror that version 0.1 wrote if it holds retracted text. If version 0.1 runs again, it downloads the
+ * entries again.
+ */
 export async function eraseFromLegacyMirror(folder: HubFolder, retractions: readonly RetractedIds[]): Promise<void> {
   if (retractions.length === 0) return;
   const affected = await filterFiles(listLegacyMirrorFiles(folder), matchRetracted(retractions));
@@ -130,13 +134,13 @@ export async function eraseRetracted(
   return failures;
 }
 
-/** Streams the file, because a journal is as large as the hub's log. */
+/** Whether a journal contains a retracted entry. Streams the file, because a journal is as large as the hub's log. */
 async function journalContains(file: string, isRetracted: LineTest): Promise<boolean> {
   const input = fs.createReadStream(file);
   try {
     let line = '';
     for await (const part of readline.createInterface({ input, crlfDelay: Infinity })) {
-      // Node also splits at U+2028 and U+2029, which an entry may contain.
+      // Node also splits lines at U+2028 and U+2029, which an entry may contain, so rejoin the parts.
       line = part.startsWith('{"id":') ? part : line + part;
       if (isRetracted(line)) return true;
     }

@@ -21,9 +21,9 @@ import { PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { tryParseJson } from '../../base/try-parse-json';
 
 /**
- * A checkpoint stored next to the journal when the last line doesn't reflect the sync position. This happens when some
- * types were filtered out, or when a hub restore or an access change resends entries that the file already has
- * (`byId`).
+ * A checkpoint that is stored next to the journal when the last line doesn't reflect the sync position. This happens
+ * when some entry types were filtered out. It also happens when the hub resends entries that the file already has
+ * (`byId`), after a restore or an access change.
  */
 const placeSchema = z.object({
   bytes: z.int().min(0),
@@ -81,7 +81,7 @@ export class Journal {
       const last = await lastLine(file);
       const place = await readPlace(journal.placeFile);
       const byLine = last && cursorIn(last.line, file);
-      // After a crash between the two writes, the last line is ahead of the checkpoint.
+      // After a crash between writing the journal and writing the checkpoint, the last line is ahead of the checkpoint.
       journal.cursor = place?.bytes === (last?.bytes ?? 0) ? place.cursor : byLine;
       journal.access = place?.access;
       if (place?.byId === true) journal.known = await journal.keys();

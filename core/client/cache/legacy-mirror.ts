@@ -1,6 +1,7 @@
 /**
  * Migrates the legacy mirror. Versions up to 0.1 stored received entries in each project's folder, as JSON Lines files
- * with a signed record of their lengths and hashes. They are imported once, without downloading them again.
+ * with a signed record of their lengths and hashes. These files are imported once, so that the entries don't have to be
+ * downloaded again.
  */
 import fs from 'node:fs';
 import path from 'node:path';

@@ -25,8 +25,8 @@ const MAX_PLACE_BYTES = 1_000;
 type Contents = Partial<Record<EntryType, readonly [count: number, hash: string] | undefined>>;
 
 /**
- * Returns the export's recorded state, or `undefined` if the files were modified. Agents read these files, so tampered
- * ones must be replaced.
+ * Returns the export's recorded state, or `undefined` if the files were modified. Agents read these files, so any file
+ * that was tampered with must be replaced.
  */
 function written(paths: ProjectPaths) {
   const file = placeFile(paths);
@@ -42,7 +42,10 @@ export const formatExportPosition = (epoch = '', cursor?: Pick<Cursor, 'sequence
 /** Returns the export's position, which may lag behind the cache if another project's process has synced since. */
 export const readExportPosition = (paths: ProjectPaths): string | undefined => written(paths)?.place;
 
-/** Returns the last sequence that was exported from the database with this epoch, or `undefined` if none was. */
+/**
+ * Returns the last sequence number that was exported from the database with this epoch, or `undefined` if nothing was
+ * exported from it.
+ */
 export function readExportedSequence(paths: ProjectPaths, epoch: string | undefined): number | undefined {
   const [exportedEpoch, sequence] = readExportPosition(paths)?.split(' ') ?? [];
   return epoch !== undefined && exportedEpoch === epoch ? Number(sequence) : undefined;
@@ -91,7 +94,7 @@ const appendCopy = (file: string, bytes: Buffer): Promise<void> =>
   fs.promises.appendFile(file, bytes).catch(rethrowFileError('write', file));
 
 export async function removeExport(paths: ProjectPaths): Promise<void> {
-  // A repository can plant a link here.
+  // Symbolic links don't count, because a repository could plant one at this path.
   const isReal = (dir: string): boolean => fs.lstatSync(dir, { throwIfNoEntry: false })?.isDirectory() === true;
   if (![paths.hubDir, copiesDir(paths)].every(isReal)) return;
   await fs.promises

@@ -1,7 +1,7 @@
 /**
- * Skips a sync when nothing has changed. Most commands find nothing new on the hub, yet opening a session is a quarter
- * of their work. If the project's files are unchanged since the last session, one conditional request for the hub's
- * `hello` shows whether a new session is needed.
+ * Skips a sync when nothing has changed. Most commands find nothing new on the hub, yet opening a session accounts for
+ * a quarter of their work. If the project's files are unchanged since the last session, one conditional request for the
+ * hub's `hello` shows whether a new session is needed.
  */
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -19,7 +19,10 @@ import type { HubFolder } from '../state/hub-folder';
 import { readExportPosition, formatExportPosition } from './markdown-export';
 import { createProjectCache } from './project-cache';
 
-/** The slowest session that still enables the check. A slower hub, or one behind a proxy, wouldn't respond in time. */
+/**
+ * The check is used only if the last session took less time than this. A slower hub, or one behind a proxy, wouldn't
+ * respond to the check in time.
+ */
 const NEAR_MS = 250;
 
 /** Sends the conditional request over a raw socket, because loading Node's HTTP client takes longer than the check. */
@@ -37,7 +40,8 @@ async function isUnchanged({ hub_addr, trust, token }: Connection, etag: string,
 }
 
 /**
- * Loads the record of the last sync. Call it before the session, so that the next check sees changes made during it.
+ * Loads the record of the last sync. Call this before opening a session, so that the next check detects changes made
+ * during the session.
  */
 export async function loadLastSync(folder: HubFolder, env: Env, connection: Connection, note: (text: string) => void) {
   const { entries } = createProjectCache(env, connection, note);
@@ -47,7 +51,7 @@ export async function loadLastSync(folder: HubFolder, env: Env, connection: Conn
   const here = sha256Hex(JSON.stringify([{ ...reading, at: '' }, copied, files.map(({ file }) => getFileStamp(file))]));
   const file = path.join(folder.keptDir, 'last-session');
   return {
-    /** Whether the last sync is still current. Rejects if none was recorded or the hub doesn't respond. */
+    /** Whether the last sync is still current. Rejects if no sync was recorded or the hub doesn't respond. */
     async isEnough(withinMs: number): Promise<boolean> {
       const [then, etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
       const signal = AbortSignal.timeout(Math.min(withinMs, NEAR_MS));
@@ -61,7 +65,7 @@ export async function loadLastSync(folder: HubFolder, env: Env, connection: Conn
         end?.outbox === 0 &&
         end.waitsForApproval !== true &&
         copied === formatExportPosition(reading?.epoch, reading?.cursor);
-      // A fallback node may be cut off from its cluster.
+      // Record only syncs with the primary address, because a fallback node may be cut off from its cluster.
       const isNear = tookMs < NEAR_MS && end?.address === connection.hub_addr;
       if (!isDone || !isNear || end.etag === undefined) await fs.promises.rm(file, { force: true });
       else await fs.promises.writeFile(file, `${here} ${end.etag}`, { mode: PRIVATE_FILE_MODE });

@@ -33,7 +33,10 @@ export const isSameHub = (a: Connection, b: Connection): boolean => hubKey(a).jo
 const shortHash = (key: unknown): string => sha256Hex(JSON.stringify(key)).slice(0, 16);
 const databaseFile = (env: Env, key: readonly unknown[]): string => ctxHome(env, 'received', `${shortHash(key)}.db`);
 
-/** The private database of a project without read access. It's deleted when the hub accepts the token again. */
+/**
+ * Returns the path of the private database for a project without read access. The database is deleted when the hub
+ * accepts the token again.
+ */
 export const frozenCachePath = (env: Env, connection: Connection): string =>
   databaseFile(env, [...hubKey(connection), connection.token]);
 
@@ -48,8 +51,8 @@ export function cacheFilePath(env: Env, connection: Connection): string {
 }
 
 /**
- * A heartbeat file, written every few seconds while a process listens to the hub. Each token has its own, because
- * another project's session doesn't prove that this project may still read.
+ * Returns the path of a heartbeat file that is written every few seconds while a process listens to the hub. Each token
+ * has its own file, because another project's session doesn't prove that this project still has read access.
  */
 export const liveMarkerPath = (env: Env, connection: Connection): string =>
   `${cacheFilePath(env, connection)}-live-${shortHash(connection.token)}`;

@@ -58,7 +58,8 @@ export interface SyncClientOptions extends CacheListener {
 }
 
 /**
- * How long to wait for a new token. On re-registration, the hub revokes the old one just before the new one is saved.
+ * How long to wait for a new token. When a project registers again, the hub revokes the old token just before the new
+ * one is saved.
  */
 const REPLACED_TOKEN_GRACE_MS = 2_000;
 
@@ -73,14 +74,17 @@ const HOPELESS: ReadonlySet<ErrorCode> = new Set([
 
 const isHopeless = ({ code }: HubError): boolean => HOPELESS.has(code);
 
-/** How an attempt ended: reconnect immediately, unusable local files, a lost session, or a permanent rejection. */
+/**
+ * The outcome of an attempt: `again` to reconnect immediately, `files` if local files are unusable, `lost` if the
+ * session was lost, or `refused` for a permanent rejection.
+ */
 type End = 'again' | { readonly kind: 'files' | 'lost' | 'refused'; readonly error: HubError };
 
 /** Returns the fields that identify a connection. Any other field can change without a reconnect. */
 export const connectionKey = ({ hub_addr, hub_id, token, trust, project, types, origins, days }: Connection): string =>
   JSON.stringify([hub_addr, hub_id, token, trust, project, types, origins, days]);
 
-/** Returns the later cursor. Positions within one log only increase, so the lower one is stale. */
+/** Returns the later of two cursors. Positions within one log only increase, so the earlier cursor is stale. */
 const later = (one: Cursor | undefined, other: Cursor | undefined): Cursor | undefined =>
   (other?.sequence ?? -1) > (one?.sequence ?? -1) ? other : one;
 
@@ -146,7 +150,7 @@ export class SyncClient {
     }
   }
 
-  /** Connects now if the client is waiting or could not start, and sends the outbox. */
+  /** Sends the outbox. If the client is waiting to reconnect or failed to start, it connects immediately. */
   flush(): void {
     this.sender.wake();
     this.pause.abort();
@@ -208,7 +212,8 @@ export class SyncClient {
       this.pause = new AbortController();
       if (kind === 'lost') this.show({ phase: 'waiting', lastError: error, retryInMs: waitMs });
       else this.show({ phase: 'stopped', lastError: error, ...(kind === 'files' && { address: undefined }) });
-      // File errors are retried, since disk space may be freed or a lock released. A rejection needs a new connection.
+      // Retry after a file error, because disk space may be freed or a lock released. After a rejection, wait until the
+      // project's connection is replaced.
       const [ms, ends] = kind === 'refused' ? [MAX_TIMER_MS, [signal]] : [waitMs, [signal, this.pause.signal]];
       await delay(ms, undefined, { signal: AbortSignal.any(ends) }).catch(() => undefined);
       this.shown = { ...this.shown, retryInMs: undefined };
@@ -353,7 +358,10 @@ export class SyncClient {
     return isIdle ? head : session.listen(cursor, filter, take);
   }
 
-  /** Tells the user when someone else starts sharing under this project's name, since any user can connect with it. */
+  /**
+   * Notifies the user when someone else starts sharing under this project's name. Any user can connect a project under
+   * that name.
+   */
   private async noteSharing({ hello: { sharing } }: HubSession): Promise<void> {
     if (sharing === undefined || this.connection === undefined) return;
     const { project, sharing: known } = this.connection;
@@ -374,8 +382,8 @@ export class SyncClient {
   }
 
   /**
-   * Verifies that the hub still has the entries it acknowledged. The cursor alone can't show this, because a lost entry
-   * may come after it.
+   * Verifies that the hub still has the entries it acknowledged. Checking the cursor isn't enough, because a lost entry
+   * may come after the cursor.
    * @throws HubError `diverged`
    */
   private async checkAcknowledged(session: HubSession, intake: CacheWriter, ledger: Ledger): Promise<void> {
@@ -388,11 +396,11 @@ export class SyncClient {
     if (sequence > head.sequence && cluster.length === 0) throw lost(sequence);
     const { entry, sequence: sent = 0 } = records.findLast((record) => record.entry !== undefined) ?? {};
     if (entry === undefined || sent <= (intake.cursor?.sequence ?? 0)) return;
-    // Resending the entry would place it after a newer version.
+    // Check for a newer version first, because resending a lost entry would place it after that version in the log.
     const outdated = new OutdatedVersions(session, this.outbox).isLostAndOutdated(entry, ledger, intake.cursor);
     if (await outdated.catch(onHubError((error) => error.code === 'diverged'))) throw lost(sent);
     // The log may have lost entries and grown again. Resending is idempotent, and the response gives the entry's
-    // position. A failure proves nothing, because a hub that rejects writes may still be readable.
+    // position. A failed resend proves nothing, because a hub that rejects writes may still be readable.
     const [result] = await session.publish([entry]).catch(onHubError(() => []));
     if (result !== undefined && 'sequence' in result && result.sequence !== sent) throw lost(sent);
   }

@@ -38,14 +38,19 @@ interface ChangedEntry extends NamedEntry {
 export interface LocalChanges {
   /** Entries whose local text is newer than the hub's. */
   readonly changed: readonly ChangedEntry[];
-  /** Edited entries that aren't based on the newest version, which came from another branch or machine. */
+  /**
+   * Edited entries that aren't based on the newest version, because that version came from another branch or machine.
+   */
   readonly contested: readonly NamedEntry[];
   /** Entries that were deleted locally but are still shared. */
   readonly removed: readonly NamedEntry[];
   /** Entries whose text matches an older version, such as on another branch or in a stale clone. */
   readonly behind: readonly NamedEntry[];
   readonly unshared: readonly NamedEntry[];
-  /** Entries whose shared version is withheld, and whose local text is different or can't be compared with it. */
+  /**
+   * Entries whose shared version the hub withholds, and whose local text either differs from that version or can't be
+   * compared with it.
+   */
   readonly takenBack: readonly NamedEntry[];
   /** One message for each file that can't be shared. */
   readonly conflicts: readonly string[];
@@ -89,7 +94,10 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
   const differing = local.flatMap((each) => differenceOf(each, versions, now));
   const history = new VersionHistory(folder, project);
   let isBehindDefault: Promise<boolean> | undefined;
-  /** The default branch overrides a draft from another branch, but an old checkout must not override a correction. */
+  /**
+   * Whether this checkout may override the newest version. The default branch may override a draft from another branch,
+   * but an old checkout must not override a correction.
+   */
   const mayOverride = async ({ type }: Pick<EntryVersion, 'type'>, newest: EntryVersion): Promise<boolean> => {
     const branch = await history.texts(type);
     if (branch === undefined || !isCommittedAfter(newest, branch.at)) return false;

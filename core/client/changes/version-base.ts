@@ -28,7 +28,10 @@ import {
   wasRetracted,
 } from '../publish/entry-versions';
 
-/** The version that a text is based on: `unknown` if there is no Git history and comparing texts is inconclusive. */
+/**
+ * The version that a text is based on. It is `unknown` if there is no Git history and comparing the texts is
+ * inconclusive.
+ */
 export type VersionBase = 'newest' | 'older' | 'unknown';
 
 type LocalText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
@@ -40,7 +43,7 @@ const SECOND_MS = 1_000;
 export const isCommittedAfter = ({ received_at: shared }: EntryVersion, committed: string | undefined): boolean =>
   committed !== undefined && (shared === undefined || Date.parse(shared) < Date.parse(committed) + SECOND_MS);
 
-/** Strips the "not confirmed" field. A CI job adds it without committing it, so no branch has it. */
+/** Strips the "not confirmed" field. A CI job adds this field without committing it, so it appears on no branch. */
 const withoutDoubt = (text: string): string => withoutMetadataField(text, 'not confirmed');
 
 /** Whether the commits contain the newest version. @param commits newest first */
@@ -118,7 +121,8 @@ export class VersionHistory {
   }
 
   /**
-   * Prepares a local entry for the hub: as it was sent or, if it has changed, as a new version.
+   * Prepares a local entry for the hub. Returns the entry as it was last sent, or a new version if it has changed
+   * since.
    * @param before see {@link baseOf}
    * @throws HubError `id_conflict` if it is not based on the newest version
    */
@@ -192,7 +196,10 @@ export interface VersionOptions {
   readonly before?: string | undefined;
 }
 
-/** Runs {@link VersionHistory.nextVersion} for one entry. @throws HubError also if the entry is invalid */
+/**
+ * Runs {@link VersionHistory.nextVersion} for one entry.
+ * @throws HubError if that method throws or the entry is invalid
+ */
 export async function resolveCurrentVersion(
   folder: HubFolder,
   entry: PublishedEntry,

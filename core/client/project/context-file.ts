@@ -106,7 +106,8 @@ export async function addEntries(
     const { text: next, outcomes } = addDrafts(parseText(type, text ?? getFileTemplate(type)), drafts, target);
     return { text: next, result: outcomes };
   });
-  // A fresh clone has no merge driver configured yet, and an older project has no `.gitattributes` for it.
+  // A fresh clone has no merge driver configured yet, and an older project has no `.gitattributes` that selects the
+  // driver.
   const isChanged = added.some((outcome) => !(outcome instanceof HubError) && outcome.added);
   if (isChanged && options.dryRun !== true) installMergeDriver(paths);
   return added;

@@ -27,7 +27,7 @@ export async function listGitFiles(root: string): Promise<readonly string[] | un
 const anywhere = (file: string): string =>
   `:(top,glob)**/${path.posix.basename(file).replaceAll(/[*?[\]\\]/g, String.raw`\$&`)}`;
 
-/** Above this many paths, Git is faster without a pathspec. */
+/** With more paths than this, Git is faster without a pathspec. */
 const MAX_PATHS = 200;
 
 /** Returns each file's first commit date, following renames. @param files `/`-separated paths relative to `root` */
@@ -58,7 +58,7 @@ export async function readFirstCommitDates(
   return days;
 }
 
-/** Limits the work in a repository with a long history. */
+/** The maximum number of commits to read. It limits the work in a repository with a long history. */
 const MAX_COMMITS = 20_000;
 
 /**
@@ -87,7 +87,8 @@ export async function findRemovedFiles(cwd: string, words: readonly string[]): P
   const list = ['ls-files', '-z', '--full-name', '--exclude-standard'];
   const deleted = new Set((await queryGit(cwd, [...list, '--deleted', ':/'])).split('\0'));
   const known = (await queryGit(cwd, [...list, '--cached', '--others', ':/'])).split('\0');
-  // A file that is now ignored was untracked, not deleted. `git check-ignore` fails if no file is ignored.
+  // A file that is now ignored was only removed from the index, not deleted. `git check-ignore` fails if none of the
+  // files are ignored.
   const asked = gone.map((file) => `:/${file.path}\0`).join('');
   const ignored = await queryGit(cwd, ['check-ignore', '--no-index', '--stdin', '-z'], asked).catch(() => '');
   const now = known.filter((file) => !deleted.has(file));

@@ -19,7 +19,10 @@ const ATTRIBUTES = `# git merges these files entry by entry if ctx is installed.
 /imported.jsonl merge=union
 `;
 
-/** The exit code for a conflict that needs manual resolution. Not 1, which Node uses when the script is missing. */
+/**
+ * The exit code for a conflict that needs manual resolution. It can't be 1, because Node exits with 1 when the script
+ * is missing.
+ */
 const CONFLICT_LEFT = 3;
 
 const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;

@@ -19,10 +19,10 @@ export async function* streamGit(
   if (git === undefined) throw new HubError('config', 'Git is required to find changed files. Install Git.');
   const env = {
     ...process.env,
-    // In a hook, these may describe another repository, such as the superproject of a submodule.
+    // In a Git hook, these variables may describe another repository, such as the superproject of a submodule.
     GIT_DIR: undefined,
     GIT_WORK_TREE: undefined,
-    // Some editors set this, and it would disable the `:(literal)` prefix of our paths.
+    // Some editors set this variable, which would disable the `:(literal)` prefix on our paths.
     GIT_LITERAL_PATHSPECS: undefined,
     ...options.env,
     ...FETCHES_NOTHING,

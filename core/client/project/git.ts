@@ -14,7 +14,10 @@ import { CONTEXT_DIR, type ProjectPaths, findRepositoryRoot } from './project-di
 const TIMEOUT_MS = 10_000;
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 
-/** Finds Git on the PATH only. Windows would search the current folder first, which the repository controls. */
+/**
+ * Finds Git by searching only the PATH. By default, Windows searches the current folder first, and the repository
+ * controls that folder.
+ */
 export function findGit(): string | undefined {
   const folders = (process.env['PATH'] ?? '').split(path.delimiter).filter((dir) => path.isAbsolute(dir));
   const files = folders.map((dir) => path.join(dir, isWindows ? 'git.exe' : 'git'));
@@ -119,7 +122,7 @@ export async function readDiff(cwd: string, diff: readonly string[], without: re
  * ignore files. Git still commits files that it already tracks, so {@link assertNotTracked} checks for those.
  */
 const IGNORE_ALL = '*\n';
-/** Lets ripgrep and similar tools search the Markdown export despite `.gitignore`, but not our internal files. */
+/** Lets ripgrep and similar tools search the Markdown export despite `.gitignore`. Our internal files stay excluded. */
 const SEARCH_COPIES = '!*\n*.jsonl\nset-aside/\n';
 
 /** @throws HubError `cannot_create` for a symbolic link, which a repository could use to redirect our writes */
@@ -166,7 +169,10 @@ export async function createIgnoredDir(paths: ProjectPaths, dir: string): Promis
   for (const each of [dir, paths.hubDir]) await writeFileAtomic(path.join(each, '.gitignore'), IGNORE_ALL, { mode });
 }
 
-/** Returns a tracked file in `.context/hub`, if any. A missing or failing Git counts as none, as it can't commit. */
+/**
+ * Returns a tracked file in `.context/hub`, if any. If Git is missing or fails, returns `undefined`, because Git can't
+ * commit anything in that case.
+ */
 export async function findTrackedFile({ contextDir, hubDir }: ProjectPaths): Promise<string | undefined> {
   const context = fs.realpathSync(contextDir);
   const repository = findRepositoryRoot(context);

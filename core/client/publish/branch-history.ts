@@ -151,7 +151,7 @@ export async function readBranchIds(
       for (const entry of entries) for (const name of names) ids.add(getLocalId(entry, name));
     }
   }
-  // Cache failures too, because Git may have been slow to fail.
+  // Cache failures too, because Git may take a long time to fail.
   await branch.replace([{ key, ids: logs && [...ids] }], false).catch(() => undefined);
   return logs && ids;
 }

@@ -29,8 +29,8 @@ export const wasRetracted = (chain: readonly EntryVersion[], sha256: string): bo
   chain.some((version) => version.redacted === true && version.sha256 === sha256);
 
 /**
- * Whether sending this entry might overwrite a teammate's newer version. Equal derived IDs only prove that the headings
- * match.
+ * Whether sending this entry might overwrite a teammate's newer version. If two entries have the same derived ID, that
+ * proves only that their headings match.
  */
 function isUnsure(newest: EntryVersion, entry: PublishedEntry): boolean {
   const isSeenOnly = newest.entry === undefined && newest.redacted !== true;
@@ -70,6 +70,7 @@ export function toVersionedEntry(entry: PublishedEntry, versions: VersionIndex, 
   // A fresh clone never receives retracted versions, so refer to the ID in the file, which every clone has.
   const before = newest.redacted === true ? entry.id : id;
   const revision = deriveRevisionId({ supersedes: before, type, content }, sha256);
-  // Use the current time: the hub rejects text that predates a retraction, and we may not have received one yet.
+  // Use the current time, because the hub rejects text that predates a retraction, and there may be a retraction that
+  // we haven't received yet.
   return { ...entry, id: revision, supersedes: before, timestamp: new Date().toISOString() };
 }

@@ -108,7 +108,7 @@ export class OutboxSender {
       delay(Math.min(ms, MAX_TIMER_MS), undefined, { signal: AbortSignal.any([signal, ...ends]), ref: false }).catch(
         () => undefined,
       );
-    /** Consecutive attempts that delivered no entry. */
+    /** The number of consecutive attempts that delivered no entries. */
     let failures = 0;
     const onBatch = (outcome: BatchOutcome): void => {
       if (outcome.shared.length > 0) failures = 0;

@@ -1,7 +1,8 @@
 /**
  * The outbox: a durable queue of entries to send to the hub. Entries are fsynced to `outbox.jsonl` before the first
- * attempt. They move to the ledger once the hub accepts them, or to the rejected list, with the reason, if it never
- * will. Every change holds one short-lived lock, so any number of processes can share and send concurrently.
+ * attempt to send them. An entry moves to the ledger once the hub accepts it. If the hub permanently rejects it, it
+ * moves to the rejected list along with the reason. Every change is made under one short-lived lock, so any number of
+ * processes can share and send concurrently.
  */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -65,8 +66,9 @@ function versionsOf(ids: readonly string[], entries: readonly PublishedEntry[], 
 }
 
 /**
- * Drops the versions that were rejected as outdated, once the ledger has the newer one. From then on, `ctx status`
- * compares the file with that version, and stops reporting the entry when the user has merged or discarded the edit.
+ * Drops the versions that were rejected as outdated, once the ledger contains the newer version. From then on, `ctx
+ * status` compares the file with the newer version, and stops reporting the entry when the user has merged or discarded
+ * the edit.
  */
 function withoutOutdated(refusals: readonly Refusal[], ledger: Ledger): readonly Refusal[] {
   const conflicts = refusals.filter(({ code, entry }) => code === 'id_conflict' && entry.supersedes !== undefined);
@@ -209,7 +211,7 @@ export class Outbox {
     });
   }
 
-  /** Erases retracted text, including from unshared newer versions that were written before the retraction. */
+  /** Erases retracted text. Also erases any newer, unshared versions that were written before the retraction. */
   forget(ids: readonly string[], untilMs?: number): Promise<void> {
     return this.locked(async ({ waiting }) => {
       const refused = (await this.refusals()).map(({ entry }) => entry);
@@ -286,7 +288,7 @@ export class Outbox {
     const next = change(values as readonly T[]);
     if (foreign.length > 0) {
       const { project, asideDir } = this.folder;
-      // The lines most likely came with a checkout.
+      // The unverified lines most likely came from a Git checkout.
       await assertNotTracked(project);
       await fsp.mkdir(asideDir, { recursive: true });
       const aside = path.join(asideDir, path.basename(sealed.file));

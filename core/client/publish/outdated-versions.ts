@@ -27,7 +27,10 @@ function rejection(entry: PublishedEntry, newer: HubVersion, id: string): Reject
   return { entry, error };
 }
 
-/** Returns a time before the hub received any of these versions, or `undefined` if a version's time is unknown. */
+/**
+ * Returns a time that is earlier than when the hub received any of these versions, or `undefined` if a version's time
+ * is unknown.
+ */
 function startOf(ids: readonly string[], ledger: Ledger): string | undefined {
   const times = ids.map((id) => Date.parse(ledger.get(id)?.received_at ?? ledger.get(id)?.entry?.timestamp ?? ''));
   const start = times.reduce((earliest, time) => Math.min(earliest, time), Infinity) - DAY_MS;
@@ -39,7 +42,10 @@ export class OutdatedVersions {
   private readonly onHub = new Map<string, HubVersion>();
   /** The IDs of entries that the hub has but withholds, because they are redacted or hidden. */
   private readonly withheld = new Set<string>();
-  /** The queued entries and their bases. Apart from these, only marks and new versions are fetched. */
+  /**
+   * The IDs of the queued entries and their base versions. Apart from these entries, only marks and new versions are
+   * fetched.
+   */
   private ids: ReadonlySet<string> = new Set();
   private cursor: Cursor | undefined;
   private hasWholeLog = false;
@@ -51,7 +57,7 @@ export class OutdatedVersions {
 
   /**
    * Finds queued entries that are outdated. If a backfill is about to resend older versions, also requeues the newest
-   * version so that it stays the newest.
+   * version, so that it still comes last in the log.
    * @returns the entries that must not be sent
    * @throws HubError if the hub can't be read right now
    */
@@ -83,8 +89,9 @@ export class OutdatedVersions {
   }
 
   /**
-   * Whether the hub lacks an entry that it once acknowledged, and has a newer version of it.
-   * @param cursor a position before the entry @throws HubError if the hub can't be read
+   * Whether the hub has lost an entry that it once acknowledged but has a newer version of that entry.
+   * @param cursor a position before the entry
+   * @throws HubError if the hub can't be read
    */
   async isLostAndOutdated(entry: PublishedEntry, ledger: Ledger, cursor: Cursor | undefined): Promise<boolean> {
     this.track([entry.id, entry.supersedes ?? entry.id]);

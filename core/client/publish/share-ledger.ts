@@ -43,7 +43,10 @@ export const createWithheldRecord = (id: string): SharedRecord => ({
   redacted: true,
 });
 
-/** Builds the ledger. The last line for an ID wins, but the stored copy of a sent entry survives later lines. */
+/**
+ * Builds the ledger. The last line for an ID wins, but the stored copy of a sent entry is kept even if a later line
+ * omits it.
+ */
 export function buildLedger(lines: readonly object[]): Ledger {
   const ledger = new Map<string, SharedRecord>();
   for (const record of lines as readonly SharedRecord[]) {

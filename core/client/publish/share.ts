@@ -21,12 +21,15 @@ export type ShareOutcome =
   | { readonly kind: 'shared'; readonly id: string; readonly sequence: number; readonly duplicate: boolean }
   /** Queued in the outbox. `ctx connection listen`, the editor or `ctx share` sends it later. */
   | { readonly kind: 'pending'; readonly id: string; readonly reason: HubError }
-  /** Not sent because it contains a secret, or permanently rejected by the hub and moved to the rejected list. */
+  /**
+   * The entry wasn't sent because it contains a secret, or the hub permanently rejected it and it is now in the
+   * rejected list.
+   */
   | { readonly kind: 'refused'; readonly id: string; readonly error: HubError };
 
 export interface ShareOptions {
   readonly env: Env;
-  /** The total timeout for locking, connecting and the hub's response. Defaults to 5 seconds. */
+  /** The total timeout for locking, connecting and waiting for the hub's response. Defaults to 5 seconds. */
   readonly deadlineMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onNotice?: ((message: string) => void) | undefined;
@@ -75,7 +78,10 @@ async function sendAll(
   }
 }
 
-/** Shares these entries and any already queued. Errors after queueing are returned as outcomes instead of thrown. */
+/**
+ * Shares these entries along with any that are already queued. Errors that occur after queueing are returned as
+ * outcomes, not thrown.
+ */
 export async function shareEntries(
   projectDir: string,
   entries: readonly PublishedEntry[],

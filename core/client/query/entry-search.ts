@@ -47,7 +47,10 @@ export async function searchEntries(
   return hits;
 }
 
-/** The minimum sum of title and text similarity (at most 2) for a near-duplicate. Lower scores only share a topic. */
+/**
+ * The minimum score for a near-duplicate. The score is the sum of title similarity and text similarity, so it is at
+ * most 2. Entries with lower scores merely share a topic.
+ */
 const ALIKE = 0.9;
 /** The minimum text similarity, because a generic title such as "Testing" means little on its own. */
 const MIN_OF_TEXT = 0.1;

@@ -1,4 +1,4 @@
-/** Query access to a project's entries for long-running processes, such as an editor or the MCP server. */
+/** Lets a long-running process, such as an editor or the MCP server, query a project's entries. */
 import { ENTRY_TYPES } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
 import { findUntitledReferences } from '../../review/references';
@@ -64,7 +64,7 @@ export class KnowledgeBase {
     return resolveTitles(entries, paths, wanted);
   }
 
-  /** Returns when the cache was last known to be up to date (RFC 3339), or `undefined` if it has never synced. */
+  /** Returns the last time (RFC 3339) the cache was known to be up to date, or `undefined` if it has never synced. */
   async receivedAt(from = this.options.cwd): Promise<string | undefined> {
     const current = this.currentAt.get(from);
     if (current !== undefined) return current;

@@ -64,7 +64,9 @@ export interface ProjectEntry {
   readonly standing?: EntryStatus | undefined;
   /** Set if a user has flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
-  /** Other projects that use a replacement for this entry. It still applies in its own project. */
+  /**
+   * The projects that have replaced this entry for their own use. The entry still applies in the project that owns it.
+   */
   readonly replaced_for?: readonly { readonly project: string; readonly date: string }[];
 }
 
@@ -140,7 +142,10 @@ export interface EntryScope {
   readonly note: (message: string) => void;
 }
 
-/** Drops a fork's copies of entries. Compares both ID and text, because IDs are unique only within a project. */
+/**
+ * Drops duplicate entries that come from a fork. Compares both ID and text, because IDs are unique only within a
+ * project.
+ */
 function withoutCopies(entries: readonly ProjectEntry[]): readonly ProjectEntry[] {
   const current = entries.filter(({ superseded_by }) => superseded_by === undefined);
   const byId = groupBy(current, ({ id }) => id);
@@ -177,7 +182,10 @@ export async function queryEntries(
   };
 }
 
-/** Loads entries, local ones first in file order, along with their replacements. @param ids load only these entries */
+/**
+ * Loads entries along with their replacements. Local entries come first, in file order.
+ * @param ids load only these entries
+ */
 export async function loadEntriesWithReplacements(
   paths: ProjectPaths,
   wanted: EntryScope,
@@ -204,7 +212,8 @@ export const loadEntries = async (paths: ProjectPaths, wanted: EntryScope): Prom
   (await loadEntriesWithReplacements(paths, wanted)).entries;
 
 /**
- * Resolves a reference to an entry. Numbers take precedence, so that an entry can't hijack one by using it as its ID.
+ * Resolves a reference to an entry. Numbers take precedence over IDs, so that an entry can't hijack another entry's
+ * number by using that number as its ID.
  * @param id a number, an ID or an ID prefix
  * @param versions the versions of local entries. The file has the first version's ID, but readers may cite a later one.
  * @param isWhole disables prefix matching. Agents never shorten an ID, but they do mistype them.

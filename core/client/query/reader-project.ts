@@ -1,4 +1,4 @@
-/** Lets a user who has joined a hub read it from any folder, through a read-only project in `~/.ctx`. */
+/** Lets a user who has joined a hub read its entries from any folder, through a read-only project in `~/.ctx`. */
 import fs from 'node:fs';
 import { HubError } from '../../base/errors';
 import { ctxHome, type Env, PRIVATE_DIR_MODE, userHome } from '../../machine/files/platform';

@@ -34,10 +34,13 @@ import type { ProjectPaths } from '../project/project-directory';
 export const isActiveEntry = (entry: ProjectEntry): boolean =>
   getEntryStatus(entry) !== 'past' && (entry.state ?? 'open') === 'open';
 
-/** Ignores Git errors. Without Git that evidence is missing, but the other checks still run. */
+/** Ignores Git errors. Without Git, the checks that rely on history are skipped, but the other checks still run. */
 const ifGit = <T>(question: Promise<T>): Promise<T | undefined> => question.catch(onHubError(() => undefined));
 
-/** Returns when a line was written. A date without a time means the end of that day, or the commit time if earlier. */
+/**
+ * Returns the time at which a line was written. A date without a time means the end of that day, or the commit time if
+ * that is earlier.
+ */
 function writtenAt(date: string | undefined, line: CommittedLine | undefined): readonly number[] {
   const [, day = '', hour = '23', minute = '59', second = '59'] =
     /^(\d{4}-\d\d-\d\d)(?:-(\d\d)(\d\d)(\d\d))?/.exec(date ?? '') ?? [];
@@ -100,8 +103,8 @@ async function olderEntries(
 }
 
 /**
- * Whether a name now appears only in documentation. The entry itself mentions it, so finding no match at all means that
- * the search failed.
+ * Whether a name now appears only in documentation. The entry itself mentions the name, so if there are no matches at
+ * all, the search must have failed.
  */
 async function isGone(root: string, name: string): Promise<boolean> {
   const words = ['grep', '--untracked', '--no-recurse-submodules', '-IlwF', '-e', name, '--', ':/'];

@@ -1,4 +1,6 @@
-/** Finds the entries that still contain the title or text of a retracted entry, and tells users how to clean them. */
+/**
+ * Finds the entries that still contain the title or text of a retracted entry, and tells users how to remove that text.
+ */
 import path from 'node:path';
 import { ENTRY_TYPES } from '../../entry/entry';
 import { escapeLine } from '../../entry/untrusted-text';

@@ -20,7 +20,7 @@ interface JoinContext {
 
 /** Returns an invitation's hub, and whether this machine has already joined it. Makes no network requests. */
 export async function describeInvitation({ addresses, trust }: Invitation, env: Env) {
-  // A certificate authority vouches for many hubs, so only a key proves that this is the same one.
+  // A certificate authority vouches for many hubs, so only a pinned key proves that this is the same hub.
   const joined = (await readJoinedHubs(env)).find((hub) => trust !== CERTIFICATE_AUTHORITY && hub.trust === trust);
   return { addresses, joined };
 }
@@ -69,7 +69,7 @@ export async function joinWithInvitation(invitation: Invitation, { env, signal }
     const hub_id = session.hello.hub;
     const addresses = [...new Set([session.address, ...invited, ...session.hello.cluster])];
     const joined = { ...hub, hub_id, client, addresses };
-    // Anyone can create a hub with this ID, so it replaces a known hub only if the key or address matches too.
+    // Anyone can create a hub with this ID, so the new hub replaces a known hub only if the key or address matches too.
     const isKey = hub.trust !== CERTIFICATE_AUTHORITY;
     const isReplaced = (each: KnownHub): boolean =>
       each.invitation === used.id ||

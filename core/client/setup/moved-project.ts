@@ -1,5 +1,6 @@
 /**
- * Recovers a project's previous hub folders after the project was moved, or the user's key was lost with a container.
+ * Recovers a project's previous hub folders after the project was moved or the user's key was lost, as happens when a
+ * container is rebuilt.
  */
 import fsp from 'node:fs/promises';
 import path from 'node:path';

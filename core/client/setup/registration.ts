@@ -36,7 +36,10 @@ export interface Registration extends Wanted {
   /** The file that the admin token was read from. */
   readonly adminTokenFile?: string | undefined;
   readonly client: string;
-  /** The client name to use if another folder is connected as `client`, to avoid revoking that folder's token. */
+  /**
+   * The client name to use if another folder is already connected as `client`. Using a different name avoids revoking
+   * that folder's token.
+   */
   readonly otherClient?: string | undefined;
   /** Additional addresses of the same hub. */
   readonly peers?: readonly string[];
@@ -67,7 +70,7 @@ interface Issued extends Awaited<ReturnType<HubSession['register']>> {
 const TRIES = 5;
 const FIRST_PAUSE_MS = 200;
 
-/** Verifies a new token, with retries. In a cluster, it may take a moment to reach every node. */
+/** Verifies a new token, with retries. In a cluster, the token may take a moment to reach every node. */
 async function clusterSeenBy({ address, token, trust }: Issued, signal: AbortSignal | undefined) {
   for (let tries = 1; ; tries++) {
     const opening = openSession({ address, token, trust, signal });
@@ -86,8 +89,8 @@ export const readPreviousConnection = (paths: ProjectPaths, env: Env): Promise<C
   readConnection(paths, env).catch(onHubError(() => undefined, 'config'));
 
 /**
- * Saves a new connection with the previous subscription plus any changes. Archives the ledger if the hub or name
- * differs.
+ * Saves a new connection with the previous subscription plus any changes. Archives the ledger if the hub or project
+ * name has changed.
  */
 async function connect(
   paths: ProjectPaths,
@@ -96,8 +99,8 @@ async function connect(
   issue: (before: Connection | undefined, repository: string | undefined) => Promise<Issued>,
 ): Promise<RegistrationResult> {
   const before = await readPreviousConnection(paths, env);
-  // Issuing a token revokes this folder's previous one and adds a client on the hub, so check first that it can be
-  // saved.
+  // Issuing a token revokes this folder's previous token and adds a client on the hub, so first check that the new
+  // token can be saved.
   if (before === undefined) await checkConnectionWritable(paths, env);
   else await writeConnection(paths, env, before);
   const issued = await issue(before, await readRepositoryId(paths.root));

@@ -89,7 +89,7 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
 /** Returns the `user@machine` prefix of a client name, which `ada@laptop` and `ada@laptop.shop-fix` share. */
 const machineOf = (client: string): string => /^[^@]*@[^.]*/.exec(client)?.[0] ?? client;
 
-/** Filters the names that share as a project, excluding this user and the repository's CI jobs. */
+/** Filters a list of names that share entries under this project. Removes this user and the repository's CI jobs. */
 export function filterOtherUsers(
   names: readonly string[],
   { client, project }: Pick<Connection, 'client' | 'project'>,
@@ -167,7 +167,7 @@ export async function writeConnection(paths: ProjectPaths, env: Env, connection:
   const { place, seal } = folder;
   await createHubFolder(folder);
   const stored: Stored = { place, connection: { ...connection, token: seal.encrypt(connection.token) } };
-  // No lock: the last writer wins.
+  // No lock is needed, because the last writer wins.
   await folder.connection.replace([stored], false);
   backUpFolderFiles(folder);
 }

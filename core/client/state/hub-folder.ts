@@ -1,6 +1,7 @@
 /**
- * A user's folder in `.context/hub`, which holds the connection, outbox and ledger. There is one folder per user key
- * and project location, because a host and a container may share a working tree but not a key.
+ * A user's folder in `.context/hub`, which holds the connection, outbox and ledger. There is one folder for each
+ * combination of user key and project location, because a host and a container may share a working tree but have
+ * different keys.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -68,7 +69,7 @@ export function findHubFolder(project: ProjectPaths, env: Env): HubFolder | unde
   return key === undefined ? undefined : buildHubFolder(project, env, key, placeOf(project));
 }
 
-/** Returns the hub folder for writing. Creates the user's key if it's missing, but not the folder. */
+/** Returns the hub folder for writing. Creates the user's key if it's missing, but doesn't create the folder. */
 export const ensureHubFolder = (project: ProjectPaths, env: Env): HubFolder =>
   buildHubFolder(project, env, ensureUserKey(env), placeOf(project));
 
@@ -95,7 +96,10 @@ export async function createHubFolder(folder: HubFolder): Promise<void> {
   }
 }
 
-/** Refreshes the backup. Call this after any change other than an append, which the hard links already reflect. */
+/**
+ * Refreshes the backup. Call this after any change other than an append. Appends reach the backup through the hard
+ * links.
+ */
 export function backUpFolderFiles(folder: HubFolder): void {
   try {
     fs.mkdirSync(folder.keptDir, { recursive: true, mode: PRIVATE_DIR_MODE });

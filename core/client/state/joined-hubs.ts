@@ -11,7 +11,7 @@ import { ensureUserKey, Signer } from './signed-file';
 
 const knownHubSchema = z.object({
   invitation: z.string(),
-  /** Absent until the hub responds. While it's absent, a retry repeats the same join request. */
+  /** Absent until the hub responds. As long as the ID is absent, a retry repeats the same join request. */
   hub_id: z.string().optional(),
   addresses: z.array(z.string()).min(1).readonly(),
   trust: z.string().refine(isTrust),
@@ -67,7 +67,10 @@ const isJoined = (hub: KnownHub): hub is JoinedHub => hub.hub_id !== undefined &
 export const readJoinedHubs = async (env: Env): Promise<readonly JoinedHub[]> =>
   (await readKnownHubs(env)).filter(isJoined);
 
-/** Finds the hub at `address`, or else the project's usual hub, or else the only one. @throws HubError `usage` */
+/**
+ * Finds the hub at `address`. Without an address, returns the project's usual hub or the only joined hub.
+ * @throws HubError `usage`
+ */
 export async function findJoinedHub(env: Env, address?: string, usual = ''): Promise<JoinedHub | undefined> {
   const hubs = await readJoinedHubs(env);
   const wanted = address === undefined ? undefined : parseHubAddress(address).text;

@@ -127,7 +127,7 @@ export class Signer {
   }
 }
 
-/** The length of the user's key, `~/.ctx/.ctx.key`. The key signs data in projects and is never stored in one. */
+/** The length of the user's key, `~/.ctx/.ctx.key`. The key signs data in projects but is never stored in a project. */
 export const KEY_BYTES = 32;
 
 export const userKeyPath = (env: Env): string => ctxHome(env, '.ctx.key');
@@ -153,7 +153,7 @@ export function ensureUserKey(env: Env): Buffer {
     fs.mkdirSync(folder, { recursive: true, mode: PRIVATE_DIR_MODE });
     if (!isWindows) fs.chmodSync(folder, PRIVATE_DIR_MODE);
     if (isDamaged(file)) fs.renameSync(file, `${file}.damaged`);
-    // If two processes race to create the key, both use the winner's.
+    // If two processes race to create the key, both use the key that was written first.
     if (createOnce(file, randomBytes(KEY_BYTES), true)) syncDirectorySync(folder);
     return fs.readFileSync(file);
   });

@@ -21,7 +21,10 @@ export const filterUsableAddresses = (named: readonly string[]): readonly string
     }
   });
 
-/** The time within which all addresses are tried, so that a node without a leader still has time to report it. */
+/**
+ * An attempt on every address starts within this time. It is short so that a node without a leader can still report
+ * that problem before the overall timeout.
+ */
 const ALL_TRIED_MS = 1_000;
 
 /** Tries the next address when one fails or is slow to respond. The slow attempt continues and may still win. */
@@ -63,7 +66,7 @@ export async function openFirstReachable(
   return Promise.any(attempts).catch(() => {
     // Cancel the last delay.
     decided.abort();
-    // An error from a hub is more informative than an unreachable address.
+    // An error that a hub returned is more informative than an "unreachable" error.
     throw failures.find(({ code }) => code !== 'unreachable') ?? failures[0] ?? asHubError(signal?.reason);
   });
 }
@@ -93,7 +96,7 @@ export async function saveAdvertisedAddresses(
   const before = listAddresses(known);
   const named = filterUsableAddresses(hello.cluster);
   if (named.every((address) => before.includes(address))) return known;
-  // Put the newest addresses first, so that those of removed nodes don't crowd them out.
+  // Put the newest addresses first, so that the addresses of removed nodes don't crowd them out.
   const peers = [...new Set([...named, ...before])].filter((address) => address !== known.hub_addr);
   // The addresses are only for failover, so a full disk must not fail this session.
   return updateConnection(paths, env, known, { peers: peers.slice(0, MAX_ADDRESSES) }).catch(onHubError(() => known));

@@ -1,4 +1,7 @@
-/** Opens a WebSocket to a hub step by step, so that errors identify the failed step. The hub is verified first. */
+/**
+ * Opens a WebSocket to a hub step by step, so that errors identify the failed step. The hub's identity is verified
+ * before the token is sent.
+ */
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import net from 'node:net';
@@ -138,7 +141,8 @@ const MAX_REFUSAL_LENGTH = 4_096;
 const refusalSchema = z.object({ error: z.object({ message: z.string() }) });
 
 /**
- * Returns the hub's error message from a rejected upgrade, or `undefined` for another server or a broken connection.
+ * Returns the hub's error message from a rejected upgrade, or `undefined` if the server isn't a hub or the connection
+ * broke.
  */
 async function toldBy(response: IncomingMessage): Promise<string | undefined> {
   let text = '';

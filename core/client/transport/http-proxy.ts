@@ -6,7 +6,10 @@ import type { Env } from '../../machine/files/platform';
 
 const either = (env: Env, name: string): string => env[name] ?? env[name.toLowerCase()] ?? '';
 
-/** Whether a `NO_PROXY` list matches. Supports `*`, hosts, domains, IP addresses and ranges, with optional ports. */
+/**
+ * Whether a `NO_PROXY` list matches the address. Supports `*`, hosts, domains, IP addresses and ranges, with optional
+ * ports.
+ */
 function isExcepted({ host, port }: HubAddress, list: string): boolean {
   return list.split(/[\s,]+/).some((each) => {
     if (each === '*') return true;
@@ -49,7 +52,10 @@ function refusal(status: string): string {
   return `rejected the request with HTTP ${status}: ${hint}`;
 }
 
-/** Opens a CONNECT tunnel. Avoids `http.request`, which VS Code patches. @throws Error with the proxy and the reason */
+/**
+ * Opens a CONNECT tunnel. Avoids `http.request`, which VS Code patches.
+ * @throws Error that identifies the proxy and the reason
+ */
 export async function connectThroughProxy(proxy: URL, { text }: HubAddress, signal: AbortSignal): Promise<net.Socket> {
   const name = `the proxy ${proxy.host} (HTTPS_PROXY)`;
   if (proxy.protocol !== 'http:') throw new Error(`${name} can't be used: only http:// proxy URLs are supported`);

@@ -1,4 +1,7 @@
-/** One session with a hub: requests with timeouts, a single `listen` and a heartbeat check. It never reconnects. */
+/**
+ * One session with a hub. It provides requests with timeouts, a single `listen` and a heartbeat check. A session never
+ * reconnects.
+ */
 import { WebSocket } from 'ws';
 import type { PublishedEntry } from '../../entry/entry';
 import { type ConnectStep, HubError, getErrorMessage } from '../../base/errors';
@@ -32,7 +35,10 @@ interface SessionOptions {
   readonly address: string;
   /** The token, which may include a trust suffix. See `withTrust`. */
   readonly token: string;
-  /** How to verify the hub. Defaults to the token's trust suffix, or else a certificate authority. */
+  /**
+   * How to verify the hub. Defaults to the token's trust suffix. If there is no suffix, a certificate authority is
+   * used.
+   */
   readonly trust?: Trust | undefined;
   /** The expected hub ID. Any other hub is rejected, even one with the same key, because its entries differ. */
   readonly hubId?: string | undefined;
@@ -47,7 +53,10 @@ type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'ki
 type AnswerOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>;
 export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor'>;
 
-/** Handles pushed entries. A returned promise pauses the session until it settles, and a rejection ends the session. */
+/**
+ * Handles pushed entries. If the handler returns a promise, the session pauses until the promise settles, and closes if
+ * it rejects.
+ */
 type EntriesHandler = (push: EntriesPush) => void | Promise<void>;
 
 const CLOSE_GRACE_MS = 1_000;
@@ -211,7 +220,7 @@ export class HubSession {
     this.ws.terminate();
   }
 
-  /** Sends a request. @throws HubError from the hub, `timeout`, or the session's close reason */
+  /** Sends a request. @throws HubError the hub's error, `timeout`, or the reason that the session closed */
   async request<K extends HubResponse['kind']>(body: RequestBody, kind: K): Promise<AnswerOf<K>> {
     if (this.ws.readyState !== WebSocket.OPEN) {
       throw new HubError('unreachable', `The session with the hub at ${this.address} has ended.`);
