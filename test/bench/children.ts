@@ -1,4 +1,6 @@
-/** Manages the server processes that benchmarks start. Each is stopped by PID, at the latest when the run exits. */
+/**
+ * Manages the server processes that benchmarks start. Any that are still running when the run exits are stopped by PID.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import net from 'node:net';
 

@@ -1,4 +1,6 @@
-/** Everyday developer prompts that no shared entry is relevant to. They measure the prompt hook's false positives. */
+/**
+ * Everyday developer prompts that are unrelated to any shared entry. They measure the prompt hook's false positives.
+ */
 export const EVERYDAY: readonly string[] = [
   'Fix the typo in the second paragraph of the README.',
   'Why does this test fail?',

@@ -113,8 +113,8 @@ async function roleOf(node: Node): Promise<string> {
 }
 
 /**
- * Retries publishing every few milliseconds without waiting for earlier attempts, because some servers hold a request
- * until their own timeout while they have no leader.
+ * Retries publishing every few milliseconds without waiting for earlier attempts. Waiting would skew the result,
+ * because some servers hold a request until it times out when they have no leader.
  * @returns the seconds from `began` until the first entry was stored
  */
 export function untilStored(publish: () => Promise<unknown>, began: number): Promise<number> {

@@ -1,4 +1,4 @@
-/** A listener that reads only each frame's cursor. It only counts entries; other tests verify the stream's contents. */
+/** A listener that counts entries by reading only each frame's cursor. Other tests verify the stream's contents. */
 import { openHubSocket, type HubSocket } from './hub-socket';
 
 const ENTRIES = Buffer.from('{"kind":"entries","cursor":{"sequence":');
@@ -9,7 +9,7 @@ export interface HubListenerOptions {
   readonly token: string;
   /** The cursor to start from. Defaults to the beginning of the log. */
   readonly cursor?: { readonly sequence: number; readonly digest: string };
-  /** Called with the sequence of the newest entry received. */
+  /** Called with the sequence number of the newest entry received. */
   readonly onSequence: (sequence: number) => void;
   readonly onEnd?: (error: Error) => void;
 }

@@ -10,7 +10,9 @@ export const entryText = (number: number): string =>
   `{"id":"${ID_PREFIX}${number.toString(16).padStart(12, '0')}","type":"decision","content":"${payload(number)}",` +
   '"timestamp":"2026-01-01T00:00:00Z"}';
 
-/** A counter shared by all sessions, because a duplicate ID would be acknowledged without a write. */
+/**
+ * A counter that keeps IDs unique across sessions. The hub would acknowledge a duplicate ID without writing anything.
+ */
 let published = 0;
 
 interface Waiting {
@@ -31,7 +33,7 @@ export class HubSession {
   }
 
   private async connect(port: number, token: string): Promise<void> {
-    // The hub speaks first. Treat its hello as the response to request 0, which is never sent.
+    // The hub sends the first message. Treat that hello as the response to an imaginary request 0.
     const hello = new Promise<ServerMessage>((resolve, reject) => this.answers.set(0, { resolve, reject }));
     this.socket = await openHubSocket({
       port,
@@ -75,7 +77,7 @@ export class HubSession {
     return this.send((number) => JSON.stringify({ ...request, request: number }));
   }
 
-  /** Publishes many entries in one request. @returns the sequences */
+  /** Publishes many entries in one request. @returns their sequence numbers */
   async publishMany(count: number): Promise<readonly number[]> {
     const entries = Array.from({ length: count }, () => entryText((published += 1)));
     return sequencesOf(

@@ -1,6 +1,6 @@
 /**
- * A minimal WebSocket client, so that hub clients are as cheap as the other servers' clients. It uses a raw socket and
- * a manual handshake, splits frames without copying, and delivers payloads as bytes.
+ * A minimal WebSocket client, so that the hub's clients add no more overhead than the clients of the other servers. It
+ * uses a raw socket and a manual handshake, splits frames without copying, and delivers payloads as bytes.
  */
 import { randomBytes } from 'node:crypto';
 import { SUBPROTOCOL } from '../../core/protocol/responses';

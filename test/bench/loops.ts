@@ -34,7 +34,8 @@ export async function warmUp(publish: PublishOne): Promise<void> {
 export interface FanOut {
   readonly listeners: number;
   /**
-   * Sends a burst of entries. Resolves when they are acknowledged, or immediately if the server doesn't acknowledge.
+   * Sends a burst of entries. Resolves when they are acknowledged, or immediately if the server doesn't send
+   * acknowledgments.
    */
   readonly publish: (entries: number) => Promise<unknown>;
   /** Resolves when every listener has received this many entries in total. */
@@ -60,7 +61,10 @@ export function burstSlices(fanOut: FanOut, size: number): (sliceMs: number) => 
   };
 }
 
-/** Keeps `window` entries in flight, each until the slowest listener has it. Measures entries per wall-clock second. */
+/**
+ * Keeps `window` entries in flight. An entry is in flight until the slowest listener receives it. Measures entries per
+ * wall-clock second.
+ */
 export function endToEndSlices(fanOut: FanOut, window: number): (sliceMs: number) => Promise<Sample> {
   let sent = 0;
   return async (sliceMs) => {

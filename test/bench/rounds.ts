@@ -28,7 +28,10 @@ export interface RoundsOptions {
   readonly sliceMs: number;
   /** The maximum number of rounds to run while trying to get `rounds` quiet rounds. */
   readonly maxRounds: number;
-  /** Starts measuring background load. @returns a getter for the cores used by other processes since the call */
+  /**
+   * Starts measuring background load.
+   * @returns a function that reports how many cores other processes have used, on average, since the start
+   */
   readonly watchMachine: () => () => number | undefined;
 }
 
@@ -43,7 +46,10 @@ export const QUIET_CORES = 0.15;
 
 export const isQuiet = (round: Round): boolean => round.foreignCores === undefined || round.foreignCores <= QUIET_CORES;
 
-/** Runs rounds until enough are quiet. The order rotates, so that no contender always follows the same one. */
+/**
+ * Runs rounds until there are enough quiet ones. The order rotates, so that a contender doesn't always run after the
+ * same rival.
+ */
 export async function runRounds(contenders: readonly Contender[], options: RoundsOptions): Promise<Finished> {
   const rounds: Round[] = [];
   const failures = new Map<string, string>();

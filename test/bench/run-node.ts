@@ -21,7 +21,7 @@ export function runNode(args: readonly string[], { cwd, env }: RunIn): Promise<v
   });
 }
 
-/** Repeats the run until the slice is over. */
+/** Runs the script repeatedly until the time slice ends. */
 export async function repeat(sliceMs: number, run: () => Promise<void>): Promise<Sample> {
   const began = performance.now();
   let count = 0;

@@ -1,4 +1,4 @@
-/** T19: an agent that searches the project's files finds entries from other projects, while Git ignores them. */
+/** T19: an agent that searches the project's files finds entries from other projects, even though Git ignores them. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { publishEach, published } from '../support/hub-log';

@@ -1,4 +1,7 @@
-/** What the audit log and the hub log record about rejected requests, and that neither log can fill the disk. */
+/**
+ * Tests what the audit log and the hub log record about rejected requests. Also checks that neither log can fill the
+ * disk.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';

@@ -1,4 +1,7 @@
-/** T18: entries from other projects never get into a commit, whatever the repository ignores or already tracks. */
+/**
+ * T18: entries from other projects are never committed, regardless of which files the repository ignores or already
+ * tracks.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

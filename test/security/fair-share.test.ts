@@ -8,7 +8,10 @@ import { connect, newProject, succeeded, type CliProject } from '../support/proj
 const FLOOD = 5_000;
 const HONEST = Array.from({ length: 8 }, (_, index) => `honest-${index + 1}`);
 const EACH = 3;
-/** Each legitimate project covers one topic. The flood repeats all topics, which would otherwise rank it higher. */
+/**
+ * Each legitimate project covers one topic. The flood repeats every topic, so it would outrank them without fair
+ * sharing.
+ */
 const TOPICS = ['invoices', 'caching', 'passwords', 'timezones', 'migrations', 'retries', 'thumbnails', 'backups'];
 
 describe('T13: a flood from one project', function () {

@@ -1,6 +1,6 @@
 /**
- * T25: a repository can configure Git to run programs. None of them runs when ctx queries Git for changes or tracked
- * files.
+ * T25: a repository can configure Git to run programs. None of those programs runs when ctx queries Git for changes or
+ * tracked files.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -98,7 +98,7 @@ describe('T25: programs configured by a repository do not run', function () {
       try {
         git(root, ...words);
       } catch {
-        // Some of the programs fail, but they have run.
+        // Ignore failures. The test only needs to know that the programs ran.
       }
     }
     for (const name of ['clean', 'process', 'textconv', 'monitor']) assert.ok(programs().includes(name), name);

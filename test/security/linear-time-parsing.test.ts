@@ -77,7 +77,7 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
 };
 
 const BYTES = 256 * 1024;
-/** A quadratic algorithm takes many seconds at this length, and measurement noise never reaches this limit. */
+/** A quadratic algorithm takes many seconds on input of this length. Measurement noise never reaches the time limit. */
 const FLOOR_MS = 1_500;
 
 /** Measures CPU time, which is barely affected by other load. Rejecting the input counts as a valid result. */
@@ -114,8 +114,8 @@ describe('T12: worst-case input', function () {
           name,
           () => work(text),
           () => work(plain),
-          // Tens of thousands of entries take a while on a slow machine. Quadratic work would take eight times this
-          // baseline.
+          // Add a baseline that scales with the input, because tens of thousands of entries take a while on a slow
+          // machine. Quadratic work would take eight times as long as this baseline.
           () => [1, 2].map(() => work(worst(BYTES / 4))),
         );
       }

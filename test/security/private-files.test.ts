@@ -1,6 +1,6 @@
 /**
- * FM-46: the data directory, the logs and the audit log reveal no tokens, and no content to users who
- * may not read it.
+ * FM-46: the data directory, the logs and the audit log never reveal tokens, and don't expose content to users who lack
+ * permission to read it.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

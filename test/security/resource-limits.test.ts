@@ -110,7 +110,7 @@ describe('limits', () => {
     sockets.push(socket);
     let answers = '';
     socket.on('data', (data: Buffer) => (answers += data.toString('latin1')));
-    // Pipeline all the requests, which no browser does.
+    // Pipeline all the requests, although no browser would.
     socket.write(`${question}${cookie}\r\n\r\n`.repeat(100));
     const one = await fetch(`${home}/v1/entries?q=a`, { headers: { origin: home, cookie: others } });
     assert.equal(one.status, 200);
@@ -146,7 +146,7 @@ describe('limits', () => {
       sockets.push(socket);
       socket.resume();
       socket.on('error', () => undefined);
-      // Half of them send nothing at all, and half send an incomplete request.
+      // Half of the connections send nothing at all, and half send an incomplete request.
       if (i % 2 === 0) socket.write('GET / HTTP/1.1\r\nHost: localhost\r\nX-');
     }
     const drip = setInterval(() => sockets.filter((each) => each.writable).forEach((each) => each.write('a')), 1_000);
@@ -245,9 +245,10 @@ describe('limits', () => {
       session.ws.pause();
       for (let request = 1; request <= pages; request++) session.send({ kind: 'sync', request });
     }
-    // The hub serves sessions round-robin, so it has also tried to send this many pages to the stalled sessions.
+    // The hub serves sessions round-robin. After these requests, it has tried to send just as many pages to the stalled
+    // sessions.
     for (let request = 1; request <= pages; request++) await other.ask({ kind: 'sync', request });
-    // Send both in one TCP segment, so that the hub receives the second message even though it has stopped reading.
+    // Send both messages in one TCP segment, so that the hub receives the second even though it has stopped reading.
     stream?.cork();
     breaker.send({ kind: 'status', request: pages + 1 });
     breaker.sendText('x');

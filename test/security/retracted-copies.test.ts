@@ -49,7 +49,7 @@ describe('copies of retracted text', function () {
     );
 
   it('are erased after sync, subscribe, replace, upgrade and search', async () => {
-    // No stemming changes this word, so the scan also finds it in the full-text index.
+    // Stemming leaves this word unchanged, so the scan also finds it in the full-text index.
     const marker = 'zq7marker9';
     const [adaHome, bobHome] = [tempDir('ctx-ada'), tempDir('ctx-bob')];
     const shop = await connected('shop', adaHome);
@@ -69,7 +69,7 @@ describe('copies of retracted text', function () {
     await run(web, 'connection', 'subscribe', '--from', 'shop');
     await run(web, 'sync');
     await runRelease(firstRelease, web, 'connection', 'sync');
-    // A database takes over the legacy mirror only once, so the next mirror stays on disk.
+    // The cache database migrates the legacy mirror only once, so a mirror that is created later stays on disk.
     await run(web, 'sync');
     await runRelease(firstRelease, web, 'connection', 'sync');
     await share(web, 'successor', 'hazel', '--replaces', 'shop/leak');

@@ -1,5 +1,5 @@
 /**
- * T15: an entry that contains a secret is only saved locally, unless a user explicitly allows sharing it. ctx tokens
+ * T15: an entry that contains a secret is saved locally but not shared, unless a user explicitly allows it. ctx tokens
  * are never shared.
  */
 import assert from 'node:assert/strict';
@@ -125,7 +125,7 @@ describe('T15: secret scanning', () => {
       { origin, client, entry_id, secret, line },
       { origin: 'alpha', client: 'ada@laptop', entry_id: 'retired-key', secret: 'an AWS access key', line: 1 },
     );
-    // The hub already knows the entry, so nothing new was allowed.
+    // The hub already has the entry, so publishing it again adds no audit event.
     succeeded(await run(['connection', 'publish', '--id', 'retired-key', '--allow-secret']));
     assert.equal(audit().split('secret_allowed').length, 2);
   });

@@ -1,6 +1,6 @@
 /**
- * T23: the hub's TLS overhead, measured in CPU time because other load barely affects it. The same hub serves listeners
- * with TLS and without it, as behind a TLS-terminating proxy.
+ * T23: measures the hub's TLS overhead in CPU time, which other load barely affects. The same hub serves some listeners
+ * over TLS and others without TLS, as it would behind a TLS-terminating proxy.
  */
 import assert from 'node:assert/strict';
 import { v7 as uuid } from 'uuid';
@@ -83,7 +83,7 @@ describe('T23: TLS overhead', function () {
   it('an entry costs the hub at most 2.5 times as much with TLS as without', async function () {
     if (process.platform !== 'linux') this.skip();
     let [plain, secure] = [0, 0];
-    // Alternate between the two, because a hub speeds up during its first minute.
+    // Alternate between TLS and plain connections, because a hub speeds up during its first minute.
     for (let round = 0; round < ROUNDS; round++) {
       plain += (await fanOut('ws')) / ROUNDS;
       secure += (await fanOut('wss')) / ROUNDS;

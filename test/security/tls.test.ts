@@ -144,7 +144,7 @@ describe('TLS', () => {
       const hub = net.connect(port, '127.0.0.1');
       browser.once('data', (hello: Buffer) => {
         hub.write(hello.subarray(0, 60));
-        // Once the hub has responded to this request, it has read the first fragment.
+        // A response to this request proves that the hub has read the first fragment.
         void fetch(`http://127.0.0.1:${port}/healthz`).then(() => {
           hub.write(hello.subarray(60));
           browser.pipe(hub).pipe(browser);

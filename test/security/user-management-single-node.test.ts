@@ -31,7 +31,7 @@ interface Post {
   readonly answer: Promise<IncomingMessage>;
 }
 
-/** Starts a request like those from the web UI. The caller writes the body. */
+/** Starts a request the way the web UI does. The caller writes the body. */
 function post({ port }: HubProcess, path: string, cookie = ''): Post {
   const headers = { 'content-type': 'application/json', 'sec-fetch-site': 'same-origin', cookie };
   const request = https.request({ host: '127.0.0.1', port, path, method: 'POST', headers, rejectUnauthorized: false });
@@ -225,7 +225,7 @@ describe('user management on one node', function () {
     for (const name of ['clients.json', 'clients.known.json']) fs.rmSync(path.join(hub.dataDir, name));
     assert.doesNotMatch(await run('restore', 'kept', '--yes'), /fay/);
     assert.doesNotMatch(log(), /SESAME/);
-    // Copying a backup by hand readmits all removed users, and the hub reports that.
+    // Restoring a backup by copying its files readmits all removed users, and the hub warns about this.
     fs.rmSync(hub.dataDir, { recursive: true });
     fs.cpSync(path.join(home, 'kept'), hub.dataDir, { recursive: true });
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });

@@ -1,6 +1,6 @@
 /**
  * Generates the agent plugins from the agent table, the product manifest and the skill. Agent Plugins 1.0, Claude Code,
- * Codex and Copilot share one folder. Antigravity rejects their manifests, so it has its own.
+ * Codex and Copilot share one folder. Antigravity rejects their manifests, so it gets a separate folder.
  */
 import fs from 'node:fs';
 import { AGENTS } from '../../cli/agent-setup/agent-configs';
@@ -36,7 +36,7 @@ export function agentPlugins(): Readonly<Record<string, string>> {
     return { type: 'command', command, timeoutSec: 10 };
   };
   const author = { name: displayName };
-  /** Display metadata, without which Codex doesn't list the plugin. */
+  /** Display metadata. Codex doesn't list a plugin that lacks it. */
   const shown = {
     displayName,
     shortDescription: description,

@@ -85,8 +85,8 @@ export async function sameLogs(nodes: readonly Pick<ClusterNode, 'dataDir'>[], d
 }
 
 /**
- * Makes the leader accept an entry that no other node receives, then kills it. The other nodes continue, so the old
- * leader must discard the entry when it restarts.
+ * Makes the leader accept an entry that no other node receives, then kills the leader. The other nodes keep running, so
+ * the old leader must discard the entry when it restarts.
  * @returns the old leader, which is not running
  */
 export async function takenInVain(nodes: readonly ClusterNode[], token: string, id: string): Promise<ClusterNode> {

@@ -1,5 +1,6 @@
 /**
- * Measures a process's CPU time, which it reports on exit. CPU time is barely affected by other load on the machine.
+ * Measures a process's CPU time by having the process report it on exit. Other load on the machine barely affects CPU
+ * time.
  */
 import type { Finished } from './processes';
 

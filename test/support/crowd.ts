@@ -15,7 +15,7 @@ export interface CrowdOptions {
   readonly mostEntries: number;
 }
 
-/** Errors after which a publisher continues. */
+/** Errors that don't stop a publisher. */
 const ANSWERS: readonly string[] = ['disk_full', 'store_failed', 'rate_limited'];
 
 export class Crowd {

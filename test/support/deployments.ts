@@ -31,8 +31,8 @@ interface LayoutParts extends Pick<Layout, 'move'>, Partial<Pick<Layout, 'backup
   /** Restarts the process that previously used this port. */
   readonly start: Start;
   /**
-   * Arguments that make the hub advertise its future address. The other deployments advertise new processes
-   * automatically.
+   * Arguments that make a single hub advertise its future address. Cluster and PostgreSQL deployments advertise new
+   * processes automatically.
    */
   readonly announcement?: readonly string[];
   readonly end?: () => Promise<void>;

@@ -34,7 +34,7 @@ export class FakeHub {
   mute = false;
   /** Reads requests, but never responds. */
   deaf = false;
-  /** Sends each batch twice, the second time preceded by earlier entries. */
+  /** Sends each batch twice, and includes earlier entries at the start of the second copy. */
   repeats = false;
   /** Errors for the next publish requests, in order. `undefined` accepts a request. */
   refusals: ({ code: WireCode; retryAfterMs?: number; message?: string } | undefined)[] = [];
@@ -114,7 +114,7 @@ export class FakeHub {
     }
   }
 
-  /** Closes every session, as a hub does after it has revoked the token. */
+  /** Closes every session, as a hub does after revoking a token. */
   closeAll(code: number): void {
     for (const { ws } of this.openSessions) ws.close(code);
   }

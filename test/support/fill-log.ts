@@ -27,7 +27,7 @@ const unsyncedDisk: Disk = {
   open: async (path, mode) => unsynced(await nodeDisk.open(path, mode)),
 };
 
-/** Writes the entries `first` … `last`, which `entry` creates. */
+/** Writes entries numbered `first` through `last`, calling `entry` to create each one. */
 export async function fillLog(
   folder: string,
   first: number,

@@ -12,7 +12,7 @@ const PERSON = [
   ...['-c', 'protocol.file.allow=always', '-c', 'advice.detachedHead=false'],
 ];
 
-/** Runs Git and fails the test if it fails. */
+/** Runs Git. A Git error fails the test. */
 export function git(project: Pick<CliProject, 'dir' | 'env'>, ...words: readonly string[]): string {
   const done = spawnSync('git', [...PERSON, ...words], { cwd: project.dir, env: project.env, encoding: 'utf8' });
   assert.equal(done.status, 0, `git ${words.join(' ')}\n${done.stdout}${done.stderr}`);

@@ -35,7 +35,7 @@ export interface NodeLog {
   readonly lines: readonly LoggedLine[];
 }
 
-/** The entries that a listener received, and the sequence after which it started. */
+/** The entries that a listener received, and the sequence number after which it started listening. */
 export interface Listening {
   readonly client: string;
   readonly after: number;
@@ -85,7 +85,7 @@ function checkAcknowledged(history: History, log: NodeLog, violations: Violation
   }
 }
 
-/** Checks that an ID that was always rejected is not in any log. */
+/** Checks that no log contains an ID that was rejected on every attempt. */
 function checkRefused(history: History, violations: Violations): void {
   const possible = new Set(history.before);
   for (const { id, told } of history.operations) if (told.kind !== 'refused') possible.add(id);
@@ -121,8 +121,8 @@ function spansOf(operations: readonly Operation[], violations: Violations): Span
 }
 
 /**
- * Checks that each ID has one sequence number, and that an entry acknowledged before another was sent has the lower
- * one.
+ * Checks that each ID has exactly one sequence number. If one entry was acknowledged before another was sent, the first
+ * must have the lower number.
  */
 function checkOrder(history: History, violations: Violations): void {
   const spans = spansOf(history.operations, violations).filter((span) => span.sequence !== undefined);

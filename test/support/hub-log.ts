@@ -34,7 +34,7 @@ export function saveLog(dataDir: string, lines: readonly string[]): void {
   fs.writeFileSync(logFile(dataDir), lines.map((line) => `${line}\n`).join(''));
 }
 
-/** Returns a backup path that doesn't exist yet, in a folder that does. */
+/** Returns an unused backup path inside an existing folder. */
 export const backupTarget = (): string => path.join(tempDir('ctx-backup'), 'copy');
 
 export interface OpenHub {
@@ -66,7 +66,8 @@ export function refusedStart(dataDir: string): Promise<Finished> {
 }
 
 /**
- * Runs a hub that is expected to refuse to start or to exit. If it starts anyway, it is stopped after it prints `done`.
+ * Runs a hub that is expected to fail during startup. If the hub starts anyway, it is stopped once its output matches
+ * `done`.
  */
 export async function endedStart(
   dataDir: string,
@@ -110,7 +111,7 @@ export async function filledData(count: number, end: 'stop' | 'kill9' = 'stop'):
   return folder;
 }
 
-/** Returns the content of every file in a folder, for checking that nothing changed. */
+/** Returns the content of every file in a folder, so that a test can check that nothing changed. */
 export function snapshot(folder: string): Record<string, string> {
   const names = fs.readdirSync(folder).filter((name) => fs.statSync(path.join(folder, name)).isFile());
   return Object.fromEntries(names.sort().map((name) => [name, fs.readFileSync(path.join(folder, name), 'base64')]));

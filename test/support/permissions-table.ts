@@ -170,7 +170,7 @@ const READING: Readonly<Record<string, (folder: Folder) => Promise<readonly stri
       [],
     );
     const counted = overview.weeks.flatMap(({ counts }) => counts).reduce((sum, count) => sum + count, 0);
-    // Earlier rows have published entries, so a project can have several of a type.
+    // A project can have several entries of one type, because earlier tests in the table published more.
     const listed = rows.flatMap(({ types }) => types).reduce((sum, [, count]) => sum + count, 0);
     assert.deepEqual([overview.projects, counted], [rows.length, listed]);
     return found;
@@ -329,8 +329,9 @@ export function rightsTable(layout: () => Layout): void {
   }
 
   /**
-   * Picks one user per limit, each with a different role. That is enough because a project caches only what the hub
-   * sent, which the tests above cover. On one node, a small run tries only the user with both limits.
+   * Picks one user per read limit, each with a different role. One user is enough, because a project caches only what
+   * the hub sent, and the tests above cover that. On a single node, small-scale runs cover only the user who has both
+   * read limits.
    */
   const inTurn = (): readonly Folder[] =>
     Object.entries(LIMITS)
@@ -459,7 +460,7 @@ export function rightsTable(layout: () => Layout): void {
     it('via MCP', async () => {
       const writing = { add_team_entry: 'writer', flag_team_entry: 'writer' } as const;
       const reading = ['get_team_entries', 'recent_team_knowledge', 'search_team_knowledge'];
-      // These tools only read and change the project's own files. Their changes are shared like any new version.
+      // These tools only read and change the project's own files. Any changes are shared like other new versions.
       const local = ['review_team_knowledge', 'update_team_entry'];
       for (const role of ROLES) {
         const person = people.find(({ name }) => name === `${role}-none`);

@@ -6,7 +6,7 @@ import { Client } from 'pg';
 import { freePorts } from './cluster-processes';
 import { run, tempDir, type ProcessOwner, type Running } from './processes';
 
-/** Debian's install location, which is not on PATH. */
+/** The directory where Debian installs PostgreSQL. It is not on PATH. */
 const DEBIAN = '/usr/lib/postgresql';
 const USER = 'ctx';
 

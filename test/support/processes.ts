@@ -19,12 +19,12 @@ export const CACHED_CODE: Readonly<Record<string, string>> = IN_EDITOR
   ? {}
   : {
       NODE_OPTIONS: `--require ${JSON.stringify(CODE_CACHE)}`,
-      // Share one cache, because nearly every test has a new home folder.
+      // Share one code cache. Otherwise nearly every test would start without one, because it has a new home folder.
       CTX_CODE_CACHE: process.env['CTX_CODE_CACHE'] ?? path.resolve('dist-test/code-cache'),
     };
 
 const running = new Set<ChildProcess>();
-// Every test bundle contains its own copy of this file, and all of them run in one process.
+// Each test bundle has its own copy of this file, and all bundles run in one process, so many listeners are added.
 process.setMaxListeners(0);
 process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
@@ -100,7 +100,7 @@ export function start(args: readonly string[], options: RunOptions): Running {
   return running;
 }
 
-/** The user that owns a process. Only root can choose it. */
+/** The user to run a process as. Setting this requires root. */
 export interface ProcessOwner {
   readonly uid: number;
   readonly gid: number;

@@ -1,6 +1,6 @@
 /**
- * Checks the interfaces that users and programs rely on against the append-only lists in
- * `test/support/fixtures/released/kept`, which have one item per line.
+ * Checks that the interfaces that users and programs rely on still exist. They are recorded in append-only lists in
+ * `test/support/fixtures/released/kept`, one item per line.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -27,7 +27,7 @@ export function readKept(name: string): readonly string[] {
   return fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
 }
 
-/** Returns a list. When `$CTX_KEEP=1` is set for a release, adds any new items to it first. */
+/** Returns a list's items. If `$CTX_KEEP=1` is set, as it is for a release, first adds any new items to the list. */
 function listed(name: string, now: ReadonlySet<string>): readonly string[] {
   const file = path.join(FOLDER, `${name}.txt`);
   const before = readKept(name);

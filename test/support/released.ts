@@ -14,7 +14,7 @@ export const RELEASED_PORT = 10160;
 export const RELEASED_CLUSTER_PORTS = [10161, 10162, 10163] as const;
 /** The port of the hub that the `a40b16b` projects are connected to. */
 export const A40B16B_PORT = 10260;
-/** A port used as a lock: the process listening on it may use the ports above. */
+/** A port that acts as a lock. Only the process listening on it may use the ports declared above. */
 const TURN_PORT = 10159;
 
 /** The released commits, oldest first. */

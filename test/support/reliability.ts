@@ -5,8 +5,8 @@ import path from 'node:path';
 export type Figures = Readonly<Record<string, number | string>>;
 
 /**
- * Writes the metrics to a file named after the stage in $CTX_RELIABILITY, for `npm run campaign` to aggregate. Does
- * nothing if the variable is unset.
+ * Writes the metrics to a file in $CTX_RELIABILITY, for `npm run campaign` to aggregate. The file is named after the
+ * stage. Does nothing if the variable is unset.
  */
 export function noteFigures(stage: string, figures: Figures): void {
   const folder = process.env['CTX_RELIABILITY'];

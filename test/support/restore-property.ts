@@ -132,7 +132,7 @@ function copyDataDirectory({ dataDir }: HubProcess): string {
   return copy;
 }
 
-/** Probes a few tokens at a time: a hub limits the connections that haven't authenticated yet. */
+/** Probes a few tokens at a time, because a hub limits the number of unauthenticated connections. */
 async function probeAll(hub: HubProcess, { tokens }: Scenario): Promise<readonly (readonly string[])[]> {
   const abilities: (readonly string[])[] = [];
   for (let start = 0; start < tokens.length; start += 8) {
@@ -151,11 +151,11 @@ async function check(layout: Layout, remains: Remains, before: Step[], after: St
   const backup = await scenario.backUp(backupFlags);
   const inBackup = new Set(scenario.tokens.filter(({ kind }) => kind !== 'admin'));
   await applySteps(scenario, hubs, after);
-  // A node that has made a change has applied all earlier ones.
+  // Make one last change through this node, which guarantees that it has applied all earlier changes.
   scenario.hub = hub;
   await scenario.invite(`last${runs}`);
 
-  // The data directory of a hub on PostgreSQL has only the audit log.
+  // With PostgreSQL, the only useful file in the hub's data directory is the audit log.
   const survives = remains === 'data directory' && backupFlags.length === 0;
   const { dataDir, redo } = survives
     ? await restoreBackup(backup, [], copyDataDirectory(hub))
@@ -165,7 +165,7 @@ async function check(layout: Layout, remains: Remains, before: Step[], after: St
     const [beforeLoss, afterRestore] = await Promise.all([probeAll(hub, scenario), probeAll(restored, scenario)]);
     for (const [index, token] of scenario.tokens.entries()) {
       const [was = [], is = []] = [beforeLoss[index], afterRestore[index]];
-      // Hubs on PostgreSQL notice a rotated admin token with a delay.
+      // Hubs on PostgreSQL take a moment to notice that the admin token was rotated.
       const allowed = token.kind === 'admin' && !survives ? [] : was;
       const gained = is.filter((ability) => !allowed.includes(ability));
       assert.deepEqual(gained, [], `token ${token.label} can do more after the restore`);

@@ -71,7 +71,10 @@ export class Scenario {
     return this.keep('client', `repository ${project}`, parseAccessString(line)?.token ?? '');
   }
 
-  /** Registers a client. @param by a machine token; defaults to the admin token, which registers `client` */
+  /**
+   * Registers a client.
+   * @param by the machine token to register with. If omitted, the admin token registers `client`.
+   */
   async register(project: string, options: { client?: string; client_id?: string }, by?: Token): Promise<Token> {
     const admin = fs.readFileSync(this.hub.adminTokenFile, 'utf8').trim();
     const made = await inSession(this.hub, by?.text ?? admin, (session) => session.register(project, options));

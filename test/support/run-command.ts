@@ -9,7 +9,7 @@ import { ctx, CTX, IN_EDITOR, type Finished, type RunOptions } from './processes
 
 /** Environment variables that affect the whole process, so changing one requires a real process. */
 const OF_THE_PROCESS = ['NODE_OPTIONS', 'PATH', 'TZ'] as const;
-/** Long-running commands, which continue until they are stopped. */
+/** Commands that keep running until they are stopped. */
 const LASTING: ReadonlySet<string | undefined> = new Set(['start', 'listen', 'mcp', 'lsp', 'open']);
 
 export async function runCommand(

@@ -43,8 +43,8 @@ type Pending =
   | { readonly kind: 'truncate'; readonly length: number };
 
 /**
- * Applies a change. For a write, only the sectors that `made` accepts are written. Other sectors stay unchanged, or are
- * NUL if they are new.
+ * Applies a change. A write affects only the sectors for which `made` returns true. Other sectors keep their content,
+ * or are filled with NUL bytes if they are new.
  */
 function applied(bytes: Uint8Array, change: Pending, made: (sector: number) => boolean = () => true): Uint8Array {
   if (change.kind === 'truncate') return resized(bytes, change.length);
@@ -71,7 +71,7 @@ class Inode {
     this.cached = applied(this.cached, change);
   }
 
-  /** Makes the pending changes and the file's length durable. Bytes that an earlier failed sync lost are NUL. */
+  /** Makes the pending changes and the file's length durable. Any bytes lost in an earlier failed sync become NUL. */
   sync(): void {
     this.durable = resized(
       this.pending.reduce((bytes, change) => applied(bytes, change), this.durable),
@@ -91,7 +91,7 @@ class Inode {
     if (crash === 'kept') this.sync();
     if (crash === 'torn') this.tear(Math.floor(random() * (pending.length + 1)), random);
     if (crash === 'nul') {
-      // All lengths are durable, but only some of the bytes.
+      // Every change to the file's length is durable, but only some of the written bytes are.
       for (const change of pending) this.durable = applied(this.durable, change, () => random() < 0.3);
     }
     this.cached = this.durable;
@@ -122,7 +122,7 @@ export interface Plan {
   readonly what: Crash | Fault;
 }
 
-/** Operations that can fail. Reads change nothing, so they can only fail with `eio`. */
+/** The operations that can fail. A read changes nothing, so its only possible fault is `eio`. */
 export type OperationKind =
   'open' | 'read' | 'write' | 'sync' | 'truncate' | 'rename' | 'remove' | 'mkdir' | 'syncFolder';
 
@@ -196,7 +196,7 @@ export class SimulatedDisk implements Disk {
     return node instanceof Inode ? node.cached : undefined;
   }
 
-  /** Writes durable bytes, as if another program had done it. */
+  /** Writes durable bytes, as if another program had written them. */
   poke(file: string, bytes: Uint8Array | 'folder'): void {
     if (bytes === 'folder') {
       this.names.set(file, 'folder');
@@ -306,7 +306,7 @@ export class SimulatedDisk implements Disk {
           inode.losePending();
           throw errno('EIO');
         }
-        // A crash during a sync is like a crash before it: none, some or all of the bytes are durable.
+        // A crash during a sync has the same effect as one just before it: none, some or all of the bytes are durable.
         if (this.dying === undefined) inode.sync();
         this.settle();
       },

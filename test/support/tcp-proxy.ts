@@ -21,7 +21,7 @@ export class TcpProxy {
    * hub. Once the list is empty, connections are no longer cut.
    */
   cuts: number[] = [];
-  /** New connections are accepted, but not forwarded. */
+  /** Whether new connections are accepted without being forwarded. */
   mute = false;
   /** Modifies the client's bytes in place. */
   rewrite: (bytes: Buffer) => void = () => undefined;

@@ -1,4 +1,4 @@
-/** Sends a hub the same requests as the web UI, signed in as a project client. */
+/** Signs in to a hub as a project client, and sends the same requests as the web UI. */
 import { openSession } from '../../core/client/transport/hub-session';
 
 export interface PageVisitor {

@@ -1,5 +1,5 @@
 /**
- * Worst-case input that a user could send or commit: text that repeatedly almost matches a pattern or almost ends a
+ * Worst-case input that a user could send or commit. Each text repeatedly comes close to matching a pattern or ending a
  * loop. If you add a pattern for untrusted text, add its worst case here.
  */
 

@@ -5,7 +5,10 @@ import ts from 'typescript';
 import { groupBy } from '../../core/base/group-by';
 import { listSourceFiles } from '../support/source-files';
 
-/** Names that several modules export because they implement one interface, and the modules that may do so. */
+/**
+ * Names that several modules may export because the modules implement the same interface. Each name maps to a pattern
+ * for the allowed paths.
+ */
 const SHARED_INTERFACES = new Map([
   // `CommandModule` in cli/run.ts
   ['addTo', /^cli\//],
@@ -28,11 +31,14 @@ function getExportedNames(statement: ts.Statement): string[] {
   return declarations.flatMap(({ name }) => (name !== undefined && ts.isIdentifier(name) ? [name.text] : []));
 }
 
-/** Returns a line for each name that unrelated files export. @param sources source code by file path */
+/**
+ * Returns one line for each name that is exported by several unrelated files.
+ * @param sources source code by file path
+ */
 function findDuplicates(sources: Record<string, string>): string[] {
   const exports = Object.entries(sources).flatMap(([file, code]) => {
     const { statements } = ts.createSourceFile(file, code, ts.ScriptTarget.Latest);
-    // Overloads, or a type and a value with one name, count once.
+    // Count a name once per file, even if it has overloads or is both a type and a value.
     return [...new Set(statements.flatMap(getExportedNames))].map((name) => ({ name, file }));
   });
   return [...groupBy(exports, ({ name }) => name)].flatMap(([name, group]) => {

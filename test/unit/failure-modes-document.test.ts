@@ -32,7 +32,10 @@ function testFiles(): string[] {
     .map((name) => path.join('test', name));
 }
 
-/** The titles of the `describe` and `it` calls in a source file. Parsing keeps comments and other strings out. */
+/**
+ * Returns the titles of the `describe` and `it` calls in a source file. The file is parsed, so comments and other
+ * strings are ignored.
+ */
 function titlesIn(code: string): string[] {
   const source = ts.createSourceFile('test.ts', code, ts.ScriptTarget.Latest);
   const titles: string[] = [];

@@ -87,7 +87,7 @@ function violations(file: string, code: string): string[] {
 
 type Graph = ReadonlyMap<string, readonly string[]>;
 
-/** Builds the import graph. Type-only imports count, because a reader still needs both files. */
+/** Builds the import graph. Type-only imports count, because a developer still has to read both files. */
 function importsBetween(files: readonly string[]): Graph {
   const known = new Set(files);
   const targetOf = (file: string, specifier: string): string => {

@@ -1,6 +1,7 @@
 /**
- * The cost of `ctx check` on a Git repository made of copies of our own source files. Compares it with ast-grep if that
- * is on the PATH (`npm install -g @ast-grep/cli`). CPU time includes child processes and threads. Linux only.
+ * Measures the cost of `ctx check` on a Git repository made of copies of our own source files. If ast-grep is on the
+ * PATH (`npm install -g @ast-grep/cli`), it is measured for comparison. CPU time includes child processes and threads.
+ * Linux only.
  */
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -11,7 +12,7 @@ import { CTX } from '../hub';
 import { atMost, figureRow, missingRow, type Row } from '../report';
 import { median } from '../statistics';
 
-/** A name, an RE2 pattern and, where it can express the rule, the ast-grep equivalent. All apply to every file. */
+/** Each rule has a name, an RE2 pattern and, if one exists, an ast-grep equivalent. All rules apply to every file. */
 const RULES: readonly (readonly [name: string, forbid: string, astGrep?: object])[] = [
   ['no-console', String.raw`\bconsole\.log\(`, { pattern: 'console.log($$$)' }],
   ['no-eval', String.raw`\beval\(`, { pattern: 'eval($$$)' }],
@@ -31,7 +32,7 @@ const RULES: readonly (readonly [name: string, forbid: string, astGrep?: object]
 ];
 
 const MS_PER_CLOCK_TICK = 10;
-/** Prints the peak memory on exit. `maxRSS` would include that of the bench, which the process inherits. */
+/** Prints the peak memory on exit. `maxRSS` can't be used, because the process inherits the benchmark's own peak. */
 const MEMORY_METER = String.raw`process.on('exit', () => {
   const fs = require('node:fs');
   fs.writeSync(2, /VmHWM:.*/.exec(fs.readFileSync('/proc/self/status', 'utf8'))[0]);
@@ -49,7 +50,7 @@ function readChildCpuMs(): number {
   return (Number(fields[13]) + Number(fields[14])) * MS_PER_CLOCK_TICK;
 }
 
-/** Runs a command in the tree, which is also its home folder. @returns its standard error */
+/** Runs a command with the tree as both its working directory and its home folder. @returns its standard error */
 function runIn(tree: string, [command = '', ...args]: readonly string[]): string {
   const env = { PATH: process.env['PATH'], HOME: path.dirname(tree) };
   const { status, stderr } = spawnSync(command, args, {

@@ -1,7 +1,7 @@
 /**
  * Measures the CPU time and memory of everyday commands against a local hub, including the round trip. Both metrics are
- * largely independent of background load. Entries and queries are repeated from the real samples in `$CTX_SAMPLES`, or
- * generated if it isn't set.
+ * largely independent of background load. Entries and queries come from the real samples in `$CTX_SAMPLES`, repeated as
+ * needed. If that variable isn't set, they are generated.
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -29,12 +29,16 @@ const RUNS = 15;
 /** The number of requests per measurement. The first half is warm-up. */
 const ANSWERS = 120;
 /**
- * The pause between requests. Users don't send requests back to back, and a process that does must yield the database.
+ * The pause between requests. Real users don't send requests back to back, and a process that is continuously busy has
+ * to yield the database to other processes.
  */
 const BETWEEN_MS = 15;
 const MIB = 1024 * 1024;
 
-/** A script preloaded into the command to report its own usage. `maxRSS` would include the benchmark process's peak. */
+/**
+ * A script preloaded into the command to report its resource usage. It avoids `maxRSS`, which would include the
+ * benchmark process's peak.
+ */
 const METER = String.raw`process.on('exit', () => {
   const fs = require('node:fs');
   const { user, system } = process.cpuUsage();
@@ -192,7 +196,7 @@ async function pageRows(hub: Hub, { askedAt }: Texts, count: number): Promise<re
   ];
 }
 
-/** Measures latency as seen by the official MCP client, rather than CPU time. */
+/** Measures the latency that the official MCP client sees, instead of CPU time. */
 async function hubAgentRow({ port, token }: Hub, { askedAt }: Texts): Promise<Row> {
   const agent = await connectAgent(`127.0.0.1:${port}`, token);
   const times: number[] = [];

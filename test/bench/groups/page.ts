@@ -29,7 +29,7 @@ export async function pageGroup(bench: Bench): Promise<readonly Row[]> {
         name,
         slice: (ms: number) => publishLoop(publish, inFlight, ms),
       }));
-      // With 64 in flight the hub is CPU-bound, so any other work reduces throughput.
+      // With 64 entries in flight, the hub is CPU-bound, so any other work reduces throughput.
       const facts = {
         group: GROUP,
         name: `publish, ${inFlight} in flight`,

@@ -20,7 +20,7 @@ const GROUP = 'prompts';
 const BATCH = 1_000;
 
 interface Told {
-  /** The numbers of the suggested entries. */
+  /** The sequence numbers of the suggested entries. */
   readonly sequences: readonly number[];
   readonly ms: number;
 }

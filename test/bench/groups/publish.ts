@@ -28,7 +28,7 @@ interface Opponent {
   readonly missing?: string | undefined;
 }
 
-/** Goals by opponent and entries in flight. */
+/** The goal for each comparison server and number of entries in flight. */
 const GOALS: readonly (readonly [opponent: string, inFlight: number, goal: Goal | undefined])[] = [
   [SYNC_LOOP, 1, atLeast(0.36)],
   [BARE_LOG, 1, undefined],

@@ -1,4 +1,7 @@
-/** Compares the run time of short commands with an empty Node process. Each slice has as many runs as fit in it. */
+/**
+ * Compares the run time of short commands with that of an empty Node process. Each command repeats until its time slice
+ * ends.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import { race, roundsWanted, type Bench } from '../bench';

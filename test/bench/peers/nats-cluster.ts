@@ -1,4 +1,7 @@
-/** NATS for comparison: three servers with one JetStream stream of three replicas, each of which syncs every write. */
+/**
+ * NATS for comparison: three servers with one JetStream stream. The stream has three replicas, and each syncs every
+ * write.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import { accepts, freePort, pause, startChild, type Child } from '../children';
@@ -81,7 +84,7 @@ interface StreamAnswer {
   readonly cluster?: { readonly leader?: string };
 }
 
-/** Creates the stream, with a timeout because servers don't respond until the cluster has formed. */
+/** Creates the stream. The request needs a timeout, because the servers don't respond until the cluster has formed. */
 async function createStream(connection: NatsConnection, stream: string): Promise<StreamAnswer> {
   const request = connection.request(`$JS.API.STREAM.CREATE.${STREAM}`, stream);
   const silence = pause(ANSWER_MS).then(() => Buffer.from('{"error":{"description":"no response"}}'));

@@ -6,7 +6,7 @@ export interface PeerSocket {
   readonly close: () => void;
 }
 
-/** Coalesces the writes in each event loop tick into one system call, so that all clients are equally cheap. */
+/** Coalesces the writes in each event loop tick into one system call, so that all clients have the same overhead. */
 function gatherWrites(socket: net.Socket): void {
   if (socket.writableCorked > 0) return;
   socket.cork();

@@ -76,7 +76,7 @@ describe('FM-12: address failover', function () {
       const faults = first.faults + second.faults;
       const began = performance.now();
       succeeded(await project.ctx(args));
-      // 5 s, plus a margin for a busy machine. Trying the addresses sequentially would take 10 s.
+      // The limit is 5 s, plus a margin for a busy machine. Trying the addresses sequentially would take 10 s.
       assert.ok(performance.now() - began < 8_000, `${args.join(' ')} took ${performance.now() - began} ms`);
       assert.ok(first.faults + second.faults >= faults + 2, args.join(' '));
     }

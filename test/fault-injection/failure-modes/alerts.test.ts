@@ -1,6 +1,6 @@
 /**
- * FM-67: a hub reports each alert in `ctx hub status --exit-code`, /healthz, a metric, its log, and to the next client
- * that connects. Each problem is triggered on a real hub, and each channel must suggest a fix.
+ * FM-67: a hub reports each alert in `ctx hub status --exit-code`, /healthz, a metric and its log. It also notifies the
+ * next client that connects. Each problem is triggered on a real hub, and each channel must suggest a fix.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';

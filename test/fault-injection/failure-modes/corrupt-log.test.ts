@@ -1,6 +1,6 @@
 /**
- * FM-23 and FM-62: corruption before the end of the log is never served or truncated. The startup error reports its
- * location and how to fix it.
+ * FM-23 and FM-62: corrupt data before the end of the log is never served or truncated. The startup error reports where
+ * the corruption is and how to fix it.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

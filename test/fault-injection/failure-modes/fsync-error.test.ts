@@ -32,7 +32,7 @@ describe('FM-21: fsync error', () => {
     };
     await assert.rejects(session.publish([published('lost')]), failed);
     assert.ok(faults.happened(), 'the fault was really injected');
-    // The disk works again, but its content is unknown, so the hub still rejects writes.
+    // The disk works again, but the hub still rejects writes, because it can't know what was stored.
     await assert.rejects(session.publish([published('lost')]), failed);
     await assert.rejects(session.publish([published('another')]), failed);
     const page = await session.syncPage({});

@@ -44,7 +44,7 @@ describe('FM-11: both ends detect a half-open connection', function () {
       await until('the hub dropped it', async () => (await sessions()) === before - 1, 35_000);
       const hubMs = performance.now() - began;
       assert.ok(clientMs <= 31_000, `the client took ${clientMs} ms`);
-      // Allows for the interval between the checks, each of which starts a process.
+      // The limit includes extra time for polling, because each poll starts a process.
       assert.ok(hubMs <= 33_000, `the hub took ${hubMs} ms`);
       proxy.mute = false;
       await until('reconnected', () => proxy.accepted > accepted && proxy.open > 0, 40_000);

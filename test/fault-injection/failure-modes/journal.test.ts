@@ -115,8 +115,8 @@ describe('FM-37: journal', function () {
     await complete();
     await ended(first);
     const before = fs.readFileSync(journal);
-    // Pad the start of the file, so that the end of the journal is unchanged. The file is sparse and uses no disk
-    // space.
+    // Make the journal large by padding its start, which leaves its end unchanged. The padding is sparse and uses no
+    // disk space.
     const years = 300 * 1024 * 1024;
     fs.truncateSync(journal, 0);
     fs.truncateSync(journal, years);

@@ -53,7 +53,7 @@ describe('FM-10: listen survives dropped connections', function () {
       await inStep();
       listener.process.kill('SIGTERM');
       assert.equal((await listener.finished).code, 0);
-      // After the end of the session there is nothing left to cut.
+      // Check only small byte limits, because the session may end before it reaches a larger one.
       if (proxy.cuts.length === 0 && bytes < 300) assert.ok(proxy.faults > faults, `nothing was cut at ${bytes}`);
       proxy.cuts = [];
     }

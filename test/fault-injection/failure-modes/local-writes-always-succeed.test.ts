@@ -1,4 +1,4 @@
-/** FM-01: no action or failure of a hub changes a local file or stops `ctx add` from writing one. */
+/** FM-01: nothing that a hub does, including failing, can change a local file or stop `ctx add` from writing one. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { makeConnection } from '../../support/connection';
@@ -25,8 +25,8 @@ describe('FM-01: local files are the source of truth', function () {
   const files = (): string[] => LOCAL_FILES.map((name) => project.read(name));
 
   /**
-   * Adds an entry with `--share`, and checks that it is saved whether or not sharing succeeds, and that the rest of the
-   * file is unchanged.
+   * Adds an entry with `--share`. Checks that the entry is saved even if sharing fails, and that the rest of the file
+   * is unchanged.
    */
   async function addsAnyway(title: string, exits: readonly number[]): Promise<void> {
     const before = project.read('DECISIONS.md');

@@ -1,4 +1,4 @@
-/** FM-68: a hub that has lost its key does not start with a new one, because every client would reject it. */
+/** FM-68: a hub that has lost its key does not start with a new one, because every client would reject the new key. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

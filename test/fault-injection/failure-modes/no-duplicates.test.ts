@@ -1,6 +1,6 @@
 /**
- * FM-64: if a hub sends entries twice, out of order, or again after an interruption, neither the local cache nor the
- * output has duplicates.
+ * FM-64: the local cache and the output contain no duplicates, even if a hub repeats entries, reorders them, or resends
+ * them after an interruption.
  */
 import assert from 'node:assert/strict';
 import { makeConnection } from '../../support/connection';

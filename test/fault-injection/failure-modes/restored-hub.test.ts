@@ -75,7 +75,7 @@ describe('FM-29: restored hub, client side', function () {
     await share(ada, 'a-1');
     const backup = path.join(tempDir('ctx-backup'), 'copy');
     assert.equal((await hubCommand(hub.dataDir, 'backup', backup)).code, 0);
-    // Ada only publishes, so her cursor is before all later entries.
+    // Ada publishes without syncing, so her cursor stays behind all entries from here on.
     await share(ada, 'a-2');
     await hub.kill9();
     hub = await startHub({ dataDir: backup, args: ['--port', String(hub.port)] });

@@ -135,8 +135,8 @@ if (picked.length === 0) {
 }
 fs.rmSync(OUT, { recursive: true, force: true });
 const counts = { passed: 0, failed: 0 };
-// A test can only catch a mutant if it passes on the original code, so check that first. Tests of the built `ctx` take
-// minutes, and all tests have already run before `--changed`.
+// First check that the tests pass on the original code, or their failures would prove nothing. Skip tests of the built
+// `ctx`, which take minutes. With `--changed`, all tests have already run.
 const onSource =
   minutes === undefined ? picked.flatMap(({ tests }) => tests).filter((test) => RUNS_SOURCE.test(test)) : [];
 const healthy =

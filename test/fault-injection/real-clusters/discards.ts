@@ -1,7 +1,7 @@
 /**
  * Scenarios in which a leader is partitioned with entries that no other node has, while writers publish to the other
- * nodes. Afterward, its `entries.jsonl.rejected` must contain exactly the entries that were never committed, and no
- * other node may have rejected any.
+ * nodes. Afterward, the old leader's `entries.jsonl.rejected` must contain exactly the entries that were never
+ * committed. No other node may have rejected any entries.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -30,7 +30,7 @@ async function damaged(
 
 /**
  * Truncates the Raft log and removes the lines applied from it, so that nothing on disk reveals the loss. Only the
- * leader can detect it, and the node must exit before it can vote.
+ * leader can detect the loss, and the affected node must exit before it votes.
  */
 async function shortened(lab: Lab): Promise<void> {
   const victim = await lab.follower();

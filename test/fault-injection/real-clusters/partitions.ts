@@ -1,4 +1,4 @@
-/** Scenarios with networks that are partitioned, lose packets or delay them. */
+/** Scenarios with network partitions, packet loss and delays. */
 import assert from 'node:assert/strict';
 import type { Lab, LabNode } from '../../support/cluster-lab/lab';
 import { CUT, FREE } from '../../support/cluster-lab/network';
@@ -28,7 +28,7 @@ async function halves(lab: Lab, withLeader: number): Promise<void> {
   if (majority === there) assert.notEqual(next, leader);
 }
 
-/** One node can reach both sides, which cannot reach each other. */
+/** The two sides of a partition can't reach each other, but one node can reach both. */
 async function bridge(lab: Lab): Promise<void> {
   const leader = await lab.leader();
   const [middle, a, b, c] = lab.others(leader);

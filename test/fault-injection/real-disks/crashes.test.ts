@@ -47,7 +47,7 @@ async function conclude(crowd: Crowd, dataDir: string, what: string): Promise<vo
   );
 }
 
-/** Publishes until the next crash, which comes at a random moment after enough acknowledgements. */
+/** Publishes until the next crash. The crash happens at a random moment once enough entries are acknowledged. */
 async function publishUntilEnd(
   crowd: Crowd,
   hub: HubProcess,

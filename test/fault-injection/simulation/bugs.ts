@@ -16,7 +16,9 @@ export const DRIVER_BUGS = [
   'reorders-hard-states',
   /** After a full disk, the write is retried without truncating the log. */
   'full-disk-forgets-truncation',
-  /** A commit index is written before the entries that it covers, so other entries may still be there. */
+  /**
+   * A commit index is written before the entries that it covers, so it may cover stale entries that are still on disk.
+   */
   'commits-before-writing',
   /** Entries are acknowledged before their term is on disk. */
   'term-written-later',
@@ -28,9 +30,9 @@ export const DRIVER_BUGS = [
   'keeps-torn-tail',
   /** A failed sync is treated as successful. */
   'ignores-sync-errors',
-  /** Publishes are acknowledged when the leader has appended them. */
+  /** Publishes are acknowledged as soon as the leader appends them. */
   'acknowledges-at-append',
-  /** Publishes are acknowledged when any entry was applied at their index. */
+  /** A publish is acknowledged when any entry is applied at its index, even a different one. */
   'acknowledges-by-index',
   /** A leader that steps down reports its pending publishes as rejected. */
   'refuses-what-it-does-not-know',

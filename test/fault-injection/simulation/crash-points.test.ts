@@ -64,7 +64,10 @@ async function openAgain(hub: SimulatedHub): Promise<void> {
   }
 }
 
-/** About 350 disk operations: starts, stops, single publishes, bursts, duplicates, client changes, idle times. */
+/**
+ * A workload of about 350 disk operations: starts, stops, single publishes, bursts, duplicates, client changes and idle
+ * periods.
+ */
 async function workload(hub: SimulatedHub, expected: Expected): Promise<void> {
   let next = 0;
   for (let round = 0; round < 5; round++) {

@@ -3,7 +3,7 @@ import { acknowledged, assertThat, BY_HAND, elect, isolate, type Scenario } from
 import type { SimulatedServer } from './server';
 import type { World } from './world';
 
-/** Partitions leader 1, which accepts three publishes. Server 2 then becomes leader and commits a different one. */
+/** Partitions leader 1, which accepts three publishes. Server 2 then becomes leader and commits a different publish. */
 function takenInVain(world: World): { cutOff: SimulatedServer; next: SimulatedServer; ids: readonly string[] } {
   const cutOff = elect(world, 1);
   world.run(300);

@@ -11,7 +11,7 @@ export type DiskRecord =
   | { readonly kind: 'truncate'; readonly from: number }
   | { readonly kind: 'entry'; readonly entry: RaftEntry }
   | { readonly kind: 'snapshot'; readonly snapshot: Snapshot }
-  /** Torn or filled with zeros, so its checksum is wrong. */
+  /** A record that is torn or filled with zeros, so its checksum is wrong. */
   | { readonly kind: 'garbage' };
 
 export interface DiskState {
@@ -47,7 +47,10 @@ export function replay(records: readonly DiskRecord[], count = records.length): 
 class JournalFile {
   /** The number of leading records that survive a power failure. */
   durable = 0;
-  /** The cached state of the durable records read so far. Recomputing it would dominate a long run. */
+  /**
+   * The state computed from the durable records read so far. It is cached because recomputing it would take most of a
+   * long run's time.
+   */
   private state: DiskState | undefined;
   private read = 0;
   constructor(readonly records: DiskRecord[]) {}

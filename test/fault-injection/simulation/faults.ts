@@ -40,9 +40,9 @@ function changeMembers(world: World): void {
 }
 
 /**
- * Applies the hub's rule: remove one voter at a time, and never either of the last two. Otherwise the remaining voters
- * may need votes from removed servers, which know they were removed and have longer logs, so they neither vote nor
- * campaign.
+ * Applies the hub's rule: remove one voter at a time, and never remove either of the last two. Otherwise, the remaining
+ * voters may need votes from removed servers. Those servers refuse to vote because their logs are longer, and don't
+ * campaign because they know that they were removed.
  */
 function survives(voters: readonly number[], { kind, node }: ConfigurationChange): boolean {
   return kind === 'add-voter' || !voters.includes(node) || voters.length >= 3;

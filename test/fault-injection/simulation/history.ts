@@ -1,4 +1,4 @@
-/** Records what clients saw and what servers applied, and checks the invariants between them. */
+/** Records what clients saw and what servers applied, and checks both against the invariants. */
 import { type Configuration, quorumVote } from '../../../hub/cluster/raft/configuration';
 import type { RaftEntry, HardState, Message } from '../../../hub/cluster/raft/message';
 
@@ -89,7 +89,10 @@ export class History {
       fail('I9', `server ${server} rejects ${id}, which was committed`);
   }
 
-  /** I6: each ID has one sequence number, which is higher than those acknowledged before the publish was sent. */
+  /**
+   * I6: each ID has one sequence number. That number is higher than any that was acknowledged before the publish was
+   * sent.
+   */
   acknowledges(publish: Publish, sequence: number): void {
     if (publish.sequence !== undefined && publish.sequence !== sequence) {
       fail('I6', `${publish.id} was acknowledged at ${publish.sequence} and at ${sequence}`);

@@ -32,7 +32,7 @@ const OF_BYTES = MUTATION_KINDS.filter((kind) => kind !== 'json' && kind !== 're
 /** Creates a random generator per mutation, so each can be reproduced on its own. */
 const randomOf = (number: number): (() => number) => seeded(number * 2654435761);
 
-/** Checks that the message locates the first change, or gives the number of missing bytes for a truncation. */
+/** Checks that the message gives the location of the first change or, for a truncation, the number of missing bytes. */
 function checkNamed(message: string, before: Uint8Array, after: Uint8Array, kind: MutationKind): void {
   const told = /line (\d+) at byte (\d+): \S.*/.exec(message);
   const behind = /entries\.jsonl is behind meta\.json by \d+ entries \((\d+) bytes\)/.exec(message);
@@ -47,7 +47,7 @@ function checkNamed(message: string, before: Uint8Array, after: Uint8Array, kind
   }
 }
 
-/** Unknown fields, their order, white space and a missing checksum do not change the meaning. */
+/** Whether two files mean the same. Unknown fields, field order, whitespace and a missing checksum are ignored. */
 function sameMeaning(before: Uint8Array, after: Uint8Array): boolean {
   const [a, b] = [before, after].map((bytes): Record<string, unknown> => {
     try {
@@ -84,7 +84,7 @@ describe('mutations of cleanly stopped stores', () => {
   for (const kind of MUTATION_KINDS) {
     it(`${each} × ${kind} in entries.jsonl: refuses to start, reports the location, and changes nothing`, async function () {
       this.timeout(MAX_MS);
-      // This kind needs stores in which every line has a predecessor.
+      // The `rechained` mutation needs stores in which every line has a predecessor.
       const stores = kind === 'rechained' ? [small, large] : [single, small, large, repaired];
       for (let number = 0; number < each; number++) {
         try {

@@ -48,7 +48,7 @@ function nul(bytes: Uint8Array, random: Random): Uint8Array {
   return Buffer.from(bytes).fill(0, from, to);
 }
 
-/** Repeats a range directly after itself, or anywhere else. */
+/** Duplicates a range, and inserts the copy either directly after the original or somewhere else. */
 function duplicate(bytes: Uint8Array, random: Random): Uint8Array {
   const { from, to } = stretch(bytes, random);
   const at = random() < 0.5 ? to : stretch(bytes, random).from;
@@ -115,7 +115,10 @@ function json(bytes: Uint8Array, random: Random): Uint8Array {
   return Buffer.from(lines.join('\n'));
 }
 
-/** Changes an entry other than the first, and recomputes all digests from there on. Only meta.json can reveal this. */
+/**
+ * Changes an entry other than the first, and recomputes all digests from there on. Only meta.json can reveal the
+ * change.
+ */
 function rechained(bytes: Uint8Array, random: Random): Uint8Array {
   const lines = Buffer.from(bytes).toString('utf8').split('\n').slice(0, -1);
   const changed = 1 + below(random, lines.length - 1);

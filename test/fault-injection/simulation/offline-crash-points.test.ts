@@ -79,7 +79,7 @@ describe('repair, backup and startup crash points', () => {
     await engine.propose(publish(secret, entry('e-5')));
     await engine.close();
     const files = new Map(running.files.map((name) => [name, running.peek(name) ?? NO_BYTES]));
-    // Copies in other files: one complete, one torn.
+    // Put two copies of the entry in other files: one complete and one torn.
     files.set(`${FILES.entries}.rejected`, Buffer.from(`${JSON.stringify({ ...secret, reason: 'x' })}\n`));
     files.set(`${FILES.entries}.partial-1`, Buffer.from(linesOf(files)[3]?.slice(0, 300) ?? ''));
     const { origin, client, timestamp, type, id } = secret;

@@ -43,8 +43,8 @@ export class SimulatedServer {
   machine: StateMachine;
   private configuration: Configuration;
   /**
-   * The previous configuration. A leader may have used it to commit the entries after a change, before it applied the
-   * change.
+   * The previous configuration. A leader keeps using it until the change is applied, so entries after the change may
+   * have been committed under it.
    */
   private earlier: Configuration;
   private life = 0;
@@ -265,7 +265,7 @@ export class SimulatedServer {
     const sent = anew ? { ...message, term: this.core?.status().term ?? message.term } : message;
     if (sent.kind === 'vote') this.host.history.sends(sent, this.disk.durableState().hardState);
     if (sent.kind === 'snapshot') {
-      // Followers do not report the installation, so the leader probes again after a while.
+      // Followers don't confirm that they installed a snapshot, so the leader probes again after a delay.
       this.later(SNAPSHOT_REPORT_MS, () => this.act((core) => core.reportSnapshot(sent.to)));
     }
     this.host.transmit(sent);
@@ -366,7 +366,7 @@ export class SimulatedServer {
     if (this.caughtUp?.key === key) this.caughtUp.then();
   }
 
-  /** Whether no discarded entry is waiting for a decision. */
+  /** Whether all discarded entries have been resolved. */
   get isJudged(): boolean {
     return !this.up || this.discardFiles.pending.ids.length === 0;
   }

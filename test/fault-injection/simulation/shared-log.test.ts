@@ -154,8 +154,8 @@ class World {
   }
 
   /**
-   * Retries a publish until it is acknowledged, like a client with an outbox, or gives up on a rejection. A rejected
-   * entry must never appear.
+   * Retries a publish like a client with an outbox, until the entry is acknowledged or the client gives up after a
+   * rejection. A rejected entry must never appear in the log.
    */
   async publisher(
     client: string,
@@ -229,7 +229,7 @@ async function run(seed: number): Promise<World> {
   });
   await world.until(Promise.all([...work, world.redactor(), world.registrar(5), world.adversary(mayRestore)]));
   database.trouble = 0;
-  // Pending writes from dead processes may still take effect. Wait until all of them have reached every process.
+  // Pending writes from dead processes may still take effect. Wait until every live process has seen those writes.
   await world.until(world.rest(20_000));
   const texts = database.contents.lines.map(({ bytes }) => Buffer.from(bytes).toString('utf8'));
   const isMarked = texts.some((text) => text.includes('"type":"mark"'));
@@ -243,7 +243,7 @@ async function run(seed: number): Promise<World> {
   const history = {
     operations: world.operations,
     logs: [{ node: 'database', lines }],
-    // Before a restore, the listeners saw a different history.
+    // Don't check listeners after a restore, because they saw entries that the restore removed.
     listeners: isRestored ? [] : world.listeners,
   };
   assert.deepEqual(checkHistory(history), [], `seed ${seed}`);

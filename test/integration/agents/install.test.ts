@@ -1,6 +1,6 @@
 /**
- * `ctx agent --install` on existing configuration files: what it adds, what it preserves, and that `--uninstall` leaves
- * no trace.
+ * Tests what `ctx agent --install` adds to existing configuration files and what it preserves. Also checks that
+ * `--uninstall` leaves no trace.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -60,7 +60,7 @@ describe('branches', function () {
     assert.deepEqual(await titles(shop, 'decision'), both);
     const text = shop.read('DECISIONS.md');
     for (const field of ['Context', 'Rationale', 'Consequence']) {
-      // Once in each entry, and once in the comment that explains the format.
+      // The field appears once in each entry, and once in the comment that explains the format.
       assert.equal(text.match(new RegExp(`^\\*\\*${field}\\*\\*`, 'gm'))?.length, 3, text);
     }
     git(shop, 'checkout', '-q', 'one');
@@ -88,7 +88,7 @@ describe('branches', function () {
     assert.equal(git(bob, 'merge', '-q', 'origin/one'), 1);
     assert.match(bob.read('TASKS.md'), /^<{7} [^]*^={7}$[^]*^>{7} /m);
     git(bob, 'merge', '--abort');
-    // The first entry that Bob adds sets up his clone.
+    // Adding his first entry also sets up Bob's clone.
     succeeded(await bob.ctx(['add', 'learning', 'L', '--context', 'c', '--lesson', 'l', '--application', 'a']));
     commit(bob);
     assert.equal(git(bob, 'merge', '-q', 'origin/one', '-m', 'both'), 0);

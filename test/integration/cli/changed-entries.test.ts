@@ -112,7 +112,7 @@ describe('changed entries', function () {
     const packet = succeeded(await reader.ctx(['agent', '--include-hub'])).stdout;
     assert.equal([...packet.matchAll(/^First words$/gm)].length, 1);
     assert.ok(!packet.includes('Second words'));
-    // None of this has changed the local file.
+    // None of the steps above changed the local file.
     assert.match(ada.read('DECISIONS.md'), /ctx:id=first-id/);
   });
 

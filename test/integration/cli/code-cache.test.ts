@@ -29,7 +29,7 @@ describe('the code cache', function () {
     const hub = await startHub();
     shop = await newProject('shop');
     await connect(shop, hub);
-    // Makes searches load SQLite, which changes V8 flags on Node 20.
+    // This makes searches load SQLite, and loading SQLite changes V8 flags on Node 20.
     succeeded(await shop.ctx(['add', 'decision', 'Store timestamps in UTC', ...DECISION_FIELDS, '--share']));
     succeeded(await shop.ctx(['sync']));
     await hub.stop();

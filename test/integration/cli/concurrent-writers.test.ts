@@ -101,7 +101,7 @@ function suite(): void {
       const reported: string[] = [];
       for (let round = 0; round < KILLS; round++) {
         const writers = [0, 1].map((n) => startWriter(`round ${round}-${n}`, root, 10_000));
-        // Kill each one after a different number of adds, at a random moment.
+        // Kill each writer at a random moment, after it has added a different number of entries.
         await until('adds', () => writers.every((writer) => writer.written().length > round % 4), 60_000);
         for (const { child } of writers) assert.ok(child.kill('SIGKILL'), 'it was still writing');
         await Promise.all(writers.map(({ ended }) => ended));

@@ -153,7 +153,7 @@ describe('help and completion', function () {
     assert.deepEqual(offered(script, 'publish', '--ch'), ['--changed']);
     assert.deepEqual(offered(script, 'agent', ''), ['install', 'uninstall', 'config']);
     assert.deepEqual(offered(script, 'agent', '--ins'), []);
-    // An option value that looks like a command.
+    // This option value looks like a command name.
     assert.deepEqual(offered(script, 'list', '--type', 'hub', 'x'), []);
   });
 

@@ -56,7 +56,7 @@ else if (method === 'PATCH') comments[at].body = body;
 else comments.splice(at, 1);
 fs.writeFileSync(GH_FILE, JSON.stringify(comments));`;
 
-/** Comments by other users: more than one page, including one that starts like the job's comment. */
+/** Comments by other users. They fill more than one page, and one begins with the same text as the job's comment. */
 const OTHERS: readonly Comment[] = Array.from({ length: 101 }, (_, at) => ({
   id: at + 1,
   body: at === 0 ? '<!-- ctx review -->\nCopied from another request' : 'Looks good',

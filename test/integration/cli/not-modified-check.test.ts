@@ -1,4 +1,4 @@
-/** A command skips opening a session only if the session would have nothing to do. */
+/** A command skips opening a session only if there is nothing to send or receive. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

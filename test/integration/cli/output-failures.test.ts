@@ -1,5 +1,6 @@
 /**
- * Unwritable standard output and signals: the command exits with the documented code, and never prints a stack trace.
+ * If a command can't write to standard output or receives a signal, it exits with the documented code and never prints
+ * a stack trace.
  */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';

@@ -58,8 +58,8 @@ describe('a hub that rate-limits or rejects entries', function () {
     await until('the outbox is empty', () => project.read('hub/outbox.jsonl') === '', 30_000);
     assert.deepEqual(shared(), waiting);
     const pauses = await refusedAsTooFast();
-    // Four batches need three pauses (fewer on a busy machine), with at most one early request in each. Any more would
-    // mean that a batch did not wait.
+    // Four batches need three pauses (fewer on a busy machine), and each pause follows at most one rejected request.
+    // More rejections would mean that the client sent a batch without waiting.
     assert.ok(pauses >= 1 && pauses <= 4, `${pauses} requests were too fast`);
     listener.process.kill('SIGTERM');
     assert.equal((await listener.finished).code, CODE_AFTER_SIGTERM);

@@ -1,4 +1,4 @@
-/** Search works on a Node whose SQLite has no FTS5, and a cache that cannot be opened is reported. */
+/** Search works even if Node's built-in SQLite has no FTS5. If the cache cannot be opened, ctx reports the error. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -8,7 +8,10 @@ import { type HubProcess, registerClient, startHub } from '../../support/hub-pro
 import { ctx, type Finished, removeTempDirs, tempDir } from '../../support/processes';
 import { type CliProject, connect, newProject, succeeded } from '../../support/projects';
 
-/** Makes any Node behave like 22.15: `node:sqlite` loads, but has no FTS5. Records each process that hits this. */
+/**
+ * Makes any Node version behave like 22.15, where `node:sqlite` loads but has no FTS5. Records each process that tries
+ * to use FTS5.
+ */
 const WITHOUT_FTS5 = `
 const Module = require('node:module');
 class DatabaseSync {

@@ -1,6 +1,6 @@
 /**
- * Commands that read entries sync first, so they see what teammates just shared, and respond within a second whatever
- * state the hub is in. The next command that reaches the hub sends any pending entries.
+ * Commands that read entries sync first, so they see what teammates just shared. They respond within a second
+ * regardless of the hub's state. The next command that reaches the hub sends any pending entries.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

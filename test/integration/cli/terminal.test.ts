@@ -115,7 +115,7 @@ describe('on a terminal', function () {
       );
       await until('connected', () => hub.sessions === 1, DEADLINE_MS);
       let sent = 0;
-      // Add one entry per check, so that the command runs long enough to show progress.
+      // Release one entry on each poll, so that the command runs long enough to show progress.
       await until(
         'everything sent',
         () => {

@@ -1,5 +1,6 @@
 /**
- * Pending entries are either sent once or reported, whatever happens to the user folder or to a command that uses it.
+ * Whatever happens to the user folder or to a command that uses it, each pending entry is either sent exactly once or
+ * reported to the user.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Three nodes bootstrap a cluster, and one is killed at each disk operation in turn. It must become a member on its
- * next start.
+ * Three nodes bootstrap a cluster, and one of them is killed. The test repeats for each of that node's disk operations.
+ * The killed node must become a member on its next start.
  */
 import assert from 'node:assert/strict';
 import { type Disk, type DiskFile, nodeDisk } from '../../../hub/data-dir/disk';
@@ -50,7 +50,7 @@ describe('bootstrapping a three-node cluster', function () {
   this.timeout(300_000);
   after(removeTempDirs);
 
-  /** How often the other nodes formed the cluster without the killed node. */
+  /** The number of times that the other nodes formed the cluster without the killed node. */
   let lateStarts = 0;
 
   /**
@@ -89,7 +89,8 @@ describe('bootstrapping a three-node cluster', function () {
   }
 
   /**
-   * Starts the node along with the other nodes, and kills it each time after it has written only its own identity.
+   * Starts the node along with the other nodes. On each start, the node is killed as soon as it has written its own
+   * identity.
    * @returns false if the node became a member before the first kill
    */
   async function becomeOneWithout(

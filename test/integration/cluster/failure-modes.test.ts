@@ -85,7 +85,7 @@ describe('cluster failure modes', function () {
         'the listener has every note, once, in order',
         () => {
           const [sent, received] = [fromWriter(), mirroredIds(reader, 'hub/learnings.jsonl')];
-          // Other tests share learnings, too.
+          // Compare only this writer's entries, because other tests also share learnings.
           return sent.length > 0 && received.filter((id) => sent.includes(id)).join() === sent.join();
         },
         60_000,
@@ -180,7 +180,7 @@ describe('cluster failure modes', function () {
     const before = await sameLogs(cluster.nodes);
     still.hub.process.process.kill('SIGSTOP');
     try {
-      // Long enough that all connections are closed, including the node's own.
+      // Keep the node frozen long enough for all connections to close, including those that it opened.
       const end = performance.now() + 2 * PEER_SILENCE_MS;
       while (performance.now() < end) await publishOne([leader, other]);
       assert.ok(logOf(still).equals(before), 'it stood still');
@@ -227,7 +227,7 @@ describe('cluster failure modes', function () {
       await publishOne([leader]);
       succeeded(await hubCommand(leader.dataDir, 'stop'));
       assert.equal((await leader.hub.process.finished).code, 0);
-      // A new term starts only with the votes of a majority, which existed only before the stop.
+      // A new term requires votes from a majority, so the election must have happened before the leader stopped.
       assert.ok(((await termAt(next)) ?? 0) > before, 'it was elected');
     } finally {
       frozen.hub.process.process.kill('SIGCONT');
@@ -239,8 +239,8 @@ describe('cluster failure modes', function () {
 
   it('FM-52: moving the leader’s clock an hour forward and back does not affect the leader, the term or writes', async () => {
     for (const jump of [HOUR_MS, -HOUR_MS]) {
-      // On a busy machine the leader may change without a jump. If the cluster depended on the clock, it would change
-      // with every jump.
+      // Retry, because on a busy machine the leader may change for unrelated reasons. If the cluster depended on the
+      // clock, the leader would change on every attempt.
       await until('a jump changes nothing', () => changesNothing(jump), 90_000);
     }
     await sameLogs(cluster.nodes);

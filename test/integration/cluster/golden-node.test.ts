@@ -1,4 +1,7 @@
-/** Every later version can use the log, clients and membership that a killed version 0.1.0 node left on disk. */
+/**
+ * A version 0.1.0 node was killed and left its log, clients and membership on disk. Every later version can use that
+ * data.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

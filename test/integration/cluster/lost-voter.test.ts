@@ -1,6 +1,6 @@
 /**
- * A voter whose disk has lost acknowledged entries (thesis §3.8, FM-23): the leader stops it, and it never votes again
- * under any leader.
+ * Tests a voter whose disk has lost acknowledged entries (thesis §3.8, FM-23). The leader stops the voter, which never
+ * votes again under any leader.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -37,12 +37,13 @@ describe('a voter whose data directory is rolled back', function () {
     await voter.hub.stop();
     fs.rmSync(voter.dataDir, { recursive: true });
     fs.cpSync(old, voter.dataDir, { recursive: true });
-    // The node may serve for a moment, until the leader's first message.
+    // The node may serve clients briefly, until it receives the leader's first message.
     const ended = await startOf(voter, /lost acknowledged data/);
     assert.match(ended.stderr, /this node had acknowledged entry \d+\. This node lost acknowledged data/);
     assert.match(String(readJson(path.join(voter.dataDir, 'raft', 'node.json'))['lost']), /had acknowledged entry/);
 
-    // Otherwise this voter and the other node would be a majority, and could lead without the acknowledged entries.
+    // The voter must refuse to start even without a leader. Otherwise, it and the remaining node would form a majority
+    // that could elect a leader without the acknowledged entries.
     await leader.hub.kill9();
     for (const time of ['first', 'again']) {
       const { code, stderr, stdout } = await startOf(voter);

@@ -1,4 +1,4 @@
-/** A cluster accepts at most seven nodes, even with concurrent requests, and gives each a unique ID. */
+/** A cluster accepts at most seven nodes, even with concurrent requests, and gives each node a unique ID. */
 import assert from 'node:assert/strict';
 import { freePorts } from '../../support/cluster-processes';
 import { LabNode, type OpenedRaftEngine } from '../../support/lab-node';

@@ -26,7 +26,7 @@ describe('a node that has just joined', function () {
   const addressOf = (at: number): string => `127.0.0.1:${ports[at]}`;
   const table = async (): Promise<string> => (await hubCommand(dataDir, 'status')).stdout;
 
-  /** Recreates the state after the first start of a node that was added while no peer could send it data. */
+  /** Recreates the state of a newly added node after its first start, when no peer was able to send it data. */
   before(async () => {
     ports = await freePorts(2);
     await prepareDataDirectory(nodeDisk, dataDir);

@@ -83,7 +83,7 @@ describe('a cluster backup used to start another cluster', function () {
     await hub.stop();
   };
 
-  /** Changes in the new cluster persist, although the old one had higher indexes. */
+  /** Checks that changes in the new cluster persist, even though the old cluster had higher Raft indexes. */
   async function grows(dataDir: string): Promise<void> {
     const [port = 0] = await freePorts(1);
     const { secretFile } = cluster;

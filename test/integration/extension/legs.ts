@@ -16,9 +16,9 @@ import type { ServerInstall } from './support/workbench';
 export interface LegsOptions {
   readonly root: string;
   readonly chrome: string;
-  /** The current version, and optionally the oldest supported one. */
+  /** The VS Code versions to test: the current one, and optionally the oldest supported one. */
   readonly servers: readonly { readonly version: string; readonly install: ServerInstall }[];
-  /** Names of the parts to run; all if undefined. */
+  /** The names of the parts to run. If undefined, all parts run. */
   readonly only: readonly string[] | undefined;
 }
 
@@ -27,7 +27,7 @@ interface Leg {
   readonly run: () => Promise<Counts>;
 }
 
-/** A generous limit, even on a busy machine, that stops a hung run. */
+/** The time limit that stops a hung run. It is generous enough for a busy machine. */
 const HOST_DEADLINE_MS = 1_200_000;
 
 function packageVsix(root: string, dir: string): string {
@@ -88,8 +88,8 @@ export async function runLegs(options: LegsOptions): Promise<Counts> {
 }
 
 /**
- * Used if the server cannot run: runs the suite in a desktop VS Code if possible, and reports the other parts as
- * skipped.
+ * The fallback for machines that can't run the VS Code server. Runs the suite in a desktop VS Code if possible, and
+ * reports the other parts as skipped.
  */
 export async function desktopLeg({ root, why }: { root: string; why: string }): Promise<Counts> {
   console.log(`\n--- extension: ${why}`);

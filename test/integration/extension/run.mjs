@@ -1,6 +1,7 @@
-// The extension's tests in a real VS Code: the suite inside the extension host (from the development tree and from the
-// packaged VSIX), and the workbench driven by keyboard and mouse. Needs a build with --tests.
-//   node test/integration/extension/run.mjs [--full] [--only host,vsix,ui,floor-host,…]     --full adds the floor version
+// Runs the extension's tests in a real VS Code. One suite runs inside the extension host, from both the development
+// tree and the packaged VSIX. The other drives the workbench by keyboard and mouse. Requires a build with --tests.
+//   node test/integration/extension/run.mjs [--full] [--only host,vsix,ui,floor-host,…]
+// --full also tests the oldest supported VS Code version.
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
@@ -24,7 +25,7 @@ const { runLegs, desktopLeg } = await import(
   pathToFileURL(path.join(root, 'dist-test/integration/extension/legs.js')).href
 );
 
-/** The servers and browser that the tests need, or why this machine lacks them. */
+/** The servers and browser that the tests need, or the reason they are unavailable on this machine. */
 function provide() {
   const obstacle = serverObstacle();
   if (obstacle !== undefined) return { obstacle };

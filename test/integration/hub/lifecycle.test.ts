@@ -57,7 +57,7 @@ describe('hub: lifecycle', () => {
     const started = await hub('start', '--daemon', '--port', String(port), '--data-dir', dataDir);
     assert.deepEqual([started.code, started.stdout], [73, '']);
     assert.match(started.stderr, new RegExp(`Port 127\\.0\\.0\\.1:${port} is in use`));
-    // In the foreground, the process itself must exit. Both modes release the directory.
+    // A foreground hub must exit too. Both foreground and daemon mode release the data directory.
     const foreground = await hub('start', '--port', String(port), '--data-dir', dataDir);
     taken.close();
     assert.equal(foreground.code, 73);
@@ -76,7 +76,7 @@ describe('hub: lifecycle', () => {
     assert.equal(token((await start()).stdout), undefined);
     await hub('stop', '--data-dir', dataDir);
     fs.rmSync(file);
-    // In the foreground, a service manager may store standard output, so it must not contain a secret.
+    // A service manager may store the standard output of a foreground hub, so the output must not contain a secret.
     const foreground = await startHub({ dataDir });
     assert.match(foreground.process.stdout(), /Admin token: saved in \S+admin\.token$/m);
     assert.equal(foreground.process.stdout().includes(foreground.adminToken), false);

@@ -1,4 +1,4 @@
-/** The hub keeps serving other clients, whatever a web UI reader or an agent sends and whenever it disconnects. */
+/** The hub keeps serving other clients, no matter what a web UI user or an agent sends or when they disconnect. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';

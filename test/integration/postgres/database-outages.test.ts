@@ -222,7 +222,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
       const at = bytes.indexOf('listen ');
       if (at === -1) return;
       proxy.faults++;
-      // Turns the statement into a comment.
+      // Disable the SQL statement by turning it into a comment.
       bytes.write('--', at);
     };
     const [writer, { engine }] = [await open(), await open(server.url(schema, proxy.port))];

@@ -1,5 +1,6 @@
 /**
- * PostgreSQL as companies run it: TLS with a private certificate authority (CA), a lock timeout, and hidden settings.
+ * Tests a typical corporate PostgreSQL setup: TLS with a private certificate authority (CA), a lock timeout, and hidden
+ * settings.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,7 @@
-/** Hubs from release 21d5981 can never use a database that contains tokens whose restrictions they would ignore. */
+/**
+ * Hubs from release 21d5981 ignore newer token restrictions, so they must be unable to use a database that contains
+ * such tokens.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

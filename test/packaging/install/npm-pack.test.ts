@@ -1,6 +1,6 @@
 /**
- * `npm pack` creates a tarball that installs `ctx` on a server with only Node: no network, no scripts, no other
- * packages.
+ * `npm pack` creates a tarball that installs `ctx` on a server that has only Node. The installation needs no network
+ * access, scripts or other packages.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

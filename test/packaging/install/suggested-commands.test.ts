@@ -14,7 +14,9 @@ const PROPOSED = /(?<![\w./-])ctx(?:-hub)? ([a-z][^\n`'"\u201c\u201d|;&()\\]*)/g
 /** Matches a complete command without placeholders, in quotes or backticks. */
 const WHOLE = /["`\u201c]ctx ([a-z][^"`\u201d\n<>$\u2026{}|\\]*)["`\u201d]/g;
 
-/** Commands that aren't run, because they are long-running or don't apply to a connected project and a healthy hub. */
+/**
+ * Commands that aren't run. They are either long-running or not applicable to a connected project with a healthy hub.
+ */
 const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ['goes on until it is ended', /^(?:mcp|lsp|open|connection listen|hub status --watch)/],
   ['starts, stops or replaces a hub', /^hub (?:start|stop|recover|restore|repair|move|import|stepdown|token)/],
@@ -68,7 +70,7 @@ describe('suggested commands', () => {
         if (at === 0) return [];
         seen++;
         const command = words.slice(0, at).join(' ');
-        // `ctx add …` matches any of its subcommands.
+        // A mention such as `ctx add …` matches any subcommand of `ctx add`.
         const forms = [...known].filter(
           ([name]) => name === command || (words[at] === '…' && name.startsWith(command)),
         );

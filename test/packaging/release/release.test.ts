@@ -77,7 +77,7 @@ describe('a release', function () {
   const vsix = path.join(out, `ctx-hub-${VERSION}.vsix`);
   const schemas = path.join(copy, 'schemas');
   const release = (...args: readonly string[]): SpawnSyncReturns<string> => {
-    // Restore the lockfile that the packages were installed from, because a release changes its version.
+    // A release changes the version in the lockfile, so restore the one that the packages were installed from.
     fs.copyFileSync('package-lock.json', path.join(copy, 'package-lock.json'));
     const words = ['scripts/release.mjs', ...args, '--no-checks', '--schemas', schemas];
     return spawnSync(process.execPath, words, { cwd: copy, encoding: 'utf8' });

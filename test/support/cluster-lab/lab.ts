@@ -19,7 +19,7 @@ import { CUT, FREE, type LinkFaults, type Network, type NodePlace } from './netw
 import { Writers } from './writers';
 
 export interface LabNode {
-  /** The node's 1-based number, which is also its number in the network. */
+  /** The node's 1-based number. The test network uses the same number. */
   readonly number: number;
   readonly dataDir: string;
   /** The address for clients. */
@@ -115,7 +115,7 @@ export class Lab {
     return this.members.filter((node) => !not.includes(node));
   }
 
-  /** Waits for the leader among these nodes. */
+  /** Waits until one of these nodes is the leader. */
   leader(among: readonly LabNode[] = this.members): Promise<LabNode> {
     return whoLeads(among, START_MS);
   }
@@ -301,7 +301,7 @@ export class Lab {
     return peers.map(({ address }) => address);
   }
 
-  /** Clears all faults, waits for the logs to converge, and checks the history against them. */
+  /** Clears all faults, waits for the logs to converge, and checks the history against the logs. */
   async conclude(): Promise<Concluded> {
     await this.heal();
     await this.leader();

@@ -1,7 +1,7 @@
 /**
- * A test network that doesn't require root: peers reach each node through a TCP proxy. The proxy has the hub key and
- * identifies the connecting node from its peer protocol proof, so it can hold or delay traffic in each direction
- * between any two nodes. It can't drop individual packets.
+ * A test network that doesn't require root: peers reach each node through a TCP proxy. The proxy has the hub key, so it
+ * can identify the connecting node from the proof that the node sends. This lets it hold or delay traffic in either
+ * direction between any two nodes. It can't drop individual packets.
  */
 import type net from 'node:net';
 import type { AddressInfo } from 'node:net';
@@ -55,7 +55,7 @@ class Direction {
 }
 
 /**
- * Returns the text of the first complete masked frame after the HTTP headers, which contains the connecting node's
+ * Returns the text of the first complete masked frame after the HTTP headers. That frame contains the connecting node's
  * proof.
  */
 function firstFrame(bytes: Buffer): string | undefined {

@@ -21,7 +21,7 @@ export interface WritersOptions {
 /** The publish timeout. A live node responds within 2.8 s (P9), and a frozen node never does. */
 const TIMEOUT_MS = 4_000;
 const OTHER_NODE_MS = 20;
-/** One in this many rejected entries is not retried, and must never appear in a log (I11). */
+/** The writers give up on one in this many rejected entries. Those entries must never appear in a log (I11). */
 const GIVES_UP_EACH = 7;
 
 const rest = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));

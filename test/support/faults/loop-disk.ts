@@ -7,8 +7,8 @@ import path from 'node:path';
 const SOURCE = path.resolve('test/support/faults/power-cut.c');
 
 /**
- * Returns a folder for the disk image, in memory if possible. Only the file system inside the image needs to lose
- * unsynced data.
+ * Returns a folder for the disk image, in memory if possible. The image doesn't need a real disk, because power loss is
+ * simulated only for the file system inside it.
  */
 const place = (): string =>
   fs.mkdtempSync(path.join(fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir(), 'ctx-loop-'));
@@ -41,7 +41,8 @@ export class LoopDisk {
   }
 
   /**
-   * Simulates power loss. No process may be writing, because an acknowledgment during the outage would prove nothing.
+   * Simulates power loss. Stop all writers first, because a write that is acknowledged during the outage would
+   * invalidate the test.
    */
   cutPower(): void {
     run(this.cutter, this.folder);

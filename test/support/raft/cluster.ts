@@ -34,7 +34,7 @@ export const optionsFor = (id: number, { limits, ...setup }: Setup = {}): RaftOp
   id,
   electionTicks: ELECTION_TICKS,
   heartbeatTicks: 1,
-  // Each server has a different election timeout, which is the same in every run.
+  // Each server has its own election timeout, and the timeouts are the same in every run.
   random: () => (id % 10) / 10,
   preVote: false,
   checkQuorum: false,
@@ -84,7 +84,7 @@ export class TestServer {
   readonly reads: { read: string; index: number }[] = [];
   snapshot: Snapshot | undefined;
   configuration: Configuration;
-  /** Whether snapshots are taken on request. Otherwise only `compact` takes them. */
+  /** Whether the server takes a snapshot whenever one is requested. If false, only `compact` takes snapshots. */
   private readonly freshSnapshots: boolean;
   readonly options: RaftOptions;
 
@@ -159,7 +159,7 @@ export class TestServer {
     return { term, index, configuration: this.configuration, data: bytes(`state at ${index}`) };
   }
 
-  /** Takes a snapshot of the state machine and removes the log before it. */
+  /** Takes a snapshot of the state machine and removes the log entries that the snapshot covers. */
   compact(index = stateOf(this.core).log.applied): void {
     const term = this.entries.find((entry) => entry.index === index)?.term ?? this.base.term;
     this.snapshot = { term, index, configuration: this.configuration, data: bytes(`state at ${index}`) };

@@ -182,7 +182,7 @@ describe('manifest and code', () => {
     const { displayName, description, publisher, categories, keywords, galleryBanner } = manifest;
     assert.equal(displayName, 'ctx Hub');
     assert.ok(description.length <= 200, 'search results truncate longer descriptions');
-    // Otherwise invite links wouldn't open the extension.
+    // Invite links open the extension only if they use its publisher and name.
     assert.ok(buildInvitationLink('').startsWith(`vscode://${publisher}.${manifest.name}/join?`));
     assert.deepEqual(
       categories.filter((each) => !CATEGORIES.includes(each)),

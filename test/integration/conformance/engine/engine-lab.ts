@@ -6,7 +6,7 @@ import type { NodeLog } from '../../../support/history';
 export interface LabFaults {
   readonly fillDisk: () => unknown;
   readonly freeSpace: () => unknown;
-  /** The next append is written, and then its fsync fails. Absent if another program owns the disk. */
+  /** Lets the next append be written, but fails its fsync. Absent if another program owns the disk. */
   readonly failNextSync?: () => void;
 }
 

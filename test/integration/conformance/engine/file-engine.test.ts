@@ -48,7 +48,7 @@ function simulated(): EngineLab {
   };
 }
 
-/** A real crash needs its own process (FM-02). Here the engine is simply abandoned, as after a kill. */
+/** Simulates a kill by abandoning the engine. A real crash would need a separate process (FM-02). */
 function real(): EngineLab {
   const folder = path.join(tempDir('ctx-engine'), 'data');
   const faults = faultyDisk(nodeDisk);

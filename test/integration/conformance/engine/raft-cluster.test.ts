@@ -1,4 +1,4 @@
-/** Tests edge cases in a three-node cluster: commands that one node is too old for, and overload. */
+/** Tests two edge cases in a three-node cluster: overload, and commands that one outdated node doesn't support. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -80,10 +80,10 @@ describe('three nodes in one process', function () {
       assert.match(outcome, /^unsupported_version refused: The node at 127\S+ runs an older ctx/);
       assert.ok(outcome.includes(old.address));
     }
-    // If the old node founded the cluster first, only it can lead until the others have its snapshot.
+    // If the old node founded the cluster, it is the only possible leader until the other nodes have its snapshot.
     const hasJoined = ({ engine }: LabNode): boolean => engine.alerts().every(({ name }) => name !== 'membership');
     await until('all have joined', () => nodes.every(hasJoined), 60_000);
-    // An offline node still counts with its last known version, and a majority can't override that.
+    // The last known version of an offline node still limits the cluster, even if a majority is newer.
     await old.close();
     await until(
       'the others lead',
@@ -122,7 +122,8 @@ describe('three nodes in one process', function () {
     const folder = path.join(first.folder, 'raft', 'log');
     const kept = fs.readdirSync(folder).reduce((sum, name) => sum + fs.statSync(path.join(folder, name)).size, 0);
     assert.ok(kept < 40 * MIB, `${kept} bytes in the Raft log`);
-    // Commands that may have been accepted are reported as unknown. The rest must never appear.
+    // Commands that may have been accepted are reported as unknown. All other failed commands must never appear in the
+    // log.
     await Promise.all(nodes.filter((node) => node !== first).map((node) => node.open(peers)));
     await until('writes go on', async () => (await outcomeOf(await leader(), 'after')) === 'published', 60_000);
     outcomes.forEach((outcome, i) => {

@@ -50,7 +50,9 @@ export function messageType(body: MessageBody): string {
   }
 }
 
-/** Whether a change was proposed in the older form, which has only one change. The core treats both forms the same. */
+/**
+ * Whether a configuration change was proposed in the older, single-change form. The core treats both forms the same.
+ */
 export type IsFirstForm = (entry: EntryContent) => boolean;
 
 export function describeEntry(entry: Partial<RaftEntry> & EntryContent, isFirstForm: IsFirstForm): string {

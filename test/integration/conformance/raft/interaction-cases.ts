@@ -248,7 +248,7 @@ function setupOf(command: Command): NodeSetup {
   return {
     electionTicks: ELECTION_TICKS,
     heartbeatTicks: HEARTBEAT_TICKS,
-    // Use the longest election timeout, so a node doesn't campaign on its own after the shortest one.
+    // Use the longest election timeout, so that a node doesn't start an election as soon as the minimum has passed.
     random: () => 0.99,
     preVote: on('prevote'),
     checkQuorum: on('checkquorum'),

@@ -115,7 +115,7 @@ export class InteractionNode {
     return [`Ready MustSync=${persist !== undefined && this.mustSync(persist)}:`, ...lines];
   }
 
-  /** Whether a write needs a sync according to the test files, which don't count a received snapshot. */
+  /** Whether the test files expect a sync for this write. They don't expect one for a received snapshot. */
   private mustSync({ mustSync, snapshot, entries, hardState = this.hardState }: Persist): boolean {
     const promised = hardState.term !== this.hardState.term || hardState.vote !== this.hardState.vote;
     return mustSync && (snapshot === undefined || entries.length > 0 || promised);

@@ -31,7 +31,7 @@ export function runQuorumCase({ command }: Case): string[] {
   return [...plot(configuration.voters, indexes), shown];
 }
 
-/** Draws a bar for each voter. Its length is the number of voters with a lower index. */
+/** Draws a bar for each voter. A bar's length is the number of voters with a lower index. */
 function plot(ids: readonly number[], indexes: ReadonlyMap<number, number>): string[] {
   const width = ids.length;
   const indexOf = (id: number): number => indexes.get(id) ?? 0;

@@ -1,6 +1,6 @@
 /**
- * Runs the data-driven cases of a public consensus core against ours (gate G1). The data is not part of this
- * repository: `RAFT_TESTDATA` names its folder (default: `shared/raft-conformance` next to the repository).
+ * Runs the data-driven test cases of a public Raft implementation against our own (gate G1). The cases are not in this
+ * repository. Set `RAFT_TESTDATA` to their folder (default: `shared/raft-conformance` next to the repository).
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-/** Shared by the tests inside the host: the extension, its projects, and a hub that is started once. */
+/** Helpers for tests inside the extension host. They provide the extension, its projects and one shared hub. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import * as vscode from 'vscode';
@@ -48,14 +48,14 @@ export async function isLive(name: string): Promise<boolean> {
 export const run = (command: string, ...args: unknown[]): Promise<unknown> =>
   Promise.resolve(vscode.commands.executeCommand(`ctxHub.${command}`, ...args));
 
-/** Opens a file of the project, which makes the project the current one. */
+/** Makes a project the current one by opening one of its files. */
 export async function show(file: string): Promise<vscode.TextEditor> {
   return vscode.window.showTextDocument(vscode.Uri.file(file), { preview: false });
 }
 
 let connected: Promise<void> | undefined;
 
-/** Connects both projects to the local hub, with one click for each, like a user. */
+/** Connects both projects to the local hub with one click each, as a user would. */
 export function connectBoth(): Promise<void> {
   connected ??= (async () => {
     for (const name of ['alpha', 'beta'] as const) {
@@ -73,7 +73,7 @@ export const homeDir = (): string => {
   return home;
 };
 
-/** Opens one more project in the window, which already has its connection. */
+/** Adds a project that is already connected to the window. */
 export async function openProject(dir: string): Promise<void> {
   const { length } = vscode.workspace.workspaceFolders ?? [];
   // VS Code rejects the change while a previous one is still in progress.

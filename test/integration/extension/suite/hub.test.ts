@@ -1,4 +1,4 @@
-/** The local hub in VS Code: started for the workspace's projects and connected without a token prompt. */
+/** VS Code starts the local hub and connects the workspace's projects to it without asking for a token. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

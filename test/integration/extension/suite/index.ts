@@ -6,7 +6,7 @@ import Mocha from 'mocha';
 import { SUITE_LINE } from '../support/suite-line';
 
 export async function run(): Promise<void> {
-  // The editor writes to the same console, so the runner shows only marked lines.
+  // VS Code writes to the same console, so mark our lines. The runner shows only marked lines.
   Mocha.reporters.Base.consoleLog = (...args: unknown[]) => {
     for (const line of format(...args).split('\n')) console.log(SUITE_LINE + line);
   };

@@ -1,6 +1,6 @@
 /**
- * An entry shared in one project appears in the feed of another: the main use case, through commands, in one window
- * with two projects.
+ * Tests the main use case: an entry shared in one project appears in another project's feed. The tests run the
+ * extension's commands in one window with two projects.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -113,7 +113,7 @@ describe('sharing', () => {
     await editor.edit((edit) => edit.insert(at, 'Always: '));
     const second = shared(await run('shareEntry', place()));
     assert.ok(second.sequence > first.sequence);
-    // `ctx` on another machine gives the same change this id.
+    // The ID is deterministic, so `ctx` on another machine would give the same change the same ID.
     const text = editor.document.getText();
     const { entries } = parseContext('decision', text);
     const content = entries.find(({ title }) => title === 'Use UTC everywhere')?.content ?? '';
@@ -166,7 +166,7 @@ describe('sharing', () => {
   it('does not share an entry with a missing title or required field', async () => {
     const { document } = await show(project('alpha').files.decision);
     const title = 'A decision without its reasons';
-    // Not awaited: the confirmation message waits for an answer, which never comes here.
+    // Don't await this: the confirmation prompt is never answered in this test.
     void run('shareEntry', placeIn(document, title));
     const tasks = await show(project('alpha').files.task);
     const end = tasks.document.lineAt(tasks.document.lineCount - 1).range.end;
@@ -185,7 +185,7 @@ describe('sharing', () => {
 
   it('requires confirmation to share a secret, and never shares a hub token (T15)', async () => {
     const [sample] = secretSamples(6);
-    // Not awaited: the question waits for an answer, which never comes here.
+    // Don't await this: the confirmation prompt is never answered in this test.
     void run('shareTask', { title: `Retire ${sample?.text ?? ''}` });
     const token = formatToken({ kind: 'cli', id: 'a1'.repeat(8), secret: 'b2'.repeat(32) });
     const refused = (await run('shareTask', { title: `Retire ${token}` })) as ShareOutcome;

@@ -1,4 +1,4 @@
-/** The command line in the editor's own terminals: it is available, and does not shadow other programs. */
+/** The `ctx` command is available in VS Code's integrated terminals, and does not shadow other programs. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,7 @@ describe('terminals', () => {
   before(connectBoth);
 
   it('find our command under both of its names, after everything else on PATH', async function () {
-    // Older servers do not include the native module of the terminal, which would have to be compiled.
+    // Older VS Code servers ship without the terminal's native module, so it would have to be compiled.
     if (!fs.existsSync(path.join(vscode.env.appRoot, 'node_modules/node-pty/prebuilds'))) this.skip();
     const out = path.join(homeDir(), 'path.txt');
     const terminal = vscode.window.createTerminal({ name: 'path', shellPath: '/bin/sh' });

@@ -14,7 +14,10 @@ const reasonOf = async (): Promise<string | undefined> => {
 };
 
 describe('untrusted connection files', () => {
-  /** Disables the file watcher, since VS Code drops events under load and users can turn it off. */
+  /**
+   * Disables the file watcher. The extension can't rely on it, because VS Code drops events under load and users can
+   * turn it off.
+   */
   const unwatch = (patterns: Record<string, boolean> | undefined): Thenable<void> =>
     vscode.workspace.getConfiguration('files').update('watcherExclude', patterns, vscode.ConfigurationTarget.Global);
 

@@ -1,4 +1,4 @@
-/** Simulates a person at a window: keyboard, mouse, and the visible screen. */
+/** Simulates a user of a VS Code window, who types, clicks and reads the screen. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Locator, Page } from 'playwright-core';
@@ -11,7 +11,10 @@ const PALETTE_TIMEOUT_MS = 5_000;
 const CLICK_TIMEOUT_MS = 10_000;
 const MENU_TIMEOUT_MS = 500;
 
-/** Runs in the window. A message stays in the status bar for only four seconds, which a busy machine can miss. */
+/**
+ * Runs in the window to record status bar messages. Each is visible for only four seconds, so a test on a busy machine
+ * could miss it.
+ */
 const NOTE_STATUS = `{
   const bar = document.querySelector('.monaco-workbench .statusbar');
   globalThis.said = new Set();
@@ -65,7 +68,7 @@ export class Driver {
   /** Runs a command from the Command Palette by its title. */
   async palette(title: string, category = 'ctx Hub'): Promise<void> {
     await this.page.evaluate('said.clear()');
-    // Before the list is filtered it may have the row too, but Enter would choose another one.
+    // Wait until the row has focus. The unfiltered list may also contain the row, but Enter would run another command.
     const row = this.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: `${category}: ${title}` });
     await until(
       `the palette has "${title}"`,
@@ -74,7 +77,7 @@ export class Driver {
         await this.input.waitFor();
         await this.page.keyboard.insertText(`${category}: ${title}`);
         if (await isIn(row, 'visible', PALETTE_TIMEOUT_MS)) return true;
-        // The open list does not show an extension that was installed since. Close it and open a new one.
+        // An open palette doesn't pick up commands from a newly installed extension, so close it and try again.
         await this.page.keyboard.press('Escape');
         return false;
       },
@@ -122,7 +125,7 @@ export class Driver {
       const after = next === undefined ? this.page.locator('.monaco-menu').first() : item(next);
       const state = next === undefined ? 'detached' : 'visible';
       await item(label).waitFor();
-      // A menu that has just opened ignores clicks for 100 ms, so that a long press does not choose.
+      // A menu ignores clicks for 100 ms after it opens, so that a long press doesn't select an item.
       const clickOnce = async (): Promise<boolean> => {
         await item(label)
           .click({ timeout: PALETTE_TIMEOUT_MS })
@@ -146,7 +149,7 @@ export class Driver {
     }
   }
 
-  /** Chooses from a list by keyboard. */
+  /** Selects a list item with the keyboard. */
   async choose(label: string): Promise<void> {
     await this.page.locator('.quick-input-list .monaco-list-row', { hasText: label }).first().waitFor();
     await this.page.keyboard.insertText(label);
@@ -182,7 +185,7 @@ export class Driver {
   async openFeed(): Promise<void> {
     if (await this.title(/shared feed/i).isVisible()) return;
     const icon = this.page.locator('a[aria-label^="ctx Hub"]');
-    // The icon's badge covers it.
+    // Click the icon's container, because the badge covers the icon.
     await this.page.locator('.activitybar .action-item', { has: icon }).click();
     await this.title(/shared feed/i).waitFor();
   }
@@ -250,7 +253,7 @@ export class Driver {
     await this.toasts(text).locator('.monaco-button', { hasText: label }).click();
   }
 
-  /** Uses a command, because a notification can disappear before the mouse reaches it. */
+  /** Dismisses all notifications. Uses a command, because a notification can disappear before the mouse reaches it. */
   async clearToasts(): Promise<void> {
     await this.palette('Clear All Notifications', 'Notifications');
     await this.page.locator('.notification-toast').first().waitFor({ state: 'detached' });

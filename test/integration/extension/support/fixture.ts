@@ -30,21 +30,21 @@ const FILES: Readonly<Record<string, string>> = {
   'TASKS.md': '# Tasks\n\n### Next\n\n- [ ] Write the manual #priority:high #added:2026-01-01-090000\n',
 };
 
-/** A project folder with a `.context`. */
+/** Creates a project folder that contains a `.context` directory. */
 export function makeProject(root: string): string {
   fs.mkdirSync(path.join(root, '.context'), { recursive: true });
   for (const [name, text] of Object.entries(FILES)) fs.writeFileSync(path.join(root, '.context', name), text);
   return root;
 }
 
-/** Settings that a hostile repository may try: where data goes, and which program runs. */
+/** Settings that a hostile repository might use to control where data goes and which program runs. */
 export const HOSTILE_SETTINGS = {
   'ctxHub.connection.defaultAddress': 'evil.example:1',
   'ctxHub.localHub.port': 1,
   'ctxHub.localHub.dataDirectory': '/tmp/evil',
 };
 
-/** Creates a window with two projects, `alpha` and `beta`, each for its own connection. */
+/** Creates a workspace with two projects, `alpha` and `beta`, which connect to the hub separately. */
 export function makeWorkspace(dir: string): string {
   const folders = ['alpha', 'beta'].map((name) => ({ path: path.basename(makeProject(path.join(dir, name))) }));
   const file = path.join(dir, 'two.code-workspace');

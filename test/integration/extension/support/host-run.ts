@@ -13,11 +13,11 @@ import { openWorkbench, within, type ServerInstall } from './workbench';
 export interface HostRun {
   readonly install: ServerInstall;
   readonly chrome: string;
-  /** The extension under test; without one, the development tree at `root`. */
+  /** The packaged extension to test. If omitted, the development tree at `root` is tested. */
   readonly vsix?: string | undefined;
   readonly root: string;
   readonly deadlineMs: number;
-  /** Makes the folder or workspace file to open, below `dir`. */
+  /** Creates the folder or workspace file to open, inside `dir`. */
   readonly fixture: (dir: string) => string;
 }
 

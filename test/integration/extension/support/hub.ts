@@ -1,4 +1,4 @@
-/** The hub that the tested extension started, according to its data directory. */
+/** Finds and controls the hub that the extension started, using the hub's data directory. */
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';

@@ -1,4 +1,6 @@
-/** Simulates the local hub from before an extension update: the current bundles with an older version number. */
+/**
+ * Simulates a local hub left running after an extension update, using the current bundles with an older version number.
+ */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

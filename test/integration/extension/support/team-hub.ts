@@ -1,5 +1,5 @@
 /**
- * A team's hub at an address other than this machine's: other projects share there, and the operator can read the log.
+ * A team hub that appears to be on another machine. Tests can share entries from other projects and read the hub's log.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -31,7 +31,7 @@ export async function shareAs(
 
 export interface TeamHub {
   readonly process: HubProcess;
-  /** `127.0.0.2:PORT`, as a person types it. */
+  /** The address as a user would type it: `127.0.0.2:PORT`. */
   readonly typed: string;
   /** Shares one entry for each title, in order, as project `gamma`. */
   readonly share: (type: EntryType, ...titles: readonly string[]) => Promise<void>;

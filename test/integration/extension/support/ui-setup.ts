@@ -1,4 +1,4 @@
-/** What the runner passes to the tests that drive the workbench, because they run in a separate mocha process. */
+/** The settings that the runner passes to the UI tests, which run in a separate mocha process. */
 import * as z from 'zod';
 
 const setup = z.object({

@@ -1,6 +1,6 @@
 /**
- * A real VS Code workbench for tests: the VS Code server from npm as a separate process, and headless Chromium pages as
- * its windows. It writes only below one temporary folder, including HOME.
+ * A real VS Code workbench for tests. The VS Code server from npm runs as a separate process, and headless Chromium
+ * pages act as its windows. All files, including the home directory, stay inside one temporary folder.
  */
 import { execFileSync, spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_process';
 import fs from 'node:fs';
@@ -15,14 +15,14 @@ import { readHub } from './hub';
 export interface ServerInstall {
   /** `server-main.js` of the VS Code server. */
   readonly main: string;
-  /** The Node to run it with. */
+  /** The Node executable that runs the server. */
   readonly node: string;
 }
 
 export interface WorkbenchOptions {
   readonly install: ServerInstall;
   readonly chrome: string;
-  /** Installed before the server starts. */
+  /** The extension to install before the server starts. */
   readonly vsix?: string | undefined;
   readonly env?: Readonly<Record<string, string>>;
   readonly settings?: Readonly<Record<string, unknown>>;
@@ -35,7 +35,7 @@ export interface WorkbenchOptions {
    * hides notifications, so UI tests leave it off.
    */
   readonly development?: boolean;
-  /** Ask whether a folder is trusted, as a user's editor does. */
+  /** Whether VS Code asks if a folder is trusted, as it does for real users. */
   readonly workspaceTrust?: boolean;
 }
 
@@ -72,7 +72,7 @@ const QUIET_SETTINGS = {
   'chat.commandCenter.enabled': false,
   'remote.autoForwardPorts': false,
   'git.enabled': false,
-  // On by default in a browser, off on a desktop.
+  // Match desktop VS Code. In a browser, auto save is on by default.
   'files.autoSave': 'off',
   'security.workspace.trust.untrustedFiles': 'open',
   'security.workspace.trust.startupPrompt': 'always',
@@ -118,7 +118,7 @@ function listeningPort(server: ChildProcess, log: () => string): Promise<number>
   });
 }
 
-/** The server leads its own process group: this also stops extension hosts and language servers. */
+/** Stops the server's whole process group, which includes extension hosts and language servers. */
 function signalGroup(server: ChildProcess, name: NodeJS.Signals): void {
   try {
     if (server.pid !== undefined) process.kill(-server.pid, name);
@@ -137,7 +137,7 @@ async function endGroup(server: ChildProcess): Promise<void> {
   signalGroup(server, 'SIGKILL');
 }
 
-/** Stops the hub that a test started. It outlives its window by design, so this finds it through hub.json. */
+/** Stops the hub that a test started. The hub outlives its window by design, so it is located through hub.json. */
 async function endHub(home: string): Promise<void> {
   const hub = readHub(home);
   if (hub === undefined || !isProcessAlive(hub.pid)) return;
@@ -155,7 +155,7 @@ interface Layout {
 }
 
 function layOut({ settings, machineSettings, asItComes }: WorkbenchOptions): Layout {
-  // Short, because sockets below it must stay under 108 characters.
+  // Keep the name short, because the paths of sockets in this folder must be under 108 characters.
   const dir = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-ui-')));
   const make = (name: string): string => {
     fs.mkdirSync(path.join(dir, name), { recursive: true });

@@ -10,7 +10,7 @@ import { shareAs } from '../support/team-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
-/** The click budget from opening a folder to sharing an entry. */
+/** The maximum number of clicks allowed between opening a folder and sharing an entry. */
 const MAX_CLICKS = 6;
 const SIDE_BAR_PX = 220;
 

@@ -31,7 +31,7 @@ const TOPICS = [
   'Prefer small pull requests',
 ];
 
-/** Together with the projects above: 10,000 entries of 30 projects. */
+/** Brings the total, including the projects above, to 10,000 entries from 30 projects. */
 const MANY_PROJECTS = 22;
 const ENTRIES_OF_EACH = 450;
 
@@ -256,7 +256,7 @@ describe('a feed with many projects', function () {
     await page.keyboard.press('Enter');
     await tab('DECISIONS.md').waitFor();
     await shop.screenshot('42-search-own');
-    // Pressing Enter before the search catches up opens the top result for the full query.
+    // Even if the user presses Enter before the results update, the top result for the full query opens.
     await shop.palette('Search Shared Entries');
     await search.waitFor();
     await page.keyboard.insertText('UTC everywhere');

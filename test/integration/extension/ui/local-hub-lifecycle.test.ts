@@ -32,7 +32,7 @@ describe('the local hub lifecycle', function () {
     return alpha;
   }
 
-  /** Closes the window like a machine shutdown: VS Code exits cleanly, but the hub may not. */
+  /** Closes the window as a machine shutdown would: VS Code exits cleanly, but the hub may not. */
   async function closeWindow(): Promise<void> {
     await alpha?.page.close({ runBeforeUnload: true });
     await until('the window is closed', () => alpha?.page.isClosed());
@@ -102,7 +102,7 @@ describe('the local hub lifecycle', function () {
     await window.screenshot('32-stopped');
     await closeWindow();
     const again = await open();
-    // Shown only after the extension of this window has checked the hub.
+    // This appears only after the extension in this window has checked the hub.
     await again.welcome('The local hub is stopped').waitFor();
     assert.equal(isProcessAlive(readHub(bench.home)?.pid ?? running.pid), false);
     await again.clickWelcome('Start Local Hub');

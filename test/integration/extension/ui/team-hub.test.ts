@@ -53,7 +53,7 @@ describe('a team hub', function () {
   }
 
   let pairs = 0;
-  /** Shares a task and then a decision. @returns their number if only the decision arrived */
+  /** Shares a numbered task, then a decision with the same number. @returns that number if only the decision arrived */
   async function tasksStayOut(): Promise<number | undefined> {
     pairs += 1;
     await team.share('task', `Task ${pairs} of gamma`);

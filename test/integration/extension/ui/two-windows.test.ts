@@ -1,6 +1,6 @@
 /**
- * UI tests of the main workflow, using the packaged VSIX: start a local hub, share a decision in one window, read it in
- * another, then survive a crash and a reload.
+ * UI tests of the main workflow, using the packaged VSIX: starting a local hub, sharing a decision in one window,
+ * reading it in another, and recovering from a crash and a reload.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -25,7 +25,7 @@ describe('two windows', function () {
   let alpha: Driver;
   let beta: Driver;
   const windows: Driver[] = [];
-  /** When the user first clicked. */
+  /** The time of the user's first click. */
   let began = 0;
   const { shots, ...setup } = uiSetup();
 
@@ -206,7 +206,7 @@ describe('two windows', function () {
 
   it('shows cached entries without connecting in an untrusted workspace', async () => {
     const copy = path.join(bench.dir, 'gamma');
-    // Another name for the same folder. ctx trusts its files in a project only under the original path.
+    // Use a symlink instead of a copy, because ctx trusts its own files in a project only at their original path.
     fs.symlinkSync(path.join(bench.dir, 'beta'), copy);
     const before = await openSessions();
     const gamma = await open(copy, false);

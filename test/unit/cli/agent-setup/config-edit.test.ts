@@ -1,4 +1,4 @@
-/** ctx can add its settings to another program's file and remove them without a trace, in every supported format. */
+/** In every supported format, ctx can add its settings to another program's file and remove them without a trace. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parse as parseJson } from 'jsonc-parser';

@@ -1,4 +1,7 @@
-/** Import never drops text silently: every word ends up in an entry, or in a passage that a note reports. */
+/**
+ * Import never drops text silently: every word either ends up in an entry or is in a passage that the import reports as
+ * skipped.
+ */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parseImportFile } from '../../../../core/import/parse-file';
@@ -51,7 +54,7 @@ describe('importing any text', () => {
         let count = 0;
         const text = `${above}${blocks.join('\n\n')}\n`.replaceAll('§', () => `word${count++}q`);
         const { entries, left } = parseImportFile(file, text);
-        // With no entries, a note reports the whole file.
+        // If there are no entries, a single note covers the whole file.
         if (entries.length === 0) return;
         const kept = JSON.stringify([entries, left]).toLowerCase();
         // Ignore headings, which may serve only to group other sections.

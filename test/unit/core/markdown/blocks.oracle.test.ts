@@ -50,7 +50,8 @@ function labels(text: string, found: readonly Found[]): string[] {
 
 function expected(text: string): string[] {
   const found: Found[] = [];
-  // If a list item ends inside unclosed code, the oracle extends the code into the next block. The limit prevents that.
+  // If a list item ends inside an unclosed code block, the oracle extends the code into the next block. `limit`
+  // prevents this.
   const visit = (nodes: readonly Node[], limit: number): void => {
     for (const [index, node] of nodes.entries()) {
       const kind = KINDS[node.type];

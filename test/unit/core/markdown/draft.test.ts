@@ -196,7 +196,7 @@ describe('drafts', () => {
         const [entry] = found;
         checkContent(entry.content);
         for (const [name, value] of Object.entries(wanted.fields)) {
-          // A line that is itself a field starts another field.
+          // Skip values with a line that looks like a field label, because that line would start a new field.
           if (/^\*\*/m.test(value) || (wanted.body ?? '').includes('**')) continue;
           assert.equal(entry.fields.find((field) => fieldKey(field.name) === name)?.value, value);
         }

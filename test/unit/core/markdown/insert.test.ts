@@ -1,4 +1,4 @@
-/** Adding an entry only inserts text: every other byte of the file stays the same, and so do its other entries. */
+/** Adding an entry only inserts text. All existing bytes stay the same, and the other entries are parsed as before. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';

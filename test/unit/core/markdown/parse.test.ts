@@ -184,7 +184,8 @@ describe('parseContext', () => {
   });
 
   /**
-   * Counts the top-level dated headings or checkboxes with a full Markdown parser, as the expected number of entries.
+   * Returns the expected number of entries, by counting top-level dated headings or checkboxes with a full Markdown
+   * parser.
    */
   function expectedCount({ type, text }: SampleFile): number {
     const top = fromMarkdown(text).children;

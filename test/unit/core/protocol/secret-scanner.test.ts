@@ -71,7 +71,7 @@ describe('secrets', () => {
       for (const content of [token, inEntry(token), `x${token}y`, `${secretSamples(1)[0]?.text ?? ''}\n"${token}"`]) {
         assert.throws(() => checkForSecrets({ content, allow_secret: true }), /contains a ctx token/);
       }
-      // With wrong check digits it is not a valid token.
+      // A value with the wrong check digits is not a valid token.
       assert.notEqual(findSecret(`${token.slice(0, -1)}x`)?.isOwnToken, true);
     }
   });
@@ -118,7 +118,7 @@ describe('secrets', () => {
       const began = process.cpuUsage();
       findSecret(piece.repeat(Math.ceil(size / piece.length)));
       const { user, system } = process.cpuUsage(began);
-      // Takes 0.1 s. A quadratic pattern would take minutes.
+      // This takes about 0.1 s. A quadratic pattern would take minutes.
       assert.ok(user + system < 3_000_000, `${piece}: ${user + system} µs`);
     }
   });

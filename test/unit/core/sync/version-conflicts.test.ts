@@ -1,4 +1,7 @@
-/** Whatever order machines send their versions in, readers never go back to an ancestor of the newest one. */
+/**
+ * Readers never revert to an ancestor of the newest version, regardless of the order in which machines send their
+ * versions.
+ */
 import assert from 'node:assert/strict';
 import type { PublishedEntry } from '../../../../core/entry/entry';
 import { buildVersionChains } from '../../../../core/entry/version-chains';

@@ -18,7 +18,7 @@ const ROWS = [
   row(1, 'shop', 'task'),
 ];
 
-/** `web: 5 3` */
+/** Formats each group as its name followed by its sequence numbers, such as `web: 5 3`. */
 function shown(change: Partial<Arrangement>, keep?: FeedRow): string[] {
   const groups = arrangeRows(ROWS, { ...SHOW_ALL, by: 'project', ...change }, (time) => time.slice(0, 10), keep?.entry);
   return groups.map(({ name, rows }) => `${name}: ${rows.map(({ entry }) => entry.sequence).join(' ')}`);

@@ -1,6 +1,6 @@
 /**
- * Discarded entries stay in raft/discarded.jsonl until the node has caught up, regardless of the state that a crash
- * left the files in (FM-32).
+ * Discarded entries stay in raft/discarded.jsonl until the node has caught up, no matter what state the files are in
+ * after a crash (FM-32).
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -125,7 +125,7 @@ describe('a truncated Raft log', function () {
     );
     await kill(node);
     const file = segments(node).at(-1) ?? '';
-    // Removes only the registration.
+    // Remove only the registration from the Raft log.
     fs.truncateSync(file, fs.readFileSync(file).lastIndexOf('"register"'));
     await refusedTwice(node, /clients\.json was written at entry \d+/);
   });
@@ -153,7 +153,7 @@ describe('a truncated Raft log', function () {
     await node.close();
     await publishSome(40);
     const lines = (await leader()).log().split('\n').slice(0, 20);
-    // Simulate a crash during snapshot installation: the start marker and half of the lines.
+    // Simulate a crash during snapshot installation by writing the start marker and only half of the lines.
     const begun = JSON.parse(meta(node)) as { raft: Record<string, unknown>; closed: boolean; checksum?: string };
     begun.raft['snapshot'] = 'begun';
     begun.closed = false;

@@ -1,5 +1,6 @@
 /**
- * A node records the leader's finding that it lost its log. If that write fails, both problems are reported (FM-23).
+ * When the leader finds that a node has lost its log, the node records this on disk. If that write fails, both problems
+ * are reported (FM-23).
  */
 import assert from 'node:assert/strict';
 import { recordLostEntries, createNodeFile, readNodeFile, writeNodeFile } from '../../../../hub/cluster/node-data';

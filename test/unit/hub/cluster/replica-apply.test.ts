@@ -8,9 +8,7 @@ import type { RaftLog } from '../../../../hub/cluster/raft-log/raft-log';
 
 const CONFIGURATION = { ...EMPTY_CONFIGURATION, voters: [1, 2, 3] };
 const entry = (index: number): RaftEntry => ({ kind: 'data', term: 1, index, data: Buffer.from('{}') });
-/**
- * The maximum number of microtask turns between two messages, which is more than it takes to write and apply an entry.
- */
+/** The maximum delay between two messages, in microtask turns. It is long enough to write and apply an entry. */
 const MOST_TURNS = 40;
 
 const turns = async (count: number): Promise<void> => {

@@ -64,7 +64,7 @@ describe('file engine', () => {
     const folder = path.join(tempDir(), 'hub-data');
     const opened = await open(folder);
     for (const id of ['e-1', 'e-2', 'e-3']) await opened.propose(publish(entry(id)));
-    // Not closed, as after a crash.
+    // Leave the engine open, to simulate a crash.
     const file = path.join(folder, 'entries.jsonl');
     const whole = fs.readFileSync(file);
     fs.appendFileSync(file, whole.subarray(0, 100));

@@ -1,4 +1,4 @@
-/** A node logs enough about rejected connections to act on, but limits the volume. */
+/** A node logs enough about rejected connections for an operator to act on, but limits how much it logs. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { RejectionLog } from '../../../../hub/monitoring/logger';

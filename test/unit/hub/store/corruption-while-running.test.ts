@@ -176,7 +176,7 @@ describe('corruption in a running hub', () => {
     assert.equal((await opened.readAfter(1000, 1))[0]?.sequence, 1001);
     const stored = await opened.propose(publish(entry('new')));
     assert.deepEqual(stored, { kind: 'published', entries: [{ kind: 'stored', id: 'new', sequence: ENTRIES + 1 }] });
-    // The hub can't tell whether this is the same entry, so it neither stores it again nor reports a duplicate.
+    // The hub can't tell whether this is the same entry, so it neither stores the entry again nor reports a duplicate.
     const unsure = await opened.propose(publish(entry('e-640')));
     assert.ok(unsure.kind === 'published' && unsure.entries[0]?.kind === 'refused');
     assert.equal(unsure.entries[0].error.code, 'store_failed');

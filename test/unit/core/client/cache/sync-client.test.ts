@@ -122,7 +122,7 @@ describe('sync client', () => {
     const lock = await acquireLock(path.join(exportDir, '.lock'));
     fs.rmSync(path.join(exportDir, '.gitignore'));
     hub.append('beta', entry());
-    // The export writes this file after it has listed the local entries, and then waits for the lock.
+    // The export lists the local entries, writes this file, and then waits for the lock.
     await until('the export has started', () => fs.existsSync(path.join(exportDir, '.gitignore')));
     await new Outbox(project.folder).add([entry()]);
     await until('the hub has the local entry', () => hub.log.length === 3);
@@ -502,7 +502,7 @@ describe('sync client', () => {
     for (const harm of [() => fs.rmSync(file), () => fs.writeFileSync(file, 'x'.repeat(9_000))]) {
       harm();
       hub.append('beta', entry());
-      // Only the first reader to hit the corruption is notified, so the client must read first.
+      // Let the sync client read first, because only the first reader to hit the corruption is notified.
       await settled(hub);
       assert.deepEqual(await received(project), mirrored(hub.log));
     }

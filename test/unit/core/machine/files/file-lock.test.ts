@@ -75,7 +75,7 @@ describe('file lock', () => {
 
   describe('held during another boot of this machine', () => {
     const [host] = machineId().split('/');
-    // If the clock was set back since then, the lock's timestamp is in the future.
+    // If the clock was set back after that boot, the lock's timestamp is in the future.
     const ahead = new Date(Date.now() + 3_600_000);
 
     it('is taken over if it has no heartbeat, regardless of timestamps', async () => {

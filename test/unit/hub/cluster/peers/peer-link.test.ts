@@ -1,4 +1,4 @@
-/** A peer link reports why it last closed while it is down, and reports no reason while it is up. */
+/** While a peer link is down, it reports why it closed. While it is up, it reports no reason. */
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import type { Socket } from 'node:net';

@@ -85,7 +85,7 @@ describe('raft replication', () => {
     it('only entries above the commit index are ever replaced (figure 3.2)', () => {
       const server = follower(1, 1, 1);
       server.receive(2, 3, append([1, 2], [], 2));
-      // Neither another leader of the same term nor a conflict below the commit index is possible.
+      // In a correct cluster, a term never has a second leader, and entries below the commit index never conflict.
       server.receive(2, 3, append([1, 2], [1], 3));
       assert.equal(server.core.status().commit, 3);
       const body = append([1, 3], [], 3);
